@@ -164,7 +164,9 @@ describe("the layers", () => {
   });
 
   it("get a secret only in the way that keeps it out of errors", () => {
-    for (const file of files.filter((name) => systems.some(({ id }) => name.startsWith(`src/${id}/`)))) {
+    const ofSystems = files.filter((file) => layerOf(file).startsWith("systems/"));
+    assert.ok(ofSystems.length > 100);
+    for (const file of ofSystems) {
       assert.doesNotMatch(readText(file), /await [^;]*\.secret\(/, `${file} asks without secretOf`);
     }
   });

@@ -13,6 +13,7 @@ import type {
   SessionContext,
 } from "../../core/contract/system";
 import { Failure, hasCode, isFailure, nothingAt } from "../../core/failure";
+import { secretOf } from "../../core/known-secrets";
 import { count, text, verbatim } from "../../core/text";
 import { readPart } from "../kit/document-part";
 import { textOf } from "../kit/fields";
@@ -37,7 +38,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const client = new Client({
     server: server.of(values),
     tls: await tlsIn(values),
-    login: user === undefined ? undefined : { user, password: (await context.secret("password")) ?? "" },
+    login: user === undefined ? undefined : { user, password: (await secretOf(context, "password")) ?? "" },
     sent: context.sent,
   });
   const stats = await readStats(client, "", signal);
