@@ -16,7 +16,7 @@ export function pieceOf<T>(
   items: readonly T[],
   request: Pick<PageRequest, "cursor" | "limit">,
   keyOf: (item: T) => string,
-  compare: (one: string, other: string) => number,
+  compare = compareNames,
 ): Piece<T> {
   const { cursor, limit } = request;
   const begin = cursor === undefined ? 0 : items.findIndex((item) => compare(keyOf(item), cursor) > 0);
@@ -26,6 +26,9 @@ export function pieceOf<T>(
   const last = piece.at(-1);
   return left > 0 && last !== undefined ? { items: piece, next: keyOf(last), left } : { items: piece };
 }
+
+/** The order of names that does not depend on a language. */
+export const compareNames = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
 
 export function filtered<T>(items: readonly T[], filter: string | undefined, nameOf: (item: T) => string) {
   const matches = matcher(filter);

@@ -4,12 +4,10 @@ import type { Fact, Node, Page, PageRequest } from "../../../core/contract/syste
 import { Failure, orUnknown } from "../../../core/failure";
 import { matcher } from "../../../core/matcher";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
-import { filtered, pageOf, pieceOf } from "../../kit/paging";
+import { compareNames, filtered, pageOf, pieceOf } from "../../kit/paging";
 import { type Columns, type Keyspace, readSystem, type Table } from "../client/schema";
 import { NODES } from "./target";
 import type { View } from "./view";
-
-const compare = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
 
 /** The server's own keyspaces all have such names. */
 const isSystem = (keyspace: string): boolean => /^system(_|$)/.test(keyspace);
@@ -26,8 +24,8 @@ export async function topPage(view: View, request: PageRequest, signal: AbortSig
   const nodes = [...keyspaces.map((keyspace) => keyspaceNode(view, keyspace)), nodesNode(view)];
   const wanted = nodes.filter(({ label }) => matches(label) || withMatch.has(label));
   const nameOf = (node: Node) => rank(node.address.path[0] ?? "");
-  const sorted = wanted.sort((one, other) => compare(nameOf(one), nameOf(other)));
-  const piece = pieceOf(sorted, request, nameOf, compare);
+  const sorted = wanted.sort((one, other) => compareNames(nameOf(one), nameOf(other)));
+  const piece = pieceOf(sorted, request, nameOf);
   return pageOf(piece.items, piece);
 }
 
@@ -80,8 +78,8 @@ export async function tablePage(
   const named = filtered(tables, request.filter, ({ name }) => name);
   // A keyspace that matches by its own name is shown as a whole.
   const wanted = named.length || !matcher(request.filter)(keyspace) ? named : tables;
-  const sorted = [...wanted].sort((one, other) => compare(one.name, other.name));
-  const piece = pieceOf(sorted, request, ({ name }) => name, compare);
+  const sorted = [...wanted].sort((one, other) => compareNames(one.name, other.name));
+  const piece = pieceOf(sorted, request, ({ name }) => name);
   return pageOf(
     piece.items.map((table) => tableNode(view, table)),
     piece,

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Failure } from "../../../core/failure";
+import { compareNames } from "../../kit/paging";
 import { brokerName, type Cluster } from "./cluster";
-import { compare, fetchMetadata, GROUPS_TOPIC } from "./metadata";
+import { fetchMetadata, GROUPS_TOPIC } from "./metadata";
 import { answerFailure, ErrorCode } from "./protocol/errors";
 import type { Fields } from "./protocol/schema";
 
@@ -60,7 +61,7 @@ export async function listGroupsAt(
       if (!known || known.state === "Dead") groups.set(listing.id, { ...listing, coordinator });
     }
   }
-  return { groups: [...groups.values()].sort((one, other) => compare(one.id, other.id)), failures };
+  return { groups: [...groups.values()].sort((one, other) => compareNames(one.id, other.id)), failures };
 }
 
 type Listing = Omit<GroupListing, "coordinator">;

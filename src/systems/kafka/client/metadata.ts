@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Failure, hasCode } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { HostPort } from "../../kit/fields";
+import { compareNames } from "../../kit/paging";
 import type { Cluster } from "./cluster";
 import { answerFailure, ErrorCode } from "./protocol/errors";
 import type { Fields } from "./protocol/schema";
@@ -91,7 +92,7 @@ function readMetadata(answer: Fields, topics: ReadonlyMap<string, Topic>): Clust
       port: broker.number("port"),
       rack: broker.optionalString("rack"),
     })),
-    topics: [...topics.values()].sort((one, other) => compare(one.name, other.name)),
+    topics: [...topics.values()].sort((one, other) => compareNames(one.name, other.name)),
   };
 }
 
@@ -119,9 +120,6 @@ function readPartition(partition: Fields): Partition {
     offline: partition.numbers("offlineReplicas"),
   };
 }
-
-/** Compares by code units, as Kafka's own tools do. */
-export const compare = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
 
 /** Whether the cluster says that there is no such topic. */
 export const isAbsent = ({ error }: Topic): boolean =>

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { GroupPhase, GroupSample, MemberSample, PartitionSample, Problem } from "../../../core/contract/lag";
 import { type Failure, orFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
+import { compareNames } from "../../kit/paging";
 import type { Cluster } from "../client/cluster";
 import { type Described, describeGroups, type GroupDetails, type Member } from "../client/group-details";
 import {
@@ -13,7 +14,6 @@ import {
   PAUSES,
   type TopicCommits,
 } from "../client/groups";
-import { compare } from "../client/metadata";
 import { ErrorCode } from "../client/protocol/errors";
 import { failureProblem, groupProblem, type LogRange, type Partitions, partitionProblem } from "./partitions";
 
@@ -197,7 +197,7 @@ function partitionSamples(
   if (commits && "commits" in commits) for (const one of commits.commits) committed.set(one.topic, one);
   const owners = ownersOf(members);
   const rows: PartitionSample[] = [];
-  for (const topic of [...new Set([...committed.keys(), ...owners.keys()])].sort(compare)) {
+  for (const topic of [...new Set([...committed.keys(), ...owners.keys()])].sort(compareNames)) {
     const [found, owned, extents] = [committed.get(topic), owners.get(topic), partitions.topic(topic)];
     for (const { partition, index } of commitIndexes(found, owned)) {
       const error = index === undefined ? undefined : found?.errors?.get(index);

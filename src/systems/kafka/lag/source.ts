@@ -11,18 +11,12 @@ import type {
 import type { Connection } from "../../../core/contract/system";
 import { TimeSlice } from "../../../core/deadline";
 import { hasCode, orFailure } from "../../../core/failure";
+import { compareNames } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Cluster } from "../client/cluster";
 import { type ConfigEntry, fetchTopicConfigs } from "../client/configs";
 import { type GroupListing, type Groups, listGroupsAt, throwIfNobodyAnswered } from "../client/groups";
-import {
-  type ClusterMetadata,
-  clusterOperations,
-  compare,
-  fetchMetadata,
-  GROUPS_TOPIC,
-  type Topic,
-} from "../client/metadata";
+import { type ClusterMetadata, clusterOperations, fetchMetadata, GROUPS_TOPIC, type Topic } from "../client/metadata";
 import { ErrorCode } from "../client/protocol/errors";
 import { addressIn, type RunCall } from "../tree/view";
 import { type GroupAnswers, givenTopics, groupSample, readGroups } from "./groups";
@@ -189,7 +183,7 @@ class Sampler {
     );
     return {
       takenAt,
-      groups: denied.length ? [...groups, ...denied].sort((one, other) => compare(one.id, other.id)) : groups,
+      groups: denied.length ? [...groups, ...denied].sort((one, other) => compareNames(one.id, other.id)) : groups,
       missing: missingParts(cluster, listed, topics, (operations & DESCRIBE) !== 0),
     };
   }

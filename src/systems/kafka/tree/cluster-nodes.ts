@@ -3,7 +3,7 @@ import type { Fact, Node, Page, PageRequest, Tone } from "../../../core/contract
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
-import { filtered, pageOf, pieceOf } from "../../kit/paging";
+import { compareNames, filtered, pageOf, pieceOf } from "../../kit/paging";
 import {
   type Brokers,
   fetchBrokers,
@@ -15,7 +15,6 @@ import {
 import { brokerName, type Cluster } from "../client/cluster";
 import { describeGroup, type GroupDetails, type Member } from "../client/group-details";
 import { type GroupListing, type Groups, listGroups, throwIfNobodyAnswered } from "../client/groups";
-import { compare } from "../client/metadata";
 import { addressIn, type View } from "./view";
 
 export async function groupPage(view: View, request: PageRequest): Promise<Page> {
@@ -23,7 +22,7 @@ export async function groupPage(view: View, request: PageRequest): Promise<Page>
   const list = await view.caches.groups.load("", view.cluster.signal, () => listGroups(view.cluster), again);
   if (!list.groups.length) throwIfNobodyAnswered(list, view.cluster.brokers);
   const wanted = filtered(list.groups, request.filter, (group) => group.id);
-  const piece = pieceOf(wanted, request, (group) => group.id, compare);
+  const piece = pieceOf(wanted, request, (group) => group.id);
   const page = pageOf(
     piece.items.map((group) => groupNode(view, group)),
     piece,
@@ -104,8 +103,8 @@ export const noGroup = (id: string): Failure =>
 
 export async function memberPage(view: View, id: string, request: PageRequest): Promise<Page> {
   const { details } = await needGroup(view.cluster, id);
-  const members = [...details.members].sort((one, other) => compare(one.id, other.id));
-  const piece = pieceOf(members, request, (member) => member.id, compare);
+  const members = [...details.members].sort((one, other) => compareNames(one.id, other.id));
+  const piece = pieceOf(members, request, (member) => member.id);
   return pageOf(
     piece.items.map((member) => memberNode(view, id, member)),
     piece,

@@ -4,7 +4,6 @@ import { count, type Text, text, verbatim } from "../../../core/text";
 import { filtered, pageOf, pieceOf } from "../../kit/paging";
 import { fetchTopicConfig } from "../client/configs";
 import {
-  compare,
   fetchMetadata,
   isLed,
   isWhole,
@@ -37,7 +36,7 @@ export async function topicPage(view: View, request: PageRequest): Promise<Page>
     again,
   );
   const wanted = filtered(shownTopics(view, topics), request.filter, (topic) => topic.name);
-  const piece = pieceOf(wanted, request, (topic) => topic.name, compare);
+  const piece = pieceOf(wanted, request, (topic) => topic.name);
   return pageOf(await topicNodes(view, piece.items), piece);
 }
 

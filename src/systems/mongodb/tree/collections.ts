@@ -46,12 +46,7 @@ export async function collectionsPage(
   const filter = isQuery(request.filter) ? undefined : request.filter;
   const wanted = filtered(await queries.collections(db, signal), filter, ({ name }) => shown(name));
   const names = wanted.map((listed) => ({ ...listed, key: Buffer.from(listed.name).toString("latin1") }));
-  const piece = pieceOf(
-    names,
-    request,
-    ({ key }) => key,
-    (one, other) => (one < other ? -1 : one > other ? 1 : 0),
-  );
+  const piece = pieceOf(names, request, ({ key }) => key);
   return pageOf(await collectionNodes(queries, parent, db, piece.items, signal), piece);
 }
 

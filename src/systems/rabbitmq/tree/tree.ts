@@ -1,7 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import type { Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { hasCode, orUnknown } from "../../../core/failure";
-import { filtered, pageOf, pieceOf } from "../../kit/paging";
+import { compareNames, filtered, pageOf, pieceOf } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";
 import type { RabbitRequest } from "../allowed";
 import { type Api, type Fields, numberIn, textIn } from "../client/api";
@@ -67,7 +67,7 @@ export class RabbitTree {
     if (!list) return pageOf([]);
     const again = request.cursor === undefined || request.refresh === true;
     const rows = filtered(await this.load(list, signal, again), request.filter, list.nameOf);
-    const piece = pieceOf(rows, request, list.nameOf, compare);
+    const piece = pieceOf(rows, request, list.nameOf);
     return pageOf(
       piece.items.map((fields) => list.node(list.parent, fields)),
       piece,
@@ -172,7 +172,7 @@ export class RabbitTree {
     const { request, names, columns, nameOf } = list;
     const read = async () => {
       const rows = await this.api.list(request, names, signal, columns);
-      return [...rows].sort((one, other) => compare(nameOf(one), nameOf(other)));
+      return [...rows].sort((one, other) => compareNames(nameOf(one), nameOf(other)));
     };
     return this.lists.load(JSON.stringify([request, ...names]), signal, read, again);
   }
@@ -203,5 +203,3 @@ export class RabbitTree {
 }
 
 const LISTS = ["queues", "exchanges", "connections"] as const;
-
-const compare = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);

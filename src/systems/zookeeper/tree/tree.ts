@@ -29,7 +29,7 @@ export class ZnodeTree {
     const all = await this.names(path, signal, request.cursor === undefined);
     // There may be 100,000 names, and this is called for each page.
     const names = request.filter?.trim() ? filtered(all, request.filter, shown) : all;
-    const { items: page, ...more } = pieceOf(names, request, (name) => name, compareNames);
+    const { items: page, ...more } = pieceOf(names, request, (name) => name);
     const paths = page.map((name) => pathBelow(path, name));
     const stats = await this.client.ask(paths.map(exists), signal);
     const nodes = stats.flatMap((stat, index) => {
@@ -79,5 +79,3 @@ export class ZnodeTree {
     return names;
   }
 }
-
-const compareNames = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
