@@ -23,7 +23,12 @@ export interface WebService<Request extends string> {
   /** all that may be sent: `GET /schemas/ids/{id}` */
   readonly requests: readonly Request[];
   /** the fields of the connection with its URL and login; without a user, the password is a bearer token */
-  readonly fields: { readonly url: string; readonly user: string; readonly password: string };
+  readonly fields: {
+    readonly url: string;
+    readonly user: string;
+    readonly password: string;
+    readonly serverName?: string;
+  };
   /** the login of those who have neither a user nor a password */
   readonly guest?: { readonly user: string; readonly password: string };
   readonly accept: string;
@@ -175,7 +180,7 @@ export class HttpClient<Request extends string> {
   /** An error without an answer. Node says “socket hang up” if not even the beginning of one came. */
   private failureOf(error: unknown): Failure {
     const { name, fields } = this.service;
-    const dialled = { server: name, fields: { host: fields.url, ca: "ca" } };
+    const dialled = { server: name, fields: { host: fields.url, ca: "ca", serverName: fields.serverName } };
     const isUnanswered = error instanceof Error && error.message === "socket hang up";
     const { what } = explainFault("unanswered", dialled);
     return requestFailure(error, dialled, isUnanswered ? { closed: { what, fix: checkScheme(dialled.fields) } } : {});

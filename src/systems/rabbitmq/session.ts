@@ -43,7 +43,7 @@ export const openSession: System["open"] = async (connection, context, signal) =
           name: text("RabbitMQ at {0}", formatHostPort(address)),
           address,
           requests,
-          fields: { url: "url", user: "user", password: "password" },
+          fields: { url: "url", user: "user", password: "password", serverName: "serverName" },
           guest: GUEST,
           accept: "application/json, */*;q=0.5",
           most: ANSWER_MOST,
@@ -118,12 +118,13 @@ export const openSession: System["open"] = async (connection, context, signal) =
 
 /** RabbitMQ answers 401 also to a known user without the permission. */
 function explained(status: number, said: string) {
-  if (status === 404)
+  if (status === 404 || /^page out of range/i.test(said))
     return {
+      code: "notFound",
       what: text("RabbitMQ does not have this any more."),
       fix: text("Refresh the view to see what there is."),
-    };
-  if (status === 401 && /not authori[sz]ed|access refused|no access/i.test(said))
+    } as const;
+  if (status === 401 && /not authori[sz]ed|access refused|no access|not management user/i.test(said))
     return {
       code: "denied",
       what: text("RabbitMQ does not allow this to your user."),

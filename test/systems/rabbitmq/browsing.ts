@@ -152,6 +152,18 @@ export function browses(server: () => OwnNeighbour): void {
     assert.equal(third.nodes[0]?.label, names[20 + second.nodes.length]);
   });
 
+  it("goes on where so many queues were deleted that the next page no longer exists", async () => {
+    const list = child(TOP, "many", "queues");
+    const names = (await allRows(session, list)).map(({ label }) => label);
+    const { next } = await session.children(list, { limit: names.length - 2 }, NEVER);
+    for (const name of names.slice(0, 5)) await callManagement(server().port, "DELETE", `queues/many/${name}`);
+    const { nodes } = await session.children(list, { limit: names.length - 2, cursor: next }, NEVER);
+    assert.deepEqual(
+      nodes.map(({ label }) => label),
+      names.slice(-2),
+    );
+  });
+
   it("shows connections by the names of their programs, with their channels", async () => {
     await connected(server(), async (channel) => {
       await channel.prefetch(7);

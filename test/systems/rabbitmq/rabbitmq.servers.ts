@@ -1,18 +1,47 @@
-import { type OwnNeighbour, startOwn } from "../../servers/neighbours/neighbour";
-import { rabbitmq } from "../../servers/neighbours/rabbitmq";
+import { join } from "node:path";
+import { Authority } from "../../servers/certificates";
+import { condaCommand, fetchFromConda } from "../../servers/conda";
+import { LIBS } from "../../servers/folders";
+import { startOwn } from "../../servers/neighbours/neighbour";
+import { rabbitmq, startRabbit } from "../../servers/neighbours/rabbitmq";
+import { freePort } from "../../servers/process";
 import { browses } from "./browsing";
 import { edits } from "./editing";
+import { logsIn, type SecuredRabbit } from "./login";
 
-describe("a real RabbitMQ", () => {
-  let server: OwnNeighbour;
+// The one that is installed (Debian 12: 3.10), and a new one.
+for (const version of [undefined, "4.2.5"]) {
+  describe(`a real RabbitMQ ${version ?? "as it is installed"}`, () => {
+    let authority: Authority;
+    let server: SecuredRabbit;
 
-  before(async () => {
-    server = await startOwn(rabbitmq);
-    await rabbitmq.fill(server);
+    before(async function () {
+      if (version && !condaCommand()) this.skip(); // Only conda-forge has it.
+      const bin = version && join(await fetchFromConda(LIBS, { name: "rabbitmq-server", version }), "bin");
+      authority = new Authority();
+      authority.sign("localhost");
+      const tlsPort = await freePort();
+      const configuration = [
+        `listeners.ssl.1 = 127.0.0.1:${await freePort()}`,
+        "management.ssl.ip = 127.0.0.1",
+        `management.ssl.port = ${tlsPort}`,
+        ...["ssl_options", "management.ssl"].flatMap((listener) => [
+          `${listener}.certfile = ${authority.file("localhost.crt")}`,
+          `${listener}.keyfile = ${authority.file("localhost.key")}`,
+        ]),
+      ];
+      const own = await startOwn({ id: rabbitmq.id, start: (place) => startRabbit(place, { bin, configuration }) });
+      server = { ...own, tlsPort, ca: authority.file("ca.crt") };
+      await rabbitmq.fill(server);
+    });
+
+    after(async () => {
+      await server?.stop();
+      authority?.remove();
+    });
+
+    describe("when it is browsed", () => browses(() => server));
+    describe("when it is edited", () => edits(() => server));
+    describe("with TLS and a login", () => logsIn(() => server));
   });
-
-  after(() => server?.stop());
-
-  describe("when it is browsed", () => browses(() => server));
-  describe("when it is edited", () => edits(() => server));
-});
+}

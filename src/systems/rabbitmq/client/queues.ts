@@ -150,8 +150,13 @@ export async function queuePage(
     const fresh = last === undefined ? queues : queues.filter(({ name }) => isAfter(name, last));
     return { page, total, fresh, isFollowing: fresh.length === queues.length };
   };
-  const begin = Math.floor(Number(at) / size) + 1;
-  let found = await read(begin);
+  let found = await read(Math.floor(Number(at) / size) + 1).catch(async (error: unknown) => {
+    if (last === undefined || !hasCode(error, "notFound")) throw error;
+    // So many were deleted that there is no such page any more.
+    const { total } = await pageAt(api, "queues", vhost, { page: 1, size: 1, regex, namesOnly: true }, signal);
+    return read(Math.max(1, Math.ceil(total / size)));
+  });
+  const begin = found.page;
   while (found.total < Number(before) && found.isFollowing && found.page > Math.max(1, begin - MOVED_MOST))
     found = await read(found.page - 1);
   const most = Math.min(begin + MOVED_MOST, Math.ceil(found.total / size));
