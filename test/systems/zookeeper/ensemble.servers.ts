@@ -2,72 +2,131 @@ import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { child, root } from "../../../src/core/address";
+import type { Session } from "../../../src/core/contract/system";
 import { isUnanswered } from "../../../src/core/failure";
 import { zookeeper } from "../../../src/systems/zookeeper/system";
+import { events, evidenceOf, holdersOf, Watching } from "../../features/locks/watching";
 import { LIBS } from "../../servers/folders";
+import type { Holder } from "../../servers/locks/holder";
+import { kazooHolder } from "../../servers/locks/python";
 import { fetchLibrary } from "../../servers/maven";
-import { type OwnNeighbour, type Place, startOwn } from "../../servers/neighbours/neighbour";
-import { startZooKeeper, zookeeper as zooKeeperServer } from "../../servers/neighbours/zookeeper";
-import { daemonsIn, freePort, stop } from "../../servers/process";
+import { type OwnNeighbour, type Place, startOwn, stopIn } from "../../servers/neighbours/neighbour";
+import {
+  curatorHolder,
+  startZooKeeper,
+  tellZooKeeper,
+  zookeeper as zooKeeperServer,
+} from "../../servers/neighbours/zookeeper";
+import { freePort } from "../../servers/process";
 import { facts, NEVER, openSystem, using } from "../../support/session";
+import { eventually } from "../../workbench/eventually";
 import { open, walk } from "./tools";
 
 const ROOT = root("p", "zookeeper");
+const [MUTEX, LOCK] = ["/shop/mutex", "/shop/lock"];
+const IN_QUORUM = /Mode: (leader|follower)/;
 
-describe("an ensemble", function () {
-  this.timeout(60_000);
-  const started: OwnNeighbour[] = [];
-  const start = async (run: (place: Place) => Promise<void>): Promise<OwnNeighbour> => {
-    const server = await startOwn({ id: "zookeeper", start: run });
-    started.push(server);
-    return server;
-  };
+describe("an ensemble of three ZooKeepers", () => {
+  const members: OwnNeighbour[] = [];
+  const holders: Holder[] = [];
+  const lines = ["initLimit=20", "syncLimit=10", "localSessionsEnabled=true", "localSessionsUpgradingEnabled=true"];
+  /** as they were elected at first */
+  let leader: Place;
+  let follower: Place;
+  let session: Session;
+  let watching: Watching;
 
-  after(() => Promise.all(started.map((server) => server.stop())));
+  const start = (place: Place, ready = IN_QUORUM, readOnly = true) =>
+    startZooKeeper(place, { lines, ready, jvm: [`-Dreadonlymode.enabled=${readOnly}`] });
+  const about = async () => facts(await session.check(NEVER));
+  const held = (name: string) =>
+    eventually(
+      `a holder and a waiter of ${name}`,
+      () => watching.see(name),
+      ({ state, waiters }) => state === "held" && waiters !== "unknown" && waiters.count === 1,
+    );
 
-  it("is read at the next server when one is gone, and again after a restart", async () => {
-    const [one, other] = await Promise.all([start(startZooKeeper), start(startZooKeeper)]);
-    const servers = [one, other].map(({ port }) => `127.0.0.1:${port}`);
-    await using(openSystem(zookeeper, "zookeeper", { servers }, {}), async (session) => {
-      const asked = async () => facts(await session.check(NEVER)).Server;
-      assert.equal(await asked(), servers[0]);
-      for (const daemon of daemonsIn(one.dir)) await stop(daemon);
-      assert.equal(await asked(), servers[1]);
-      for (const daemon of daemonsIn(other.dir)) await stop(daemon);
-      await assert.rejects(session.children(ROOT, { limit: 9 }, NEVER), isUnanswered);
-      await startZooKeeper(other);
-      assert.equal((await session.children(ROOT, { limit: 9 }, NEVER)).nodes.length, 1);
+  before(async () => {
+    for (const id of [1, 2, 3]) lines.push(`server.${id}=127.0.0.1:${await freePort()}:${await freePort()}`);
+    const starting = [1, 2, 3].map(async (id) => {
+      const startMember = (place: Place) => {
+        mkdirSync(join(place.dir, "zookeeper"));
+        writeFileSync(join(place.dir, "zookeeper", "myid"), `${id}\n`);
+        return start(place);
+      };
+      members.push(await startOwn({ id: "zookeeper", start: startMember }));
     });
+    await Promise.all(starting);
+    for (const member of members) {
+      if (/Mode: leader/.test(await tellZooKeeper(member.port, "srvr"))) leader = member;
+      else follower = member;
+    }
+    const servers = [leader, follower].map(({ port }) => `127.0.0.1:${port}`);
+    session = await openSystem(zookeeper, "zookeeper", { servers }, {});
+    watching = Watching.on(session);
   });
 
-  it("without a quorum says so, or shows what one server still knows", async () => {
-    const member = async (place: Place, ready: RegExp, jvm: readonly string[] = []) => {
-      const ports = await Promise.all(Array.from({ length: 6 }, freePort));
-      const members = [0, 2, 4].map((at) => `server.${at / 2 + 1}=127.0.0.1:${ports[at]}:${ports[at + 1]}`);
-      const data = join(place.dir, "zookeeper");
-      mkdirSync(data, { recursive: true });
-      writeFileSync(join(data, "myid"), "1\n");
-      return startZooKeeper(place, {
-        lines: ["initLimit=5", "syncLimit=2", "localSessionsEnabled=true", ...members],
-        jvm,
-        ready,
-      });
-    };
-    const [alone, readOnly] = await Promise.all([
-      start((place) => member(place, /not currently serving/)),
-      start((place) => member(place, /Mode: read-only/, ["-Dreadonlymode.enabled=true"])),
-    ]);
-    await assert.rejects(open(alone), { code: "closed", message: /instead of opening a session.*no quorum/ });
-    await using(open(readOnly), async (session) => {
-      assert.match(facts(await session.check(NEVER)).Mode ?? "", /no quorum/);
-      assert.equal((await session.children(ROOT, { limit: 9 }, NEVER)).nodes.length, 1);
-    });
+  after(async () => {
+    await watching?.end();
+    await Promise.all(holders.map((holder) => holder.kill()));
+    await Promise.all(members.map((member) => member.stop()));
   });
 
-  it("of version 3.5 is read as well", async () => {
+  it("shows its servers, and the role of the one that is asked", async () => {
+    const told = await about();
+    assert.equal(told.Mode, "leader");
+    assert.deepEqual(
+      [1, 2, 3].map((id) => `server.${id}=${told[`Server ${id}`]}`),
+      lines.slice(-3).map((line) => `${line}:participant`),
+    );
+  });
+
+  it("shows the same holders and waiters after a restart of its leader, at the next server", async () => {
+    const [curator, kazoo] = await Promise.all([curatorHolder(follower, 20_000), kazooHolder(follower.port)]);
+    holders.push(curator, kazoo);
+    await curator.ask("a", "mutex", MUTEX);
+    void curator.ask("b", "mutex", MUTEX);
+    await kazoo.ask("a", "take", "Lock", LOCK, "first");
+    void kazoo.ask("b", "take", "Lock", LOCK, "second");
+    const both = async () => [await held(MUTEX), await held(LOCK)];
+    const before = await both();
+    await stopIn(leader.dir);
+    assert.deepEqual((await both()).map(holdersOf), before.map(holdersOf));
+    assert.equal((await about()).Server, `127.0.0.1:${follower.port}`);
+    await start(leader);
+    const after = await both();
+    assert.deepEqual(after.map(holdersOf), before.map(holdersOf));
+    assert.doesNotMatch(after.map(events).join(), /handedOver|gone/);
+  });
+
+  it("without a quorum shows the znodes that one server still knows, but nobody as the holder of a lock", async () => {
+    await Promise.all(members.filter((member) => member !== follower).map(({ dir }) => stopIn(dir)));
+    await eventually("the loss of the quorum", about, ({ Mode = "" }) => /no quorum/.test(Mode));
+    assert.equal((await session.children(child(ROOT, "shop"), { limit: 9 }, NEVER)).nodes.length, 2);
+    const lock = await watching.see(LOCK);
+    assert.equal(lock.state, "unknown");
+    assert.match(evidenceOf(lock), /no quorum/);
+  });
+
+  it("says why no server answers, and is read again when it has a quorum", async () => {
+    await stopIn(follower.dir);
+    await assert.rejects(about(), isUnanswered);
+    await start(follower, /not currently serving/, false);
+    await assert.rejects(about(), { code: "closed", message: /instead of opening a session.*no quorum/ });
+    await start(leader);
+    await eventually("the quorum", about, ({ Mode }) => IN_QUORUM.test(`Mode: ${Mode}`));
+  });
+});
+
+describe("a ZooKeeper 3.5", () => {
+  let old: OwnNeighbour;
+
+  after(() => old?.stop());
+
+  it("is read as well", async () => {
     const library = { name: "zookeeper-3.5.10", artifacts: ["org.apache.zookeeper:zookeeper:3.5.10"] } as const;
     const jars = await fetchLibrary(LIBS, library);
-    const old = await start((place) => startZooKeeper(place, { jars }));
+    old = await startOwn({ id: "zookeeper", start: (place) => startZooKeeper(place, { jars }) });
     await zooKeeperServer.fill(old);
     await using(open(old), async (session) => {
       assert.match(facts(await session.check(NEVER)).Version ?? "", /^3\.5\.10/);

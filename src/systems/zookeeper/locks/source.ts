@@ -18,6 +18,7 @@ import { RecentCache } from "../../kit/recent-cache";
 import type { Client } from "../client/client";
 import { type Children, getChildren, getData, type Request, type Znode } from "../client/requests";
 import { servers } from "../system";
+import { NO_QUORUM } from "../tree/ensemble";
 import { addressAt, pathBelow } from "../tree/path";
 import { LockWalk } from "./walk";
 
@@ -58,7 +59,10 @@ export class ZooKeeperLocks implements LockSource {
     });
     const [master] = this.masters;
     const sample = { id: master?.id ?? "", sentAt: takenAt, answeredAt: Date.now(), locks: found };
-    return { takenAt, masters: [sample], missing: [] };
+    // The other servers may have given the locks to somebody else long ago.
+    const { isReadOnly } = await this.client.about(signal);
+    const problem = { kind: "unreachable", why: NO_QUORUM } as const;
+    return { takenAt, masters: [isReadOnly ? { ...sample, locks: [], problem } : sample], missing: [] };
   }
 
   async discover(request: DiscoverRequest, signal: AbortSignal): Promise<Discovery> {

@@ -30,7 +30,7 @@ export async function ensembleFacts(client: Client, signal: AbortSignal): Promis
   ];
 }
 
-const NO_QUORUM = text("read-only: it has no quorum, so what it shows may be outdated");
+export const NO_QUORUM = text("read-only: it has no quorum, so what it shows may be outdated");
 
 const modeText = (mode: string | undefined): Text => (mode === undefined ? text("unknown") : verbatim(shown(mode)));
 
