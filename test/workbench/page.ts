@@ -196,8 +196,10 @@ export class WorkbenchPage {
     const box = this.page.locator(".monaco-dialog-box");
     await box.waitFor();
     const said = (await box.locator(".dialog-message-container").allInnerTexts()).join();
+    // This very one: the next dialog may take its place at once.
+    const shown = await box.elementHandle();
     await box.getByRole("button", { name: button, exact: true }).click();
-    await box.waitFor({ state: "hidden" });
+    await shown?.waitForElementState("hidden");
     return said;
   }
 
