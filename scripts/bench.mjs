@@ -1,4 +1,4 @@
-// npm run bench -- redis|hdfs|kafka|lag|locks|decode|search|start [--smoke]: prints one JSON object; compares with the peers in the same run.
+// npm run bench -- redis|hdfs|kafka|lag|locks|decode|search|neighbours|start [--smoke]: prints one JSON object; compares with the peers in the same run.
 import { spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";

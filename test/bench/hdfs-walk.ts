@@ -1,6 +1,7 @@
 import { root } from "../../src/core/address";
 import type { Session } from "../../src/core/contract/system";
 import { openSession } from "../../src/systems/hdfs/session";
+import { median, tenths } from "./figures";
 
 /** Times in milliseconds, memory in MB. */
 export interface Walk {
@@ -99,10 +100,6 @@ async function main([url = "", directory = ""]: readonly string[]): Promise<Walk
     heapLeft: tenths(left),
   };
 }
-
-const median = (values: number[]): number => values.sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
-
-const tenths = (value: number): number => Math.round(value * 10) / 10;
 
 main(process.argv.slice(2)).then(
   (walk) => console.log(JSON.stringify(walk)),

@@ -9,6 +9,7 @@ import { Redis } from "ioredis";
 import { freePort } from "../servers/process";
 import { redisCli, startRedis, stopRedis } from "../servers/redis";
 import type { RedisServer } from "../servers/shared";
+import { median, tenths } from "./figures";
 
 const TOP = join(dirname(__filename), "..", "..");
 const MASTERS = 5;
@@ -189,9 +190,4 @@ const figures = (runs: readonly Run[]): Figures => ({
   pingP99: median(runs.map(({ pingP99 }) => pingP99)),
   longestBlock: tenths(median(runs.map(({ longestBlock }) => longestBlock))),
 });
-
-const median = (values: readonly number[]): number =>
-  [...values].sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
-
-const tenths = (value: number): number => Math.round(value * 10) / 10;
 const thousandths = (value: number): number => Math.round(value * 1000) / 1000;

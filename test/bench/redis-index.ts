@@ -1,6 +1,7 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { child, root } from "../../src/core/address";
 import { openSession } from "../../src/systems/redis/session";
+import { tenths } from "./figures";
 
 /** One complete index of database 0, as the tree asks for it. Times in milliseconds, memory in MB. */
 export interface Indexing {
@@ -73,8 +74,6 @@ async function main(url = ""): Promise<Indexing> {
     longestBlock: tenths(delay.max / 1e6),
   };
 }
-
-const tenths = (value: number): number => Math.round(value * 10) / 10;
 
 main(process.argv[2]).then(
   (indexing) => console.log(JSON.stringify(indexing)),

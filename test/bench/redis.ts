@@ -10,6 +10,7 @@ import { freePort } from "../servers/process";
 import { redisCli, startRedis, stopRedis } from "../servers/redis";
 import type { RedisServer } from "../servers/shared";
 import { bareScan } from "./bare";
+import { median, tenths } from "./figures";
 import type { Indexing } from "./redis-index";
 
 const execute = promisify(execFile);
@@ -185,8 +186,3 @@ function medians(indexings: readonly Indexing[]): Indexing {
     longestBlock: of("longestBlock"),
   };
 }
-
-const median = (values: readonly number[]): number =>
-  [...values].sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
-
-const tenths = (value: number): number => Math.round(value * 10) / 10;

@@ -13,6 +13,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   locks: () => import("./locks"),
   decode: () => import("./decode"),
   search: () => import("./search"),
+  neighbours: () => import("./neighbours"),
   start: () => import("./start"),
 };
 

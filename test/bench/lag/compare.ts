@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { tenths, thousandths } from "../figures";
 import type { LagCluster } from "./cluster";
 import { byName, RequestCounter } from "./counter";
-import { tenths, thousandths } from "./figures";
 import type { Strain } from "./ours";
 import { ours, PEERS, type Peer, peers } from "./peers";
 import { type Racer, type Rounds, type Runs, race, type WarmRuns } from "./race";

@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import type { GroupSample, LagSample, LagSource, PartitionSample } from "../../../src/core/contract/lag";
 import type { Session } from "../../../src/core/contract/system";
 import { openSession } from "../../../src/systems/kafka/session";
-import { median, tenths, timed } from "./figures";
+import { median, tenths, timed } from "../figures";
 import type { Row } from "./tool";
 
 // The answers to one command a line: what is measured is a process of its own, which has nothing else to do.

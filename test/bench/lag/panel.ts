@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 import { REPOSITORY } from "../../servers/folders";
 import { choices, frame, groupRows, rowsMessage } from "../../webview/example";
 import { Panels } from "../../webview/opened-panel";
-import { median, tenths } from "./figures";
+import { median, tenths } from "../figures";
 
 /** A panel with many groups, each of which changes with each refresh. Milliseconds of one refresh. */
 export interface PanelCost {

@@ -1,6 +1,6 @@
 import { daemonsIn } from "../../servers/process";
+import { median, tenths, timed } from "../figures";
 import type { LagCluster } from "./cluster";
-import { median, tenths, timed } from "./figures";
 import type { Refresh } from "./ours";
 import type { Peer } from "./peers";
 import { ProcessorMeter, type ProcessorTime } from "./processor";

@@ -3,7 +3,7 @@ import { python } from "../../interop/python";
 import type { RedisServer } from "../shared";
 import { Holder } from "./holder";
 
-const KAZOO = { folder: "python-kazoo-2.10.0", packages: ["kazoo==2.10.0"] };
+export const KAZOO = { folder: "python-kazoo-2.10.0", packages: ["kazoo==2.10.0"] };
 
 /** Starts a program that holds locks in ZooKeeper with kazoo. */
 export async function kazooHolder(port: number): Promise<Holder> {

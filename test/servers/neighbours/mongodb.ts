@@ -11,6 +11,9 @@ import type { Neighbour, Place } from "./neighbour";
 
 const NAME = "mongod";
 
+/** The client that tests and benchmarks compare with. */
+export const PYMONGO = { folder: "python-pymongo-4.20.3", packages: ["pymongo==4.20.3"] };
+
 export const mongodb: Neighbour = {
   id: "mongodb",
   title: "MongoDB",

@@ -40,7 +40,8 @@ function installed(): string {
 export interface RabbitOptions {
   /** the folder with its commands, for another version than the one that is installed */
   readonly bin?: string;
-  readonly plugins?: readonly string[];
+  /** true: with the memory and the pace of statistics that thousands of queues need */
+  readonly large?: boolean;
   /** further lines of rabbitmq.conf */
   readonly configuration?: readonly string[];
 }
@@ -93,21 +94,21 @@ function environment(dir: string, { epmd, node, bin }: Node): NodeJS.ProcessEnv 
 
 export async function startRabbit(place: Place, options: RabbitOptions = {}): Promise<void> {
   const { dir, port } = place;
-  const { bin = installed(), plugins = ["rabbitmq_management"], configuration = [] } = options;
+  const { bin = installed(), large = false, configuration = [] } = options;
   mkdirSync(dir, { recursive: true });
   const node = await chooseNode(place, bin);
   writeFileSync(fileOf(dir), JSON.stringify(node));
-  writeFileSync(join(dir, "enabled_plugins"), `[${plugins.join(",")}].\n`);
+  writeFileSync(join(dir, "enabled_plugins"), "[rabbitmq_management].\n");
   writeFileSync(
     join(dir, "rabbitmq.conf"),
     [
       `listeners.tcp.1 = 127.0.0.1:${node.amqp}`,
       "management.tcp.ip = 127.0.0.1",
       `management.tcp.port = ${port}`,
-      "vm_memory_high_watermark.absolute = 512MB",
+      `vm_memory_high_watermark.absolute = ${large ? "3GB" : "512MB"}`,
       "disk_free_limit.absolute = 10MB",
       // Milliseconds; the usual 5,000 are long for those who wait.
-      "collect_statistics_interval = 1000",
+      `collect_statistics_interval = ${large ? 5_000 : 1_000}`,
       ...configuration,
     ].join("\n"),
   );

@@ -9,7 +9,7 @@ import { parseDocument } from "../../../src/systems/mongodb/bson/parse";
 import { joinElements, stringValue } from "../../../src/systems/mongodb/bson/write";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { python, runPython } from "../../interop/python";
-import { tellMongodb } from "../../servers/neighbours/mongodb";
+import { PYMONGO, tellMongodb } from "../../servers/neighbours/mongodb";
 import { shopCommands } from "../../servers/neighbours/mongodb-shop";
 import type { OwnNeighbour } from "../../servers/neighbours/neighbour";
 import { keepsTheContract } from "../../support/contract";
@@ -17,7 +17,6 @@ import { NEVER, openSystem } from "../../support/session";
 import { describeMongodb, startReplicaSet } from "./own-server";
 
 const ROOT = root("p", "mongodb");
-const PYMONGO = { folder: "python-pymongo-4.20.3", packages: ["pymongo==4.20.3"] };
 
 const text = async (session: Session, address: Address): Promise<string> =>
   Buffer.from((await session.read(address, { offset: 0, length: 1e6 }, NEVER)).bytes).toString();

@@ -1,0 +1,149 @@
+import assert from "node:assert/strict";
+import { child, root } from "../../src/core/address";
+import type { System } from "../../src/core/contract/system";
+import { memcached } from "../../src/systems/memcached/system";
+import { mongodb } from "../../src/systems/mongodb/system";
+import { rabbitmq } from "../../src/systems/rabbitmq/system";
+import { zookeeper } from "../../src/systems/zookeeper/system";
+import { type PythonPackages, runPython } from "../interop/python";
+import { KAZOO } from "../servers/locks/python";
+import { memcached as memcachedServer, startMemcached, tellMemcached } from "../servers/neighbours/memcached";
+import { mongodb as mongodbServer, PYMONGO, tellMongodb } from "../servers/neighbours/mongodb";
+import { type Neighbour, type Place, startOwn } from "../servers/neighbours/neighbour";
+import { rabbitmqctl, rabbitmq as rabbitmqServer, startRabbit } from "../servers/neighbours/rabbitmq";
+import { callManagement } from "../servers/neighbours/rabbitmq-shop";
+import { curatorHolder, zookeeper as zookeeperServer } from "../servers/neighbours/zookeeper";
+import { NEVER, openSystem, using } from "../support/session";
+import { median, tenths, thousandths, timed } from "./figures";
+
+/** rows of a page, as in the settings */
+const PAGE = 500;
+
+/** A long list in one of the systems. */
+interface LongList {
+  readonly system: System;
+  readonly server: Neighbour;
+  /** below the connection */
+  readonly path: readonly string[];
+  readonly length: number;
+  fill(place: Place, length: number): Promise<void>;
+  /** Milliseconds until another client has connected and can show the beginning of the list. */
+  peer(place: Place): Promise<number>;
+}
+
+const LISTS: readonly LongList[] = [
+  {
+    system: memcached,
+    server: { ...memcachedServer, start: (place) => startMemcached(place, ["-m", "256"]) },
+    path: [],
+    length: 1_000_000,
+    async fill({ port }, length) {
+      const lines = Array.from({ length }, (_, at) => `set key-${at} 0 0 1 noreply\r\nx`);
+      await tellMemcached(port, lines);
+    },
+    // The list has no order, so whoever sorts it reads all of it.
+    peer: ({ port }) =>
+      inPython(KAZOO, "socket", [
+        `server = socket.create_connection(("127.0.0.1", ${port}))`,
+        'server.sendall(b"lru_crawler metadump all\\r\\n")',
+        'sorted(iter(server.makefile("rb").readline, b"END\\r\\n"))',
+      ]),
+  },
+  {
+    system: zookeeper,
+    server: zookeeperServer,
+    path: ["many"],
+    length: 100_000,
+    async fill(place, length) {
+      const holder = await curatorHolder(place);
+      try {
+        await holder.ask("fill", "create", "/many", "PERSISTENT", "");
+        await holder.ask("fill", "many", "/many", length);
+      } finally {
+        await holder.kill();
+      }
+    },
+    peer: ({ port }) =>
+      inPython(KAZOO, "kazoo.client", [
+        `client = kazoo.client.KazooClient("127.0.0.1:${port}"); client.start()`,
+        `names = sorted(client.get_children("/many"))[:${PAGE}]`,
+        '[stat.get() for stat in [client.exists_async("/many/" + name) for name in names]]',
+      ]),
+  },
+  {
+    system: rabbitmq,
+    server: { ...rabbitmqServer, start: (place) => startRabbit(place, { large: true }) },
+    path: ["/", "queues"],
+    length: 10_000,
+    async fill({ port }, length) {
+      for (let at = 0; at < length; at++) await callManagement(port, "PUT", `queues/%2F/q-${at}`, { durable: true });
+    },
+    peer: async ({ dir }) => (await timed(() => rabbitmqctl(dir, "list_queues", "name", "messages", "consumers"))).ms,
+  },
+  {
+    system: mongodb,
+    server: mongodbServer,
+    path: ["large", "many"],
+    length: 1_000_000,
+    async fill({ port }, length) {
+      for (let done = 0; done < length; done += PAGE) {
+        const documents = Array.from({ length: PAGE }, (_, at) => ({ order: `O-${done + at}`, total: at }));
+        await tellMongodb(port, "large", { insert: "many", documents });
+      }
+    },
+    peer: ({ port }) =>
+      inPython(PYMONGO, "pymongo", [
+        `list(pymongo.MongoClient("127.0.0.1", ${port}).large.many.find().sort("_id").limit(${PAGE}))`,
+      ]),
+  },
+];
+
+/** Milliseconds that these lines take, without the start of Python and the import. */
+async function inPython(packages: PythonPackages, module: string, lines: readonly string[]): Promise<number> {
+  const program = [
+    `import time, ${module}`,
+    "begin = time.perf_counter()",
+    ...lines,
+    "print(time.perf_counter() - begin)",
+  ];
+  return Number(await runPython(program.join("\n"), {}, packages)) * 1_000;
+}
+
+/** The first page of a long list in each system, on a new connection, in turn with a peer. Milliseconds; medians. */
+export async function run({ smoke }: { readonly smoke: boolean }): Promise<object> {
+  const results: Record<string, object> = {};
+  for (const list of LISTS) {
+    const length = smoke ? PAGE : list.length;
+    const server = await startOwn(list.server);
+    try {
+      await list.fill(server, length);
+      const rounds = [];
+      for (let left = smoke ? 1 : 5; left > 0; left--)
+        rounds.push({ ...(await firstPage(list, server)), peer: await list.peer(server) });
+      results[list.system.id] = {
+        length,
+        first: tenths(median(rounds.map(({ first }) => first))),
+        final: tenths(median(rounds.map(({ final }) => final))),
+        peer: tenths(median(rounds.map(({ peer }) => peer))),
+        ratio: thousandths(median(rounds.map(({ final, peer }) => final / peer))),
+      };
+    } finally {
+      await server.stop();
+    }
+  }
+  return results;
+}
+
+/** Milliseconds until the first rows are there, and until no scan changes them any more. */
+function firstPage({ system, server, path }: LongList, { port }: Place) {
+  const address = child(root("p", system.id), ...path);
+  const begin = performance.now();
+  return using(openSystem(system, system.id, server.connection(port), {}), async (session) => {
+    let page = await session.children(address, { limit: PAGE }, NEVER);
+    const first = performance.now() - begin;
+    assert.ok(page.nodes.length > 1, `${system.title} has no rows at first`);
+    while (page.partial?.state === "scanning")
+      page = await session.children(address, { limit: PAGE, resume: true }, NEVER);
+    return { first, final: performance.now() - begin };
+  });
+}
