@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import { cassandra, cassandraProblem } from "../servers/neighbours/cassandra";
 import { memcached } from "../servers/neighbours/memcached";
+import { mongodb, mongodbProblem } from "../servers/neighbours/mongodb";
 import { type Neighbour, type OwnNeighbour, startOwn } from "../servers/neighbours/neighbour";
 import { rabbitmq } from "../servers/neighbours/rabbitmq";
 import { zookeeper } from "../servers/neighbours/zookeeper";
@@ -10,7 +12,13 @@ import { LocksPanel } from "./locks-panel";
 
 // Systems beside Redis, Kafka and HDFS, with the example shop that `npm start -- --with` writes. Their features are those of the
 // first three, so that one system for each is enough here.
-const SHOWN: readonly Neighbour[] = [rabbitmq, memcached, zookeeper];
+const SHOWN: readonly Neighbour[] = [
+  rabbitmq,
+  memcached,
+  zookeeper,
+  ...(mongodbProblem() ? [] : [mongodb]),
+  ...(cassandraProblem() ? [] : [cassandra]),
+];
 
 describe("other systems in the workbench", function () {
   this.timeout(400_000);
@@ -46,6 +54,24 @@ describe("other systems in the workbench", function () {
     const znodes = await workbench.view("ZooKeeper", { alone: true });
     await znodes.expand("shop", "shop", "config");
     await znodes.find(["shop", "shop", "config", "区域"]);
+  });
+
+  it("show a document of MongoDB with every digit", async function () {
+    if (!SHOWN.includes(mongodb)) this.skip(); // no mongod, and no conda to install one
+    const view = await workbench.view("MongoDB", { alone: true });
+    await view.expand("shop", "shop", "customers");
+    await (await view.row("shop", "shop", "customers", "C-2001")).click();
+    await workbench.editorText("9007199254740993");
+    await workbench.screenshot("mongodb-dark");
+  });
+
+  it("show a row of Cassandra with its blob decoded", async function () {
+    if (!SHOWN.includes(cassandra)) this.skip(); // Cassandra itself does not run on this Java.
+    const view = await workbench.view("Cassandra", { alone: true });
+    await view.expand("shop", "shop", "products");
+    await (await view.row("shop", "shop", "products", "P-1002")).click();
+    await workbench.editorText('"weight"');
+    await workbench.screenshot("cassandra-dark");
   });
 
   it("show queues in Consumer Lag, the worst first", async () => {
