@@ -27,7 +27,7 @@ export interface Python {
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** Installs packages from PyPI into `.local`, once: in a venv, or beside a Python that has none to offer. */
+/** Installs packages from PyPI into `.local`, once. */
 export async function python({ folder, packages } = CLIENTS): Promise<Python> {
   const target = join(LOCAL, folder);
   const system = onPath("python3") ?? onPath("python");
@@ -50,16 +50,17 @@ export async function python({ folder, packages } = CLIENTS): Promise<Python> {
   return { command: system, env: { ...process.env, PYTHONPATH: path, PYTHONIOENCODING: "utf-8", PYTHONUTF8: "1" } };
 }
 
-/** The venv only lends its pip: packages that lie in a plain folder survive that the folder is moved. */
+/** A venv only lends its pip to a Python without one: packages that lie in a plain folder survive that the folder is moved. */
 async function install(system: string, packages: readonly string[], target: string, venv: string): Promise<void> {
-  const pip = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--target", target, ...packages];
+  const pip = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-compile"];
   const bin = join(venv, process.platform === "win32" ? "Scripts" : "bin", "python");
-  const own = await run(system, ["-m", "venv", venv]).then(
+  const hasPip = await run(system, ["-c", "import pip"]).then(
     () => true,
     () => false,
   );
   try {
-    await run(own ? bin : system, pip, { maxBuffer: 16 * 1024 * 1024 });
+    if (!hasPip) await run(system, ["-m", "venv", venv]);
+    await run(hasPip ? system : bin, [...pip, "--target", target, ...packages], { maxBuffer: 16 * 1024 * 1024 });
   } catch (cause) {
     const why = cause instanceof Error ? cause.message.trim().split("\n").at(-1) : "";
     throw new Error(`Python's packages cannot be installed (Debian: apt install python3-venv): ${why}`, { cause });

@@ -4,7 +4,7 @@ import { delimiter, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { java } from "../../scripts/programs.mjs";
 import { DEFAULT_USER, type HdfsPorts, SUPERUSER, writeConfiguration } from "./hdfs-configuration";
-import { fetchLibrary, type Library } from "./maven";
+import { fetchLibrary, type Library, QUICK_JVM } from "./maven";
 import { type Daemon, freePort, isListening, launch, running, stop, waitUntil } from "./process";
 import type { HdfsServer } from "./shared";
 
@@ -123,8 +123,7 @@ const ENCODING = ["-Dfile.encoding=UTF-8"];
 /** Java options for a fast start and little memory. */
 export const javaOptions = (heap: string): string[] => [
   `-Xmx${heap}`,
-  "-XX:+UseSerialGC",
-  "-XX:TieredStopAtLevel=1",
+  ...QUICK_JVM,
   ...ENCODING,
   "-Djava.net.preferIPv4Stack=true",
   // Hadoop's own scripts set this on Java 17. Without it, REST requests fail with 500.

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } 
 import { delimiter, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { java } from "../../scripts/programs.mjs";
-import { fetchLibrary } from "./maven";
+import { fetchLibrary, QUICK_JVM } from "./maven";
 
 const run = promisify(execFile);
 
@@ -37,7 +37,19 @@ export async function compileJava(libs: string, { name, folder, jars }: JavaSour
   mkdirSync(draft, { recursive: true });
   try {
     const classPath = jars.flatMap((at) => inFolder(at, ".jar")).join(delimiter);
-    await run(java(), ["-jar", compiler, "-17", "-nowarn", "-proc:none", "-cp", classPath, "-d", draft, ...sources]);
+    await run(java(), [
+      ...QUICK_JVM,
+      "-jar",
+      compiler,
+      "-17",
+      "-nowarn",
+      "-proc:none",
+      "-cp",
+      classPath,
+      "-d",
+      draft,
+      ...sources,
+    ]);
     renameSync(draft, target);
   } catch (error) {
     if (!existsSync(target)) throw new Error(`${name} does not compile: ${(error as { stderr?: string }).stderr}`);

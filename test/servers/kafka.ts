@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
 import { java } from "../../scripts/programs.mjs";
-import { fetchLibrary } from "./maven";
+import { fetchLibrary, QUICK_JVM } from "./maven";
 import { type Daemon, freePort, isListening, launch, running, stop, waitUntil } from "./process";
 import type { KafkaServer } from "./shared";
 
@@ -192,9 +192,4 @@ async function isReady(server: KafkaServer): Promise<boolean> {
 
 const env = { ...process.env, LC_ALL: process.platform === "darwin" ? "en_US.UTF-8" : "C.UTF-8" };
 
-const javaOptions = (heap: string): string[] => [
-  `-Xmx${heap}`,
-  "-XX:+UseSerialGC",
-  "-XX:TieredStopAtLevel=1",
-  "-Dfile.encoding=UTF-8",
-];
+const javaOptions = (heap: string): string[] => [`-Xmx${heap}`, ...QUICK_JVM, "-Dfile.encoding=UTF-8"];

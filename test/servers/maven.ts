@@ -7,6 +7,9 @@ import { oneAtATime } from "./start-lock";
 
 const run = promisify(execFile);
 
+/** Options for Maven and for what it fetches: these programs spend most of their time on starting. */
+export const QUICK_JVM: readonly string[] = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
+
 /** `groupId:artifactId:version` */
 export type Coordinate = `${string}:${string}:${string}`;
 
@@ -54,7 +57,8 @@ async function fetchInto(target: string, base: string, library: Library): Promis
 
 async function maven(args: readonly string[]): Promise<void> {
   const command = process.platform === "win32" ? "mvn.cmd" : "mvn";
-  const fetching = run(command, args, { maxBuffer: 64 * 1024 * 1024 });
+  const env = { MAVEN_OPTS: QUICK_JVM.join(" "), ...process.env };
+  const fetching = run(command, args, { env, maxBuffer: 64 * 1024 * 1024 });
   const end = () => fetching.child.kill();
   process.once("exit", end);
   try {

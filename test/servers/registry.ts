@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { java } from "../../scripts/programs.mjs";
-import { fetchLibrary } from "./maven";
+import { fetchLibrary, QUICK_JVM } from "./maven";
 import { isListening, launch, running, stop, waitUntil } from "./process";
 import type { RegistryPlace } from "./shared";
 
@@ -40,8 +40,7 @@ export async function startRegistry({ libs, dir, port, log }: RegistryStart): Pr
     throw new Error(`Port ${port} is in use: the schema registry cannot start there.`);
   const args = [
     "-Xmx256m",
-    "-XX:+UseSerialGC",
-    "-XX:TieredStopAtLevel=1",
+    ...QUICK_JVM,
     "-Dquarkus.http.host=localhost",
     `-Dquarkus.http.port=${port}`,
     "-jar",

@@ -2,7 +2,7 @@ import { delimiter, dirname, join } from "node:path";
 import { java } from "../../../scripts/programs.mjs";
 import { LIBS } from "../folders";
 import { compileJava } from "../java";
-import { fetchLibrary } from "../maven";
+import { fetchLibrary, QUICK_JVM } from "../maven";
 import type { KafkaServer } from "../shared";
 
 /** Jars that Kafka's command line tools do not need. */
@@ -19,7 +19,7 @@ export async function actorsProgram(kafka: KafkaServer): Promise<{ command: stri
   const classes = await compileJava(LIBS, { name: "kafka-actors", folder: __dirname, jars });
   const classPath = [classes, ...jars.map((folder) => join(folder, "*"))].join(delimiter);
   // A large heap costs less time than constant garbage collection.
-  const options = ["-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8"];
+  const options = ["-Xmx192m", ...QUICK_JVM, "-Dfile.encoding=UTF-8"];
   return {
     command: java(),
     // Answers go to stdout, so logs must not.

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } 
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { LIBS } from "../folders";
-import { fetchLibrary } from "../maven";
+import { fetchLibrary, QUICK_JVM } from "../maven";
 import type { RedisServer } from "../shared";
 import { Holder } from "./holder";
 
@@ -33,7 +33,7 @@ const SOURCES = ["LockHolder.java", "SpringLocks.java"].map((name) => join(__dir
 export async function redissonHolder(server: RedisServer): Promise<Holder> {
   const jars = join(await fetchLibrary(LIBS, LIBRARIES), "*");
   const classes = await compiled(jars);
-  const options = ["-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
+  const options = ["-Xmx128m", ...QUICK_JVM];
   return Holder.start(java(), [...options, "-cp", `${classes}${delimiter}${jars}`, "LockHolder", `${server.port}`]);
 }
 

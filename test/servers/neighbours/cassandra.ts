@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { Client, types } from "cassandra-driver";
 import { java, javaVersion } from "../../../scripts/programs.mjs";
-import { type Coordinate, fetchLibrary } from "../maven";
+import { type Coordinate, fetchLibrary, QUICK_JVM } from "../maven";
 import { freePort, isListening, launch, running, waitUntil } from "../process";
 import { DAY, numbers, ordersUntil, PRODUCTS, pick } from "../shop/catalogue";
 import type { Neighbour, Place } from "./neighbour";
@@ -90,8 +90,7 @@ const opened = (option: string, module: string, packages: readonly string[]): re
 
 const OPTIONS: readonly string[] = [
   "-Xmx256m",
-  "-XX:+UseSerialGC",
-  "-XX:TieredStopAtLevel=1",
+  ...QUICK_JVM,
   "-XX:ReservedCodeCacheSize=48m",
   "-XX:MaxDirectMemorySize=64m",
   "-Dcassandra-foreground=yes",

@@ -4,7 +4,7 @@ import { delimiter, join } from "node:path";
 import { java } from "../../../scripts/programs.mjs";
 import { compileJava } from "../java";
 import { Holder } from "../locks/holder";
-import { fetchLibrary } from "../maven";
+import { fetchLibrary, QUICK_JVM } from "../maven";
 import { launch, running, waitUntil } from "../process";
 import { CUSTOMERS, PRODUCTS } from "../shop/catalogue";
 import type { Neighbour, Place } from "./neighbour";
@@ -119,7 +119,7 @@ export async function tellZooKeeper(port: number, command: string): Promise<stri
   return Buffer.concat(await socket.toArray()).toString();
 }
 
-const JVM = ["-Xmx160m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8"];
+const JVM = ["-Xmx160m", ...QUICK_JVM, "-Dfile.encoding=UTF-8"];
 
 /** Starts a program that holds locks with Curator. @param session timeout of its sessions in milliseconds */
 export async function curatorHolder(place: Pick<Place, "libs" | "port">, session = SESSION): Promise<Holder> {

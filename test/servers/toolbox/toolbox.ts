@@ -6,6 +6,7 @@ import { java } from "../../../scripts/programs.mjs";
 import { LIBS } from "../folders";
 import { SUPERUSER } from "../hdfs-configuration";
 import { compileJava } from "../java";
+import { QUICK_JVM } from "../maven";
 import type { HdfsServer, KafkaServer } from "../shared";
 
 interface Tool {
@@ -53,7 +54,7 @@ class Toolbox {
       .filter((part) => basename(part) === "*")
       .map(dirname);
     const classes = await compileJava(LIBS, { name: "toolbox", folder: __dirname, jars });
-    const options = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8"];
+    const options = ["-Xmx512m", ...QUICK_JVM, "-Dfile.encoding=UTF-8"];
     const args = [...options, "-cp", [classes, classPath].join(delimiter), "Toolbox"];
     const LC_ALL = process.platform === "darwin" ? "en_US.UTF-8" : "C.UTF-8";
     return new Toolbox(spawn(java(), args, { env: { ...process.env, LC_ALL, HADOOP_USER_NAME: user } }));
