@@ -1,10 +1,12 @@
 // Runs the stages of `npm test` one after the other, then prints how many tests passed and failed.
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Cluster, startCluster } from "../servers/cluster";
 import { fillExamples } from "../servers/examples";
 import { SERVERS_VARIABLE } from "../servers/shared";
+import { installWorkbench } from "../workbench/install";
 import { audit } from "./audit";
 import { type Only, testFiles } from "./files";
 import { buildHostSuites } from "./host-suites";
@@ -30,9 +32,10 @@ async function single(name: string, ...command: string[]): Promise<Results> {
   return { [name]: code === 0 ? PASSED : failed(`exit code ${code}`) };
 }
 
-/** Tests that start all their servers themselves, then those that use the shared Kafka. The others use neither. */
+/** Two lanes of tests that start all their servers themselves, then those that use the shared Kafka. The others do neither. */
 const SERVER_LANES = [
-  /\b(older|outage|secured|start)\.servers/,
+  /^test.systems.(cassandra|memcached|mongodb|rabbitmq|zookeeper)/,
+  /\b(older|outage|secured|start|virgin)\.servers/,
   /^test.(systems.kafka|features.lag|interop.kafka|servers.shop.live-consumers\.)/,
 ];
 /** Tests that watch all servers. */
@@ -65,23 +68,25 @@ async function check(): Promise<Results> {
   return { ...types, ...panel, ...lint, "npm audit": await audit() };
 }
 
-/** Starts the cluster when the first stage needs it. All stages share it. */
+/** The cluster that all stages share. */
 class SharedCluster {
-  private cluster: Cluster | undefined;
+  private cluster: Promise<Cluster> | undefined;
+  private filled: Promise<unknown> | undefined;
   private readonly dir = mkdtempSync(join(tmpdir(), "cluster-observer-"));
 
+  /** Starts it, once. */
   async env(): Promise<Record<string, string>> {
-    if (!this.cluster) {
-      this.cluster = await startCluster({ dir: this.dir, libs: ".local/lib", ports: "free", progress: console.log });
-      await fillExamples(this.cluster, console.log);
-    }
-    const { redis, kafka, hdfs } = this.cluster;
+    this.cluster ??= startCluster({ dir: this.dir, libs: ".local/lib", ports: "free", progress: console.log });
+    const cluster = await this.cluster;
+    this.filled ??= fillExamples(cluster, console.log);
+    await this.filled;
+    const { redis, kafka, hdfs } = cluster;
     return { [SERVERS_VARIABLE]: JSON.stringify({ redis, kafka, hdfs }) };
   }
 
   async stop(): Promise<void> {
-    await this.cluster?.stop();
-    this.cluster = undefined;
+    // One that could not start has stopped its servers itself.
+    await (await this.cluster?.catch(() => undefined))?.stop();
     rmSync(this.dir, { recursive: true, force: true });
   }
 }
@@ -127,6 +132,12 @@ async function main(args: readonly string[]): Promise<number> {
   }
   let all: Results = {};
   try {
+    // Downloads and starts go on beside the first stages. What fails is reported by the stage that needs it.
+    if (names.length === 0)
+      cluster
+        .env()
+        .then(() => installWorkbench())
+        .catch(() => {});
     all = await single("build", NODE, "scripts/build.mjs");
     for (const stage of names.length === 0 ? STAGES : ALL_STAGES.filter((stage) => names.includes(stage))) {
       console.log(`\n=== ${stage}`);
