@@ -45,7 +45,7 @@ const FOR_ALL_TESTS = [
     name: "Chromium or Chrome",
     look: () => (findChromium() ? undefined : ""),
     // The font is for the pictures of the Chinese interface.
-    debian: "chromium fonts-wqy-microhei",
+    debian: "chromium-headless-shell fonts-wqy-microhei",
     brew: "google-chrome",
   },
 ];
@@ -185,7 +185,16 @@ function pythonProblem() {
   return spawnSync(python, ["-c", look]).status === 0 ? undefined : "pip is missing";
 }
 
-const CHROMIUMS = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome", "microsoft-edge"];
+/** The headless shell comes first: without the parts of a window, it needs less of the processor. */
+const CHROMIUMS = [
+  "chromium-headless-shell",
+  "chromium",
+  "chromium-browser",
+  "google-chrome",
+  "google-chrome-stable",
+  "chrome",
+  "microsoft-edge",
+];
 const MAC_APPLICATIONS = [
   "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
   "/Applications/Chromium.app/Contents/MacOS/Chromium",

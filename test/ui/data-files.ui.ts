@@ -21,6 +21,8 @@ describe("data files as tables", function () {
     writeFileSync(join(folder, "events.jsonl"), `${rows.join("\n")}\n`);
     const settings = { "workbench.editorAssociations": { "*.jsonl": "clusterObserver.table" } };
     workbench = await openWorkbench({ folder, settings });
+    // At its very first start, VS Code shows an extension's icon before it knows its editors.
+    await (await workbench.view("Profiles")).pane.getByText("Look on Localhost").waitFor();
   });
 
   afterEach(screenshotOnFailure(() => workbench));

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { packCopy } from "../support/vsix";
 import { openWorkbench } from "../workbench/browser";
 import { localSettings } from "./local-profile";
 
@@ -32,16 +31,7 @@ describe("looks", function () {
 
   it("high contrast, from the vsix", async () => {
     const work = mkdtempSync(join(tmpdir(), "cluster-observer-vsix-"));
-    const vsix = join(work, "cluster-observer.vsix");
-    const vsce = "node_modules/@vscode/vsce/vsce";
-    await promisify(execFile)(process.execPath, [
-      vsce,
-      "package",
-      "--no-dependencies",
-      "--no-rewrite-relative-links",
-      "--out",
-      vsix,
-    ]);
+    const vsix = await packCopy(work);
     const workbench = await openWorkbench({ settings: calm(), theme: "hc-dark", extension: vsix });
     try {
       for (const name of ["HDFS", "Redis", "Kafka"]) {

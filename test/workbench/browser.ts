@@ -17,6 +17,13 @@ const THEMES = {
   "hc-dark": "Default High Contrast",
 } as const;
 
+/** A window lives for a minute: optimising its code and collecting its garbage early would cost more than they save. */
+const SHORT_LIVED =
+  "--js-flags=--max-optimized-bytecode-size=0 --no-maglev --min-semi-space-size=32 --initial-old-space-size=256";
+
+/** The languages of our documents, and the themes. The other ninety take a fifth of each start. */
+const BUILT_IN = ["json", "log", "markdown-basics", "sql", "theme-defaults", "theme-seti", "xml"];
+
 export interface BrowserWorkbench {
   readonly settings?: Settings;
   /** settings of the machine on which the extensions run */
@@ -71,12 +78,17 @@ export async function openWorkbench(options: BrowserWorkbench = {}): Promise<Ope
     const port = await freePort();
     server = await startWorkbench({
       ...{ dir: scratch, port, extension, companion, folder, settings, locale, asksForTrust },
+      builtIn: BUILT_IN,
       idleLimit: 300,
     });
     browser = await chromium.launchPersistentContext(join(scratch, "chromium"), {
       ...chromiumStart,
       viewport: options.viewport ?? { width: 1280, height: 900 },
       locale: "en-US",
+      args: [...(chromiumStart.args ?? []), SHORT_LIVED],
+      // Animations would be drawn without a graphics card, and the server would compress 20 MB of script.
+      reducedMotion: "reduce",
+      extraHTTPHeaders: { "accept-encoding": "identity" },
       permissions: ["clipboard-read", "clipboard-write"],
     });
     // Playwright closes the browser when the process exits, and only then can the folder be deleted.

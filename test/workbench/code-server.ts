@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { isAlive, isListening, launch, signalGroup, stop, waitUntil } from "../servers/process";
@@ -16,6 +16,8 @@ export interface CodeServer {
   readonly locale?: string;
   /** a folder must be trusted by a person first, as on a desktop; every folder is, when absent */
   readonly asksForTrust?: boolean;
+  /** the only ones of VS Code's own extensions that are loaded; default: all */
+  readonly builtIn?: readonly string[];
   /** accepts `payload` in the address, which runs suites, and hides notifications */
   readonly smokeTestDriver?: boolean;
   /** seconds after which it ends without a window (more than 60); default: never */
@@ -47,6 +49,7 @@ export async function startCodeServer(installation: Installation, server: CodeSe
     ...(server.asksForTrust ? [] : ["--disable-workspace-trust"]),
     ...(server.locale ? ["--locale", server.locale] : []),
     ...(server.smokeTestDriver ? ["--vscode-option", "enable-smoke-test-driver"] : []),
+    ...(server.builtIn ? onlyBuiltIn(installation, server.builtIn, join(temporary, "built-in")) : []),
     ...(server.idleLimit ? ["--idle-timeout-seconds", `${server.idleLimit}`] : []),
   ];
   const daemon = await launch({ name: NAME, dir, command: installation.node, args, env: environment(temporary) });
@@ -81,6 +84,13 @@ export async function installVsix(installation: Installation, server: CodeServer
 function folders({ dir, userData, extensions }: CodeServer): string[] {
   mkdirSync(dir, { recursive: true });
   return ["--config", join(dir, "config.yaml"), "--user-data-dir", userData, "--extensions-dir", extensions];
+}
+
+/** Links some of VS Code's own extensions into a new folder, and returns the options that name it. */
+function onlyBuiltIn({ builtIn }: Installation, names: readonly string[], folder: string): string[] {
+  mkdirSync(folder);
+  for (const name of names) symlinkSync(join(builtIn, name), join(folder, name), "dir");
+  return ["--vscode-option", `builtin-extensions-dir=${folder}`];
 }
 
 async function answers(url: string): Promise<boolean> {

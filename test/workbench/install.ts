@@ -7,6 +7,8 @@ import { isAlive } from "../servers/process";
 export interface Installation {
   readonly node: string;
   readonly entry: string;
+  /** the folder with VS Code's own extensions */
+  readonly builtIn: string;
 }
 
 export interface Install {
@@ -43,7 +45,11 @@ export async function installWorkbench(options: Install = {}): Promise<Installat
     }
     log?.(`The workbench is installed (${Math.round((Date.now() - started) / 1000)} s)`);
   }
-  return { node: findNode(dir), entry: join(dir, "node_modules/code-server/out/node/entry.js") };
+  return {
+    node: findNode(dir),
+    entry: join(dir, "node_modules/code-server/out/node/entry.js"),
+    builtIn: join(dir, VSCODE, "extensions"),
+  };
 }
 
 /** Whether the installation was made by this version of the recipe. */

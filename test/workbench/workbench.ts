@@ -21,6 +21,8 @@ export interface WorkbenchStart {
   readonly locale?: string;
   /** whether VS Code asks if a folder is trusted; default: every folder is trusted */
   readonly asksForTrust?: boolean;
+  /** the only ones of VS Code's own extensions that are loaded; default: all */
+  readonly builtIn?: readonly string[];
   readonly smokeTestDriver?: boolean;
   /** seconds without a window after which it ends; default: never */
   readonly idleLimit?: number;
@@ -34,12 +36,12 @@ export interface RunningWorkbench extends RunningCodeServer {
 
 /** Starts VS Code for a browser with an extension. Resolves when its page can be opened. */
 export async function startWorkbench(start: WorkbenchStart): Promise<RunningWorkbench> {
-  const { port, folder, locale, asksForTrust, smokeTestDriver, idleLimit, signal, log } = start;
+  const { port, folder, locale, asksForTrust, builtIn, smokeTestDriver, idleLimit, signal, log } = start;
   const dir = resolve(start.dir);
   const installation = await installWorkbench({ signal, log });
   const userData = join(dir, "user-data");
   const extensions = join(dir, "extensions");
-  const server = { dir, port, userData, extensions, locale, asksForTrust, smokeTestDriver, idleLimit };
+  const server = { dir, port, userData, extensions, locale, asksForTrust, builtIn, smokeTestDriver, idleLimit };
   writeSettings(userData, start.settings ?? {});
   if (locale) writeLanguagePack(userData, locale);
   forgetExtensions(extensions);
