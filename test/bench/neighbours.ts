@@ -72,7 +72,7 @@ const LISTS: readonly LongList[] = [
   },
   {
     system: rabbitmq,
-    server: { ...rabbitmqServer, start: (place) => startRabbit(place, { large: true }) },
+    server: { ...rabbitmqServer, start: (place) => startRabbit(place, { memory: "3GB" }) },
     path: ["/", "queues"],
     length: 10_000,
     async fill({ port }, length) {

@@ -40,8 +40,8 @@ function installed(): string {
 export interface RabbitOptions {
   /** the folder with its commands, for another version than the one that is installed */
   readonly bin?: string;
-  /** true: with the memory and the pace of statistics that thousands of queues need */
-  readonly large?: boolean;
+  /** from which on it blocks publishers: `3GB` */
+  readonly memory?: string;
   /** further lines of rabbitmq.conf */
   readonly configuration?: readonly string[];
 }
@@ -94,7 +94,7 @@ function environment(dir: string, { epmd, node, bin }: Node): NodeJS.ProcessEnv 
 
 export async function startRabbit(place: Place, options: RabbitOptions = {}): Promise<void> {
   const { dir, port } = place;
-  const { bin = installed(), large = false, configuration = [] } = options;
+  const { bin = installed(), memory = "512MB", configuration = [] } = options;
   mkdirSync(dir, { recursive: true });
   const node = await chooseNode(place, bin);
   writeFileSync(fileOf(dir), JSON.stringify(node));
@@ -105,10 +105,8 @@ export async function startRabbit(place: Place, options: RabbitOptions = {}): Pr
       `listeners.tcp.1 = 127.0.0.1:${node.amqp}`,
       "management.tcp.ip = 127.0.0.1",
       `management.tcp.port = ${port}`,
-      `vm_memory_high_watermark.absolute = ${large ? "3GB" : "512MB"}`,
+      `vm_memory_high_watermark.absolute = ${memory}`,
       "disk_free_limit.absolute = 10MB",
-      // Milliseconds; the usual 5,000 are long for those who wait.
-      `collect_statistics_interval = ${large ? 5_000 : 1_000}`,
       ...configuration,
     ].join("\n"),
   );

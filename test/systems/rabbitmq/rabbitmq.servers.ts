@@ -22,6 +22,8 @@ for (const version of [undefined, "4.2.5"]) {
       authority.sign("localhost");
       const tlsPort = await freePort();
       const configuration = [
+        // Milliseconds: new counts come sooner than with the usual 5,000, but the server then tells most rates as 0.
+        "collect_statistics_interval = 1000",
         `listeners.ssl.1 = 127.0.0.1:${await freePort()}`,
         "management.ssl.ip = 127.0.0.1",
         `management.ssl.port = ${tlsPort}`,
