@@ -1,6 +1,8 @@
 import { isReadable, utf8 } from "../../core/bytes";
 import type { DecodedThing, Decoding, ValueDecoder } from "../../core/contract/decoding";
-import type { Decoded } from "../../core/decoded";
+import { TimeSlice } from "../../core/deadline";
+import { type Decoded, Tagged } from "../../core/decoded";
+import { decodedLine } from "../../core/decoded-json";
 import { english, render, type Text } from "../../core/text";
 import { problemText } from "../../decoders/decoding-text";
 import { namedSchema } from "../../decoders/schemas/wire-format";
@@ -68,3 +70,40 @@ export const formatText = ({ format, chosen }: Decoding): string =>
 /** Why a value could not be decoded: one line for each decoder that was tried. */
 export const problemLines = ({ problems = [] }: Decoding): readonly string[] =>
   problems.map((problem) => render(problemText(problem), english()));
+
+/** A binary field of a row or document, marked with its format; undefined if its bytes mean nothing that is known. */
+export function decodedField(decoding: Decoding): Decoded | undefined {
+  const { format, value, schema } = decoding;
+  if (format.join() === "bytes") return undefined;
+  return new Tagged(formatText(decoding) + (schema ? ` ${schema.name}` : ""), value);
+}
+
+/** characters of JSON that the values of one document are decoded to, before the others are left as bytes */
+const DECODED_MOST = 8 * 1024 * 1024;
+
+/**
+ * Decodes the values of one document, one after the other, until they are more than it can show. The budget of a single
+ * value is not enough: a thousand compressed ones, each within it, would fill the memory together.
+ */
+export class DocumentDecoder {
+  private left = DECODED_MOST;
+  private last: Promise<unknown> = Promise.resolve();
+  private readonly slice = new TimeSlice();
+
+  constructor(
+    private readonly decoder: ValueDecoder,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /** Rejects only when the signal is aborted. */
+  decode(bytes: Uint8Array, thing: DecodedThing): Promise<Decoding> {
+    const next = this.last.then(async () => {
+      if (this.slice.isOver) await this.slice.next(this.signal);
+      const decoding = await (this.left > 0 ? this.decoder : UNDECODED).decode(bytes, thing, this.signal);
+      if (!isAsWritten(decoding)) this.left -= decodedLine(decoding.value, this.left).length;
+      return decoding;
+    });
+    this.last = next;
+    return next;
+  }
+}

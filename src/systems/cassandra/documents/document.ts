@@ -1,11 +1,11 @@
 import type { Address } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { Preview, Range } from "../../../core/contract/system";
-import { type Decoded, Tagged } from "../../../core/decoded";
+import type { Decoded } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
 import { nothingAt } from "../../../core/failure";
 import { count, text } from "../../../core/text";
-import { formatText } from "../../kit/decoded-value";
+import { DocumentDecoder, decodedField } from "../../kit/decoded-value";
 import { partOfBytes, readPiece } from "../../kit/document-part";
 import { ANSWER_MOST, tooLarge } from "../client/failures";
 import type { Cell } from "../client/frames";
@@ -62,18 +62,16 @@ export async function readRows(
   const where = whereOf(columns, partition, row);
   const selected = { keyspace, table, columns: all.map(({ name }) => quoted(name)), where };
   const isRow = row !== undefined || !columns.clustering.length;
+  const blobs = range.decoded && decoder && new DocumentDecoder(decoder, signal);
   let hasBytes = false;
 
   /** What a blob means, marked with its format; the bytes where it is none that is known. */
   const decodeBlob = async (bytes: Uint8Array, column: string): Promise<Decoded> => {
-    if (!range.decoded || !decoder) {
+    if (!blobs) {
       hasBytes ||= bytes.length > 0;
       return bytes;
     }
-    const decoding = await decoder.decode(bytes, { name: `${keyspace}.${table}.${column}`, role: "value" }, signal);
-    const { format, value, schema } = decoding;
-    if (format.at(-1) === "bytes" || (format.length === 1 && format[0] === "text")) return value;
-    return new Tagged(formatText(decoding) + (schema ? ` ${schema.name}` : ""), value);
+    return decodedField(await blobs.decode(bytes, { name: `${keyspace}.${table}.${column}`, role: "value" })) ?? bytes;
   };
   const rowOf = async (cells: readonly Cell[]): Promise<Decoded> =>
     new Map(

@@ -1,11 +1,11 @@
-import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { EditInput } from "../../../core/contract/edit";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
 import { Failure, hasCode } from "../../../core/failure";
 import { count, text } from "../../../core/text";
+import { DocumentDecoder, UNDECODED } from "../../kit/decoded-value";
 import { checked, unsure } from "../../kit/edits";
-import { assertLends, queueAt, type RabbitEditContext, type RabbitEditKind, returning } from "./context";
+import { assertLends, queueAt, type RabbitEditKind, returning } from "./context";
 
 const MOST = 1_000;
 
@@ -50,7 +50,8 @@ export const peeking: RabbitEditKind = {
           });
         const list = Array.isArray(messages) ? messages : [];
         const ended = endedBy(deliveryLimit, list);
-        const shown = await Promise.all(list.map((message: Decoded) => messageOf(message, name, now)));
+        const decoder = new DocumentDecoder(now.decoder ?? UNDECODED, now.signal);
+        const shown = await Promise.all(list.map((message: Decoded) => messageOf(message, name, decoder)));
         return {
           done: [
             text("Messages of {0} that were put back: {1}.", shownName, count(list.length - ended)),
@@ -87,26 +88,15 @@ function endedBy(limit: number | undefined, messages: readonly Decoded[]): numbe
 }
 
 /** The message with its payload decoded, and without what only counts for the API. */
-async function messageOf(message: Decoded, queue: string, { decoder, signal }: RabbitEditContext): Promise<Decoded> {
+async function messageOf(message: Decoded, queue: string, decoder: DocumentDecoder): Promise<Decoded> {
   if (!(message instanceof Map)) return message;
   const fields: ReadonlyMap<Decoded, Decoded> = message;
-  const { payload, format } = await payloadOf(fields, queue, decoder, signal);
+  const written = String(fields.get("payload") ?? "");
+  const bytes = Buffer.from(written, fields.get("payload_encoding") === "base64" ? "base64" : "utf8");
+  const { value, format } = await decoder.decode(bytes, { name: queue, role: "value" });
   const kept = ["exchange", "routing_key", "redelivered", "properties"].map((name): [Decoded, Decoded] => [
     name,
     fields.get(name) ?? null,
   ]);
-  return new Map<Decoded, Decoded>([...kept, ["format", format], ["payload", payload]]);
-}
-
-async function payloadOf(
-  fields: ReadonlyMap<Decoded, Decoded>,
-  queue: string,
-  decoder: ValueDecoder | undefined,
-  signal: AbortSignal,
-): Promise<{ readonly payload: Decoded; readonly format: string }> {
-  const written = String(fields.get("payload") ?? "");
-  const bytes = Buffer.from(written, fields.get("payload_encoding") === "base64" ? "base64" : "utf8");
-  if (!decoder) return { payload: bytes, format: "bytes" };
-  const { value, format } = await decoder.decode(bytes, { name: queue, role: "value" }, signal);
-  return { payload: value, format: format.join(" > ") };
+  return new Map<Decoded, Decoded>([...kept, ["format", format.join(" > ")], ["payload", value]]);
 }

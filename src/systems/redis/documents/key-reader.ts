@@ -1,6 +1,7 @@
 import { isReadable } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import { isFailure } from "../../../core/failure";
+import { DocumentDecoder } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { aboutKey, type Command } from "../allowed";
 import { answerIn, ask, type Deployment } from "../client/deployment";
@@ -11,6 +12,7 @@ import { decodedMemberJson, memberJson, type Pair, pairsJson, readableJson } fro
 export class KeyReader {
   /** whether the document contains binary members, undecoded */
   hasBinaryMembers = false;
+  private readonly decoder?: DocumentDecoder;
 
   /** @param decoder decodes binary members; absent: the document shows their exact bytes */
   constructor(
@@ -18,8 +20,10 @@ export class KeyReader {
     private readonly db: number,
     readonly key: Buffer,
     private readonly signal: AbortSignal,
-    private readonly decoder?: ValueDecoder,
-  ) {}
+    decoder?: ValueDecoder,
+  ) {
+    this.decoder = decoder && new DocumentDecoder(decoder, signal);
+  }
 
   /** A member as JSON. */
   async member(bytes: Uint8Array): Promise<string> {
@@ -27,7 +31,7 @@ export class KeyReader {
       this.hasBinaryMembers ||= !isReadable(bytes);
       return memberJson(bytes);
     }
-    return decodedMemberJson(bytes, await this.decoder.decode(bytes, keyValue(this.key), this.signal));
+    return decodedMemberJson(bytes, await this.decoder.decode(bytes, keyValue(this.key)));
   }
 
   members(all: readonly Uint8Array[]): Promise<readonly string[]> {
