@@ -146,7 +146,7 @@ async function* rights(subject: TestedConnection, testRun: TestRun): AsyncGenera
 /** Number of servers that are tested in parallel, since each silent one takes a whole timeout. */
 const AT_ONCE = 8;
 
-const NO_NODES: Fact = { label: text("Nodes"), value: text("none apart from those above") };
+const NO_NODES: Fact = { label: text("Nodes"), value: text("no others to test") };
 
 async function* testFurtherServers(
   subject: TestedConnection,

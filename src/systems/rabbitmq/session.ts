@@ -113,7 +113,8 @@ export const openSession: System["open"] = async (connection, context, signal) =
   }
   const reluctance = (contents: number) =>
     contents > FEW ? text("Each document is a request to the server: {0}", contents) : undefined;
-  return { ...session, search: new WalkSearch(session, { reluctance }) };
+  const unsearched = text("Messages are not searched: reading them would mark them as redelivered.");
+  return { ...session, search: new WalkSearch(session, { reluctance, unsearched }) };
 };
 
 /** RabbitMQ answers 401 also to a known user without the permission. */

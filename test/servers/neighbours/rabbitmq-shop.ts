@@ -101,7 +101,10 @@ export async function fillShop({ dir, port }: Place): Promise<void> {
     channel.publish("orders", "order.created", message, options);
   }
   for (const { id } of PRODUCTS)
-    channel.publish("pictures", "", Buffer.concat([PNG, Buffer.from(id)]), { headers: { format: "png", product: id } });
+    channel.publish("pictures", "", Buffer.concat([PNG, Buffer.from(id)]), {
+      persistent: true,
+      headers: { format: "png", product: id },
+    });
   await channel.waitForConfirms();
   // The bank has refused a few payments.
   for (let refused = 0; refused < 5; ) {

@@ -1,15 +1,17 @@
 import assert from "node:assert/strict";
 import { child, formatAddress, parseAddress } from "../../../src/core/address";
 import type { GroupSample } from "../../../src/core/contract/lag";
+import type { SearchStep } from "../../../src/core/contract/search";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
 import { matcher } from "../../../src/core/matcher";
 import { LagJudge } from "../../../src/features/lag/monitor";
+import { filterOf } from "../../../src/features/search/filter";
 import type { OwnNeighbour } from "../../servers/neighbours/neighbour";
 import { rabbitmqctl } from "../../servers/neighbours/rabbitmq";
 import { callManagement } from "../../servers/neighbours/rabbitmq-shop";
 import { keepsTheContract } from "../../support/contract";
-import { facts, NEVER } from "../../support/session";
+import { facts, NEVER, say } from "../../support/session";
 import { eventually } from "../../workbench/eventually";
 import { connected } from "./connected";
 import { allRows, document, opened, queueAt, rowText, TOP } from "./opened";
@@ -204,6 +206,18 @@ export function browses(server: () => OwnNeighbour): void {
       const address = session.lag?.groupAddress(id);
       assert.ok(address && (await session.find(address, NEVER)), id);
     }
+  });
+
+  it("finds queues by their arguments, and says that their messages were not searched", async () => {
+    const request = { filter: filterOf({ text: "x-dead-letter-routing-key" }), limit: 100 };
+    const found: (string | undefined)[] = [];
+    let step: SearchStep | undefined;
+    do {
+      step = await session.search?.search(child(shop, "queues"), { ...request, cursor: step?.cursor }, NEVER);
+      found.push(...(step?.hits ?? []).map(({ address }) => address.path.at(-1)));
+    } while (step?.cursor);
+    assert.deepEqual([found, step?.state], [["payments"], "paused"]);
+    assert.match(say(step?.why), /^Messages are not searched/);
   });
 
   it("has left no trace: no message was taken, and no connection was made", async () => {

@@ -33,6 +33,8 @@ export interface WalkOptions {
   readonly folders?: number;
   /** Whether a row's document only repeats those of the rows below it, which are read instead. */
   readonly repeats?: (node: Node) => boolean;
+  /** Says what the server holds that is in no document, so that no search is complete. */
+  readonly unsearched?: Text;
 }
 
 /**
@@ -116,7 +118,7 @@ class Walk {
     const isOver = this.isOver && !this.hits.length;
     const problem = this.problems.size
       ? text("Not everything could be read: {0}", count(this.problems.size))
-      : undefined;
+      : this.options.unsearched;
     const reason = why ?? (isOver ? problem : undefined);
     return {
       hits,
@@ -240,6 +242,8 @@ class Walk {
         this.readable.readBytes += content.bytes - before;
         if (read && !content.isDone) return;
         this.readable.read++;
+        // More may have been written since the names were counted.
+        this.readable.count = Math.max(this.readable.count, this.readable.read);
         this.contents.splice(this.contents.indexOf(content), 1);
       }),
     );
