@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 describe("npm run bench", function () {
   this.timeout(600_000);
 
-  // Not "decode": installing what it is compared with takes a minute, and each of its parts has tests of its own.
+  // Not "decode" and "neighbours": installing and starting what they need takes a minute, and their parts have tests of their own.
   for (const name of ["redis", "hdfs", "kafka", "lag", "locks", "search"]) {
     it(`${name} --smoke prints its figures as JSON`, async () => {
       const args = ["scripts/bench.mjs", name, "--smoke"];
