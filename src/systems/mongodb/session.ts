@@ -1,5 +1,6 @@
 import { type Address, root } from "../../core/address";
 import { shown } from "../../core/bytes";
+import type { ValueDecoder } from "../../core/contract/decoding";
 import type { EditSource } from "../../core/contract/edit";
 import type {
   Connection,
@@ -49,7 +50,7 @@ export async function openSession(connection: Connection, context: SessionContex
     log: context.sent,
     timeout: context.timeout,
   };
-  const session = new MongodbSession(connection, options);
+  const session = new MongodbSession(connection, options, context.decoder?.());
   try {
     await session.check(signal);
     return session;
@@ -72,11 +73,12 @@ class MongodbSession implements Session {
   constructor(
     private readonly connection: Connection,
     options: Omit<ClientOptions, "permit" | "writes">,
+    readonly decoder: ValueDecoder | undefined,
   ) {
     this.location = options.location;
     this.client = new Client({ ...options, permit: allowLooking, writes: false });
     this.queries = new Queries(this.client, options.timeout);
-    this.documents = new Documents(this.queries, connection.profile.access === "edit");
+    this.documents = new Documents(this.queries, connection.profile.access === "edit", decoder);
     this.edits = mongodbEdits(this.queries, connection.profile.access, options);
   }
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { type Address, child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Node, Session } from "../../../src/core/contract/system";
@@ -13,7 +14,7 @@ import { PYMONGO, tellMongodb } from "../../servers/neighbours/mongodb";
 import { shopCommands } from "../../servers/neighbours/mongodb-shop";
 import type { OwnNeighbour } from "../../servers/neighbours/neighbour";
 import { keepsTheContract } from "../../support/contract";
-import { NEVER, openSystem } from "../../support/session";
+import { NEVER, openSystem, using } from "../../support/session";
 import { describeMongodb, startReplicaSet } from "./own-server";
 
 const ROOT = root("p", "mongodb");
@@ -113,6 +114,32 @@ describeMongodb("a real MongoDB", () => {
     );
     await assert.rejects(text(session, child(ROOT, "shop", "nothing")), { code: "notFound" });
     await assert.rejects(text(session, child(ROOT, "shop", "orders", "O-1")), { code: "notFound" });
+  });
+
+  it("decodes binary fields by their bytes or by a rule, and lets only the exact document be saved", async () => {
+    const packed = gzipSync('{"a":1}').toString("base64");
+    const unknown = 'BinData(0, "/9j/4A==")';
+    const fields = `body: BinData(0, "${packed}"), lines: [{ mark: ${unknown} }], photo: ${unknown}`;
+    await tell("packed", insert("notes", `{ _id: "a", ${fields} }`, `{ _id: "b", photo: ${unknown} }`));
+    const rules = { "packed.notes.lines.mark": "hex" };
+    const values = { url: `mongodb://127.0.0.1:${server.port}` };
+    await using(openSystem(mongodb, "mongodb", values, { access: "edit", rules }), async (own) => {
+      const read = async (id: string, decoded: boolean) => {
+        const range = { offset: 0, length: 1e6, decoded };
+        const {
+          bytes,
+          decodable = false,
+          writable = false,
+        } = await own.read(child(ROOT, "packed", "notes", id), range, NEVER);
+        return { ...JSON.parse(Buffer.from(bytes).toString()), decodable, writable };
+      };
+      const [exact, decoded] = [await read("a", false), await read("a", true)];
+      assert.deepEqual([exact.body.$binary.base64, exact.decodable, exact.writable], [packed, true, true]);
+      assert.deepEqual(decoded.body, { "$gzip > json": { a: 1 } });
+      assert.deepEqual(decoded.lines, [{ mark: { $hex: "ffd8ffe0" } }]);
+      assert.deepEqual([decoded.photo, decoded.writable], [exact.photo, false]);
+      assert.equal((await read("b", false)).decodable, false);
+    });
   });
 
   it("shows the shop as a person looks for it", async () => {

@@ -12,16 +12,27 @@ const DEPTH_MOST = 250;
  */
 export const jsonOf = (document: Buffer): string => jsonOfValue({ type: TYPE.document, bytes: document });
 
-export function jsonOfValue({ type, bytes }: BsonValue): string {
+/** JSON that stands in place of values, by their offsets. */
+export type Replaced = ReadonlyMap<number, string>;
+
+export function jsonOfValue({ type, bytes }: BsonValue, replaced?: Replaced): string {
   const out: string[] = [];
-  write(type, bytes, 0, bytes.length, out, 0);
+  write(type, bytes, 0, bytes.length, out, 0, replaced);
   return out.join("");
 }
 
 /** Writes the value between two offsets. */
-function write(type: number, all: Buffer, begin: number, end: number, out: string[], depth: number): void {
+function write(
+  type: number,
+  all: Buffer,
+  begin: number,
+  end: number,
+  out: string[],
+  depth: number,
+  replaced?: Replaced,
+): void {
   if (type !== TYPE.document && type !== TYPE.array) {
-    out.push(scalar(type, all, begin, end, depth));
+    out.push(replaced?.get(begin) ?? scalar(type, all, begin, end, depth));
     return;
   }
   if (depth > DEPTH_MOST) throw damaged();
@@ -31,7 +42,7 @@ function write(type: number, all: Buffer, begin: number, end: number, out: strin
     if (out.length > 4 * VALUES_MOST) throw tooManyValues();
     out.push(before);
     if (isDocument) out.push(JSON.stringify(all.toString("utf8", name, from - 1)), ":");
-    write(inner, all, from, to, out, depth + 1);
+    write(inner, all, from, to, out, depth + 1, replaced);
     before = ",";
   });
   if (before !== ",") out.push(before);

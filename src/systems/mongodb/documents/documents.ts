@@ -1,22 +1,27 @@
 import { shown } from "../../../core/bytes";
+import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { Preview, Range } from "../../../core/contract/system";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { layOutJson } from "../../../core/json-layout";
 import { text } from "../../../core/text";
+import { DocumentDecoder, UNDECODED } from "../../kit/decoded-value";
 import { partOfBytes } from "../../kit/document-part";
 import { RecentCache } from "../../kit/recent-cache";
-import { textIn, valueAt } from "../bson/elements";
-import { jsonOf } from "../bson/json";
+import { TYPE, textIn, valueAt } from "../bson/elements";
+import { jsonOfValue, type Replaced } from "../bson/json";
 import { parseDocument } from "../bson/parse";
 import { documentOf } from "../bson/write";
 import { type CollectionName, keyOf, type Queries } from "../client/queries";
 import { type DocumentTarget, fullName, isCollection, isDocument, notADocument, type Target } from "../tree/target";
+import { decodeFields } from "./binary-fields";
 import { idText, parseId } from "./id";
 
 interface Written {
   readonly bytes: Uint8Array;
   /** true: the text says everything, so that it can be saved */
   readonly isExact: boolean;
+  /** true: it shows the bytes of fields that could be decoded */
+  readonly decodable?: boolean;
 }
 
 /** bytes of a text that can be saved: it is compared and sent as a whole */
@@ -38,6 +43,7 @@ export class Documents {
   constructor(
     private readonly queries: Queries,
     private readonly mayEdit: boolean,
+    private readonly decoder: ValueDecoder = UNDECODED,
   ) {}
 
   async read(
@@ -46,15 +52,21 @@ export class Documents {
     range: Range,
     signal: AbortSignal,
   ): Promise<Preview> {
-    const key = keyOf(target?.db, target?.collection, target?.id);
+    const { decoded = false } = range;
+    const key = `${decoded} ${keyOf(target?.db, target?.collection, target?.id)}`;
     const known = part || range.offset > 0 ? this.written.get(key) : undefined;
-    const document = known ?? (await this.write(target, signal));
+    const document = known ?? (await this.write(target, decoded, signal));
     const preview = partOfBytes(document.bytes, part, range);
     const isWhole = preview.bytes.length === document.bytes.length;
     // Only documents with several parts are kept.
     if (isWhole) this.written.clear();
     else this.written.set(key, document);
-    return { ...preview, language: "json", ...(isWhole && document.isExact ? { writable: true } : {}) };
+    return {
+      ...preview,
+      language: "json",
+      ...(isWhole && document.isExact ? { writable: true } : {}),
+      ...(document.decodable ? { decodable: true } : {}),
+    };
   }
 
   /** A search reads each document right after the page that lists it: these answer once, for a moment. */
@@ -74,17 +86,23 @@ export class Documents {
     return performance.now() < until ? found : undefined;
   }
 
-  private async write(target: Target | undefined, signal: AbortSignal): Promise<Written> {
+  private async write(target: Target | undefined, decoded: boolean, signal: AbortSignal): Promise<Written> {
     if (isCollection(target)) return { bytes: laidOut(await describe(this.queries, target, signal)), isExact: false };
     if (!isDocument(target)) throw notADocument();
     const document = this.takeListed(target) ?? (await findDocument(this.queries, target, signal));
+    const fields = await decodeFields(document, fullName(target), new DocumentDecoder(this.decoder, signal));
+    if (decoded) return { bytes: laidOut(document, fields), isExact: false };
     const bytes = laidOut(document);
-    return { bytes, isExact: this.mayEdit && bytes.length <= SAVED_MOST && isExact(document, bytes) };
+    return {
+      bytes,
+      decodable: fields.size > 0,
+      isExact: this.mayEdit && bytes.length <= SAVED_MOST && isExact(document, bytes),
+    };
   }
 }
 
-export const laidOut = (document: Buffer): Buffer =>
-  Buffer.concat([layOutJson(Buffer.from(jsonOf(document))), Buffer.from("\n")]);
+export const laidOut = (bytes: Buffer, replaced?: Replaced): Buffer =>
+  Buffer.concat([layOutJson(Buffer.from(jsonOfValue({ type: TYPE.document, bytes }, replaced))), Buffer.from("\n")]);
 
 /** False for what JSON cannot say: text that is not UTF-8, or a field that is really called `$oid`. */
 function isExact(document: Buffer, written: Buffer): boolean {
