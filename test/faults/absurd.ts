@@ -25,6 +25,8 @@ export interface Absurd {
 const BOMB = gzipSync(Buffer.alloc(200 * 1024 * 1024, " "));
 const GB2 = 2 ** 31 - 1;
 const MANY = 10_000_000;
+/** an answer of SCAN, up to its names */
+const CURSOR = "*2\r\n$1\r\n0\r\n";
 
 /** Writes as fast as the other side reads, until it has gone or `times` are over. */
 async function pour(to: Writable, chunk: Buffer | string, times = Number.POSITIVE_INFINITY): Promise<void> {
@@ -80,8 +82,8 @@ const row = (n: number): string =>
   `{"pathSuffix":"f${n}","type":"FILE","length":1,"owner":"o","group":"g","permission":"644","modificationTime":1,"replication":1,"blockSize":1},`;
 
 export const ABSURD: readonly Absurd[] = [
-  redisSays("a length of 2 GB", `$${GB2}\r\n`, "x", GB2),
-  redisSays("10 million children", `*${MANY}\r\n`, "$4\r\nname\r\n", MANY),
+  redisSays("a length of 2 GB", `${CURSOR}*1\r\n$${GB2}\r\n`, "x", GB2),
+  redisSays("10 million children", `${CURSOR}*${MANY}\r\n`, "$4\r\nname\r\n", MANY),
   { ...redisSays("deep nesting", "", "*1\r\n", 1_000_000), codes: ["protocol"] },
   {
     fault: "a length of 2 GB",

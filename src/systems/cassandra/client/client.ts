@@ -210,10 +210,11 @@ class Link {
     const length = head.readUInt32BE(5);
     const stranger = protocolIn(head);
     if (stranger) throw new Failure(explainFault(stranger, this.dialled));
-    // An answer has the highest bit of its version set.
-    if (((head[0] ?? 0) & 0x80) === 0) throw unexpectedAnswer(this.dialled);
+    // An answer has the highest bit of its version set, and no opcode is higher than this one.
+    const [version = 0, flags = 0, , , opcode = 0] = head;
+    if ((version & 0x80) === 0 || opcode > ANSWERS.authSuccess) throw unexpectedAnswer(this.dialled);
     if (length > ANSWER_MOST) throw tooLarge(length);
-    return { opcode: head[4] ?? 0, body: contentOf(head[1] ?? 0, await this.take(length)) };
+    return { opcode, body: contentOf(flags, await this.take(length)) };
   }
 
   private async take(length: number): Promise<Buffer> {

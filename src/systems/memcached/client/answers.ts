@@ -8,8 +8,8 @@ const LINE_MOST = 65_536;
 /** bytes to skip that take less time than a new connection */
 const SKIPPED_MOST = 65_536;
 const LINE_END = 0x0a;
-/** what no line of Memcached has: another server may send it and then wait */
-const BINARY = /[^\t\r\x20-\xff]/;
+/** what no line of Memcached begins with or has: another server may send it and then wait */
+const BINARY = /^[\x80-\xff]|[^\t\r\x20-\xff]/;
 const EMPTY = Buffer.alloc(0);
 
 /** The answers that arrive at a socket, one after the other. Reads no more than it is asked for. */
@@ -38,7 +38,7 @@ export class Answers {
       const found = more.indexOf(LINE_END);
       end = found < 0 ? -1 : before.length + found;
       this.rest = before.length ? Buffer.concat([before, more]) : more;
-      if (end < 0 && BINARY.test(more.toString("latin1"))) throw this.refusal(this.rest.toString("latin1"));
+      if (end < 0 && BINARY.test(this.rest.toString("latin1"))) throw this.refusal(this.rest.toString("latin1"));
     }
     const line = this.rest.toString("latin1", 0, end < 0 ? undefined : end).replace(/\r$/, "");
     if (end < 0) throw this.refusal(line);
