@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import type { EndOfCall } from "../../../core/contract/sent";
 import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
 import { type DialledServer, explainFault } from "../../kit/network-failure";
 import { joined } from "../../kit/recent-cache";
 import { allowLooking } from "../allowed";
@@ -64,6 +65,11 @@ export class Dump {
         const lines = this.takeLines(least);
         if (lines.length) return lines;
         if (this.isWhole) return undefined;
+        // The list is ASCII: what begins otherwise may never end its line.
+        if ((this.chunks[0]?.[0] ?? 0) > 0x7f) {
+          this.close();
+          throw new Failure({ code: "protocol", what: text("{0} gave an unexpected answer.", this.server.server) });
+        }
         if (this.socket.destroyed) {
           this.isClosed = true;
           throw new Failure(explainFault("closed", this.server));

@@ -8,7 +8,7 @@ import { explainFault } from "../../kit/network-failure";
 import { allowLooking, type Command, type Permit } from "../allowed";
 import { failureOf, portFix } from "./failures";
 import { GuardedRedis, RequestLog } from "./guarded";
-import { isReply, type Reply, type Scanned, scanIn } from "./replies";
+import { isReply, LINES_MOST, type Reply, type Scanned, scanIn } from "./replies";
 import { ScanAnswer } from "./scan-answer";
 import { FIELDS } from "./servers";
 
@@ -38,8 +38,6 @@ export type Outcome = Reply | Failure;
 
 /** Largest answer in bytes, so that it cannot fill the memory of the editor. */
 export const REPLY_MOST = 64 * 1024 * 1024;
-/** Largest number of lines in an answer: many small values need ten times their size, and block the event loop. */
-const LINES_MOST = 2_000_000;
 const LINE_END = 0x0a;
 
 /**

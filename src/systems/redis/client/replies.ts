@@ -2,6 +2,9 @@ import { clip, shown } from "../../../core/bytes";
 import { Failure, type FailureCode, isFailure } from "../../../core/failure";
 import { type Message, type Text, text, verbatim } from "../../../core/text";
 
+/** Largest number of lines in an answer: many small values need ten times their size, and block the event loop. */
+export const LINES_MOST = 2_000_000;
+
 /** An answer of a server. Whole numbers are text, so that all 64 bits are kept. */
 export type Reply = Buffer | string | null | readonly Reply[];
 

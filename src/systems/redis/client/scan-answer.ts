@@ -1,4 +1,6 @@
-import { type Scanned, unexpected } from "./replies";
+import { Failure } from "../../../core/failure";
+import { count, text } from "../../../core/text";
+import { LINES_MOST, type Scanned, unexpected } from "./replies";
 
 const [LINE_END, RETURN, MINUS, ZERO, NINE, DOLLAR, STAR] = [0x0a, 0x0d, 0x2d, 0x30, 0x39, 0x24, 0x2a];
 /** digits of a length; longer ones are not of this protocol */
@@ -63,6 +65,11 @@ export class ScanAnswer {
     if (!/^\d{1,20}$/.test(cursor)) throw unexpected("a cursor");
     const names = this.length(end + 2, STAR);
     if (names < 0) return false;
+    // Each name has two lines.
+    if (this.value * 2 > LINES_MOST) {
+      const what = text("An answer of {0} has more than {1} lines; it was not read.", "SCAN", count(LINES_MOST));
+      throw new Failure({ code: "tooLarge", what, fix: text("“redis-cli --scan” shows such names.") });
+    }
     this.cursor = cursor;
     this.names = this.value;
     this.at = names;
