@@ -56,6 +56,8 @@ export function activateSearch(context: FeatureContext): ActiveFeature & { reado
       title: l10n.t("Find Everywhere"),
       prompt: l10n.t("What to look for in topics, keys and files"),
       placeHolder: "O-700596",
+      // The id may have to be copied from somewhere first.
+      ignoreFocusOut: true,
       value: selected.includes("\n") ? "" : selected,
     });
     const places = wanted && (await choosePlaces(services, profile, []));
