@@ -58,6 +58,7 @@ describe("an answer of SCAN", () => {
       "*99999999999999\r\n",
     ])
       assert.throws(() => new ScanAnswer().push(Buffer.from(odd)), { code: "protocol" }, odd);
-    assert.equal(new ScanAnswer().push(Buffer.from("*2\r\n$1\r\n0\r\n*2000000000\r\n")), undefined);
+    assert.equal(new ScanAnswer().push(Buffer.from("*2\r\n$1\r\n0\r\n*1000000\r\n")), undefined);
+    assert.throws(() => new ScanAnswer().push(Buffer.from("*2\r\n$1\r\n0\r\n*2000000000\r\n")), { code: "tooLarge" });
   });
 });
