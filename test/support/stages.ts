@@ -35,7 +35,7 @@ async function single(name: string, ...command: string[]): Promise<Results> {
 /** Two lanes of tests that start all their servers themselves, then those that use the shared Kafka. The others do neither. */
 const SERVER_LANES = [
   /^test.systems.(cassandra|memcached|mongodb|rabbitmq|zookeeper)/,
-  /\b(older|outage|secured|start|virgin)\.servers/,
+  /\b(older|outage|secured|start|virgin)\.servers|^test.(features|systems.redis).locks/,
   /^test.(systems.kafka|features.lag|interop.kafka|servers.shop.live-consumers\.)/,
 ];
 /** Tests that watch all servers. */
@@ -45,7 +45,7 @@ const UI_LANES = [
   /^test.ui.(decoding|first-look|hdfs-data|kafka-edits|lag|looks|search|trees)\./,
   /^test.(webview|ui.(access|links|locks|saving|usage)\.)/,
 ];
-const UNIT_LANES = [/^test.systems/];
+const UNIT_LANES = [/^test.systems.(hdfs|kafka|kit|redis)/];
 
 /** Tests that watch all servers run last and alone. */
 async function withServers(only: Only, env: Record<string, string>): Promise<Results> {
