@@ -108,8 +108,8 @@ describe("searching in the workbench", function () {
     await workbench.runCommand("Cluster Observer: Find Everywhere…");
     await workbench.quickInput.asks("Find Everywhere");
     await workbench.quickInput.answer(ORDER);
-    await workbench.quickInput.asks("Find Everywhere");
-    await workbench.page.keyboard.press("Enter");
+    await workbench.quickInput.says("payments");
+    await workbench.quickInput.accept();
     // This Redis would count reading as a use, so that it is not done unasked.
     await panel.frame.getByText("Names were searched. Reading").waitFor();
     await panel.frame.getByRole("button", { name: "Continue: redis › 0" }).click();

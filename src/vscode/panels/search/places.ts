@@ -29,7 +29,13 @@ export async function choosePlaces(
     address,
   }));
   const another = { label: l10n.t("Another Place…") };
-  const options = { canPickMany: true as const, title: l10n.t("Find Everywhere"), placeHolder: l10n.t("Where?") };
+  const options = {
+    canPickMany: true as const,
+    title: l10n.t("Find Everywhere"),
+    placeHolder: l10n.t("Where?"),
+    // An open panel takes the focus back a moment after the box before this one has closed.
+    ignoreFocusOut: true,
+  };
   const picked = await window.showQuickPick<PlaceItem>([...items, another], options);
   const places = picked?.flatMap(({ address }) => address ?? []);
   if (!picked?.includes(another)) return places?.length ? places : undefined;
