@@ -6,6 +6,7 @@ import { kafka } from "../../src/systems/kafka/system";
 import { kafkaTool, startKafka, stopKafka } from "../servers/kafka";
 import { freePort } from "../servers/process";
 import type { KafkaServer } from "../servers/shared";
+import { median, tenths, timed } from "./figures";
 
 const TOP = join(dirname(__filename), "..", "..");
 const TOPIC = "bench";
@@ -48,9 +49,9 @@ export async function run({ smoke }: { readonly smoke: boolean }): Promise<Kafka
     return {
       messages,
       last: LAST,
-      session: round(session),
-      page: round(page),
-      consoleConsumer: round(consoleConsumer.ms),
+      session: tenths(session),
+      page: tenths(page),
+      consoleConsumer: tenths(consoleConsumer.ms),
       throwawayConsumer,
       ratio,
       aim: { ratio: AIM, met: ratio <= AIM },
@@ -108,7 +109,7 @@ async function throwaway(server: KafkaServer, messages: number): Promise<KafkaBe
     }).finally(() => clearTimeout(late));
   });
   const leave = await timed(() => consumer.disconnect());
-  return { read: round(read.ms), leave: round(leave.ms) };
+  return { read: tenths(read.ms), leave: tenths(leave.ms) };
 }
 
 async function ours(server: KafkaServer) {
@@ -140,7 +141,7 @@ async function ours(server: KafkaServer) {
     for (let run = 0; run < 9; run++) {
       times.push((await timed(() => session.children(partition, { limit: LAST }, signal))).ms);
     }
-    return { session: first.ms, page: times.sort((a, b) => a - b)[4] ?? 0, values: valuesOf(page) };
+    return { session: first.ms, page: median(times), values: valuesOf(page) };
   } finally {
     await session.close();
   }
@@ -156,11 +157,3 @@ function compare(rows: readonly string[], printed: readonly string[]): void {
   const same = printed.every((value, at) => value.startsWith((rows[at] ?? "?").replace(/…$/, "")));
   if (rows.length !== LAST || printed.length !== LAST || !same) throw new Error("Other records than the tool's");
 }
-
-async function timed<T>(call: () => Promise<T>): Promise<{ readonly ms: number; readonly result: T }> {
-  const begin = performance.now();
-  const result = await call();
-  return { ms: performance.now() - begin, result };
-}
-
-const round = (ms: number): number => Math.round(ms * 10) / 10;

@@ -27,7 +27,7 @@ export function pieceOf<T>(
   return left > 0 && last !== undefined ? { items: piece, next: keyOf(last), left } : { items: piece };
 }
 
-/** The order of names that does not depend on a language. */
+/** Compares by code units, whatever the language, as Kafka's own tools do. */
 export const compareNames = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
 
 export function filtered<T>(items: readonly T[], filter: string | undefined, nameOf: (item: T) => string) {
