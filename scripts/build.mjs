@@ -18,6 +18,7 @@ const lazy = {
       .map((name) => [name, `src/systems/${name}/session.ts`])
       .filter(([, file]) => existsSync(join(top, file))),
   ),
+  access: "src/connections/access.ts",
   "data-view": "src/vscode/data/data-view.ts",
   decode: "src/decoders/decode.ts",
   "open-table": "src/decoders/open-table.ts",

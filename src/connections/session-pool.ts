@@ -8,6 +8,7 @@ import { getOrCreate } from "../core/group-by";
 import { remembered, withoutSecrets } from "../core/known-secrets";
 import { Listeners } from "../core/listeners";
 import { type Text, text, type Verbatim, verbatim } from "../core/text";
+import type { ConnectionAccess } from "./access";
 
 export type ConnectionState =
   | { readonly state: "closed" }
@@ -24,6 +25,7 @@ export interface SessionHost {
   log(line: string): void;
   /** Decodes values by the rules of a profile. */
   readonly decoder?: (profile: string, registry?: SchemaRegistry) => ValueDecoder;
+  readonly loadKerberos?: () => unknown;
   /** Called before anything is sent. Throws a failure where the connection may not be opened. */
   assertAllowed?(connection: Connection): void;
 }
@@ -142,7 +144,7 @@ export class SessionPool {
     this.setState(entry, { state: "connecting" });
     const begin = performance.now();
     try {
-      const context = this.context(entry, system);
+      const context = this.context(entry, system, await this.access(entry, system));
       const session = await this.within(1, entry, entry.closing.signal, (signal) => {
         const opening = system.open(connection, context, signal);
         // A session that opens after the timeout is closed, so that no socket is left.
@@ -163,12 +165,20 @@ export class SessionPool {
     }
   }
 
-  private context(entry: Entry, system: System): SessionContext {
+  private async access({ connection, closing }: Entry, system: System): Promise<ConnectionAccess> {
+    const { createAccess } = await import("./access");
+    const storedSecret = async (field: string) => remembered(await this.host.secret(system, connection, field));
+    return createAccess(connection, { ...this.host, storedSecret }, closing.signal);
+  }
+
+  private context(entry: Entry, system: System, { dialer, credentials }: ConnectionAccess): SessionContext {
     const { host } = this;
     const { connection, key: name } = entry;
     const { decoder } = host;
     return {
-      secret: async (field) => remembered(await host.secret(system, connection, field)),
+      dial: dialer.dial,
+      credentials,
+      secret: async (field) => remembered(await credentials.secret(field)),
       timeout: () => host.timeout(),
       setting: (setting, fallback) => host.setting(system.id, setting, fallback),
       log: (line) => this.log(`${name}: ${line}`),

@@ -33,6 +33,8 @@ export interface FailureParts {
   readonly fix?: Text;
   /** true: a change was sent, and it is unknown whether the server has made or will keep it */
   readonly unconfirmed?: boolean;
+  /** the field of the connection to correct, which Test Connection offers to edit */
+  readonly field?: string;
   readonly cause?: unknown;
 }
 
@@ -45,9 +47,10 @@ export class Failure extends Error implements FailureParts {
   readonly why?: Text;
   readonly fix?: Text;
   readonly unconfirmed: boolean;
+  readonly field?: string;
   readonly [BRAND] = true;
 
-  constructor({ code, cause, unconfirmed = false, ...said }: FailureParts) {
+  constructor({ code, cause, field, unconfirmed = false, ...said }: FailureParts) {
     const reader = english();
     const what = textWithoutSecrets(said.what);
     const why = said.why && textWithoutSecrets(said.why);
@@ -61,6 +64,7 @@ export class Failure extends Error implements FailureParts {
     this.what = what;
     this.why = why;
     this.fix = fix;
+    this.field = field;
     this.unconfirmed = unconfirmed;
   }
 }

@@ -1,6 +1,7 @@
 import { root } from "../../src/core/address";
 import type { Session } from "../../src/core/contract/system";
 import { openSession } from "../../src/systems/hdfs/session";
+import { sessionContext } from "../support/session";
 import { median, tenths } from "./figures";
 
 /** Times in milliseconds, memory in MB. */
@@ -31,13 +32,7 @@ async function open(url: string): Promise<Session> {
     system: "hdfs",
     values: { url },
   } as const;
-  const context = {
-    secret: async () => undefined,
-    timeout: () => 60_000,
-    setting: <T>(_: string, fallback: T) => fallback,
-    lost: () => {},
-    log: () => {},
-  };
+  const context = sessionContext(connection.values, { timeout: 60_000 });
   return openSession(connection, context, NEVER);
 }
 

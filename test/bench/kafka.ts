@@ -6,6 +6,7 @@ import type { KafkaServer } from "../../dev/servers/shared";
 import { child, root } from "../../src/core/address";
 import type { Page } from "../../src/core/contract/system";
 import { kafka } from "../../src/systems/kafka/system";
+import { sessionContext } from "../support/session";
 import { median, tenths, timed } from "./figures";
 
 const TOP = join(dirname(__filename), "..", "..");
@@ -119,13 +120,7 @@ async function ours(server: KafkaServer) {
     system: "kafka",
     values: { brokers: server.brokers },
   } as const;
-  const context = {
-    secret: async () => undefined,
-    timeout: () => 10_000,
-    setting: <T>(_: string, fallback: T) => fallback,
-    lost: () => {},
-    log: () => {},
-  };
+  const context = sessionContext(connection.values, { timeout: 10_000 });
   const { signal } = new AbortController();
   const partition = child(root("bench", "kafka"), "topics", TOPIC, "0");
   // The code is loaded before: in the extension it is a bundle that is read once.

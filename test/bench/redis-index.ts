@@ -2,6 +2,7 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { child, root } from "../../src/core/address";
 import { isComplete } from "../../src/core/coverage";
 import { openSession } from "../../src/systems/redis/session";
+import { sessionContext } from "../support/session";
 import { tenths } from "./figures";
 
 /** One complete index of database 0, as the tree asks for it. Times in milliseconds, memory in MB. */
@@ -36,16 +37,8 @@ async function main(url = ""): Promise<Indexing> {
     system: "redis",
     values: { url },
   } as const;
-  const settings: Readonly<Record<string, unknown>> = { scanLimit: Number.MAX_SAFE_INTEGER };
-  const context = {
-    secret: async () => undefined,
-    timeout: () => 60_000,
-    setting: <T>(name: string, fallback: T): T => (settings[name] as T | undefined) ?? fallback,
-    lost: (reason: unknown) => {
-      throw reason;
-    },
-    log: () => {},
-  };
+  const settings = { scanLimit: Number.MAX_SAFE_INTEGER };
+  const context = sessionContext(connection.values, { timeout: 60_000, settings });
   const parent = child(root("bench", "redis"), "0");
   const before = used();
   const begin = performance.now();

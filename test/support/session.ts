@@ -1,7 +1,8 @@
 import { setMaxListeners } from "node:events";
+import { createAccess } from "../../src/connections/access";
 import type { SchemaRegistry } from "../../src/core/contract/decoding";
 import type { SentLog } from "../../src/core/contract/sent";
-import type { Access, Fact, Session, System, Values } from "../../src/core/contract/system";
+import type { Access, Fact, Session, SessionContext, System, Values } from "../../src/core/contract/system";
 import { english, render, type Text } from "../../src/core/text";
 import { createDecoder } from "../../src/decoders/decode";
 import type { DecodeRules } from "../../src/decoders/rule";
@@ -21,27 +22,29 @@ export interface SessionOptions {
   readonly signal?: AbortSignal;
   /** access of the profile, default "observe" */
   readonly access?: Access;
+  readonly loadKerberos?: () => unknown;
   /** of `decode` */
   readonly rules?: DecodeRules;
 }
 
 /** Opens a session of the profile `p` as the pool does. The caller closes it. */
 export function openSystem(system: Pick<System, "open">, id: string, values: Values, options: SessionOptions) {
-  const {
-    timeout = 10_000,
-    secrets = {},
-    settings = {},
-    lost,
-    log,
-    sent,
-    signal = NEVER,
-    access = "observe",
-    rules,
-  } = options;
+  const { signal = NEVER, access = "observe" } = options;
   const connection = { profile: { id: "p", name: "P", access }, name: id, system: id, values } as const;
-  const context = {
-    secret: async (field: string) => secrets[field],
-    timeout: typeof timeout === "function" ? timeout : () => timeout,
+  return system.open(connection, sessionContext(values, options), signal);
+}
+
+/** What the pool would provide to a connection with these fields. */
+export function sessionContext(values: Values = {}, options: SessionOptions = {}): SessionContext {
+  const { timeout: given = 10_000, secrets = {}, settings = {}, lost, log, sent, rules, loadKerberos } = options;
+  const timeout = typeof given === "function" ? given : () => given;
+  const storedSecret = async (field: string) => secrets[field];
+  const { dialer, credentials } = createAccess({ values }, { storedSecret, timeout, loadKerberos }, NEVER);
+  return {
+    dial: dialer.dial,
+    secret: credentials.secret,
+    credentials,
+    timeout,
     setting: <T>(name: string, fallback: T): T => {
       const value = settings[name];
       return typeof value === typeof fallback ? (value as T) : fallback;
@@ -51,7 +54,6 @@ export function openSystem(system: Pick<System, "open">, id: string, values: Val
     sent,
     decoder: (registry?: SchemaRegistry) => createDecoder({ registry, rules }),
   };
-  return system.open(connection, context, signal);
 }
 
 /** Runs `use` with a session and closes it, also after a failure. */

@@ -1,15 +1,45 @@
+import type { Socket } from "node:net";
 import type { Text } from "../text";
 
-/** One server that a connection leads to, with all that it takes to connect without the system's own client. */
-export interface Server {
-  /** "Redis", "Kafka's broker 2", "The DataNode": what kind of server it is */
-  readonly role: Text;
+/**
+ * Opens a socket over the route of a connection, and completes the TLS handshake if there is one. The signal applies until
+ * then; afterwards the caller destroys the socket. Problems with the route or the certificate files reject with a `Failure`,
+ * those with the destination with Node's error codes (see `requestFailure`).
+ */
+export type Dial = (destination: Destination, signal: AbortSignal) => Promise<Socket>;
+
+export interface Destination {
+  /** resolved at the far end of the route */
   readonly host: string;
   readonly port: number;
   /** path of a Unix socket, in place of host and port */
   readonly socket?: string;
-  /** absent: no TLS. Paths of PEM files as they stand in the profile. */
-  readonly tls?: { readonly serverName?: string; readonly ca?: string; readonly cert?: string; readonly key?: string };
+  /** absent: no TLS */
+  readonly tls?: TlsSettings;
+  /** the host before a host map replaced it, which the certificate must name unless `tls.serverName` is set */
+  readonly originalHost?: string;
+  /** true: the server speaks HTTP, so the editor's proxy applies if the connection has no route of its own */
+  readonly isHttp?: boolean;
+}
+
+/** The TLS fields of a connection. Files are paths as written in the profile; their passwords are secrets. */
+export interface TlsSettings {
+  readonly serverName?: string;
+  readonly ca?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  readonly keyStore?: string;
+  readonly trustStore?: string;
+  /** false: the authority is checked, but not the name */
+  readonly verifyHostname?: boolean;
+  /** true: `ca` replaces the public authorities; absent: it adds to them */
+  readonly trustsOnlyCa?: boolean;
+}
+
+/** One server that a connection leads to, with all that it takes to connect without the system's own client. */
+export interface Server extends Destination {
+  /** "Redis", "Kafka's broker 2", "The DataNode": what kind of server it is */
+  readonly role: Text;
   /** as the server announced it, where the profile's map leads elsewhere */
   readonly announced?: string;
   /** the fields of the connection that fix problems with this server */

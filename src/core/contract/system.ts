@@ -1,13 +1,14 @@
 import type { Address } from "../address";
 import type { Text } from "../text";
 import type { Coverage } from "./coverage";
+import type { MachineCredentials } from "./credentials";
 import type { DecodedThing, SchemaRegistry, SchemaText, ValueDecoder } from "./decoding";
 import type { Edit, EditSource } from "./edit";
 import type { LagSource, LagTarget } from "./lag";
 import type { LockSource, LockTarget } from "./locks";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
-import type { Server } from "./server";
+import type { Dial, Server } from "./server";
 import type { UsageSource } from "./usage";
 
 /**
@@ -89,6 +90,10 @@ export interface Field {
   readonly options?: readonly string[];
   /** asked by the wizard only when the user wants to see all fields */
   readonly advanced?: boolean;
+  /** another name that the settings may use; `values` has the field under `name` */
+  readonly alias?: string;
+  /** true: it can run programs, so only the user's own settings may set it */
+  readonly userOnly?: boolean;
 }
 
 /** Its description is `setting.<system>.<name>` in package.nls*.json. */
@@ -131,8 +136,14 @@ export interface Connection {
 
 /** What the session pool provides to a session. */
 export interface SessionContext {
-  /** The secret of a field of type "secret", or undefined. Never logged, never part of an error. */
+  /** the only way to open a socket */
+  readonly dial: Dial;
+  /**
+   * The secret of a field of type "secret", or undefined. Never logged, never part of an error. Call it at each login:
+   * if the connection has the field `<field>Command`, that command runs again.
+   */
   secret(field: string): Promise<string | undefined>;
+  readonly credentials: MachineCredentials;
   /** milliseconds that one call to the server may take */
   readonly timeout: () => number;
   /** A setting of the system, without the prefix `clusterObserver.<system>.`, read when it is needed. */

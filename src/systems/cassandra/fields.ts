@@ -1,7 +1,7 @@
 import type { ConnectionSchema } from "../../core/contract/system";
 import { LOCK_CONVENTIONS, lockSettingsProblem } from "../../core/lock-settings";
 import { text } from "../../core/text";
-import { declareServers, serverList } from "../kit/fields";
+import { declareServers, serverList } from "../kit/connection/declare-servers";
 
 export const servers = serverList(
   "servers",

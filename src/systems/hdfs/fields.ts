@@ -1,6 +1,9 @@
 import type { ConnectionSchema } from "../../core/contract/system";
 import { text } from "../../core/text";
-import { CA_FIELD, checkHostMap, formatHostPort } from "../kit/fields";
+import { PASSWORD_COMMAND_FIELD, TOKEN_COMMAND_FIELD } from "../kit/connection/login-fields";
+import { ROUTE_FIELDS } from "../kit/connection/route-fields";
+import { TLS_FIELDS } from "../kit/connection/tls-fields";
+import { checkHostMap, formatHostPort } from "../kit/fields";
 import { isWebAddress, urlCompleter } from "../kit/web-address";
 import { endpointsIn, parseEndpoint } from "./client/endpoint";
 import { nameNodes } from "./client/servers";
@@ -59,7 +62,10 @@ export const connectionSchema: ConnectionSchema = {
       help: text("For a cluster with Kerberos: the token from “hdfs fetchdt --print” or GETDELEGATIONTOKEN."),
       advanced: true,
     },
-    CA_FIELD,
+    PASSWORD_COMMAND_FIELD,
+    TOKEN_COMMAND_FIELD,
+    ...TLS_FIELDS,
+    ...ROUTE_FIELDS,
   ],
   servers: nameNodes,
   localhost: { port: 9870, values: { url: "http://localhost:9870" } },

@@ -1,15 +1,10 @@
 import type { ConnectionSchema, Values } from "../../core/contract/system";
 import { text } from "../../core/text";
-import {
-  CA_FIELD,
-  CLIENT_CERTIFICATE_FIELDS,
-  checkHostMap,
-  checkTls,
-  type FieldProblem,
-  serverList,
-  textOf,
-  tlsOf,
-} from "../kit/fields";
+import { serverList } from "../kit/connection/declare-servers";
+import { PASSWORD_COMMAND_FIELD, TOKEN_COMMAND_FIELD } from "../kit/connection/login-fields";
+import { ROUTE_FIELDS } from "../kit/connection/route-fields";
+import { checkTls, TLS_FIELDS, tlsOf } from "../kit/connection/tls-fields";
+import { checkHostMap, type FieldProblem, textOf } from "../kit/fields";
 import { checkRegistry, registryAddress, registryEndpoint, registryFields } from "./registry/address";
 
 export const MECHANISMS = ["plain", "scram-sha-256", "scram-sha-512", "oauthbearer"] as const;
@@ -30,6 +25,7 @@ export const connectionSchema: ConnectionSchema = {
     brokers.field,
     {
       name: "ssl",
+      alias: "tls",
       type: "boolean",
       label: text("TLS"),
       help: text("Whether the brokers use TLS on these ports (SSL or SASL_SSL in Kafka's terms)."),
@@ -66,8 +62,10 @@ export const connectionSchema: ConnectionSchema = {
       placeholder: "kafka:9092",
       advanced: true,
     },
-    CA_FIELD,
-    ...CLIENT_CERTIFICATE_FIELDS,
+    PASSWORD_COMMAND_FIELD,
+    TOKEN_COMMAND_FIELD,
+    ...TLS_FIELDS,
+    ...ROUTE_FIELDS,
     ...registryFields,
   ],
   localhost: brokers.localhost,

@@ -1,17 +1,11 @@
 import type { System, Values } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
-import {
-  CA_FIELD,
-  CLIENT_CERTIFICATE_FIELDS,
-  checkTls,
-  completeHostPort,
-  formatHostPort,
-  type HostPort,
-  LOGIN_FIELDS,
-  SERVER_NAME_FIELD,
-  tlsOf,
-} from "./fields";
+import { HOST_MAP_FIELD } from "./connection/host-map";
+import { LOGIN_FIELDS } from "./connection/login-fields";
+import { ROUTE_FIELDS } from "./connection/route-fields";
+import { checkTls, TLS_FIELDS, tlsOf } from "./connection/tls-fields";
+import { completeHostPort, formatHostPort, type HostPort } from "./fields";
 
 export interface Origin extends HostPort {
   readonly protocol: "http:" | "https:";
@@ -71,9 +65,9 @@ export function oneWebServer(field: string, title: string, port: number, help: T
         complete: urlCompleter(port),
       },
       ...LOGIN_FIELDS,
-      CA_FIELD,
-      ...CLIENT_CERTIFICATE_FIELDS,
-      SERVER_NAME_FIELD,
+      HOST_MAP_FIELD,
+      ...TLS_FIELDS,
+      ...ROUTE_FIELDS,
     ],
     localhost: { port, values: { [field]: example } },
     endpoint(values) {

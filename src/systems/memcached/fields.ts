@@ -1,5 +1,5 @@
 import type { ConnectionSchema } from "../../core/contract/system";
-import { oneServer } from "../kit/fields";
+import { oneServer } from "../kit/connection/declare-servers";
 
 export const server = oneServer("server", "Memcached", 11211);
 

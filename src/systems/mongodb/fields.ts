@@ -1,6 +1,6 @@
 import type { ConnectionSchema } from "../../core/contract/system";
 import { text } from "../../core/text";
-import { declareServers } from "../kit/fields";
+import { declareServers } from "../kit/connection/declare-servers";
 import { urlField, withTls } from "./client/location";
 
 const declared = declareServers("MongoDB", urlField);

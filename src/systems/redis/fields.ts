@@ -1,7 +1,10 @@
 import type { ConnectionSchema, Field } from "../../core/contract/system";
 import { readLockSettings } from "../../core/lock-settings";
 import { text } from "../../core/text";
-import { CA_FIELD, CLIENT_CERTIFICATE_FIELDS, checkHostMap, checkTls, SERVER_NAME_FIELD } from "../kit/fields";
+import { PASSWORD_COMMAND_FIELD } from "../kit/connection/login-fields";
+import { ROUTE_FIELDS } from "../kit/connection/route-fields";
+import { checkTls, TLS_FIELDS } from "../kit/connection/tls-fields";
+import { checkHostMap } from "../kit/fields";
 import {
   checkSentinels,
   completeUrl,
@@ -44,12 +47,13 @@ const fields: readonly Field[] = [
     placeholder: ":",
     advanced: true,
   },
-  CA_FIELD,
-  ...CLIENT_CERTIFICATE_FIELDS,
-  SERVER_NAME_FIELD,
+  PASSWORD_COMMAND_FIELD,
+  ...TLS_FIELDS,
+  ...ROUTE_FIELDS,
   ...sentinelFields,
   {
     name: "natMap",
+    alias: "hostMap",
     type: "map",
     label: text("Node address mapping"),
     help: text(

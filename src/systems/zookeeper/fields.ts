@@ -1,6 +1,7 @@
 import type { ConnectionSchema, Field, Values } from "../../core/contract/system";
 import { text } from "../../core/text";
-import { declareServers, type FieldProblem, serverList, textOf } from "../kit/fields";
+import { declareServers, serverList } from "../kit/connection/declare-servers";
+import { type FieldProblem, textOf } from "../kit/fields";
 import { lockPatterns } from "./locks/offer";
 
 export const servers = serverList(

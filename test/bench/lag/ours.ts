@@ -4,6 +4,7 @@ import { createInterface } from "node:readline";
 import type { GroupSample, LagSample, LagSource, PartitionSample } from "../../../src/core/contract/lag";
 import type { Session } from "../../../src/core/contract/system";
 import { openSession } from "../../../src/systems/kafka/session";
+import { sessionContext } from "../../support/session";
 import { median, tenths, timed } from "../figures";
 import type { Row } from "./tool";
 
@@ -36,13 +37,7 @@ function open(values: Readonly<Record<string, unknown>>): Promise<Session> {
     system: "kafka",
     values: values as never,
   } as const;
-  const context = {
-    secret: async () => undefined,
-    timeout: () => 120_000,
-    setting: <T>(_: string, fallback: T) => fallback,
-    lost: () => {},
-    log: () => {},
-  };
+  const context = sessionContext(connection.values, { timeout: 120_000 });
   return openSession(connection, context, NEVER);
 }
 

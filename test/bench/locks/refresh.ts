@@ -2,6 +2,7 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { createInterface } from "node:readline";
 import { Redis } from "ioredis";
 import { RedisLocks } from "../../../src/systems/redis/locks/source";
+import { sessionContext } from "../../support/session";
 
 /**
  * A program that reads locks in one of four ways: ours; naive (GET and PTTL, one key and master after the other); the same
@@ -21,13 +22,7 @@ function ours(locks: number, urls: readonly string[]): Way {
   const values = { url: urls[0] ?? "", "locks.masters": urls };
   const source = new RedisLocks(
     { profile, name: "redis", system: "redis", values },
-    {
-      secret: async () => undefined,
-      timeout: () => 60_000,
-      setting: (_, fallback) => fallback,
-      lost: () => {},
-      log: () => {},
-    },
+    sessionContext(values, { timeout: 60_000 }),
     0,
   );
   const wanted = Array.from({ length: locks }, (_, index) => {

@@ -1,14 +1,8 @@
 import assert from "node:assert/strict";
 import type { Value } from "../../../src/core/contract/system";
 import { systemOf } from "../../../src/systems/index";
-import {
-  checkHostMap,
-  formatHostPort,
-  hostMapOf,
-  mapHostPort,
-  oneServer,
-  parseHostPort,
-} from "../../../src/systems/kit/fields";
+import { oneServer } from "../../../src/systems/kit/connection/declare-servers";
+import { checkHostMap, formatHostPort, hostMapOf, mapHostPort, parseHostPort } from "../../../src/systems/kit/fields";
 import { say } from "../../support/session";
 
 describe("the address of a server", () => {

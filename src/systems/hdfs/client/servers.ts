@@ -1,7 +1,8 @@
 import type { Server } from "../../../core/contract/server";
 import type { Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { formatHostPort, tlsOf } from "../../kit/fields";
+import { tlsOf } from "../../kit/connection/tls-fields";
+import { formatHostPort } from "../../kit/fields";
 import { isWebAddress, type Origin } from "../../kit/web-address";
 import type { Call } from "./call";
 import type { Client } from "./client";

@@ -1,7 +1,8 @@
 import type { Server } from "../../../core/contract/server";
 import type { Field, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { formatHostPort, textOf, tlsOf } from "../../kit/fields";
+import { tlsOf } from "../../kit/connection/tls-fields";
+import { formatHostPort, textOf } from "../../kit/fields";
 import { isWebAddress, parseWebAddress, urlCompleter, type WebAddress } from "../../kit/web-address";
 
 const EXAMPLE = "http://localhost:8081";

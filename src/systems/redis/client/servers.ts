@@ -2,6 +2,7 @@ import type { Server } from "../../../core/contract/server";
 import type { Field, Value, Values } from "../../../core/contract/system";
 import { LOCK_MASTERS, readLockSettings } from "../../../core/lock-settings";
 import { type Text, text } from "../../../core/text";
+import { tlsOf } from "../../kit/connection/tls-fields";
 import {
   type FieldProblem,
   formatHostPort,
@@ -10,7 +11,6 @@ import {
   listOf,
   parseHostPort,
   textOf,
-  tlsOf,
 } from "../../kit/fields";
 import { urlCompleter } from "../../kit/web-address";
 

@@ -7,18 +7,12 @@ import type { HdfsServer } from "../../../../dev/servers/shared";
 import type { Access, Session, Values } from "../../../../src/core/contract/system";
 import { openSession } from "../../../../src/systems/hdfs/session";
 import { SessionEditor } from "../../../support/editor";
-import { NEVER } from "../../../support/session";
+import { NEVER, sessionContext } from "../../../support/session";
 
 /** A session of a profile that may edit. */
 export function openedToEdit(values: Values, timeout = 10_000, access: Access = "edit"): Promise<Session> {
   const profile = { id: "p", name: "P", access };
-  const context = {
-    secret: async () => undefined,
-    timeout: () => timeout,
-    setting: <T>(_: string, fallback: T) => fallback,
-    lost: () => {},
-    log: () => {},
-  };
+  const context = sessionContext(values, { timeout });
   return openSession({ profile, name: "hdfs", system: "hdfs", values }, context, NEVER);
 }
 

@@ -2,6 +2,7 @@ import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { SessionContext, Values } from "../../../../src/core/contract/system";
 import { type Registry, registryOf } from "../../../../src/systems/kafka/registry/registry";
+import { sessionContext } from "../../../support/session";
 
 interface Options extends Pick<SessionContext, "sent"> {
   readonly password?: string;
@@ -10,14 +11,10 @@ interface Options extends Pick<SessionContext, "sent"> {
 
 /** The registry of a connection with these fields. The caller closes it. */
 export function openedRegistry(values: Values, { sent, password, timeout = 10_000 }: Options = {}): Registry {
-  const registry = registryOf(values, {
-    secret: async (field) => (field === "registry.password" ? password : undefined),
-    timeout: () => timeout,
-    setting: (_, fallback) => fallback,
-    lost: () => {},
-    log: () => {},
-    sent,
-  });
+  const registry = registryOf(
+    values,
+    sessionContext(values, { timeout, sent, secrets: password === undefined ? {} : { "registry.password": password } }),
+  );
   if (!registry) throw new Error("the profile names no registry");
   return registry;
 }

@@ -6,7 +6,7 @@ import type { ActionResult, Guard, LockActions, ReleasePlan } from "../../../../
 import type { Session } from "../../../../src/core/contract/system";
 import { assertAllowed } from "../../../../src/systems/redis/allowed";
 import { RedisLockActions } from "../../../../src/systems/redis/locks/source";
-import { NEVER, say } from "../../../support/session";
+import { NEVER, say, sessionContext } from "../../../support/session";
 import { monitored } from "../monitored";
 import { opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
@@ -234,13 +234,7 @@ describe("acting on locks", () => {
     await session.close();
     const client = writer(server);
     await client.set("i:lock", "mine", "PX", 60_000);
-    const context = {
-      secret: async () => undefined,
-      timeout: () => 10_000,
-      setting: <T>(_: string, fallback: T): T => fallback,
-      lost: () => {},
-      log: () => {},
-    };
+    const context = sessionContext({}, { timeout: 10_000 });
     const actor = new RedisLockActions([{ id: "here", values: { url: server.url } }], context, "observe");
     const guard = stringGuard("i:lock", "mine");
     const plan = { name: guard.key, at: [{ master: "here", guard }] };

@@ -1,0 +1,79 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { homedir } from "node:os";
+import { Failure } from "../../core/failure";
+import { size, type Text, text } from "../../core/text";
+import { codeOf, serverWords } from "../../systems/kit/network-failure";
+import { expandHome } from "../expand-home";
+
+const MAX_OUTPUT_BYTES = 64 * 1024;
+const HAS_PROCESS_GROUPS = process.platform !== "win32";
+
+/**
+ * Runs a program that prints a secret, and returns its output without the final line break. Errors repeat neither its
+ * arguments nor anything that it prints: even its error output may contain a secret that is not known here.
+ */
+export function runCommand(field: string, command: readonly string[], signal: AbortSignal): Promise<string> {
+  const [program = "", ...args] = command;
+  const failure = (why: Text, fix: Text = text("Run it in a terminal to see why. You may have to log in again.")) =>
+    new Failure({
+      code: "authentication",
+      what: text("The command {0} for “{1}” failed.", program, field),
+      why,
+      fix,
+      field,
+    });
+  const notStarted = (error: unknown) =>
+    failure(
+      codeOf(error) === "ENOENT" ? text("The program was not found.") : serverWords(codeOf(error)),
+      text("Give the full path of an executable program, and each argument as a separate entry. No shell is used."),
+    );
+  return new Promise((resolve, reject) => {
+    const timedOut = () =>
+      failure(
+        text("It did not finish in time."),
+        text("It must not wait for input. If it is slow, increase the clusterObserver.timeout setting."),
+      );
+    if (signal.aborted) return reject(timedOut());
+    let child: ChildProcess;
+    try {
+      // In the home directory, a relative path cannot lead to a program of the workspace.
+      child = spawn(expandHome(program), args, {
+        cwd: homedir(),
+        stdio: ["ignore", "pipe", "ignore"],
+        detached: HAS_PROCESS_GROUPS,
+        windowsHide: true,
+      });
+    } catch (error) {
+      return reject(notStarted(error));
+    }
+    const stop = (reason: Failure) => {
+      kill(child);
+      reject(reason);
+    };
+    const onAbort = () => stop(timedOut());
+    signal.addEventListener("abort", onAbort, { once: true });
+    let output = Buffer.alloc(0);
+    child.stdout?.on("data", (chunk: Buffer) => {
+      output = Buffer.concat([output, chunk]);
+      if (output.length > MAX_OUTPUT_BYTES) stop(failure(text("It printed more than {0}.", size(MAX_OUTPUT_BYTES))));
+    });
+    child.on("error", (error) => reject(notStarted(error)));
+    child.on("close", (status, killedBy) => {
+      signal.removeEventListener("abort", onAbort);
+      const secret = output.toString().replace(/\r?\n$/, "");
+      if (status !== 0) reject(failure(text("It exited with status {0}.", String(status ?? killedBy))));
+      else if (secret.trim() === "") reject(failure(text("It printed nothing.")));
+      else resolve(secret);
+    });
+  });
+}
+
+/** Also ends the programs that a script has started. */
+function kill(child: ChildProcess): void {
+  child.stdout?.destroy();
+  try {
+    if (child.pid !== undefined) process.kill(HAS_PROCESS_GROUPS ? -child.pid : child.pid, "SIGKILL");
+  } catch {
+    // It has already exited.
+  }
+}

@@ -1,0 +1,103 @@
+import type { TlsSettings } from "../../../core/contract/server";
+import type { Field, Values } from "../../../core/contract/system";
+import { text } from "../../../core/text";
+import { type FieldProblem, textOf } from "../fields";
+
+/** The fields that name PEM files. */
+const CA_FIELD: Field = {
+  name: "ca",
+  type: "file",
+  label: text("Certificate authority"),
+  help: text("A PEM file with your own certificate authority, if it signed the servers' certificates."),
+  advanced: true,
+};
+
+const CLIENT_CERTIFICATE_FIELDS: readonly Field[] = [
+  {
+    name: "cert",
+    type: "file",
+    label: text("Client certificate"),
+    help: text("A PEM file with your certificate, if the servers require one."),
+    advanced: true,
+  },
+  {
+    name: "key",
+    type: "file",
+    label: text("Client key"),
+    help: text("A PEM file with the private key of your certificate."),
+    advanced: true,
+  },
+];
+
+const SERVER_NAME_FIELD: Field = {
+  name: "serverName",
+  type: "text",
+  label: text("TLS server name"),
+  help: text("The name in the server's certificate, if it differs from the host (as with a tunnel)."),
+  advanced: true,
+};
+
+export const TLS_FIELDS: readonly Field[] = [
+  CA_FIELD,
+  ...CLIENT_CERTIFICATE_FIELDS,
+  {
+    name: "keyPassword",
+    type: "secret",
+    label: text("Key password"),
+    help: text("The password of the client key, if it is encrypted or differs from that of the key store."),
+    advanced: true,
+  },
+  {
+    name: "keyStore",
+    type: "file",
+    label: text("Key store"),
+    help: text("A JKS or PKCS12 file with your certificate and its key."),
+    advanced: true,
+  },
+  {
+    name: "keyStorePassword",
+    type: "secret",
+    label: text("Key store password"),
+    help: text("The password of the key store."),
+    advanced: true,
+  },
+  {
+    name: "trustStore",
+    type: "file",
+    label: text("Trust store"),
+    help: text("A JKS or PKCS12 file with the certificate authorities to trust."),
+    advanced: true,
+  },
+  {
+    name: "trustStorePassword",
+    type: "secret",
+    label: text("Trust store password"),
+    help: text("The password of the trust store."),
+    advanced: true,
+  },
+  SERVER_NAME_FIELD,
+  {
+    name: "verifyHostname",
+    type: "boolean",
+    label: text("Verify host name"),
+    help: text("Whether the certificate must name the server. Its authority is always checked."),
+    fallback: true,
+    advanced: true,
+  },
+];
+
+/** Checks the fields that need TLS. `how` is the setting that turns it on: `"ssl": true`. */
+export function checkTls(values: Values, isOn: boolean, how: string): FieldProblem {
+  const isSet = (field: string) => textOf(values[field]) !== undefined;
+  const field = isOn ? undefined : ["ca", "cert", "key", "serverName"].find(isSet);
+  if (field) return { field, why: text("is for TLS only: set {0} to use it", how) };
+  if (isSet("cert") === isSet("key")) return undefined;
+  const missing = isSet("cert") ? "key" : "cert";
+  return { field: missing, why: text("is missing: a client certificate and its key must be set together") };
+}
+
+/** The TLS settings of the fields, without reading files. */
+export function tlsOf(values: Values): TlsSettings {
+  const { ca, cert, key, serverName } = values;
+  return { ca: textOf(ca), cert: textOf(cert), key: textOf(key), serverName: textOf(serverName) };
+}
