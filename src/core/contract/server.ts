@@ -34,6 +34,10 @@ export interface TlsSettings {
   readonly verifyHostname?: boolean;
   /** true: `ca` replaces the public authorities; absent: it adds to them */
   readonly trustsOnlyCa?: boolean;
+  /** what precedes the names of the fields `ca` and `trustStore` and of the password, such as `registry.` */
+  readonly trustPrefix?: string;
+  /** the same for `cert`, `key` and `keyStore` */
+  readonly clientPrefix?: string;
 }
 
 /** One server that a connection leads to, with all that it takes to connect without the system's own client. */

@@ -1,6 +1,6 @@
 import type { TlsSettings } from "../../../core/contract/server";
 import type { Field, Values } from "../../../core/contract/system";
-import { text } from "../../../core/text";
+import { type Text, text } from "../../../core/text";
 import { type FieldProblem, textOf } from "../fields";
 
 /** The fields that name PEM files. */
@@ -86,18 +86,50 @@ export const TLS_FIELDS: readonly Field[] = [
   },
 ];
 
+/**
+ * The TLS fields of another server of the connection.
+ * @param prefix such as `registry.`
+ */
+export const prefixedTlsFields = (prefix: string, server: Text): readonly Field[] =>
+  TLS_FIELDS.map((field) => ({ ...field, name: prefix + field.name, label: text("{0}: {1}", server, field.label) }));
+
+const TRUST_FILES = ["ca", "trustStore"] as const;
+const CLIENT_FILES = ["cert", "key", "keyStore"] as const;
+
 /** Checks the fields that need TLS. `how` is the setting that turns it on: `"ssl": true`. */
-export function checkTls(values: Values, isOn: boolean, how: string): FieldProblem {
-  const isSet = (field: string) => textOf(values[field]) !== undefined;
-  const field = isOn ? undefined : ["ca", "cert", "key", "serverName"].find(isSet);
-  if (field) return { field, why: text("is for TLS only: set {0} to use it", how) };
+export function checkTls(values: Values, isOn: boolean, how: string, prefix = ""): FieldProblem {
+  const isSet = (name: string) => textOf(values[prefix + name]) !== undefined;
+  const problem = (name: string, why: Text) => ({ field: prefix + name, why });
+  if (!isOn) {
+    const skipsName = values[`${prefix}verifyHostname`] === false;
+    const name = [...TRUST_FILES, ...CLIENT_FILES, "serverName"].find(isSet) ?? (skipsName && "verifyHostname");
+    return name ? problem(name, text("is for TLS only: set {0} to use it", how)) : undefined;
+  }
+  const rival = isSet("keyStore") && ["cert", "key"].find(isSet);
+  if (rival) return problem("keyStore", text("cannot be combined with “{0}”: set one of them", prefix + rival));
   if (isSet("cert") === isSet("key")) return undefined;
   const missing = isSet("cert") ? "key" : "cert";
-  return { field: missing, why: text("is missing: a client certificate and its key must be set together") };
+  return problem(missing, text("is missing: a client certificate and its key must be set together"));
 }
 
-/** The TLS settings of the fields, without reading files. */
-export function tlsOf(values: Values): TlsSettings {
-  const { ca, cert, key, serverName } = values;
-  return { ca: textOf(ca), cert: textOf(cert), key: textOf(key), serverName: textOf(serverName) };
+/**
+ * The TLS settings of the fields, without reading files.
+ * @param prefix that of another server, such as `registry.`. It uses the connection's authorities unless it has its own,
+ * and likewise the client certificate. It never inherits `serverName` or `verifyHostname`, which describe one server.
+ */
+export function tlsOf(values: Values, prefix = ""): TlsSettings {
+  const read = (from: string, names: readonly string[]) =>
+    names.map((name) => [name, textOf(values[from + name])] as const).filter(([, value]) => value !== undefined);
+  const trustPrefix = read(prefix, TRUST_FILES).length ? prefix : "";
+  const clientPrefix = read(prefix, CLIENT_FILES).length ? prefix : "";
+  return {
+    ...Object.fromEntries([
+      ...read(trustPrefix, TRUST_FILES),
+      ...read(clientPrefix, CLIENT_FILES),
+      ...read(prefix, ["serverName"]),
+    ]),
+    ...(values[`${prefix}verifyHostname`] === false && { verifyHostname: false }),
+    ...(trustPrefix && { trustPrefix }),
+    ...(clientPrefix && { clientPrefix }),
+  };
 }
