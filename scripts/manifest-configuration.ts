@@ -1,11 +1,13 @@
 // The settings of the manifest: the schema of profiles, written from the systems' fields, and plain values.
 
+import { isDeepStrictEqual } from "node:util";
 import { COLORS, groupsOf, nested } from "../src/connections/profile";
 import type { Field, System, SystemSetting } from "../src/core/contract/system";
 import { type LocaleContext, render } from "../src/core/text";
 import { FORMAT_NAMES } from "../src/decoders/format-names";
 import { features, MOST_SECONDS } from "../src/features/features";
 import { systems } from "../src/systems/index";
+import { ROUTE_FIELDS } from "../src/systems/kit/connection/route-fields";
 import { type Entry, ID, type Json } from "./manifest-entry";
 
 const VALUE_SCHEMAS: Readonly<Record<Field["type"], Entry>> = {
@@ -18,33 +20,47 @@ const VALUE_SCHEMAS: Readonly<Record<Field["type"], Entry>> = {
   secret: { type: "string", pattern: "^\\$\\{env:[^}]+\\}$", patternErrorMessage: "%setting.secret.pattern%" },
 };
 
-const fieldKey = (system: System, field: Field): string => `field.${system.id}.${field.name}`;
+/** For the systems that otherwise get TLS from their URL. */
+const TLS_SCHEMA: Entry = { type: "boolean", markdownDescription: "%setting.connection.tls%" };
+
+/** Fields with the same name and texts share one entry of package.nls, named after the first system that has it. */
+function fieldKey({ name, label, help }: Field): string {
+  const isSame = (other: Field) => isDeepStrictEqual([other.name, other.label, other.help], [name, label, help]);
+  return `field.${systems.find(({ fields }) => fields.some(isSame))?.id}.${name}`;
+}
 
 /** What package.nls says of each system's fields: their labels and helps, in a reader's language. */
 export function fieldWords(reader: LocaleContext): Record<string, string> {
   return Object.fromEntries(
     systems.flatMap((system) =>
       system.fields.map((field): [string, string] => [
-        fieldKey(system, field),
+        fieldKey(field),
         `**${render(field.label, reader)}**${reader.locale === "en" ? ". " : "。"}${render(field.help, reader)}`,
       ]),
     ),
   );
 }
 
+/** The schemas of fields, by name and by alias. */
+function fieldSchemas(fields: readonly Field[]): Record<string, Entry> {
+  return Object.fromEntries(
+    fields.flatMap((field) => {
+      const { name, alias, type, options, fallback } = field;
+      const schema: Entry = {
+        ...VALUE_SCHEMAS[type],
+        ...(options ? { enum: [...new Set([...options, ...options.map((option) => option.toUpperCase())])] } : {}),
+        ...(fallback === undefined ? {} : { default: fallback as Json }),
+        markdownDescription: `%${fieldKey(field)}%`,
+      };
+      return (alias ? [name, alias] : [name]).map((key) => [key, schema]);
+    }),
+  );
+}
+
 /** Configuration schemas know no `$ref`, so each system's connection is written out. */
 function connectionSchema(system: System): Entry {
-  const schemas = Object.fromEntries(
-    system.fields.map((field): [string, Entry] => [
-      field.name,
-      {
-        ...VALUE_SCHEMAS[field.type],
-        ...(field.options ? { enum: [...field.options] } : {}),
-        ...(field.fallback === undefined ? {} : { default: field.fallback as Json }),
-        markdownDescription: `%${fieldKey(system, field)}%`,
-      },
-    ]),
-  );
+  const schemas = fieldSchemas(system.fields);
+  schemas.tls ??= TLS_SCHEMA;
   const groups = groupsOf(Object.keys(schemas));
   const properties = Object.fromEntries(
     Object.entries(nested(schemas)).map(([name, schema]): [string, Entry] =>
@@ -105,6 +121,7 @@ function profilesSchema(): Entry {
         decode: decodeSchema("%setting.decode%"),
         search: { type: "array", items: { type: "string" }, markdownDescription: "%setting.search%" },
         production: { type: "boolean", default: false, description: "%setting.profile.production%" },
+        ...fieldSchemas(ROUTE_FIELDS),
         connections: {
           type: "array",
           minItems: 1,
