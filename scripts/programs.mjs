@@ -1,6 +1,7 @@
 // The programs that this project needs in addition to Node, and how to find them. Plain Node: nothing is installed yet.
 import { spawnSync } from "node:child_process";
-import { accessSync, constants, statSync } from "node:fs";
+import { accessSync, constants, existsSync, statSync } from "node:fs";
+import { machine } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 
 const OLDEST_JAVA = 17;
@@ -85,6 +86,29 @@ export const PROGRAMS = [
     conda: { spec: "openssl=3", commands: ["openssl"] },
   },
   {
+    id: "sshd",
+    name: "OpenSSH's client and server, and nss_wrapper",
+    look: () => (onPath("ssh") && onPath("sshd") && findNssWrapper() ? undefined : ""),
+    debian: ["openssh-client", "openssh-server", "libnss-wrapper"],
+    brew: "openssh",
+    unpacked: ["usr/bin/ssh", "usr/bin/ssh-keygen", "usr/bin/ssh-agent", "usr/bin/ssh-add", "usr/sbin/sshd"],
+  },
+  {
+    id: "proxies",
+    name: "Tinyproxy and MicroSocks",
+    look: absent("tinyproxy", "microsocks"),
+    debian: ["tinyproxy-bin", "microsocks"],
+    brew: "tinyproxy microsocks",
+    unpacked: ["usr/bin/tinyproxy", "usr/bin/microsocks"],
+  },
+  {
+    id: "kerberos",
+    name: "MIT Kerberos with its headers, and a C++ compiler",
+    look: absent("krb5kdc", "kadmin.local", "kinit", "krb5-config", "g++", "make"),
+    debian: ["krb5-kdc", "krb5-admin-server", "krb5-user", "libkrb5-dev", "g++", "make"],
+    brew: "krb5",
+  },
+  {
     id: "git",
     name: "git",
     look: absent("git"),
@@ -129,9 +153,15 @@ function isExecutable(file) {
   }
 }
 
-/** @param {string} name */
-function absent(name) {
-  return () => (onPath(name) ? undefined : "");
+/** @param {string[]} names */
+function absent(...names) {
+  return () => (names.every(onPath) ? undefined : "");
+}
+
+/** The library that gives a server a hosts file of its own: installed, or unpacked beside sshd's launcher. */
+export function findNssWrapper() {
+  const library = `usr/lib/${machine()}-linux-gnu/libnss_wrapper.so`;
+  return ["/", join(onPath("sshd") ?? "/", "../../root")].map((root) => join(root, library)).find(existsSync);
 }
 
 /**

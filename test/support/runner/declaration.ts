@@ -18,8 +18,11 @@ export const NEEDS = {
   conda: [],
   git: ["git"],
   java: JVM,
+  kerberos: ["kerberos"],
   openssl: ["openssl"],
+  proxies: ["proxies", "sshd"],
   python: ["python"],
+  sshd: ["sshd"],
   twemproxy: ["twemproxy"],
 } satisfies Record<string, readonly string[]>;
 export type Need = keyof typeof NEEDS;
