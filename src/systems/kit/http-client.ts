@@ -9,8 +9,8 @@ import { secretOf } from "../../core/known-secrets";
 import { type Message, size, text } from "../../core/text";
 import { notAllowed } from "./allowed";
 import { formatHostPort, textOf } from "./fields";
+import { logRequest } from "./http/sent-requests";
 import { checkScheme, codeOf, explainFault, requestFailure, serverWords } from "./network-failure";
-import { logRequest } from "./sent-requests";
 import { readTls } from "./tls";
 import type { WebAddress } from "./web-address";
 

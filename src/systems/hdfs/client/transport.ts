@@ -6,7 +6,7 @@ import { rootCertificates } from "node:tls";
 import type { SentLog } from "../../../core/contract/sent";
 import { size } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
-import { logRequest } from "../../kit/sent-requests";
+import { logRequest } from "../../kit/http/sent-requests";
 import type { Origin } from "../../kit/web-address";
 import { allowLooking, type Permit } from "../allowed";
 import { type Call, withinCall } from "./call";

@@ -1,6 +1,6 @@
 import type { ClientRequest, IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
-import type { SentEnd, SentLog } from "../../core/contract/sent";
+import type { SentEnd, SentLog } from "../../../core/contract/sent";
 
 /**
  * Logs an HTTP request when it has ended. A socket handles one request at a time, so all of its traffic belongs to this

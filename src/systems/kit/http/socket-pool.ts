@@ -1,0 +1,80 @@
+import { Agent, ClientRequest, type ClientRequestArgs } from "node:http";
+import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
+
+const MAX_IDLE_SOCKETS = 4;
+
+interface DialOptions extends ClientRequestArgs {
+  /** opens a socket for this request, with its signal */
+  readonly dial: () => Promise<Socket>;
+}
+
+/** TLS is the dialer's job, so this agent also serves https. */
+class DialingAgent extends Agent {
+  override createConnection({ dial }: DialOptions, done: (error: Error | null, socket: Duplex) => void): undefined {
+    // Node's types require a socket even beside an error.
+    dial().then((socket) => done(null, socket), done as (error: Error) => void);
+  }
+}
+
+/** The sockets to one server. */
+export class SocketPool {
+  private readonly reusing = new DialingAgent({ keepAlive: true, maxFreeSockets: MAX_IDLE_SOCKETS });
+  private readonly singleUse = new DialingAgent();
+  private readonly waiting = new Set<() => void>();
+  private active = 0;
+
+  /** @param maxSockets enforced here, because an agent does not count the sockets that are still being dialed */
+  constructor(private readonly maxSockets: number) {}
+
+  /**
+   * Creates a request once it is its turn, and passes it to `start`. VS Code patches `http.request` to replace the agent,
+   * which would skip the route and keep-alive, but it leaves the constructor alone.
+   */
+  async request<T>(
+    options: DialOptions & { readonly signal: AbortSignal },
+    reuse: boolean,
+    start: (request: ClientRequest) => Promise<T>,
+  ): Promise<T> {
+    if (!reuse) return start(new ClientRequest({ ...options, agent: this.singleUse }));
+    await this.acquire(options.signal);
+    try {
+      return start(new ClientRequest({ ...options, agent: this.reusing }).once("close", () => this.release()));
+    } catch (error) {
+      this.release();
+      throw error;
+    }
+  }
+
+  private async acquire(signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    if (this.active < this.maxSockets) {
+      this.active++;
+      return;
+    }
+    await new Promise<void>((resolve, reject) => {
+      const onAbort = () => {
+        this.waiting.delete(proceed);
+        reject(signal.reason);
+      };
+      const proceed = () => {
+        this.waiting.delete(proceed);
+        signal.removeEventListener("abort", onAbort);
+        resolve();
+      };
+      this.waiting.add(proceed);
+      signal.addEventListener("abort", onAbort, { once: true });
+    });
+  }
+
+  private release(): void {
+    const [next] = this.waiting;
+    if (next) next();
+    else this.active--;
+  }
+
+  /** Changes on single-use sockets may finish, so that their outcome is known. */
+  close(): void {
+    this.reusing.destroy();
+  }
+}

@@ -1,0 +1,125 @@
+import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
+import type { Socket } from "node:net";
+import type { Destination } from "../../../core/contract/server";
+import type { SessionContext } from "../../../core/contract/system";
+import { getOrCreate } from "../../../core/group-by";
+import { formatHostPort, type HostPort } from "../fields";
+import { codeOf } from "../network-failure";
+import { logRequest } from "./sent-requests";
+import { SocketPool } from "./socket-pool";
+
+export interface HttpRequest {
+  /** with `tls` for https */
+  readonly destination: Destination;
+  /** the server as its URL names it, if a host map has changed the destination */
+  readonly authority?: HostPort;
+  readonly method: string;
+  /** path and query, percent-encoded, sent exactly as they are */
+  readonly target: string;
+  /** the name in the sent log, without secrets or values */
+  readonly operation: string;
+  readonly headers?: OutgoingHttpHeaders;
+  /** A function is called once there is a socket, and must end the request. */
+  readonly body?: string | ((request: ClientRequest) => void);
+}
+
+export interface TransportOptions {
+  /** max simultaneous GET requests to one server */
+  readonly maxSockets?: number;
+  /** false: each socket is closed after its response */
+  readonly keepAlive?: boolean;
+}
+
+/** Sends all HTTP requests of the extension, on sockets from the connection's dialer. Follows no redirects. */
+export class HttpTransport {
+  private readonly pools = new Map<string, SocketPool>();
+  private readonly closed = new AbortController();
+
+  constructor(
+    private readonly context: Pick<SessionContext, "dial" | "sent">,
+    private readonly options: TransportOptions = {},
+  ) {}
+
+  /**
+   * Passes the response to `read`, and releases the socket afterwards. Rejects like `Dial`, see `requestFailure`.
+   * @param signal must include the deadline
+   */
+  async send<T>(
+    request: HttpRequest,
+    signal: AbortSignal,
+    read: (response: IncomingMessage) => Promise<T>,
+  ): Promise<T> {
+    // Changes are sent only once, so they never get a socket that may be stale.
+    const response = await this.exchange(request, signal, request.method === "GET");
+    try {
+      return await read(response);
+    } finally {
+      if (!response.readableEnded) response.destroy();
+    }
+  }
+
+  /** If the server has closed a reused socket, the request is sent once more on a new one. */
+  private async exchange(request: HttpRequest, signal: AbortSignal, reuse: boolean): Promise<IncomingMessage> {
+    const { destination, method, target: path } = request;
+    const { maxSockets = 4 } = this.options;
+    const pool = getOrCreate(this.pools, poolKey(destination), () => new SocketPool(maxSockets));
+    const dial = () => this.dial(destination, signal);
+    return pool.request({ method, path, setHost: false, signal, dial }, reuse, async (outgoing) => {
+      try {
+        return await this.start(outgoing, request);
+      } catch (error) {
+        outgoing.destroy();
+        const isStale = outgoing.reusedSocket && /^(ECONNRESET|EPIPE)$/.test(codeOf(error));
+        if (!isStale || signal.aborted) throw error;
+        return this.exchange(request, signal, false);
+      }
+    });
+  }
+
+  private async dial(destination: Destination, signal: AbortSignal): Promise<Socket> {
+    const either = AbortSignal.any([signal, this.closed.signal]);
+    try {
+      either.throwIfAborted();
+      return await this.context.dial({ ...destination, isHttp: true }, either);
+    } catch (error) {
+      throw this.closed.signal.aborted ? hangUp() : error;
+    }
+  }
+
+  private start(outgoing: ClientRequest, request: HttpRequest): Promise<IncomingMessage> {
+    const { destination, operation, headers, body } = request;
+    const { sent } = this.context;
+    if (sent) logRequest(outgoing, sent, formatHostPort(destination), operation);
+    return new Promise((resolve, reject) => {
+      outgoing.on("error", reject).once("close", () => reject(hangUp()));
+      // An error after the response was read must not become an uncaught exception.
+      outgoing.once("response", (response) => resolve(response.on("error", () => {})));
+      for (const [name, value] of Object.entries({ host: hostHeader(request), ...headers }))
+        if (value !== undefined) outgoing.setHeader(name, value);
+      if (this.options.keepAlive === false) outgoing.setHeader("connection", "close");
+      outgoing.once("socket", (socket) => {
+        // A route may have paused the socket after its handshake.
+        socket.resume();
+        if (typeof body === "function") body(outgoing);
+        else outgoing.end(body);
+      });
+    });
+  }
+
+  close(): void {
+    this.closed.abort();
+    for (const pool of this.pools.values()) pool.close();
+  }
+}
+
+/** A socket is only reused for a destination whose certificate is checked in the same way. */
+const poolKey = ({ host, port, originalHost, tls }: Destination): string =>
+  JSON.stringify([host, port, originalHost, tls]);
+
+function hostHeader({ destination, authority }: HttpRequest): string {
+  const { host, originalHost = host, port, tls } = destination;
+  return formatHostPort(authority ?? { host: originalHost, port }).replace(tls ? /:443$/ : /:80$/, "");
+}
+
+/** Node's own error for a socket that closes before the response. */
+const hangUp = (): Error => Object.assign(new Error("socket hang up"), { code: "ECONNRESET" });
