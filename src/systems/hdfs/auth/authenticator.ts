@@ -1,0 +1,35 @@
+import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
+import type { Failure } from "../../../core/failure";
+import type { Endpoint } from "../client/endpoint";
+
+/** Logs in to the NameNodes or the gateway of a connection. It is never asked about another origin. */
+export interface Authenticator {
+  /** Called before each attempt, within its deadline. Rejects with a `Failure`. */
+  authorize(request: AuthRequest, signal: AbortSignal): Promise<Authorization>;
+}
+
+export interface AuthRequest {
+  /** as the profile names it, before the host map */
+  readonly endpoint: Endpoint;
+  readonly method: string;
+  /** of WebHDFS, or "JMX" */
+  readonly operation: string;
+}
+
+/** The credentials of one attempt, and callbacks for its outcome. */
+export interface Authorization {
+  readonly headers?: OutgoingHttpHeaders;
+  /** not added to JMX requests, nor to the target of a redirect */
+  readonly query?: Readonly<Record<string, string>>;
+  /** Called with every response, before its body is read. */
+  onResponse?(response: Pick<IncomingMessage, "statusCode" | "headers">): void;
+  /** Called with the path and query of a redirect that will be followed. */
+  onRedirect?(target: string): void;
+  /**
+   * Called if the server has rejected the login, and so has not executed the request. Returns true if other credentials
+   * may succeed: the request is then sent again, but only once. May throw a `Failure` with better advice.
+   */
+  onRejected?(failure: Failure): boolean;
+  /** Called last, whatever the outcome. */
+  onSettled?(): void;
+}
