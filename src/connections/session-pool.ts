@@ -36,6 +36,7 @@ class Entry {
   /** as failures name it: "Redis at localhost:6379" */
   readonly server: Text;
   readonly closing = new AbortController();
+  access?: Promise<ConnectionAccess>;
   session?: Promise<Session>;
   state: ConnectionState = { state: "closed" };
 
@@ -107,10 +108,14 @@ export class SessionPool {
     signal: AbortSignal,
     call: (session: Session, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const entry = this.entries.get(connectionKey(address));
-    if (!entry) throw unknownConnection(address);
+    const entry = this.allowedEntry(address);
     const session = await this.open(entry, signal);
     return this.guarded(entry, signal, (inner) => call(session, inner));
+  }
+
+  /** The dialer and the credentials that the sessions of a connection use. Connects to nothing. */
+  async access(address: Address): Promise<ConnectionAccess> {
+    return this.accessOf(this.allowedEntry(address));
   }
 
   /** Closes the session; the next call opens a new one. */
@@ -129,9 +134,15 @@ export class SessionPool {
     await Promise.all(entries.map((entry) => this.release(entry)));
   }
 
+  private allowedEntry(address: Address): Entry {
+    const entry = this.entries.get(connectionKey(address));
+    if (!entry) throw unknownConnection(address);
+    this.host.assertAllowed?.(entry.connection);
+    return entry;
+  }
+
   /** All callers share one attempt to open. If a caller gives up, the attempt continues for the others. */
   private async open(entry: Entry, signal: AbortSignal): Promise<Session> {
-    this.host.assertAllowed?.(entry.connection);
     return this.within(2, entry, signal, () => {
       entry.session ??= this.connect(entry);
       return entry.session;
@@ -139,12 +150,12 @@ export class SessionPool {
   }
 
   private async connect(entry: Entry): Promise<Session> {
-    const { connection, system } = entry;
-    if (!system) throw new Failure({ code: "invalid", what: text("Unknown system: {0}.", connection.system) });
+    const { connection } = entry;
+    const system = requireSystem(entry);
     this.setState(entry, { state: "connecting" });
     const begin = performance.now();
     try {
-      const context = this.context(entry, system, await this.access(entry, system));
+      const context = this.context(entry, system, await this.accessOf(entry));
       const session = await this.within(1, entry, entry.closing.signal, (signal) => {
         const opening = system.open(connection, context, signal);
         // A session that opens after the timeout is closed, so that no socket is left.
@@ -165,7 +176,12 @@ export class SessionPool {
     }
   }
 
-  private async access({ connection, closing }: Entry, system: System): Promise<ConnectionAccess> {
+  private accessOf(entry: Entry): Promise<ConnectionAccess> {
+    entry.access ??= this.loadAccess(entry, requireSystem(entry));
+    return entry.access;
+  }
+
+  private async loadAccess({ connection, closing }: Entry, system: System): Promise<ConnectionAccess> {
     const { createAccess } = await import("./access");
     const storedSecret = async (field: string) => remembered(await this.host.secret(system, connection, field));
     return createAccess(connection, { ...this.host, storedSecret }, closing.signal);
@@ -278,6 +294,11 @@ export const connectionKey = ({ profile, connection }: Pick<Address, "profile" |
 
 const keyOf = ({ profile, name }: Connection): string => connectionKey({ profile: profile.id, connection: name });
 const title = (connection: Connection): Verbatim => verbatim(`${connection.profile.name} › ${connection.name}`);
+
+function requireSystem({ system, connection }: Entry): System {
+  if (system) return system;
+  throw new Failure({ code: "invalid", what: text("Unknown system: {0}.", connection.system) });
+}
 
 function closed(connection: Connection): Failure {
   return new Failure({ code: "cancelled", what: text("{0} was closed.", title(connection)) });

@@ -1,5 +1,6 @@
-import type { Field } from "../../../core/contract/system";
+import type { Field, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
+import { type FieldProblem, type HostPort, parseHostPort, textOf } from "../fields";
 
 /** How the servers are reached. A profile can set these fields for all of its connections. */
 export const ROUTE_FIELDS: readonly Field[] = [
@@ -35,3 +36,51 @@ export const ROUTE_FIELDS: readonly Field[] = [
     advanced: true,
   },
 ];
+
+export interface ProxyAddress extends HostPort {
+  readonly protocol: "http" | "https" | "socks4" | "socks5";
+  readonly user?: string;
+  readonly password?: string;
+}
+
+const PROXY_SCHEMES = new Map<string, Pick<ProxyAddress, "protocol" | "port">>([
+  ["http:", { protocol: "http", port: 80 }],
+  ["https:", { protocol: "https", port: 443 }],
+  ["socks:", { protocol: "socks5", port: 1080 }],
+  ["socks5:", { protocol: "socks5", port: 1080 }],
+  ["socks5h:", { protocol: "socks5", port: 1080 }],
+  ["socks4:", { protocol: "socks4", port: 1080 }],
+  ["socks4a:", { protocol: "socks4", port: 1080 }],
+]);
+
+export function parseProxy(input: string): ProxyAddress | undefined {
+  try {
+    const url = new URL(input);
+    const scheme = PROXY_SCHEMES.get(url.protocol);
+    const address = parseHostPort(url.host, scheme?.port);
+    if (!scheme || !address || url.pathname.length > 1 || url.search || url.hash) return undefined;
+    const [user, password] = [url.username, url.password].map((part) => decodeURIComponent(part) || undefined);
+    return { ...scheme, ...address, user, password };
+  } catch {
+    return undefined;
+  }
+}
+
+/** No options and no shell syntax: before 9.6, OpenSSH passes the host and the user to a ProxyCommand's shell as they are. */
+const isSshDestination = (input: string): boolean =>
+  /^(?:ssh:\/\/)?(?:[\p{L}\p{N}_][\p{L}\p{N}_.+=:#@\\-]*@)?[\p{L}\p{N}_:[][\p{L}\p{N}_.+:%/[\]-]*$/u.test(input) &&
+  !/^ssh:\/\/(?:$|-|.*%|.*:.*@)/.test(input);
+
+/** An empty field means no route. The messages do not repeat the input, which may contain a password. */
+export function checkRoute(values: Values): FieldProblem {
+  const [ssh, proxy] = [textOf(values.ssh), textOf(values.proxy)];
+  if (ssh && !isSshDestination(ssh))
+    return { field: "ssh", why: text("must be an SSH alias, user@host or ssh://user@host:port, without options") };
+  if (ssh && /(?:^|@)[^:@]+:\d+$/.test(ssh) && !ssh.startsWith("ssh://"))
+    return { field: "ssh", why: text("must begin with ssh:// if it has a port") };
+  if (proxy && !parseProxy(proxy))
+    return { field: "proxy", why: text("must be socks5://host:port or http://host:port") };
+  if (ssh && proxy)
+    return { field: "proxy", why: text("cannot be combined with “ssh”; use ProxyCommand in your SSH configuration") };
+  return undefined;
+}

@@ -1,0 +1,24 @@
+import type { Socket } from "node:net";
+import type { Text } from "../../../core/text";
+
+/**
+ * Many company proxies allow CONNECT only to port 443, so plain HTTP goes through the editor's proxy without a tunnel.
+ * The socket then leads to the proxy, and each request on it needs an absolute URL as its path.
+ */
+export interface ForwardProxy {
+  /** for the middle of a sentence: "VS Code's proxy proxy.example.com:3128" */
+  readonly name: Text;
+  /** what to do if the proxy is at fault */
+  readonly fix: Text;
+  /** the value of the Proxy-Authorization header */
+  readonly authorization?: string;
+}
+
+/** A registered symbol, because the dialer and the HTTP client are in different bundles. */
+const PROXY = Symbol.for("cluster-observer.forward-proxy");
+
+export const withForwardProxy = (socket: Socket, proxy: ForwardProxy): Socket =>
+  Object.assign(socket, { [PROXY]: proxy });
+
+export const forwardProxyOf = (socket: Socket & { readonly [PROXY]?: ForwardProxy }): ForwardProxy | undefined =>
+  socket[PROXY];
