@@ -1,0 +1,69 @@
+import { Failure, type FailureParts, messageOf } from "../../../core/failure";
+import { type Text, text } from "../../../core/text";
+import { serverWords } from "../network-failure";
+
+// The module reports no error codes, so these match the messages of MIT Kerberos, Heimdal, Windows and Java.
+const CLOCK_SKEW = /clock skew|clocks .* skewed|not yet valid|time (and\/or date )?difference/i;
+const EXPIRED = /(ticket|credentials?|context) (has |have )?expired/i;
+const UNKNOWN_SERVICE = /server .*(not found in kerberos database|unknown)|target is unknown/i;
+const NO_KDC = /(contact|reach|find) (any )?KDC|address for KDC|no authority could be contacted/i;
+const NO_TICKET = /no (kerberos )?credentials|credentials? cache|matching credential not found/i;
+
+/** MIT's prefix of most messages, which says nothing. */
+const BOILERPLATE = /^Unspecified GSS failure\.\s+Minor code may provide more information:\s*/;
+
+/** Explains an error of the system's Kerberos library. */
+export function loginFailure(error: unknown, principal: string): Failure {
+  const message = messageOf(error).replace(BOILERPLATE, "");
+  return new Failure({ code: "authentication", ...explain(message, principal), why: serverWords(message) });
+}
+
+function explain(message: string, principal: string): Partial<FailureParts> & Pick<FailureParts, "what"> {
+  if (CLOCK_SKEW.test(message)) return clockSkew();
+  if (EXPIRED.test(message)) return { what: text("Your Kerberos ticket has expired."), fix: runKinit() };
+  if (UNKNOWN_SERVICE.test(message))
+    return {
+      what: text("Kerberos does not know the service {0}.", principal),
+      fix: text(
+        "Use the server's full host name, not an IP address or alias. Check the service name, and domain_realm in krb5.conf.",
+      ),
+    };
+  if (NO_KDC.test(message)) return kdcUnreachable(principal);
+  if (NO_TICKET.test(message)) return { what: text("You have no Kerberos ticket."), fix: runKinit() };
+  return {
+    what: text("The Kerberos login to {0} failed.", principal),
+    fix: text("Run kinit, then check that “kvno {0}” gets a ticket.", principal),
+  };
+}
+
+/** Explains why a server refused a ticket. Brokers do not give the reason. */
+export function ticketRejected(server: Text, principal: string, reason: string): Failure {
+  const rejected = {
+    what: text("{0} rejected your Kerberos ticket for {1}.", server, principal),
+    fix: text("Run kinit again. Check this machine's clock, and that the server runs as this principal."),
+  };
+  const explanation = CLOCK_SKEW.test(reason) ? clockSkew() : rejected;
+  return new Failure({ code: "authentication", ...explanation, why: serverWords(reason) });
+}
+
+/** The code is not "unreachable", which would blame the server and leave the outcome of an edit open. */
+export const kdcUnreachable = (principal: string): FailureParts => ({
+  code: "unavailable",
+  what: text("The Kerberos KDC did not respond to the request for a ticket for {0}.", principal),
+  fix: text("Check your VPN and the KDC in krb5.conf. The KDC is contacted directly, not through “ssh” or “proxy”."),
+});
+
+export const moduleMissing = (error: unknown, alternative: Text): Failure =>
+  new Failure({
+    code: "unsupported",
+    what: text("This editor's Kerberos module is missing or cannot be loaded."),
+    why: serverWords(messageOf(error).split("\n", 1)[0] ?? ""),
+    fix: text("Use an official build of VS Code, and on Linux install the krb5 libraries. {0}", alternative),
+  });
+
+const runKinit = (): Text => text("Run kinit on the machine where this extension runs, then try again.");
+
+const clockSkew = () => ({
+  what: text("This machine's clock differs too much from the cluster's for Kerberos."),
+  fix: text("Synchronize the clock, then run kinit again."),
+});
