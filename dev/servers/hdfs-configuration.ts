@@ -19,10 +19,15 @@ export interface HdfsPorts {
 }
 
 /**
- * Writes `<dir>/conf`: the site files (`more`: of hdfs-site), the logging with its audit log, and the empty web pages
- * that REST needs.
+ * Writes `<dir>/conf`: the site files (`more`: of hdfs-site, `core`: of core-site), the logging with its audit log,
+ * and the empty web pages that REST needs.
  */
-export function writeConfiguration(dir: string, ports: HdfsPorts, more: Readonly<Record<string, string>> = {}): void {
+export function writeConfiguration(
+  dir: string,
+  ports: HdfsPorts,
+  more: Readonly<Record<string, string>> = {},
+  core: Readonly<Record<string, string>> = {},
+): void {
   const conf = join(dir, "conf");
   // Hadoop looks for these folders on the class path, and the jars from Maven Central lack them.
   for (const name of ["hdfs", "datanode", "static"])
@@ -36,6 +41,7 @@ export function writeConfiguration(dir: string, ports: HdfsPorts, more: Readonly
       "hadoop.tmp.dir": join(dir, "tmp"),
       // Minutes. Enables the trash, as most clusters do.
       "fs.trash.interval": "360",
+      ...core,
     }),
   );
   writeFileSync(

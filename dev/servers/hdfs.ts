@@ -83,7 +83,7 @@ export const hadoopJars = (libs: string): Promise<string> => fetchLibrary(resolv
 
 /** Stops the servers. Their data stay. */
 export async function stopHdfs(dir: string): Promise<void> {
-  for (const name of ["httpfs", "observer", "datanode", "namenode"]) {
+  for (const name of ["httpfs", "observer", "standby", "datanode", "namenode"]) {
     const found = running(name, dir);
     if (found) await stop(found);
   }
@@ -96,15 +96,23 @@ export function hdfsDfs(server: HdfsServer, args: readonly string[], user = SUPE
   return runHadoop(server, "org.apache.hadoop.fs.FsShell", ["-fs", server.fs, ...args], { options, user });
 }
 
+interface HadoopRun {
+  /** of the JVM */
+  readonly options?: readonly string[];
+  readonly user?: string;
+  /** added to the environment */
+  readonly variables?: NodeJS.ProcessEnv;
+}
+
 /** Runs one of Hadoop's programs and returns its output. */
 export async function runHadoop(
   { classPath }: HdfsServer,
   program: string,
   args: readonly string[],
-  { options = javaOptions("256m"), user = SUPERUSER }: { options?: readonly string[]; user?: string } = {},
+  { options = javaOptions("256m"), user = SUPERUSER, variables }: HadoopRun = {},
 ): Promise<string> {
   const { stdout } = await run(java(), [...options, "-cp", classPath, program, ...args], {
-    env: { ...env, HADOOP_USER_NAME: user },
+    env: { ...env, ...variables, HADOOP_USER_NAME: user },
     maxBuffer: 1024 ** 3,
   });
   return stdout;

@@ -7,6 +7,8 @@ import { isAlive } from "../servers/process";
 export interface Installation {
   readonly node: string;
   readonly entry: string;
+  /** what extensions see as `env.appRoot` */
+  readonly appRoot: string;
   /** the folder with VS Code's own extensions */
   readonly builtIn: string;
 }
@@ -48,6 +50,7 @@ export async function installWorkbench(options: Install = {}): Promise<Installat
   return {
     node: findNode(dir),
     entry: join(dir, "node_modules/code-server/out/node/entry.js"),
+    appRoot: join(dir, VSCODE),
     builtIn: join(dir, VSCODE, "extensions"),
   };
 }
