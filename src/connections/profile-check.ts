@@ -1,15 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import { shown } from "../core/bytes";
-import type { Access, Connection, Field, System, Value, Values } from "../core/contract/system";
+import type { Access, Connection, System } from "../core/contract/system";
 import { isRecord } from "../core/is-record";
 import { type Text, text, verbatim } from "../core/text";
+import { ROUTE_FIELDS } from "../systems/kit/connection/route-fields";
 import { checkRules } from "./decode-rules";
 import {
   type Checked,
   COLORS,
   type Environment,
-  flattened,
-  groupsOf,
   isAccess,
   isColor,
   type Origin,
@@ -17,9 +16,8 @@ import {
   type Profile,
   profileId,
   type Source,
-  typeProblem,
 } from "./profile";
-import { mixedSecurity } from "./secret-keys";
+import { unknownField, ValuesCheck } from "./values-check";
 
 /**
  * Checks the profiles of all sources, the user's own first, so that no other profile can take the name of one of these.
@@ -69,13 +67,13 @@ interface Entry {
   readonly raw: unknown;
 }
 
-const KNOWN = ["name", "access", "color", "production", "decode", "search", "connections"];
+/** The fields that a profile can set for all of its connections. */
+const INHERITED = ROUTE_FIELDS.map(({ name }) => name);
+const KNOWN = ["name", "access", "color", "production", "decode", "search", ...INHERITED, "connections"];
 
 class ProfileCheck {
   readonly problems: Problem[] = [];
   private title: Text;
-  /** environment variables that the current connection reads */
-  private variables = new Set<string>();
 
   constructor(
     private readonly entry: unknown,
@@ -88,7 +86,9 @@ class ProfileCheck {
   }
 
   private problem(field: string, why: Text): undefined {
-    this.problems.push({ profile: this.title, origin: this.origin, field, why });
+    const problem = { profile: this.title, origin: this.origin, field, why };
+    // Each connection reports the problems of what it inherits.
+    if (!this.problems.some((known) => isDeepStrictEqual(known, problem))) this.problems.push(problem);
     return undefined;
   }
 
@@ -115,7 +115,7 @@ class ProfileCheck {
     const owner = { id, name: name.trim(), access: this.granted(access) };
     const kept: Connection[] = [];
     connections.forEach((raw: unknown, index) => {
-      const connection = this.connection(raw, `connections[${index}]`, owner);
+      const connection = this.connection(raw, `connections[${index}]`, owner, entry);
       if (!connection) return;
       const why = text('“{0}” is used twice in this profile; give one of them another "name"', connection.name);
       if (kept.some(({ name }) => name === connection.name)) this.problem(`connections[${index}].name`, why);
@@ -153,7 +153,12 @@ class ProfileCheck {
     return "observe";
   }
 
-  private connection(raw: unknown, at: string, profile: Connection["profile"]): Connection | undefined {
+  private connection(
+    raw: unknown,
+    at: string,
+    profile: Connection["profile"],
+    entry: Readonly<Record<string, unknown>>,
+  ): Connection | undefined {
     const example = '{ "system": "redis", "url": "redis://localhost:6379" }';
     if (!isRecord(raw)) return this.problem(at, text("must be an object like {0}", example));
     const { system: id, name, ...fields } = raw;
@@ -163,73 +168,21 @@ class ProfileCheck {
     if (name !== undefined && (typeof name !== "string" || !name.trim()))
       return this.problem(`${at}.name`, text("must be a string"));
     if (name !== undefined && !isVisible(name)) return this.problem(`${at}.name`, invisibleName());
-    this.variables = new Set();
-    const values = this.values(system, fields, at);
-    if (!values) return undefined;
-    const wrong = system.check?.(values) ?? mixedSecurity(system, values);
-    if (wrong) return this.problem(`${at}.${wrong.field}`, wrong.why);
-    const own = { profile, name: typeof name === "string" ? name.trim() : system.id, system: system.id, values };
-    return this.origin !== "user" ? { ...own, foreign: { variables: [...this.variables].sort() } } : own;
-  }
-
-  private values(system: System, raw: Record<string, unknown>, at: string): Values | undefined {
-    const values: Record<string, Value> = {};
-    const names = system.fields.map((field) => field.name);
-    const fields = flattened(names, raw);
-    for (const key of Object.keys(fields)) {
-      if (groupsOf(names).has(key)) this.problem(`${at}.${key}`, text("must be an object"));
-      else if (!names.includes(key)) this.problem(`${at}.${key}`, unknownField(["system", "name", ...names]));
-    }
-    const harmless = this.problems.length;
-    for (const field of system.fields) {
-      const value = this.value(field, fields[field.name], `${at}.${field.name}`);
-      if (value !== undefined) values[field.name] = value;
-      else if (field.required && this.problems.length === harmless)
-        this.problem(`${at}.${field.name}`, text("is missing"));
-    }
-    return this.problems.length > harmless ? undefined : values;
-  }
-
-  private value(field: Field, raw: unknown, at: string): Value | undefined {
-    if (raw === undefined) return field.fallback;
-    if (field.type === "secret") return this.secretReference(raw, at);
-    const problem = typeProblem(field, raw);
-    if (problem) return this.problem(at, problem);
-    return this.filledIn(raw as Value, at);
-  }
-
-  /** Secrets are kept in the editor's secret storage; the settings may at most name a variable that holds one. */
-  private secretReference(raw: unknown, at: string): Value | undefined {
-    if (typeof raw === "string" && /^\$\{env:[^}]+\}$/.test(raw)) return this.filledIn(raw, at);
-    return this.problem(
-      at,
-      text(
-        "does not belong in the settings, where others can read it: remove it, and enter it when asked or with “Edit Profile”",
-      ),
+    // A connection that chooses its own route, or none with "", inherits neither `ssh` nor `proxy`.
+    const inheritable = "ssh" in fields || "proxy" in fields ? ["sshConfig"] : INHERITED;
+    const inherited = Object.fromEntries(
+      Object.entries(entry).filter(([key]) => inheritable.includes(key) && !(key in fields)),
     );
+    if (!(fields.ssh ?? inherited.ssh)) delete inherited.sshConfig;
+    const isOwn = this.origin === "user";
+    const check = new ValuesCheck(system, this.env, isOwn, (field, why) =>
+      this.problem(Object.hasOwn(inherited, field) ? field : `${at}.${field}`, why),
+    );
+    const values = check.run({ ...inherited, ...fields });
+    if (!values) return undefined;
+    const own = { profile, name: typeof name === "string" ? name.trim() : system.id, system: system.id, values };
+    return isOwn ? own : { ...own, foreign: { variables: [...check.variables].sort() } };
   }
-
-  /** The value with its `${env:NAME}` filled in. */
-  private filledIn(value: Value, at: string): Value | undefined {
-    const missing = new Set<string>();
-    const fill = (part: string) =>
-      part.replace(/\$\{env:([^}]+)\}/g, (_, name: string) => {
-        this.variables.add(name);
-        if (this.env[name] === undefined) missing.add(name);
-        return this.env[name] ?? "";
-      });
-    const filled = mapStrings(value, fill);
-    for (const name of missing)
-      this.problem(at, text("uses the environment variable {0}, which is not set where the extension runs", name));
-    return missing.size ? undefined : filled;
-  }
-}
-
-function mapStrings(value: Value, change: (part: string) => string): Value {
-  if (typeof value === "string") return change(value);
-  if (Array.isArray(value)) return value.map(change);
-  if (typeof value !== "object") return value;
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, change(part)]));
 }
 
 /** longest name in characters: it appears in titles, questions and rows */
@@ -240,6 +193,3 @@ const isVisible = (name: string): boolean => name.trim() === shown(name.trim()) 
 
 const invisibleName = (): Text =>
   text("must be one line of at most {0} characters, without invisible ones", LONGEST_NAME);
-
-const unknownField = (known: readonly string[]): Text =>
-  text("is not a known property and is ignored; expected one of {0}", known.join(", "));

@@ -1,7 +1,7 @@
 import type { Server } from "../core/contract/server";
 import type { Connection, System, Values } from "../core/contract/system";
 import { type Text, text } from "../core/text";
-import { formatHostPort } from "../systems/kit/fields";
+import { formatHostPort, textOf } from "../systems/kit/fields";
 import { fingerprintOf } from "./consent";
 import { type SecretOwner, secretKey } from "./stored";
 
@@ -10,10 +10,13 @@ import { type SecretOwner, secretKey } from "./stored";
  * there is none. A secret belongs to a system, an endpoint and a user, not to a profile's name, and also to
  * - the machine on which the extension runs: in a container, others may control host names and trusted authorities,
  * - the security of the connection: what was entered for TLS is never sent without it, nor to a server of another name,
+ * - the route: behind another SSH host or proxy, the same endpoint is another server,
  * - all fields of a connection from untrusted settings: they may lead to another server at the same endpoint.
  */
 export function secretKeys(system: System, connection: Connection, field: string, at: Machine): readonly string[] {
   const owner = ownerOf(system, connection, field);
+  // One password serves all connections through a proxy, whose URL has the user.
+  if (field === "proxyPassword") return [secretKey({ ...owner, system: "", endpoint: "", user: "" }, at.id, "")];
   const security = securityOf(system, connection.values);
   return [
     secretKey(owner, at.id, security),
@@ -53,7 +56,14 @@ function ownerOf(system: System, connection: Connection, field: string, format?:
     user: typeof values.user === "string" ? values.user : "",
     field,
     fingerprint: foreign && fingerprintOf(connection, system.fields, format),
+    route: routeOf(values),
   };
+}
+
+/** The fields that choose the route; undefined for a direct connection. */
+export function routeOf(values: Values): SecretOwner["route"] {
+  const fields = ["ssh", "sshConfig", "proxy"].filter((name) => textOf(values[name]));
+  return fields.length ? Object.fromEntries(fields.map((name) => [name, String(values[name]).trim()])) : undefined;
 }
 
 export interface Machine {
@@ -64,12 +74,15 @@ export interface Machine {
 }
 
 const TLS = "TLS";
+const ANY_NAME = "any name";
 
 /** The names that the servers' certificates must have; "TLS" stands for the host's own name. Empty without TLS. */
 export function securityOf(system: System, values: Values): string {
   const servers = networkServers(system, values);
   if (servers.some(({ tls }) => !tls)) return "";
-  return [...new Set(servers.map(({ tls }) => tls?.serverName ?? TLS))].sort().join();
+  return [...new Set(servers.map(({ tls }) => (tls?.verifyHostname === false ? ANY_NAME : (tls?.serverName ?? TLS))))]
+    .sort()
+    .join();
 }
 
 /** All servers of a connection get the same login, so one without TLS would expose it. */

@@ -42,10 +42,12 @@ export interface SecretOwner {
   readonly field: string;
   /** only for connections from untrusted settings */
   readonly fingerprint?: string;
+  /** only for connections through SSH or a proxy */
+  readonly route?: Readonly<Record<string, string>>;
 }
 
 /** In secret storage. The keys of 163ce28 have no `scope`. */
 export function secretKey(owner: SecretOwner, ...scope: [machine: string, security: string] | []): string {
-  const { system, endpoint, user, field, fingerprint } = owner;
-  return JSON.stringify(["secret", system, endpoint, user, field, ...(fingerprint ? [fingerprint] : []), ...scope]);
+  const { system, endpoint, user, field, fingerprint, route } = owner;
+  return JSON.stringify(["secret", system, endpoint, user, field, ...[fingerprint, route].filter(Boolean), ...scope]);
 }

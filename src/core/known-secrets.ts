@@ -10,6 +10,9 @@ const known = new Map<string, Cleaner>();
 
 type Cleaner = (said: string) => string;
 
+/** Each login may bring a new token, and each message is searched for all secrets. */
+const MAX_SECRETS = 1_000;
+
 const HIDDEN = "•••";
 
 /** Every system gets its secrets through this function, which registers them. */
@@ -21,7 +24,12 @@ export async function secretOf(
 }
 
 export function remembered(secret: string | undefined): string | undefined {
-  if (secret && !known.has(secret)) known.set(secret, cleanerOf(secret));
+  if (!secret) return secret;
+  const cleaner = known.get(secret) ?? cleanerOf(secret);
+  known.delete(secret);
+  known.set(secret, cleaner);
+  const [leastRecent = ""] = known.keys();
+  if (known.size > MAX_SECRETS) known.delete(leastRecent);
   return secret;
 }
 

@@ -14,10 +14,12 @@ const HAS_PROCESS_GROUPS = process.platform !== "win32";
  */
 export function runCommand(field: string, command: readonly string[], signal: AbortSignal): Promise<string> {
   const [program = "", ...args] = command;
+  // A whole command line may have been given as the program.
+  const name = program.replace(/\s.*/s, " …");
   const failure = (why: Text, fix: Text = text("Run it in a terminal to see why. You may have to log in again.")) =>
     new Failure({
       code: "authentication",
-      what: text("The command {0} for “{1}” failed.", program, field),
+      what: text("The command {0} for “{1}” failed.", name, field),
       why,
       fix,
       field,
