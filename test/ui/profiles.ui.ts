@@ -26,11 +26,11 @@ describe("profiles in the workbench", function () {
       (said) => pattern.test(said),
     );
 
-  it("a newcomer is offered two ways, and nothing beside them", async () => {
+  it("a newcomer is offered three ways, and nothing beside them", async () => {
     await workbench.showContainer();
     const buttons = workbench.page.locator(".sidebar .welcome-view-content .monaco-button");
     await buttons.first().waitFor();
-    assert.deepEqual(await buttons.allInnerTexts(), ["Find Local Servers", "Add a Profile"]);
+    assert.deepEqual(await buttons.allInnerTexts(), ["Find Local Servers", "Import Connections", "Add a Profile"]);
     await workbench.screenshot("welcome-light");
   });
 
