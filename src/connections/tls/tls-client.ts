@@ -1,25 +1,77 @@
-import type { Socket } from "node:net";
-import { connect, rootCertificates, type TLSSocket } from "node:tls";
-import type { Destination } from "../../core/contract/server";
+import { isIP, type Socket } from "node:net";
+import { connect, type TLSSocket } from "node:tls";
+import type { Destination, TlsSettings } from "../../core/contract/server";
 import type { SessionContext } from "../../core/contract/system";
+import { endable } from "../../core/deadline";
+import { text } from "../../core/text";
 import { untilReady } from "../../systems/kit/socket";
-import { readTls, serverNameOf } from "../../systems/kit/tls";
+import { filesOf, versionOf } from "./certificate-file";
+import { type LoadedTls, loadTls } from "./secure-context";
+
+/** Called after the certificate files have been read, so that a wrong file opens no socket. */
+type OpenSocket = () => Promise<Socket>;
 
 /** The TLS set-up of one connection. */
 export class TlsClient {
+  private readonly cache = new Map<string, { readonly version: string; readonly loading: Promise<LoadedTls> }>();
+
   constructor(private readonly secret: SessionContext["secret"]) {}
 
-  /** @param open called after the certificate files have been read, so that a wrong file opens no socket */
-  async connect(destination: Destination, open: () => Promise<Socket>, signal: AbortSignal): Promise<TLSSocket> {
-    const { host, originalHost = host, tls = {} } = destination;
-    const { ca, servername = originalHost, ...options } = await readTls(tls);
-    const trusted = ca && { ca: [...(tls.trustsOnlyCa ? [] : rootCertificates), ca] };
-    const passphrase = options.key && (await this.secret("keyPassword"));
-    const names = { ...serverNameOf(servername), host: servername };
-    return untilReady(
-      connect({ socket: await open(), ...options, ...trusted, ...names, passphrase }),
-      "secureConnect",
-      signal,
-    );
+  connect(destination: Destination, open: OpenSocket, signal: AbortSignal): Promise<TLSSocket> {
+    return this.handshake(destination, open, signal, true);
+  }
+
+  /** Like `connect`, but also completes with an untrusted server, to show its certificate. Send nothing on the socket. */
+  inspect(destination: Destination, open: OpenSocket, signal: AbortSignal): Promise<TLSSocket> {
+    return this.handshake(destination, open, signal, false);
+  }
+
+  /** Reads the files once, and again after they have changed. If a caller gives up, reading continues for the others. */
+  load(tls: TlsSettings, signal: AbortSignal): Promise<LoadedTls> {
+    const noDeadline = () => () => {};
+    return endable(text("Certificate files"), signal, () => this.loadCached(tls), noDeadline);
+  }
+
+  private async loadCached(tls: TlsSettings): Promise<LoadedTls> {
+    const files = filesOf(tls);
+    const key = JSON.stringify([files, tls.trustsOnlyCa]);
+    let version = "";
+    for (const file of files) version += `${await versionOf(file)};`;
+    const cached = this.cache.get(key);
+    if (cached?.version === version) return cached.loading;
+    const loading = loadTls(tls, this.secret);
+    this.cache.set(key, { version, loading });
+    // The next attempt may have the right password.
+    loading.catch(() => this.cache.get(key)?.loading === loading && this.cache.delete(key));
+    return loading;
+  }
+
+  private async handshake(
+    { host, originalHost = host, tls = {} }: Destination,
+    open: OpenSocket,
+    signal: AbortSignal,
+    rejectUnauthorized: boolean,
+  ): Promise<TLSSocket> {
+    const { context } = await this.load(tls, signal);
+    const name = tls.serverName ?? originalHost;
+    const socket = await open();
+    try {
+      const secured = connect({
+        socket,
+        secureContext: context,
+        // Node ignores this beside a context. Without it, VS Code may add the system's authorities to the context.
+        ca: [],
+        // Always set, since NODE_TLS_REJECT_UNAUTHORIZED changes the default.
+        rejectUnauthorized,
+        host: name,
+        // SNI does not allow IP addresses.
+        ...(isIP(name) === 0 && { servername: name }),
+        ...(tls.verifyHostname === false && { checkServerIdentity: () => undefined }),
+      });
+      return await untilReady(secured, "secureConnect", signal);
+    } catch (error) {
+      socket.destroy();
+      throw error;
+    }
   }
 }

@@ -1,0 +1,111 @@
+import { constants, open, stat } from "node:fs/promises";
+import { buffer } from "node:stream/consumers";
+import type { TlsSettings } from "../../core/contract/server";
+import type { SessionContext } from "../../core/contract/system";
+import { Failure, isFailure, messageOf } from "../../core/failure";
+import { type Text, text } from "../../core/text";
+import { serverWords } from "../../systems/kit/network-failure";
+import { expandHome } from "../expand-home";
+import { type FileContents, formatOf } from "./file-contents";
+import { parseDer, parsePem } from "./parse-pem";
+import { parseStoreInThread } from "./store-thread";
+
+/** A file that a TLS field names. Each field takes every format. */
+export interface CertificateFile {
+  readonly name: "ca" | "trustStore" | "cert" | "key" | "keyStore";
+  readonly prefix: string;
+  /** the name with its prefix */
+  readonly field: string;
+  readonly path: string;
+  /** true: it holds authorities; false: the client's certificate or key */
+  readonly isTrust: boolean;
+}
+
+/** A bundle of all public authorities has about 0.2 MiB. */
+const MAX_FILE_MIB = 4;
+const MAX_FILE_BYTES = MAX_FILE_MIB * 2 ** 20;
+
+export const filesOf = (tls: TlsSettings): readonly CertificateFile[] =>
+  (["ca", "trustStore", "cert", "key", "keyStore"] as const).flatMap((name) => {
+    const path = tls[name];
+    const isTrust = name === "ca" || name === "trustStore";
+    const prefix = (isTrust ? tls.trustPrefix : tls.clientPrefix) ?? "";
+    return path === undefined ? [] : [{ name, prefix, field: prefix + name, path: expandHome(path), isTrust }];
+  });
+
+/** Changes when the file is rewritten or replaced, also behind a symbolic link. */
+export async function versionOf(file: CertificateFile): Promise<string> {
+  const stats = await stat(file.path, { bigint: true }).catch((error: unknown) => {
+    throw cannotRead(file, serverWords(messageOf(error)));
+  });
+  if (!stats.isFile()) throw cannotRead(file, text("It is not a regular file."));
+  return [stats.ino, stats.size, stats.mtimeNs, stats.ctimeNs].join();
+}
+
+/** Rejects with a failure that names the field of the file or of its password. */
+export async function readCertificateFile(
+  file: CertificateFile,
+  secret: SessionContext["secret"],
+): Promise<FileContents> {
+  const { name, prefix, field, isTrust } = file;
+  const bytes = await readBytes(file);
+  const format = formatOf(bytes);
+  if (format === "JCEKS") {
+    const what = text("The file in the field “{0}” is a JCEKS store, which is not supported.", field);
+    throw invalid(field, what, text("Convert it with {0}.", "keytool -importkeystore -deststoretype PKCS12"));
+  }
+  const isStore = format === "JKS" || format === "PKCS12";
+  const wantsKeys = name === "key" || name === "keyStore";
+  const storeField = prefix + (isTrust ? "trustStorePassword" : "keyStorePassword");
+  const keyField = `${prefix}keyPassword`;
+  const storePassword = ((isStore || name === "keyStore") && (await secret(storeField))) || undefined;
+  const keyPassword = (wantsKeys && (await secret(keyField))) || undefined;
+  const parse = isStore ? parseStoreInThread : format === "DER" ? parseDer : parsePem;
+  const result = await parse({ bytes, wantsKeys, storePassword, keyPassword });
+  const formats = text("Use a complete PEM, DER, JKS or PKCS12 file.");
+  if ("problem" in result) {
+    if (result.problem === "storePassword") throw wrongPassword(file, storeField, storePassword);
+    if (result.problem === "keyPassword") throw wrongPassword(file, keyField, keyPassword);
+    const what = text("The {0} file in the field “{1}” is damaged or of an unsupported kind.", format, field);
+    throw invalid(field, what, formats, result.detail ? serverWords(result.detail) : undefined);
+  }
+  if (name !== "key" && !result.certificates.length)
+    throw invalid(field, text("The file in the field “{0}” contains no certificate.", field), formats);
+  if (wantsKeys && !result.keys.length) {
+    const fix = text("Choose the file with your key. Authorities belong in the field “{0}”.", `${prefix}trustStore`);
+    throw invalid(field, text("The file in the field “{0}” contains no private key.", field), fix);
+  }
+  return result;
+}
+
+async function readBytes(file: CertificateFile): Promise<Buffer> {
+  try {
+    // Opening a FIFO would otherwise block a thread of the pool until somebody writes to it.
+    const handle = await open(file.path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const bytes = await buffer(handle.createReadStream({ end: MAX_FILE_BYTES }));
+    if (bytes.length > MAX_FILE_BYTES) throw cannotRead(file, text("It is larger than {0} MiB.", MAX_FILE_MIB));
+    return bytes;
+  } catch (error) {
+    throw isFailure(error) ? error : cannotRead(file, serverWords(messageOf(error)));
+  }
+}
+
+export const invalid = (field: string, what: Text, fix: Text, why?: Text): Failure =>
+  new Failure({ code: "invalid", what, why, fix, field });
+
+const cannotRead = ({ field }: CertificateFile, why: Text): Failure =>
+  invalid(
+    field,
+    text("The file in the field “{0}” cannot be read.", field),
+    text("Correct the path in the profile; it is resolved on the machine where the extension runs."),
+    why,
+  );
+
+const wrongPassword = ({ field }: CertificateFile, passwordField: string, password: string | undefined): Failure =>
+  invalid(
+    passwordField,
+    password
+      ? text("“{0}” is wrong for the file in the field “{1}”.", passwordField, field)
+      : text("“{0}” is missing for the file in the field “{1}”.", passwordField, field),
+    text("Enter it with “Set Password…” on the connection."),
+  );

@@ -1,0 +1,65 @@
+import { createSecureContext, getCACertificates, rootCertificates, type SecureContext } from "node:tls";
+import type { TlsSettings } from "../../core/contract/server";
+import type { SessionContext } from "../../core/contract/system";
+import { isFailure } from "../../core/failure";
+import { text } from "../../core/text";
+import { systemWords } from "../../systems/kit/network-failure";
+import { filesOf, invalid, readCertificateFile } from "./certificate-file";
+import { type ClientIdentity, chooseIdentity } from "./client-identity";
+import type { FileContents } from "./file-contents";
+
+export interface LoadedTls {
+  readonly context: SecureContext;
+  /** number of certificates in `ca` and `trustStore` */
+  readonly authorities: number;
+  readonly client?: Pick<ClientIdentity, "certificate" | "isAmbiguous"> & { readonly field: string };
+}
+
+/** Shared by all connections without files, because parsing the machine's authorities blocks the thread. */
+let machineContext: SecureContext | undefined;
+
+/** Reads the files of the settings. Rejects with a failure that names the wrong field. */
+export async function loadTls(tls: TlsSettings, secret: SessionContext["secret"]): Promise<LoadedTls> {
+  const files = filesOf(tls);
+  if (!files.length) {
+    machineContext ??= createSecureContext({ ca: machineAuthorities() });
+    return { context: machineContext, authorities: 0 };
+  }
+  const trusted = new Set<string>();
+  let own: FileContents = { certificates: [], keys: [] };
+  for (const file of files) {
+    const { certificates, keys } = await readCertificateFile(file, secret);
+    if (file.isTrust) for (const certificate of certificates) trusted.add(certificate);
+    else own = { certificates: file.name === "key" ? own.certificates : certificates, keys };
+  }
+  const publicRoots = tls.ca !== undefined && !tls.trustsOnlyCa ? rootCertificates : [];
+  const trust = {
+    ca: trusted.size ? [...publicRoots, ...trusted] : machineAuthorities(),
+    // In Java every entry of a trust store is an anchor, also an intermediate or the server's own certificate.
+    allowPartialTrustChain: tls.trustStore !== undefined,
+  };
+  const [field, keyField = field] = files.filter(({ isTrust }) => !isTrust).map((file) => file.field);
+  if (!field || !keyField) return { context: createSecureContext(trust), authorities: trusted.size };
+  try {
+    const { key, chain, ...client } = chooseIdentity(own) ?? throwMismatch(keyField, field);
+    const context = createSecureContext({ ...trust, key, cert: chain });
+    return { context, authorities: trusted.size, client: { ...client, field } };
+  } catch (error) {
+    if (isFailure(error)) throw error;
+    const what = text("The client certificate in the field “{0}” cannot be used.", field);
+    throw invalid(field, what, text("Ask for a new client certificate."), systemWords(error));
+  }
+}
+
+function throwMismatch(keyField: string, certificateField: string): never {
+  throw invalid(
+    keyField,
+    text("The key in the field “{0}” does not match the certificate in “{1}”.", keyField, certificateField),
+    text("Use the key for which the certificate was issued."),
+  );
+}
+
+/** "default" has Node's public authorities and NODE_EXTRA_CA_CERTS. */
+const machineAuthorities = (): string[] => [
+  ...new Set([...getCACertificates("default"), ...getCACertificates("system")].map((pem) => pem.trim())),
+];
