@@ -27,7 +27,10 @@ const lazy = {
 };
 
 /** What runs in a thread of its own. */
-const threads = { "sort-worker": "src/systems/kit/names/sort-worker.ts" };
+const threads = {
+  "store-worker": "src/connections/tls/store-worker.ts",
+  "sort-worker": "src/systems/kit/names/sort-worker.ts",
+};
 
 const loadLazily = {
   name: "load-lazily",
