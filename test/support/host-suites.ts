@@ -1,5 +1,16 @@
-import { join, resolve } from "node:path";
+import { readFile } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
 import * as esbuild from "esbuild";
+
+/** Server launchers find their Java and Python sources relative to their own file. */
+const keepDirname: esbuild.Plugin = {
+  name: "keep-dirname",
+  setup: (build) =>
+    build.onLoad({ filter: /\.ts$/ }, async ({ path }) => ({
+      contents: (await readFile(path, "utf8")).replaceAll("__dirname", JSON.stringify(dirname(path))),
+      loader: "ts",
+    })),
+};
 
 /**
  * Bundles test files into one CommonJS module that exports `run()`, as `extensionTestsPath` expects.
@@ -17,6 +28,7 @@ export const run = () => runMocha({ ${loaders} });`,
       loader: "ts",
     },
     bundle: true,
+    plugins: [keepDirname],
     outfile,
     platform: "node",
     format: "cjs",
