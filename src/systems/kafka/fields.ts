@@ -1,13 +1,14 @@
+import type { Destination } from "../../core/contract/server";
 import type { ConnectionSchema, Values } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { serverList } from "../kit/connection/declare-servers";
+import { mapDestination } from "../kit/connection/host-map";
 import { PASSWORD_COMMAND_FIELD, TOKEN_COMMAND_FIELD } from "../kit/connection/login-fields";
 import { ROUTE_FIELDS } from "../kit/connection/route-fields";
 import { checkTls, TLS_FIELDS, tlsOf } from "../kit/connection/tls-fields";
-import { checkHostMap, type FieldProblem, textOf } from "../kit/fields";
+import { checkHostMap, type HostPort } from "../kit/fields";
+import { checkLogin, clientSecretEndpoint, MECHANISM_FIELDS, MECHANISMS, tokenServer } from "./login/fields";
 import { checkRegistry, registryAddress, registryEndpoint, registryFields } from "./registry/address";
-
-export const MECHANISMS = ["plain", "scram-sha-256", "scram-sha-512", "oauthbearer"] as const;
 
 export const brokers = serverList(
   "brokers",
@@ -17,8 +18,8 @@ export const brokers = serverList(
 );
 
 /** The fields to correct if a broker of the profile, or one that the cluster announces, cannot be reached. */
-export const BROKERS_FIELDS = { host: "brokers", ca: "ca", tls: "ssl" } as const;
-export const ANNOUNCED_FIELDS = { map: "hostMap", ca: "ca", tls: "ssl" } as const;
+export const BROKERS_FIELDS = { host: "brokers", ca: "ca", serverName: "serverName", tls: "ssl" } as const;
+export const ANNOUNCED_FIELDS = { map: "hostMap", ca: "ca", serverName: "serverName", tls: "ssl" } as const;
 
 export const connectionSchema: ConnectionSchema = {
   fields: [
@@ -64,38 +65,35 @@ export const connectionSchema: ConnectionSchema = {
     },
     PASSWORD_COMMAND_FIELD,
     TOKEN_COMMAND_FIELD,
+    ...MECHANISM_FIELDS,
     ...TLS_FIELDS,
     ...ROUTE_FIELDS,
     ...registryFields,
   ],
   localhost: brokers.localhost,
   endpoint: brokers.endpoint,
-  secretEndpoint: (field, values) => (field === "registry.password" ? registryEndpoint(values) : undefined),
+  secretEndpoint(field, values) {
+    if (field === "oauth.clientSecret") return clientSecretEndpoint(values);
+    return field === "registry.password" ? registryEndpoint(values) : undefined;
+  },
   servers: (values) =>
     brokers
       .of(values)
-      .map((broker) => ({ role: text("Kafka broker"), ...broker, ...tlsIn(values), fields: BROKERS_FIELDS })),
+      .map((broker) => ({ role: text("Kafka broker"), ...brokerDestination(broker, values), fields: BROKERS_FIELDS })),
   check: (values) =>
     brokers.check(values) ??
     checkHostMap(values, "hostMap") ??
-    checkTls(values, values.ssl === true || isRegistrySecure(values), '"ssl": true') ??
+    checkTls(values, values.ssl === true || usesHttps(values), '"ssl": true') ??
     checkLogin(values) ??
     checkRegistry(values),
 };
 
 /** The TLS of the profile, the same for all brokers. */
-export const tlsIn = (values: Values) => (values.ssl === true ? { tls: tlsOf(values) } : {});
+export const tlsIn = (values: Values) => (values.ssl === true ? { tls: { ...tlsOf(values), trustsOnlyCa: true } } : {});
 
-/** The certificates are also used for the schema registry. */
-const isRegistrySecure = (values: Values): boolean => registryAddress(values)?.protocol === "https:";
+export const brokerDestination = ({ host, port }: HostPort, values: Values): Destination =>
+  mapDestination({ host, port, ...tlsIn(values) }, values);
 
-function checkLogin({ sasl, user }: Values): FieldProblem {
-  if (textOf(user) && !textOf(sasl)) {
-    return {
-      field: "sasl",
-      why: text("is missing: specify the SASL mechanism for “user”, for example {0}", "scram-sha-512"),
-    };
-  }
-  const needsUser = textOf(sasl) && sasl !== "oauthbearer" && !textOf(user);
-  return needsUser ? { field: "user", why: text("is missing: this SASL mechanism needs a user") } : undefined;
-}
+/** The certificates are also used for the schema registry and the token server. */
+const usesHttps = (values: Values): boolean =>
+  registryAddress(values)?.protocol === "https:" || tokenServer(values)?.tls !== undefined;

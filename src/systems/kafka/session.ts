@@ -6,12 +6,14 @@ import { verified } from "../kit/verified-session";
 import { announcedServers, clusterRights } from "./client/brokers";
 import { Cluster, type ClusterOptions } from "./client/cluster";
 import { fetchMetadata, needTopic } from "./client/metadata";
-import { securityOf } from "./client/transport/login";
 import { Documents, readValue } from "./documents/document";
 import { RecordDecoder } from "./documents/record-decoder";
 import { kafkaEdits } from "./edits/source";
-import { brokers } from "./fields";
+import { brokers, tlsIn } from "./fields";
 import { kafkaLag } from "./lag/source";
+import { chooseMechanism } from "./login/choose-mechanism";
+import { tokenServer } from "./login/fields";
+import { explainMissingLogin } from "./login/missing-login";
 import { registryServers } from "./registry/address";
 import { registryOf } from "./registry/registry";
 import { KafkaSearch } from "./search/source";
@@ -21,10 +23,11 @@ import { Caches, runCalls } from "./tree/view";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values } = connection;
+  const closed = new AbortController();
   const options: ClusterOptions = {
     bootstrap: brokers.of(values),
     hostMap: hostMapOf(values.hostMap),
-    security: await securityOf(values, context),
+    security: { ...tlsIn(values), sasl: chooseMechanism(connection, context, closed.signal) },
     context,
   };
   const cluster = new Cluster(options);
@@ -54,13 +57,20 @@ export async function openSession(connection: Connection, context: SessionContex
     check: (signal) => run(signal, (view) => factsOf(view, { is: "root" })),
     rights: (signal) => run(signal, (view) => clusterRights(view.cluster)),
     servers: (signal) =>
-      run(signal, async (view) => [...(await announcedServers(view.cluster, values)), ...registryServers(values)]),
+      run(signal, async (view) => [
+        ...(await announcedServers(view.cluster, values)),
+        ...registryServers(values),
+        ...[tokenServer(values) ?? []].flat(),
+      ]),
     async close() {
       cluster.close();
+      closed.abort();
       registry?.close();
     },
   } satisfies Session;
   // Finds a broker that answers, and the addresses of all others.
-  const discovery = run(opening, (view) => fetchMetadata(view.cluster, []));
+  const discovery = run(opening, (view) => fetchMetadata(view.cluster, [])).catch(async (error: unknown) => {
+    throw await explainMissingLogin(error, options, opening);
+  });
   return verified(session, discovery);
 }

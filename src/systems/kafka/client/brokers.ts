@@ -3,8 +3,8 @@ import type { Fact, Values } from "../../../core/contract/system";
 import { withDeadline } from "../../../core/deadline";
 import { isFailure, orFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
-import { formatHostPort, hostMapOf, mapHostPort } from "../../kit/fields";
-import { ANNOUNCED_FIELDS, tlsIn } from "../fields";
+import { formatHostPort } from "../../kit/fields";
+import { ANNOUNCED_FIELDS, brokerDestination } from "../fields";
 import { brokerName, type Cluster } from "./cluster";
 import { fetchBrokerConfig } from "./configs";
 import { type Broker, type ClusterMetadata, clusterOperations, fetchMetadata } from "./metadata";
@@ -142,11 +142,9 @@ async function releaseInSettings(cluster: Cluster, id: number): Promise<Release 
 /** The brokers that the cluster announces, at the addresses where they can be reached from here. */
 export async function announcedServers(cluster: Cluster, values: Values): Promise<readonly Server[]> {
   const { brokers } = await fetchMetadata(cluster, []);
-  const map = hostMapOf(values.hostMap);
   return brokers.map((broker) => ({
     role: text("Kafka broker {0}", broker.id),
-    ...mapHostPort({ host: broker.host, port: broker.port }, map),
-    ...tlsIn(values),
+    ...brokerDestination(broker, values),
     announced: formatHostPort(broker),
     fields: ANNOUNCED_FIELDS,
   }));

@@ -1,3 +1,4 @@
+import type { TlsSettings } from "../../../core/contract/server";
 import type { SessionContext } from "../../../core/contract/system";
 import { withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isFailure } from "../../../core/failure";
@@ -5,19 +6,19 @@ import { type Message, text } from "../../../core/text";
 import { formatHostPort, type HostMap, type HostPort, mapHostPort } from "../../kit/fields";
 import { mayEdit, type Permit } from "../edits/list";
 import { ANNOUNCED_FIELDS, BROKERS_FIELDS } from "../fields";
+import type { Mechanism } from "../login/mechanism";
 import { Throttle } from "./delays";
 import type { DialledBroker } from "./failures";
 import type { Pieces } from "./protocol/decode";
 import type { ApiName, Fields, Struct, VersionRange } from "./protocol/schema";
 import { Link, type RequestOptions } from "./transport/link";
-import type { Security } from "./transport/login";
 
 export interface ClusterOptions {
   /** the brokers of the profile */
   readonly bootstrap: readonly HostPort[];
   readonly hostMap: HostMap;
-  readonly security: Security;
-  readonly context: Pick<SessionContext, "timeout" | "log" | "sent">;
+  readonly security: { readonly tls?: TlsSettings; readonly sasl?: Mechanism };
+  readonly context: Pick<SessionContext, "dial" | "timeout" | "log" | "sent">;
   /** the requests that one edit may send in addition; they are never sent twice */
   readonly permit?: Permit;
 }
@@ -196,11 +197,12 @@ export class Cluster {
     const address = formatHostPort(dialled);
     const known = this.shared.links.get(address);
     if (known && !known.ended) return known;
+    const { tls, sasl } = this.options.security;
     const link = new Link({
-      endpoint: dialled,
+      destination: { host: dialled.host, port: dialled.port, originalHost: endpoint.host, tls },
+      dial: this.options.context.dial,
       broker: brokerAt(address, id === undefined ? undefined : { id, address: formatHostPort(endpoint) }),
-      serverName: endpoint.host,
-      security: this.options.security,
+      sasl,
       timeout: this.options.context.timeout(),
       sent: this.options.context.sent,
       permit: this.options.permit,

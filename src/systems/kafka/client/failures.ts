@@ -1,12 +1,14 @@
 import { Failure } from "../../../core/failure";
 import { type Message, size, type Text, text } from "../../../core/text";
 import { type DialledServer, explainFault, protocolIn, requestFailure, serverWords } from "../../kit/network-failure";
-import { FrameError, LoginError, SocketClosedError } from "./protocol/errors";
+import { MECHANISMS } from "../login/fields";
+import type { Mechanism } from "../login/mechanism";
+import { FrameError, LoginError, MechanismError, SocketClosedError } from "./protocol/errors";
 import { MalformedError } from "./protocol/schema";
 
 export type DialledBroker = DialledServer & { readonly server: Message };
 
-export interface Circumstances {
+export interface Circumstances extends Pick<Mechanism, "advice"> {
   /**
    * the progress of the connection: `secured` after the TLS handshake, `established` after versions and login,
    * `answered` after the first answer to a request
@@ -17,8 +19,13 @@ export interface Circumstances {
 }
 
 /** Explains an error of the network, TLS, the login or the protocol. */
-export function connectionFailure(cause: unknown, broker: DialledBroker, { stage, ssl, sasl }: Circumstances): Failure {
+export function connectionFailure(
+  cause: unknown,
+  broker: DialledBroker,
+  { stage, ssl, sasl, advice }: Circumstances,
+): Failure {
   const { server } = broker;
+  if (cause instanceof MechanismError) return mechanismFailure(server, cause);
   if (cause instanceof FrameError) {
     const stranger = protocolIn(cause.head);
     if ((stage === "established" || stage === "answered") && cause.length > 0) {
@@ -37,14 +44,36 @@ export function connectionFailure(cause: unknown, broker: DialledBroker, { stage
       : text(
           "The port may require a login or TLS (see “sasl” and “ssl” in the profile), or it may not be a Kafka listener.",
         );
-    return new Failure({ ...explainFault("unanswered", broker), fix, cause });
+    // Only a SASL listener responds to ApiVersions and then disconnects.
+    const field = stage === "established" && !sasl ? { field: "sasl" } : {};
+    return new Failure({ ...explainFault("unanswered", broker), ...field, fix, cause });
   }
   const login = {
     code: "authentication",
     what: sasl ? text("{0} rejected the login.", server) : text("{0} requires authentication.", server),
     fix: text("Correct “sasl” and “user” in the profile, or re-enter the secret with “Edit Profile”."),
+    ...advice,
   } as const;
   return requestFailure(cause, broker, { unknown: isLogin(cause) ? login : {} });
+}
+
+function mechanismFailure(server: Message, cause: MechanismError): Failure {
+  const { requested, offered } = cause;
+  const parts = { code: "authentication", field: "sasl", cause } as const;
+  if (!offered.length) {
+    const fix = text("Remove “sasl” from the profile, or use the port of a SASL listener.");
+    return new Failure({ ...parts, what: text("{0} does not use a SASL login on this port.", server), fix });
+  }
+  const usable = MECHANISMS.filter((name) => offered.some((each) => each.toLowerCase().replaceAll("_", "-") === name));
+  const choices = usable.map((name) => (name === "gssapi" ? "gssapi (Kerberos)" : name)).join(", ");
+  return new Failure({
+    ...parts,
+    what: text("{0} does not offer a login with {1}.", server, requested),
+    why: text("It offers {0}.", offered.join(", ")),
+    fix: choices
+      ? text("Set “sasl” to one of: {0}.", choices)
+      : text("None of them is supported. Use the port of another listener."),
+  });
 }
 
 const CHECK_BROKERS = text("Check that “brokers” points to Kafka, and that no proxy is intercepting requests.");

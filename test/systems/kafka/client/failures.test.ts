@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import type { EventEmitter } from "node:events";
 import { Socket } from "node:net";
 import fc from "fast-check";
 import { Failure } from "../../../../src/core/failure";
@@ -8,7 +7,8 @@ import { brokerAt, firstAnswer } from "../../../../src/systems/kafka/client/clus
 import { connectionFailure } from "../../../../src/systems/kafka/client/failures";
 import { FrameError, LoginError, SocketClosedError } from "../../../../src/systems/kafka/client/protocol/errors";
 import { MalformedError } from "../../../../src/systems/kafka/client/protocol/schema";
-import { FramedSocket, RequestGuard } from "../../../../src/systems/kafka/client/transport/kafkajs";
+import { FramedSocket } from "../../../../src/systems/kafka/client/transport/framed-socket";
+import { RequestGuard } from "../../../../src/systems/kafka/client/transport/request-guard";
 import { NEVER } from "../../../support/session";
 
 const BROKER = brokerAt("localhost:9092");
@@ -103,12 +103,8 @@ describe("messages on a socket", () => {
     const socket = new Socket();
     const reasons: unknown[] = [];
     const messages: Buffer[] = [];
-    const subject: EventEmitter = new FramedSocket(
-      socket,
-      largest,
-      (reason) => reasons.push(reason),
-      new RequestGuard("k:1", undefined),
-    );
+    const subject = new FramedSocket(largest, (reason) => reasons.push(reason), new RequestGuard("k:1", undefined));
+    subject.attach(socket);
     subject.on("data", (message: Buffer) => messages.push(message));
     return { socket, reasons, messages };
   };

@@ -11,7 +11,7 @@ import type { Session } from "../../../../src/core/contract/system";
 import { Cluster } from "../../../../src/systems/kafka/client/cluster";
 import { fetchCommits, type GroupCommits, listGroups } from "../../../../src/systems/kafka/client/groups";
 import { parseHostPort } from "../../../../src/systems/kit/fields";
-import { facts, NEVER } from "../../../support/session";
+import { facts, NEVER, sessionContext } from "../../../support/session";
 import { allNodes, at, detail, document, opened, rows } from "../opened";
 import { eventually, Tools } from "../tools";
 
@@ -146,7 +146,7 @@ describe("consumer groups of a real cluster", () => {
       bootstrap: kafka.brokers.flatMap((broker) => parseHostPort(broker) ?? []),
       hostMap: new Map(),
       security: {},
-      context: { timeout: () => 10_000, log: () => {} },
+      context: sessionContext(),
     });
     try {
       const { groups } = await listGroups(cluster.with(NEVER));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { assertAllowed } from "../../../../src/systems/kafka/allowed";
 import { api } from "../../../../src/systems/kafka/client/protocol/schema";
-import { RequestGuard } from "../../../../src/systems/kafka/client/transport/kafkajs";
+import { RequestGuard } from "../../../../src/systems/kafka/client/transport/request-guard";
 import { NOTHING, type Permit, permitFor } from "../../../../src/systems/kafka/edits/list";
 
 const APIS = ["CreateTopics", "DeleteTopics", "OffsetCommit", "Produce"] as const;

@@ -95,3 +95,14 @@ export class LoginError extends Error {
     this.name = "LoginError";
   }
 }
+
+/** The listener does not offer the requested SASL mechanism. */
+export class MechanismError extends LoginError {
+  /** @param offered empty if the listener does not use SASL */
+  constructor(
+    readonly requested: string,
+    readonly offered: readonly string[],
+  ) {
+    super(`${requested} is not enabled`);
+  }
+}

@@ -35,50 +35,67 @@ declare module "kafkajs/src/network/connectionPool" {
     }
 
     interface Connection {
+      /** null before the first login */
+      readonly authenticatedAt: unknown;
+      /** milliseconds; 0 if the login does not expire */
+      readonly sessionLifetime: { toNumber(): number };
+      /** milliseconds before its expiry from which a login is renewed */
+      reauthenticationThreshold: number;
+      /** Logs in, unless the last login is still valid. */
+      authenticate(): Promise<void>;
       send<T>(exchange: Exchange<T>): Promise<T>;
     }
 
-    interface SocketOptions<Ssl> {
-      host: string;
-      port: number;
-      ssl: Ssl;
-      onConnect(): void;
-    }
-
     interface SaslTools {
-      saslAuthenticate(exchange: {
+      saslAuthenticate<T>(exchange: {
         request: { encode(): Promise<Buffer> };
-        response?: { decode(bytes: Buffer): Promise<Buffer>; parse(bytes: Buffer): Promise<void> };
-      }): Promise<void>;
+        response: { decode(bytes: Buffer): Promise<Buffer>; parse(bytes: Buffer): Promise<T> };
+      }): Promise<T>;
     }
 
     interface Sasl {
       mechanism: string;
-      username?: string;
-      password?: string;
-      authenticationProvider?(tools: SaslTools): { authenticate(): Promise<void> };
+      authenticationProvider(tools: SaslTools): { authenticate(): Promise<void> };
     }
 
-    interface Options<Ssl> {
+    interface Options {
       host: string;
       port: number;
       clientId: string;
       logger: Logger;
-      ssl: Ssl;
       sasl: Sasl | null;
-      socketFactory(options: SocketOptions<Ssl>): EventEmitter;
+      socketFactory(options: { onConnect(): void }): EventEmitter;
       connectionTimeout: number;
       requestTimeout: number;
       enforceRequestTimeout: boolean;
     }
   }
 
-  class ConnectionPool<Ssl = unknown> {
-    constructor(options: ConnectionPool.Options<Ssl>);
+  class ConnectionPool {
+    constructor(options: ConnectionPool.Options);
+    map(callback: (connection: ConnectionPool.Connection) => void): void;
     /** 0: for everything, 1: for Fetch */
     getConnection(index: 0 | 1): Promise<ConnectionPool.Connection>;
   }
   export = ConnectionPool;
+}
+
+declare module "kafkajs/src/broker/saslAuthenticator/scram" {
+  import type { Logger, SaslTools } from "kafkajs/src/network/connectionPool";
+
+  export const DIGESTS: Readonly<Record<"SHA256" | "SHA512", object>>;
+  export class SCRAM {
+    /** `host` and `port` are only logged. */
+    constructor(
+      credentials: { username: string; password: string },
+      host: string,
+      port: number,
+      logger: Logger,
+      saslAuthenticate: SaslTools["saslAuthenticate"],
+      digest: object,
+    );
+    authenticate(): Promise<void>;
+  }
 }
 
 declare module "kafkajs/src/loggers" {

@@ -1,21 +1,26 @@
-import { EventEmitter } from "node:events";
-import { type Socket, connect as tcp } from "node:net";
-import { connect as tls } from "node:tls";
 import Broker from "kafkajs/src/broker";
+import { DIGESTS, SCRAM } from "kafkajs/src/broker/saslAuthenticator/scram";
 import { createLogger } from "kafkajs/src/loggers";
-import ConnectionPool, { type Connection, type Exchange, type SocketOptions } from "kafkajs/src/network/connectionPool";
-import type { EndOfCall, SentLog } from "../../../../core/contract/sent";
-import { notAllowed } from "../../../kit/allowed";
-import { formatHostPort, type HostPort } from "../../../kit/fields";
-import { serverNameOf } from "../../../kit/tls";
-import { ALLOWED, LOGIN } from "../../allowed";
-import { NOTHING, type Permit } from "../../edits/list";
-import { FrameError, SocketClosedError } from "../protocol/errors";
-import { api, type VersionRange } from "../protocol/schema";
-import type { Security } from "./login";
+import ConnectionPool, {
+  type Connection,
+  type Exchange,
+  type Sasl,
+  type SaslTools,
+} from "kafkajs/src/network/connectionPool";
+import type { SentLog } from "../../../../core/contract/sent";
+import type { Destination, Dial } from "../../../../core/contract/server";
+import { isRecord } from "../../../../core/is-record";
+import { formatHostPort } from "../../../kit/fields";
+import { LOGIN } from "../../allowed";
+import type { Permit } from "../../edits/list";
+import type { Login, Mechanism } from "../../login/mechanism";
+import { LoginError, MechanismError, SocketClosedError } from "../protocol/errors";
+import type { VersionRange } from "../protocol/schema";
+import { FramedSocket } from "./framed-socket";
+import { RequestGuard } from "./request-guard";
 
 /**
- * The only file that uses kafkajs, and only its transport: sockets, TLS, login, and the order of answers. Its cluster,
+ * The only file that uses kafkajs, and only its transport: the SASL handshake, SCRAM, and the order of answers. Its cluster,
  * consumer and admin are not used, because they fail as a whole with one broker, and leave traces.
  */
 export interface BrokerTransport {
@@ -44,10 +49,10 @@ export interface Message<T> {
 }
 
 export interface BrokerTransportOptions {
-  readonly endpoint: HostPort;
-  /** the expected name in the broker's certificate */
-  readonly serverName: string;
-  readonly security: Security;
+  readonly destination: Destination;
+  readonly dial: Dial;
+  /** absent: no login */
+  readonly sasl?: Mechanism;
   /** largest answer in bytes */
   readonly largest: number;
   readonly timeout: number;
@@ -64,23 +69,25 @@ export interface BrokerTransportOptions {
 }
 
 const CLIENT_ID = "cluster-observer";
+const logger = createLogger({ level: 0, logCreator: () => () => {} });
 
 export function openTransport(options: BrokerTransportOptions): BrokerTransport {
-  const { endpoint, security, timeout } = options;
-  const sockets = new Set<FramedSocket>();
-  const logger = createLogger({ level: 0, logCreator: () => () => {} });
+  const { destination, sasl, timeout } = options;
+  const { host, port, originalHost = host } = destination;
+  const closed = new AbortController();
   const pool = new ConnectionPool({
-    ...endpoint,
+    host,
+    port,
     clientId: CLIENT_ID,
     logger,
-    ssl: security.tls,
-    sasl: security.sasl?.() ?? null,
-    socketFactory: (request) => openSocket(request, options, sockets),
+    sasl: sasl ? saslOption(sasl, originalHost, closed.signal) : null,
+    socketFactory: ({ onConnect }) => openSocket(options, onConnect, closed.signal),
     connectionTimeout: timeout,
     requestTimeout: timeout,
     // The caller has its own deadlines, while those of kafkajs need a timer that runs ten times a second.
     enforceRequestTimeout: false,
   });
+  if (sasl) pool.map((connection) => explainHandshakes(connection, sasl.name));
   const broker = new Broker({ connectionPool: pool, logger });
   // If the same connection was opened twice at the same time, one socket would leak.
   const opening: Partial<Record<0 | 1, Promise<Connection>>> = {};
@@ -91,41 +98,35 @@ export function openTransport(options: BrokerTransportOptions): BrokerTransport 
       const { channel } = message;
       opening[channel] ??= pool.getConnection(channel);
       const connection = await opening[channel];
+      if (sasl) {
+        await renewLogin(connection).catch((error: unknown) => {
+          // After a failed login, the broker accepts no other request on this socket.
+          closed.abort(error);
+          throw error;
+        });
+      }
       return connection.send(exchange(message));
     },
-    destroy(reason) {
-      for (const socket of [...sockets]) socket.fail(reason);
-    },
+    destroy: (reason) => closed.abort(reason),
   };
 }
 
 function openSocket(
-  { host, port, onConnect }: SocketOptions<Security["tls"]>,
-  { security, serverName, largest, sent, permit, onClosed, onHeard, onSecured }: BrokerTransportOptions,
-  sockets: Set<FramedSocket>,
+  { destination, dial, largest, sent, permit, onClosed, onHeard, onSecured }: BrokerTransportOptions,
+  onConnect: () => void,
+  closed: AbortSignal,
 ): FramedSocket {
-  const connected = () => {
-    framed.ready();
-    onSecured();
-    onConnect();
-  };
-  const socket = security.tls
-    ? tls({ host, port, ...serverNameOf(serverName), ...security.tls, rejectUnauthorized: true }, connected)
-    : tcp({ host, port }, connected);
-  socket.setKeepAlive(true, 60_000);
-  socket.setNoDelay(true);
-  socket.on("data", onHeard);
-  const closed = (reason: unknown) => {
-    sockets.delete(framed);
-    onClosed(reason);
-  };
-  const framed = new FramedSocket(
-    socket,
-    largest,
-    closed,
-    new RequestGuard(formatHostPort({ host, port }), sent, permit),
-  );
-  sockets.add(framed);
+  closed.throwIfAborted();
+  const framed = new FramedSocket(largest, onClosed, new RequestGuard(formatHostPort(destination), sent, permit));
+  closed.addEventListener("abort", () => framed.fail(closed.reason), { once: true });
+  dial(destination, closed)
+    .then((socket) => {
+      if (!framed.attach(socket)) return;
+      socket.setKeepAlive(true, 60_000).on("data", onHeard).resume();
+      onSecured();
+      onConnect();
+    })
+    .catch((error: unknown) => framed.fail(error));
   return framed;
 }
 
@@ -142,160 +143,83 @@ function exchange<T>({ name, key, version, body, decode, throttle }: Message<T>)
   };
 }
 
-/**
- * A socket for kafkajs that passes on only complete and plausible messages. kafkajs trusts the length that a peer
- * announces, throws an uncaught exception if a message is shorter than its header, and waits forever if a connection
- * ends before it is open. This socket closes at once when it is told to.
- */
-export class FramedSocket extends EventEmitter {
-  private chunks: Buffer[] = [];
-  private buffered = 0;
-  private needed = LENGTH;
-  private connected = false;
-  private over = false;
-
-  /** @param onClosed called once, with the reason, when the socket can no longer be used */
-  constructor(
-    private readonly socket: Socket,
-    private readonly largest: number,
-    private readonly onClosed: (reason: unknown) => void,
-    private readonly tap: RequestGuard,
-  ) {
-    super();
-    // Without a listener, an "error" event would be thrown.
-    this.on("error", () => {});
-    socket.on("data", (chunk: Buffer) => this.receive(chunk));
-    socket.on("error", (error) => this.fail(error));
-    socket.on("end", () => this.fail(new SocketClosedError(this.connected)));
-    socket.on("close", () => this.fail(new SocketClosedError(this.connected)));
-  }
-
-  /** Called when the connection is open and the TLS handshake done. */
-  ready(): void {
-    this.connected = true;
-  }
-
-  write(bytes: Buffer): void {
-    if (this.over) return;
-    try {
-      this.tap.request(bytes);
-      this.socket.write(bytes);
-    } catch (refused) {
-      this.fail(refused);
-    }
-  }
-
-  end(): void {
-    this.fail(new SocketClosedError(this.connected));
-  }
-
-  unref(): void {
-    this.socket.unref();
-  }
-
-  /** Rejects all pending requests. */
-  fail(reason: unknown): void {
-    if (this.over) return;
-    this.over = true;
-    this.socket.destroy();
-    this.chunks = [];
-    this.tap.close();
-    this.onClosed(reason);
-    this.emit("error", reason instanceof Error ? reason : new Error(String(reason)));
-  }
-
-  private receive(chunk: Buffer): void {
-    this.chunks.push(chunk);
-    this.buffered += chunk.length;
-    while (!this.over && this.buffered >= this.needed) {
-      if (this.needed === LENGTH) {
-        const head = this.joined();
-        const length = head.readInt32BE(0);
-        if (length < LENGTH || length > this.largest) {
-          this.fail(new FrameError(length, this.largest, head.subarray(0, 16)));
-          return;
-        }
-        this.needed = LENGTH + length;
-      } else {
-        const all = this.joined();
-        const message = all.subarray(0, this.needed);
-        this.chunks = this.needed < all.length ? [all.subarray(this.needed)] : [];
-        this.buffered -= this.needed;
-        this.needed = LENGTH;
-        this.tap.answer(message);
-        this.emit("data", message);
-      }
-    }
-  }
-
-  private joined(): Buffer {
-    const all = this.chunks.length === 1 && this.chunks[0] ? this.chunks[0] : Buffer.concat(this.chunks);
-    this.chunks = [all];
-    return all;
-  }
-}
-
-/** bytes of the length before a message, and of its correlation id */
-const LENGTH = 4;
-
-/** bytes of the length, API key, version and correlation id, with which every request begins */
-const HEAD = 12;
-
-const onWire = new Map<number, string>(Object.entries(LOGIN).map(([name, key]) => [key, name]));
-for (const name of ALLOWED) onWire.set(api(name).key, name);
-
-/** The name of a request by its API key; undefined if it is not allowed. */
-const nameOnWire = (key: number, permit: Permit): string | undefined =>
-  onWire.get(key) ?? [...permit].find((name) => api(name).key === key);
-
-interface Waiting {
-  readonly sent: number;
-  readonly end: EndOfCall;
-}
+const RENEWAL_SHARE = 0.15;
+const MAX_RENEWAL_MARGIN_MS = 10_000;
 
 /**
- * Checks each request at the socket, including those that the client library sends by itself. Refuses what is not
- * allowed, and logs the rest.
+ * Logs in if the socket is new, or its SASL session is about to end (KIP-368). With its fixed margin of 10 s, kafkajs
+ * would renew a shorter session before every request, but brokers allow one renewal per second.
  */
-export class RequestGuard {
-  private readonly waiting = new Map<number, Waiting>();
-  private tokens = false;
+async function renewLogin(connection: Connection): Promise<void> {
+  const adjustMargin = () => {
+    const margin = Math.floor(connection.sessionLifetime.toNumber() * RENEWAL_SHARE);
+    connection.reauthenticationThreshold = Math.min(MAX_RENEWAL_MARGIN_MS, margin);
+  };
+  adjustMargin();
+  await connection.authenticate();
+  adjustMargin();
+}
 
-  constructor(
-    private readonly hostPort: string,
-    private readonly log: SentLog | undefined,
-    private readonly permit: Permit = NOTHING,
-  ) {}
+/** RFC 4422, section 3.1 */
+const MECHANISM_NAME = /^[\w-]{1,20}$/;
+const MAX_LISTED_MECHANISMS = 20;
 
-  /** Checks a request before it is written. Throws a failure "forbidden". */
-  request(frame: Buffer): void {
-    const key = frame.length >= HEAD ? frame.readInt16BE(4) : -1;
-    const name = nameOnWire(key, this.permit);
-    if (name === undefined && this.tokens) {
-      // Before Kafka 1.0, the messages of the login have no header.
-      this.log?.begin(this.hostPort, "SASL")({ outcome: "answered", sent: frame.length });
-      return;
-    }
-    if (name === undefined) throw notAllowed("Kafka", `API ${key}`);
-    const version = frame.readInt16BE(6);
-    if (key === LOGIN.SaslHandshake) this.tokens = version === 0;
-    if (!this.log) return;
-    const end = this.log.begin(this.hostPort, `${name} v${version}`);
-    this.waiting.set(frame.readInt32BE(8), { sent: frame.length, end });
-  }
+/** kafkajs drops the broker's list of mechanisms when a handshake fails. */
+function explainHandshakes(connection: Connection, requested: string): void {
+  const send = connection.send.bind(connection);
+  connection.send = (exchange) => {
+    const { request, response } = exchange;
+    if (request.apiKey !== LOGIN.SaslHandshake) return send(exchange);
+    const check = (decoded: unknown) => {
+      if (!isRecord(decoded) || !decoded.errorCode || !Array.isArray(decoded.enabledMechanisms)) return;
+      // The broker declines a renewal that comes too soon. A new connection can still log in.
+      if (connection.authenticatedAt) throw new SocketClosedError(true);
+      const offered = decoded.enabledMechanisms.map(String).filter((name) => MECHANISM_NAME.test(name));
+      throw new MechanismError(requested, offered.slice(0, MAX_LISTED_MECHANISMS).sort());
+    };
+    const parse: typeof response.parse = (decoded) => {
+      check(decoded);
+      return response.parse(decoded);
+    };
+    return send({ request, response: { ...response, parse } });
+  };
+}
 
-  /** Logs a complete answer. */
-  answer(frame: Buffer): void {
-    if (this.waiting.size === 0 || frame.length < 8) return;
-    const number = frame.readInt32BE(4);
-    const known = this.waiting.get(number);
-    this.waiting.delete(number);
-    known?.end({ outcome: "answered", sent: known.sent, received: frame.length });
-  }
+const saslOption = (mechanism: Mechanism, host: string, signal: AbortSignal): Sasl => ({
+  mechanism: mechanism.name,
+  authenticationProvider: (tools) => ({
+    authenticate: () => mechanism.authenticate({ host, signal, exchange: (message) => exchangeSasl(tools, message) }),
+  }),
+});
 
-  /** Called when the socket was closed. */
-  close(): void {
-    for (const { sent, end } of this.waiting.values()) end({ outcome: "unanswered", sent });
-    this.waiting.clear();
+async function exchangeSasl({ saslAuthenticate }: SaslTools, message: Buffer): Promise<Buffer> {
+  try {
+    return await saslAuthenticate({
+      request: { encode: async () => withLength(message) },
+      response: { decode: async (bytes) => withoutLength(bytes), parse: async (bytes) => bytes },
+    });
+  } catch (error) {
+    throw error instanceof Error && error.name === "KafkaJSProtocolError" ? new LoginError(error.message) : error;
   }
 }
+
+/** Runs the SCRAM exchange of kafkajs, which also verifies the broker's signature. */
+export function scramLogin(
+  digest: keyof typeof DIGESTS,
+  credentials: { readonly username: string; readonly password: string },
+  login: Login,
+): Promise<void> {
+  const send: SaslTools["saslAuthenticate"] = async ({ request, response }) => {
+    const received = await login.exchange(withoutLength(await request.encode()));
+    return response.parse(await response.decode(withLength(received)));
+  };
+  return new SCRAM(credentials, login.host, 0, logger, send, DIGESTS[digest]).authenticate();
+}
+
+function withLength(bytes: Buffer): Buffer {
+  const length = Buffer.alloc(4);
+  length.writeInt32BE(bytes.length);
+  return Buffer.concat([length, bytes]);
+}
+
+const withoutLength = (bytes: Buffer): Buffer => bytes.subarray(4);

@@ -5,7 +5,7 @@ import { assertAllowed } from "../../allowed";
 import { type Circumstances, connectionFailure, type DialledBroker } from "../failures";
 import { ByteReader, decode, decodeInPieces, type Pieces } from "../protocol/decode";
 import { ByteWriter, encode } from "../protocol/encode";
-import { SocketClosedError } from "../protocol/errors";
+import { LoginError, SocketClosedError } from "../protocol/errors";
 import { type Api, type ApiName, api, commonVersion, Fields, type Struct } from "../protocol/schema";
 import { type BrokerTransport, type BrokerTransportOptions, type Message, openTransport } from "./kafkajs";
 
@@ -157,7 +157,8 @@ export class Link {
 
   private failure(error: unknown): Failure {
     const { stage, options } = this;
-    const at = { stage, ssl: options.security.tls !== undefined, sasl: options.security.sasl !== undefined };
+    const { destination, sasl } = options;
+    const at = { stage, ssl: destination.tls !== undefined, sasl: sasl !== undefined, advice: sasl?.advice };
     const failure = connectionFailure(
       this.closedBy && !isRefusal(error) ? this.closedBy.reason : error,
       options.broker,
@@ -171,7 +172,7 @@ export class Link {
 
 /** A login that the broker has refused. The broker also closes the connection, but that error would say less. */
 const isRefusal = (error: unknown): boolean =>
-  error instanceof Error && /SASL|Login/.test(error.name) && !/connection/i.test(error.message);
+  error instanceof LoginError || (error instanceof Error && /SASL/.test(error.name) && !/connect/i.test(error.message));
 
 /** The answer after the tagged fields of its header. */
 function body(answer: Buffer): Buffer {

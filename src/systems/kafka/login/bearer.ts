@@ -1,0 +1,43 @@
+import type { SessionContext, Values } from "../../../core/contract/system";
+import { text } from "../../../core/text";
+import { listOf } from "../../kit/fields";
+import { LoginError } from "../client/protocol/errors";
+import { extensionsOf } from "./fields";
+import type { Mechanism } from "./mechanism";
+import { requiredSecret } from "./required-secret";
+
+export interface TokenSource extends Pick<Mechanism, "advice"> {
+  get(): Promise<string>;
+  /** Called with a token that a broker has rejected. */
+  discard?(token: string): void;
+}
+
+/** OAUTHBEARER (RFC 7628). The one in kafkajs ignores the broker's response, and so takes a rejection for a success. */
+export const bearer = (source: TokenSource, values: Values): Mechanism => ({
+  name: "OAUTHBEARER",
+  advice: source.advice,
+  async authenticate({ exchange }) {
+    const token = await source.get();
+    const pairs = [["auth", `Bearer ${token}`], ...extensionsOf(values)].map((pair) => pair.join("="));
+    try {
+      const rejection = await exchange(Buffer.from(["n,,", ...pairs, "", ""].join("\u0001")));
+      if (rejection.length) throw new LoginError(rejection.toString());
+    } catch (error) {
+      if (error instanceof LoginError) source.discard?.(token);
+      throw error;
+    }
+  },
+});
+
+/** The stored token, or the output of `tokenCommand`. */
+export const givenToken = (values: Values, context: SessionContext): TokenSource => ({
+  get: () => requiredSecret(context, "token"),
+  advice: listOf(values.tokenCommand).length
+    ? { fix: text("Check that “tokenCommand” prints an unexpired token for this cluster."), field: "tokenCommand" }
+    : {
+        fix: text(
+          "The token may have expired. Enter a new one with “Edit Profile”, or set “oauth” or “tokenCommand” to renew it automatically.",
+        ),
+        field: "token",
+      },
+});

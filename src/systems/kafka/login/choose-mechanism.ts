@@ -1,0 +1,31 @@
+import type { Connection, SessionContext } from "../../../core/contract/system";
+import { bearer, givenToken } from "./bearer";
+import type { Mechanism } from "./mechanism";
+import { mskTokens } from "./msk-iam";
+import { plain, scram } from "./password";
+
+/**
+ * The mechanism that the field `sasl` names; undefined if there is no login.
+ * @param closed ends the requests for tokens, which outlive the login that started them
+ */
+export function chooseMechanism(
+  connection: Connection,
+  context: SessionContext,
+  closed: AbortSignal,
+): Mechanism | undefined {
+  const { values } = connection;
+  switch (values.sasl) {
+    case "plain":
+      return plain(values, context);
+    case "scram-sha-256":
+      return scram(256, values, context);
+    case "scram-sha-512":
+      return scram(512, values, context);
+    case "oauthbearer":
+      return bearer(givenToken(values, context), values);
+    case "aws-msk-iam":
+      return bearer(mskTokens(connection, context.credentials, closed), values);
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,24 @@
+import type { FailureParts } from "../../../core/failure";
+
+/** A SASL mechanism. One instance serves all sockets of a session. */
+export interface Mechanism {
+  /** as sent in SaslHandshake: "SCRAM-SHA-512" */
+  readonly name: string;
+  /** what to do if a broker rejects the login */
+  readonly advice?: Pick<FailureParts, "fix" | "field">;
+  /**
+   * Runs for each socket, and again before the broker ends its SASL session. A `Failure` reaches the user unchanged; a
+   * `LoginError` is reported as a rejection by the broker. Either closes the socket.
+   */
+  authenticate(login: Login): Promise<void>;
+}
+
+/** One login on one socket. */
+export interface Login {
+  /** the broker's name as announced or as written in the profile, before the host map */
+  readonly host: string;
+  /** aborted when the connection to the broker is closed */
+  readonly signal: AbortSignal;
+  /** Sends one SASL message and returns the response, both without a length prefix. */
+  exchange(message: Buffer): Promise<Buffer>;
+}
