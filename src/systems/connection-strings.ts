@@ -1,0 +1,66 @@
+import type { FoundConnection } from "../core/contract/found-connection";
+import { cassandraSyntax } from "./cassandra/connection-string";
+import { hdfsSyntax } from "./hdfs/connection-string";
+import { kafkaSyntax } from "./kafka/connection-string/syntax";
+import { type LooseUrl, parseLooseUrl } from "./kit/connection-string/loose-url";
+import type { ConnectionSyntax } from "./kit/connection-string/syntax";
+import { unquote, unwrap } from "./kit/connection-string/unwrap";
+import { memcachedSyntax } from "./memcached/connection-string";
+import { mongodbSyntax } from "./mongodb/connection-string";
+import { rabbitmqSyntax } from "./rabbitmq/connection-string";
+import { redisSyntax } from "./redis/connection-string";
+import { zookeeperSyntax } from "./zookeeper/connection-string";
+
+/** Not part of `System`, so that no parser is loaded at activation. */
+const SYNTAXES = [
+  hdfsSyntax,
+  redisSyntax,
+  kafkaSyntax,
+  rabbitmqSyntax,
+  memcachedSyntax,
+  mongodbSyntax,
+  cassandraSyntax,
+  zookeeperSyntax,
+];
+
+/** The wizard parses at each keystroke, so the work must be bounded. */
+const MAX_LENGTH = 16_384;
+
+/**
+ * Reads a URL, a list of hosts, a client's command line or its properties. Never contacts a server or reads a file.
+ * @param systemHint the only system to consider
+ * @returns the possible readings: none if the input is not understood, several if it is ambiguous
+ */
+export function parseConnectionString(input: string, systemHint?: string): readonly FoundConnection[] {
+  if (input.length > MAX_LENGTH) return [];
+  const syntaxes = SYNTAXES.filter(({ system }) => systemHint === undefined || system === systemHint);
+  const { name, value } = unwrap(input);
+  for (const form of new Set([unquote(input), value])) {
+    const found = syntaxes.flatMap((syntax) => syntax.fromText?.(form)?.build(syntax.system) ?? []);
+    if (found.length) return found;
+  }
+  const url = parseLooseUrl(value);
+  // The value of `REDIS_PASSWORD=…` looks like a host name.
+  if (!url || (!url.scheme && /(pass(word)?|pwd|secret|token|key|auth)$/i.test(name))) return [];
+  const readings = syntaxes.flatMap((syntax) => {
+    const found = acceptsScheme(syntax, url) ? syntax.fromUrl(url)?.build(syntax.system) : undefined;
+    return found ? [{ found, score: evidenceFor(syntax, url, name) }] : [];
+  });
+  const best = Math.max(...readings.map(({ score }) => score));
+  return readings.filter(({ score }) => score === best).map(({ found }) => found);
+}
+
+const acceptsScheme = ({ schemes, isHttp = false }: ConnectionSyntax, { scheme }: LooseUrl): boolean =>
+  scheme === "" || schemes.test(scheme) || (/^https?$/.test(scheme) ? isHttp : scheme === "tcp" && !isHttp);
+
+/** Each clue outweighs all later ones together: `KAFKA_ZOOKEEPER_CONNECT=kafka-1:2181` is ZooKeeper. */
+function evidenceFor({ pages, ports, keywords }: ConnectionSyntax, url: LooseUrl, name: string): number {
+  const [{ host, port = 0 }] = url.hosts;
+  const clues = [
+    pages?.test(`${url.path}#${url.fragment}`),
+    keywords.test(name),
+    ports.includes(port),
+    keywords.test(host),
+  ];
+  return clues.reduce((score, clue) => score * 2 + (clue ? 1 : 0), 0);
+}

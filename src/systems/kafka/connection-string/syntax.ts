@@ -1,0 +1,82 @@
+import { text } from "../../../core/text";
+import { assignments, parseCommandLine } from "../../kit/connection-string/command-line";
+import { ConnectionBuilder } from "../../kit/connection-string/connection-builder";
+import { type LooseUrl, type Option, parseLooseUrl, withPort } from "../../kit/connection-string/loose-url";
+import { Options } from "../../kit/connection-string/options";
+import type { ConnectionSyntax } from "../../kit/connection-string/syntax";
+import { PORT, readProperties } from "./client-properties";
+import { parseProperties } from "./properties-text";
+
+const CLI = { name: /^(kcat|kafkacat|kafka-[a-z-]+)$/ };
+const PROPERTY_FLAG = /^(-X|--((consumer|producer|command)-)?property)$/;
+const FILE_FLAG = /^(-F|--(command-|consumer\.|producer\.)config)$/;
+const BROKERS_FLAG = /^(-b|--bootstrap-server|--broker-list)$/;
+
+/** The login at each TLS port of Amazon MSK, private and public. */
+const MSK_PORTS = new Map([
+  [9094, ""],
+  [9194, ""],
+  [9096, "scram-sha-512"],
+  [9196, "scram-sha-512"],
+  [9098, "aws-msk-iam"],
+  [9198, "aws-msk-iam"],
+]);
+
+export const kafkaSyntax: ConnectionSyntax = {
+  system: "kafka",
+  schemes: /^((sasl_)?(ssl|plaintext)|plaintext_host|kafkas?(\+\w+)*)$/,
+  keywords: /kafka|bootstrap|redpanda|confluent/i,
+  ports: [PORT, 9093, 19092, 29092, ...MSK_PORTS.keys()],
+  fromUrl,
+  fromText: (input) => fromCommandLine(input) ?? readProperties(parseProperties(input)) ?? fromEventHubs(input),
+};
+
+function fromUrl(url: LooseUrl): ConnectionBuilder | undefined {
+  if (url.path && !url.scheme) return undefined;
+  const brokers = `${url.scheme || "kafka"}://${url.hosts.map((host) => withPort(host, PORT)).join(",")}`;
+  const login: Option[] = url.user
+    ? [
+        ["sasl.username", url.user],
+        ["sasl.password", url.password ?? ""],
+      ]
+    : [];
+  const implied = impliedByHost(url);
+  const found = readProperties([["bootstrap.servers", brokers], ...implied, ...login, ...url.options]);
+  return implied.length ? found?.note(text("TLS and the login mechanism are the usual ones of this service.")) : found;
+}
+
+/** The consoles of hosted services show only the brokers. */
+function impliedByHost({ hosts: [{ host, port = PORT }] }: LooseUrl): readonly Option[] {
+  const usesPlain = /\.(confluent\.cloud|servicebus\.windows\.net)$/.test(host);
+  const isMsk = /\.kafka(-serverless)?\.[\w-]+\.amazonaws\.com$/.test(host);
+  const mechanism = usesPlain ? "plain" : isMsk ? MSK_PORTS.get(port) : undefined;
+  if (mechanism === undefined) return [];
+  return mechanism
+    ? [
+        ["security.protocol", "SASL_SSL"],
+        ["sasl.mechanism", mechanism],
+      ]
+    : [["security.protocol", "SSL"]];
+}
+
+function fromCommandLine(input: string): ConnectionBuilder | undefined {
+  const flags = parseCommandLine(input, CLI)?.options ?? [];
+  const found = readProperties(
+    flags.flatMap(([name, value]): Option[] => {
+      if (PROPERTY_FLAG.test(name)) return assignments([value]);
+      if (name === "-r") return [["schema.registry.url", value]];
+      return [[BROKERS_FLAG.test(name) ? "bootstrap.servers" : name, value]];
+    }),
+  );
+  const hasFile = flags.some(([name]) => FILE_FLAG.test(name));
+  return hasFile ? found?.note(text("The properties file is not read. Use “Import Connections…” for it.")) : found;
+}
+
+/** The Kafka endpoint of Azure Event Hubs takes the whole string as the password. */
+function fromEventHubs(input: string): ConnectionBuilder | undefined {
+  if (!/^(Endpoint|SharedAccess\w+|EntityPath)=/i.test(input)) return undefined;
+  const endpoint = parseLooseUrl(new Options(assignments(input.split(";"))).peek("Endpoint") ?? "");
+  if (endpoint?.scheme !== "sb") return undefined;
+  const found = new ConnectionBuilder().set("brokers", [withPort({ host: endpoint.hosts[0].host }, 9093)]);
+  return found.set("ssl", true).set("sasl", "plain").login({ user: "$ConnectionString", password: input });
+}

@@ -1,0 +1,35 @@
+import type { Option } from "./loose-url";
+
+/** Named options that track which of them were read, so that none is dropped silently. */
+export class Options {
+  private readonly taken = new Set<string>();
+
+  constructor(private readonly entries: readonly Option[]) {}
+
+  /** The last value given under any of these names. */
+  peek(...names: string[]): string | undefined {
+    const keys = names.map(keyOf);
+    return this.entries.findLast(([name]) => keys.includes(keyOf(name)))?.[1];
+  }
+
+  /** Like `peek`, and marks the option as honored. */
+  take(...names: string[]): string | undefined {
+    for (const name of names) this.taken.add(keyOf(name));
+    return this.peek(...names);
+  }
+
+  /** A value that is neither true nor false is not honored. */
+  takeBoolean(...names: string[]): boolean | undefined {
+    const match = /^(?:(true|yes|on|1|)|false|no|off|0)$/i.exec(this.peek(...names) ?? "absent");
+    if (!match) return undefined;
+    this.take(...names);
+    return match[1] !== undefined;
+  }
+
+  get remaining(): readonly Option[] {
+    return this.entries.filter(([name]) => !this.taken.has(keyOf(name)));
+  }
+}
+
+/** Names match in any case, except for short flags: `-p` is not `-P`. */
+const keyOf = (name: string): string => (/^-.$/.test(name) ? name : name.replace(/^--/, "").toLowerCase());

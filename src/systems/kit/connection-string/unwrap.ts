@@ -1,0 +1,21 @@
+import { splitWords } from "../../../core/input/shell-words";
+
+/** `export X=`, `$env:X = `, `const x = `, `- X=`, `x.y: ` and `"x": ` */
+const ASSIGNMENT = /^(?:(?:export|set|env|const|let|var|-)\s+|\$env:)?["']?([a-z_][\w.-]*)(?:["']\s*:|\s*=|:\s)(.+)$/is;
+
+/** Removes what was copied along with a value: a prompt, quotes, a comment, or the brackets of a list. */
+export function unquote(input: string): string {
+  const value = input.trim().replace(/^[$>%] +/, "");
+  if (/^\[\s*["'].*\][,;]?$/s.test(value)) return splitWords(value.slice(1, value.lastIndexOf("]")))?.join("") ?? value;
+  const quoted = /^(?:"(.*)"|'(.*)'|`(.*)`|“(.*)”)[,;]?(?:\s+#.*)?$/s.exec(value);
+  return quoted?.slice(1).join("").trim() ?? /^(\S+)\s+# [^=@]*$/.exec(value)?.[1] ?? value;
+}
+
+/** Splits a line of a script or a configuration file into the name, if there is one, and the value. */
+export function unwrap(input: string): { readonly name: string; readonly value: string } {
+  const [, name = "", value = input] = ASSIGNMENT.exec(input.trim()) ?? ASSIGNMENT.exec(unquote(input)) ?? [];
+  const unquoted = unquote(value);
+  // In `"X=value"`, the closing quote belongs to the whole line.
+  if (name && /^["'][\w.-]+=/.test(input.trim()) && unquote(input) !== input.trim()) return unwrap(unquote(input));
+  return { name, value: unquoted };
+}

@@ -1,0 +1,22 @@
+import { text } from "../../core/text";
+import { ConnectionBuilder } from "../kit/connection-string/connection-builder";
+import { withPort } from "../kit/connection-string/loose-url";
+import { Options } from "../kit/connection-string/options";
+import type { ConnectionSyntax } from "../kit/connection-string/syntax";
+
+const PORT = 11211;
+
+export const memcachedSyntax: ConnectionSyntax = {
+  system: "memcached",
+  schemes: /^(py)?memcached?$/,
+  keywords: /memcach/i,
+  ports: [PORT],
+  fromUrl(url) {
+    if (url.path) return undefined;
+    const [first, ...others] = url.hosts.map((host) => withPort(host, PORT));
+    const options = new Options(url.options);
+    const found = new ConnectionBuilder().set("server", first).login(url).set("tls", options.takeBoolean("tls", "ssl"));
+    if (others.length) found.note(text("Each server needs its own connection. Not added: {0}", others.join(", ")));
+    return found.ignoreRemaining(options);
+  },
+};
