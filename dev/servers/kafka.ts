@@ -41,6 +41,8 @@ export interface KafkaStart {
   readonly nodes?: number;
   /** of each broker, as Java's -Xmx takes it */
   readonly heap?: string;
+  /** more options for the JVM of each broker */
+  readonly javaOptions?: readonly string[];
   /** more lines of server.properties for every broker; they override those written here */
   readonly properties?: Readonly<Record<string, string>>;
   readonly log?: (line: string) => void;
@@ -141,7 +143,8 @@ async function startBroker(server: KafkaServer, id: number, port: number, start:
     await kafkaTool(server, "kafka.tools.StorageTool", ["format", "-t", clusterId(dir), "-c", file]);
   }
   start.log?.(start.nodes ? `Starting Kafka broker ${id}` : "Starting Kafka");
-  const args = [...javaOptions(start.heap ?? "512m"), "-cp", server.classPath, "kafka.Kafka", file];
+  const jvm = [...javaOptions(start.heap ?? "512m"), ...(start.javaOptions ?? [])];
+  const args = [...jvm, "-cp", server.classPath, "kafka.Kafka", file];
   return launch({ name: nameOf(id), dir, command: java(), args, env, cwd: dir });
 }
 

@@ -36,8 +36,12 @@ export function assertAllowed(name: ApiName, fields: Struct, permit: Permit = NO
 /** What the client library sends by itself to log in: names and API keys. */
 export const LOGIN = { SaslHandshake: 17, SaslAuthenticate: 36 } as const;
 
+/** The client credentials grant, the only request to an OAuth server. */
+export const TOKEN_REQUEST = "POST {oauth.tokenUrl}";
+
 export const allowed: readonly AllowedRequests[] = [
   { names: [...Object.keys(LOGIN), ...ALLOWED] },
+  { when: "token server", names: [TOKEN_REQUEST] },
   { when: "schema registry", names: REGISTRY_REQUESTS },
   { when: `in an edit, one kind each ${MAY_EDIT}`, names: EDITS },
 ];

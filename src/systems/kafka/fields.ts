@@ -74,7 +74,7 @@ export const connectionSchema: ConnectionSchema = {
   endpoint: brokers.endpoint,
   secretEndpoint(field, values) {
     if (field === "oauth.clientSecret") return clientSecretEndpoint(values);
-    return field === "registry.password" ? registryEndpoint(values) : undefined;
+    return field.startsWith("registry.") ? registryEndpoint(values) : undefined;
   },
   servers: (values) =>
     brokers

@@ -123,7 +123,7 @@ function checkOAuthClient(values: Values): FieldProblem {
   const address = parseTokenUrl(url);
   if (!isWebAddress(address)) return { field, why: address };
   const server = tokenServer(values);
-  if (server && !server.tls && (!isLoopback(server.host) || textOf(values.proxy)))
+  if (server && !isSafeForSecret(server, values))
     return { field, why: text("must begin with https://, or the client secret would cross the network unencrypted") };
   if (!textOf(values["oauth.clientId"])) return { field: "oauth.clientId", why: text("is missing") };
   if (!listOf(values.tokenCommand).length) return undefined;
@@ -133,18 +133,23 @@ function checkOAuthClient(values: Values): FieldProblem {
 /** A token endpoint may have a query (RFC 6749, section 3.2). */
 const parseTokenUrl = (url: string) => parseWebAddress(url.replace(/\?[^#]*/, ""), EXAMPLE_URL);
 
+/** Without TLS, a request must stay on this machine or inside the SSH tunnel. */
+export const isSafeForSecret = ({ tls, host }: Server, values: Values): boolean =>
+  tls !== undefined || (isLoopback(host) && !textOf(values.proxy));
+
 const isLoopback = (host: string): boolean => /^(localhost|::1|127(\.\d{1,3}){3})$/.test(host);
 
 /**
- * The server of `oauth.tokenUrl`. It shares the brokers' authorities, but not their client certificate or their exceptions
- * from the name check. Without TLS it is on loopback, and must not be reached through the editor's proxy.
+ * The server of `oauth.tokenUrl`. The brokers' authorities are trusted in addition to the machine's. Their client
+ * certificate and their exceptions from the name check do not apply. Without TLS, the server is on loopback and
+ * must not be reached through the editor's proxy.
  */
 export function tokenServer(values: Values): Server | undefined {
   const address = parseTokenUrl(textOf(values["oauth.tokenUrl"]) ?? "");
   if (!isWebAddress(address)) return undefined;
   const { protocol, host, port } = address;
   const { ca, trustStore } = tlsOf(values);
-  const security = protocol === "https:" ? { tls: { ca, trustStore }, isHttp: true } : {};
+  const security = protocol === "https:" ? { tls: { ca, trustStore, keepsMachineTrust: true }, isHttp: true } : {};
   const fields = { host: "oauth.tokenUrl", ca: "ca" };
   return mapDestination({ role: text("The token server"), host, port, ...security, fields }, values);
 }
