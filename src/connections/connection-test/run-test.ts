@@ -2,11 +2,15 @@ import { root } from "../../core/address";
 import type { Server } from "../../core/contract/server";
 import type { Connection, Fact, Session, System } from "../../core/contract/system";
 import { withDeadline } from "../../core/deadline";
-import { type FailureCode, isFailure, unexpected } from "../../core/failure";
+import { type FailureCode, isFailure } from "../../core/failure";
 import { text, verbatim } from "../../core/text";
+import { isLoginSecret } from "../../systems/kit/connection/relevant-secrets";
 import { formatHostPort } from "../../systems/kit/fields";
+import type { ConnectionAccess } from "../access";
 import { type SessionHost, SessionPool } from "../session-pool";
-import { type FieldFix, runStep, type Step, type TestRun, testServer, tlsHandshake } from "./steps";
+import { Prerequisites } from "./prerequisites";
+import { testServer, tlsHandshake } from "./server-steps";
+import { explainFailure, type FieldFix, fieldsOf, runStep, type Step, type TestRun } from "./steps";
 
 export interface TestedConnection {
   readonly system: System;
@@ -15,13 +19,16 @@ export interface TestedConnection {
   readonly missing?: ReadonlySet<string>;
   /** milliseconds that each step may take */
   readonly timeout: number;
+  /** The dialer and the credentials that the session uses. */
+  access(): Promise<ConnectionAccess>;
   /** Opens the connection where it is not open yet, and runs one call on it. */
   run<T>(signal: AbortSignal, call: (session: Session, signal: AbortSignal) => Promise<T>): Promise<T>;
 }
 
 /**
- * Tests a connection step by step: each server that the profile names (DNS, TCP, TLS), the login and the protocol, the
- * user's rights, and each further server that the system refers to. Stops at the cause.
+ * Tests a connection step by step: its route, certificate files and secret commands, each server that the profile names
+ * (DNS, TCP, TLS), the login and the protocol, the user's rights, and each further server that the system refers to.
+ * Stops at the cause.
  *
  * @param begun is called before each step
  */
@@ -31,10 +38,14 @@ export async function* runConnectionTest(
   begun: TestRun["begun"] = () => {},
 ): AsyncGenerator<Step> {
   const { system, connection, timeout } = subject;
-  const testRun: TestRun = { ms: timeout, signal, begun };
+  const testRun: TestRun = { ...(await subject.access()), ms: timeout, signal, begun };
   const servers = system.servers?.(connection.values) ?? [];
   let open = servers.length === 0;
-  for (const server of servers) {
+  const prerequisites = new Prerequisites(testRun);
+  const usable = yield* prerequisites.ofServers(servers);
+  if (!open && !usable.length) return;
+  if (!(yield* prerequisites.commands(system, connection.values))) return;
+  for (const server of usable) {
     const passed = yield* testServer(server, testRun);
     open ||= passed;
   }
@@ -43,7 +54,7 @@ export async function* runConnectionTest(
   yield login;
   if (login.state === "failed") return;
   yield* rights(subject, testRun);
-  yield* testFurtherServers(subject, servers, testRun);
+  yield* testFurtherServers(subject, servers, prerequisites, testRun);
 }
 
 async function testLogin(subject: TestedConnection, servers: readonly Server[], testRun: TestRun): Promise<Step> {
@@ -54,7 +65,9 @@ async function testLogin(subject: TestedConnection, servers: readonly Server[], 
     async (signal) => ({ facts: await subject.run(signal, (session, inner) => session.check(inner)) }),
     (error) => {
       if (isFailure(error)) ({ code } = error);
-      return { problem: problemOf(error), fixes: [...loginFixes(subject, code), ...hostFixes(servers, code)] };
+      const { problem, fixes } = explainFailure(error);
+      const candidates = [...fixes, ...loginFixes(subject, code), ...hostFixes(servers, code)];
+      return { problem, fixes: fieldsOf(...candidates.map(({ field }) => field)) };
     },
   );
   const [first] = servers;
@@ -78,15 +91,13 @@ function loginFixes({ system, connection, missing }: TestedConnection, code: Fai
   if (code !== "authentication" && code !== "denied") return [];
   const { values } = connection;
   const rank = ({ field }: FieldFix): number => (code === "authentication" && missing?.has(field) ? 0 : 1);
-  return (
-    system.fields
-      .filter(({ name, type }) => ["user", "sasl"].includes(name) || type === "secret")
-      .filter(({ name }) => !name.startsWith("sentinel") || values.master !== undefined)
-      // `registry.password` is for another server.
-      .filter(({ name }) => !name.includes("."))
-      .map(({ name }) => ({ field: name }))
-      .sort((one, other) => rank(one) - rank(other))
-  );
+  const isSetCommand = (name: string) => /^\w+Command$/.test(name) && values[name] !== undefined;
+  return system.fields
+    .filter(
+      (field) => ["user", "sasl"].includes(field.name) || isSetCommand(field.name) || isLoginSecret(field, values),
+    )
+    .map(({ name }) => ({ field: name }))
+    .sort((one, other) => rank(one) - rank(other));
 }
 
 /**
@@ -97,15 +108,12 @@ function hostFixes([server]: readonly Server[], code: FailureCode): readonly Fie
   return field && ["protocol", "closed", "timeout", "tooLarge"].includes(code) ? [{ field }] : [];
 }
 
-const problemOf = (error: unknown) => {
-  const { what, why, fix } = isFailure(error) ? error : unexpected(error);
-  return { what, why, fix };
-};
-
 /** Whether the port expects TLS. Without TLS, such a port stays silent or closes the connection. */
-async function speaksTls(server: Server, { ms, signal }: TestRun): Promise<boolean> {
+async function speaksTls(server: Server, { ms, signal, dialer }: TestRun): Promise<boolean> {
   try {
-    await withDeadline(verbatim(formatHostPort(server)), ms, signal, (inner) => tlsHandshake(server, inner));
+    await withDeadline(verbatim(formatHostPort(server)), ms, signal, (inner) =>
+      tlsHandshake({ ...server, tls: {} }, dialer, inner),
+    );
     return true;
   } catch {
     return false;
@@ -136,7 +144,7 @@ async function* rights(subject: TestedConnection, testRun: TestRun): AsyncGenera
     { id: "rights", title: text("Permissions") },
     async (signal) => ({ facts: await subject.run(signal, ask) }),
     (error) => ({
-      problem: problemOf(error),
+      problem: explainFailure(error).problem,
       fixes: loginFixes(subject, isFailure(error) ? error.code : "unknown"),
       state: "warning",
     }),
@@ -151,30 +159,27 @@ const NO_NODES: Fact = { label: text("Nodes"), value: text("no others to test") 
 async function* testFurtherServers(
   subject: TestedConnection,
   servers: readonly Server[],
+  prerequisites: Prerequisites,
   testRun: TestRun,
 ): AsyncGenerator<Step> {
   const known = new Set(servers.map(formatHostPort));
   let unknown: readonly Server[] = [];
   const ask = (session: Session, signal: AbortSignal) => session.servers?.(signal) ?? Promise.resolve([]);
-  const asked = await runStep(
-    testRun,
-    { id: "nodes", title: text("Other nodes") },
-    async (signal) => {
-      const further = await subject.run(signal, ask);
-      unknown = further.filter((server) => !known.has(formatHostPort(server)));
-      if (unknown.length === 0) return { facts: [NO_NODES], state: "skipped" };
-      return {
-        facts: unknown.map((server) => ({
-          label: server.role,
-          value: verbatim(server.announced ?? formatHostPort(server)),
-        })),
-      };
-    },
-    (error) => ({ problem: problemOf(error) }),
-  );
+  const asked = await runStep(testRun, { id: "nodes", title: text("Other nodes") }, async (signal) => {
+    const further = await subject.run(signal, ask);
+    unknown = further.filter((server) => !known.has(formatHostPort(server)));
+    if (unknown.length === 0) return { facts: [NO_NODES], state: "skipped" };
+    return {
+      facts: unknown.map((server) => ({
+        label: server.role,
+        value: verbatim(server.announced ?? formatHostPort(server)),
+      })),
+    };
+  });
   yield asked;
-  for (let at = 0; at < unknown.length; at += AT_ONCE) {
-    const examined = unknown.slice(at, at + AT_ONCE).map((server) => all(testServer(server, testRun)));
+  const usable = yield* prerequisites.ofServers(unknown);
+  for (let at = 0; at < usable.length; at += AT_ONCE) {
+    const examined = usable.slice(at, at + AT_ONCE).map((server) => all(testServer(server, testRun)));
     for (const steps of await Promise.all(examined)) yield* steps;
   }
 }
@@ -214,6 +219,7 @@ export function prepareTest(
     connection,
     missing,
     timeout: host.timeout(),
+    access: () => pool.access(address),
     run: (signal, call) => pool.run(address, signal, call),
     close: () => pool.dispose(),
   };

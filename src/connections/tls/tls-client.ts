@@ -1,10 +1,10 @@
 import { isIP, type Socket } from "node:net";
-import { connect, type TLSSocket } from "node:tls";
+import { checkServerIdentity, connect, type PeerCertificate, type TLSSocket } from "node:tls";
 import type { Destination, TlsSettings } from "../../core/contract/server";
 import type { SessionContext } from "../../core/contract/system";
 import { endable } from "../../core/deadline";
 import { text } from "../../core/text";
-import { untilReady } from "../../systems/kit/socket";
+import { untilReady } from "../dialer/socket";
 import { filesOf, versionOf } from "./certificate-file";
 import { type LoadedTls, loadTls } from "./secure-context";
 
@@ -66,7 +66,7 @@ export class TlsClient {
         host: name,
         // SNI does not allow IP addresses.
         ...(isIP(name) === 0 && { servername: name }),
-        ...(tls.verifyHostname === false && { checkServerIdentity: () => undefined }),
+        checkServerIdentity: (_, certificate) => checkName(name, tls, certificate),
       });
       return await untilReady(secured, "secureConnect", signal);
     } catch (error) {
@@ -74,4 +74,11 @@ export class TlsClient {
       throw error;
     }
   }
+}
+
+/** Node calls this only after it has verified the authority. */
+function checkName(name: string, tls: TlsSettings, certificate: PeerCertificate): Error | undefined {
+  if (tls.verifyHostname === false) return undefined;
+  const hasOtherName = tls.otherNames?.some((other) => !checkServerIdentity(other, certificate));
+  return hasOtherName ? undefined : checkServerIdentity(name, certificate);
 }

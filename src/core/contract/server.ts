@@ -25,6 +25,8 @@ export interface Destination {
 /** The TLS fields of a connection. Files are paths as written in the profile; their passwords are secrets. */
 export interface TlsSettings {
   readonly serverName?: string;
+  /** further names that the certificate may have instead; they are not sent as SNI */
+  readonly otherNames?: readonly string[];
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;

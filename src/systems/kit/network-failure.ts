@@ -20,6 +20,7 @@ export type NetworkFault =
   | "expired"
   | "notYetValid"
   | "otherName"
+  | "clientCertificate"
   | "notTls"
   | "tls"
   | "speaksTls"
@@ -38,6 +39,10 @@ const CODES: readonly (readonly [RegExp, NetworkFault])[] = [
   [
     /^(UNABLE_TO_(VERIFY|GET_ISSUER)|SELF_SIGNED_CERT|DEPTH_ZERO_SELF|CERT_UNTRUSTED|CERT_SIGNATURE_FAILURE)/,
     "untrusted",
+  ],
+  [
+    /ALERT_(CERTIFICATE_(REQUIRED|UNKNOWN|EXPIRED|REVOKED)|(BAD|UNSUPPORTED)_CERTIFICATE|UNKNOWN_CA)$/,
+    "clientCertificate",
   ],
   [/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|HTTP_REQUEST|UNSUPPORTED_PROTOCOL/, "notTls"],
   [/^(ERR_TLS|ERR_SSL|ERR_OSSL|CERT_|UNABLE_TO_|EPROTO)/, "tls"],
@@ -98,7 +103,12 @@ export function requestFailure(
 export function explainFault(fault: NetworkFault, dialled: DialledServer): Omit<FailureParts, "why" | "cause"> {
   const { server, fields } = dialled;
   const { host = "host", ca = "ca", serverName, tls = host } = fields;
-  const say = (code: FailureCode, what: Text, fix?: Text) => ({ code, what, fix });
+  const say = (code: FailureCode, what: Text, fix?: Text, field?: string) => ({
+    code,
+    what,
+    fix,
+    ...(field && { field }),
+  });
   switch (fault) {
     case "refused": {
       const fix = fields.host && text("Start it, or correct the port in the field “{0}”.", host);
@@ -139,6 +149,7 @@ export function explainFault(fault: NetworkFault, dialled: DialledServer): Omit<
         "tls",
         text("The certificate of {0} was issued by an authority that is not trusted here.", server),
         text("If you use a private CA, set its PEM file in the field “{0}”.", ca),
+        ca,
       );
     case "expired":
       return say(
@@ -159,7 +170,21 @@ export function explainFault(fault: NetworkFault, dialled: DialledServer): Omit<
         serverName
           ? text("Use a name from the certificate as the host, or set it in the field “{0}”.", serverName)
           : text("Use a name from the certificate as the host."),
+        serverName,
       );
+    case "clientCertificate": {
+      const prefix = ca.slice(0, ca.indexOf(".") + 1);
+      return say(
+        "tls",
+        text("{0} requires a client certificate that it trusts.", server),
+        text(
+          "Set a valid one in the field “{0}”, or in “{1}” and “{2}”.",
+          `${prefix}keyStore`,
+          `${prefix}cert`,
+          `${prefix}key`,
+        ),
+      );
+    }
     case "notTls":
       return say(
         "tls",

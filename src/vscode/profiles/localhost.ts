@@ -1,9 +1,10 @@
 import { l10n } from "vscode";
 import { prepareTest } from "../../connections/connection-test/run-test";
-import { isListening } from "../../connections/connection-test/steps";
 import { profileId } from "../../connections/profile";
 import type { System } from "../../core/contract/system";
+import { withDeadline } from "../../core/deadline";
 import { hasCode } from "../../core/failure";
+import { verbatim } from "../../core/text";
 import { systems } from "../../systems/index";
 import { inform, withProgress } from "../notifications";
 import type { Services } from "../services";
@@ -40,10 +41,12 @@ function freeName({ profiles }: Services): string {
 /** An open port is not enough: the server must speak the protocol. One that requires a password counts. */
 async function answersOnLocalhost(system: System, { host }: Services, signal: AbortSignal): Promise<boolean> {
   const { id, localhost } = system;
-  if (!(await isListening(localhost.port, PROBE_TIMEOUT, signal))) return false;
   const profile = { id: "localhost", name: "localhost", access: "observe" } as const;
   const tested = prepareTest(system, { profile, name: id, system: id, values: localhost.values }, host);
   try {
+    const { dialer } = await tested.access();
+    const probe = (inner: AbortSignal) => dialer.open({ host: "localhost", port: localhost.port }, inner);
+    (await withDeadline(verbatim("localhost"), PROBE_TIMEOUT, signal, probe)).destroy();
     await tested.run(signal, (session, inner) => session.check(inner));
     return true;
   } catch (error) {

@@ -7,6 +7,7 @@ import { createServer as createSecureServer } from "node:tls";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { Authority } from "../../../dev/servers/certificates";
+import { createAccess } from "../../../src/connections/access";
 import { prepareTest, runConnectionTest } from "../../../src/connections/connection-test/run-test";
 import type { Step } from "../../../src/connections/connection-test/steps";
 import type { Session, System } from "../../../src/core/contract/system";
@@ -17,6 +18,8 @@ import { redis } from "../../../src/systems/redis/system";
 import { fieldsOf, line, said, tested } from "./tested";
 
 const NEVER = new AbortController().signal;
+const access = async () =>
+  createAccess({ values: {} }, { timeout: () => 2_000, storedSecret: async () => undefined }, NEVER);
 
 describe("examine", () => {
   const servers: Server[] = [];
@@ -70,6 +73,7 @@ describe("examine", () => {
       system,
       connection,
       timeout: 2_000,
+      access,
       run: async <T>(signal: AbortSignal, call: (session: Session, signal: AbortSignal) => Promise<T>) => {
         if (session instanceof Failure) throw session;
         return call(visited, signal);
@@ -290,6 +294,7 @@ describe("examine", () => {
         values: { url: `redis://127.0.0.1:${port}` },
       },
       timeout: 2_000,
+      access,
       run: () => Promise.reject(new Error("never")),
     };
     await assert.rejects(runConnectionTest(subject, controller.signal).next());
