@@ -12,6 +12,8 @@ export const servers = serverList(
 
 const declared = declareServers("Cassandra", servers);
 
+export const serversOf = declared.servers;
+
 export const connectionSchema: ConnectionSchema = {
   ...declared,
   fields: [

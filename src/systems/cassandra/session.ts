@@ -1,16 +1,15 @@
 import { type Address, child, root } from "../../core/address";
 import type { Connection, Node, Session, SessionContext } from "../../core/contract/system";
 import { Failure, orNothing } from "../../core/failure";
-import { secretOf } from "../../core/known-secrets";
 import { text, verbatim } from "../../core/text";
+import { secretSource } from "../kit/connection/secret-source";
 import { textOf } from "../kit/fields";
 import { WalkSearch } from "../kit/search/walk-search";
-import { tlsIn } from "../kit/tls";
 import { verified } from "../kit/verified-session";
 import { Client } from "./client/client";
 import { Schema } from "./client/schema";
 import { readCql, readRows } from "./documents/document";
-import { servers } from "./fields";
+import { serversOf } from "./fields";
 import { cassandraLocks } from "./locks/source";
 import { clusterFacts, findNode, nodeFacts, nodePage } from "./tree/nodes";
 import { findRow, rowPage, timeFacts } from "./tree/rows";
@@ -23,10 +22,10 @@ const SUGGESTIONS = 20;
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values, profile, name } = connection;
   const client = new Client({
-    servers: servers.of(values),
-    tls: await tlsIn(values),
+    servers: serversOf(values),
+    dial: context.dial,
     user: textOf(values.user),
-    password: () => secretOf(context, "password"),
+    password: secretSource(context, "password"),
     timeout: context.timeout,
     sent: context.sent,
   });

@@ -2,14 +2,13 @@ import { root } from "../../core/address";
 import type { Connection, Fact, Page, Session, SessionContext } from "../../core/contract/system";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, hasCode, isFailure, nothingAt } from "../../core/failure";
-import { secretOf } from "../../core/known-secrets";
 import { count, text, verbatim } from "../../core/text";
+import { secretSource } from "../kit/connection/secret-source";
 import { readPart } from "../kit/document-part";
 import { textOf } from "../kit/fields";
 import { keyValue } from "../kit/names/name-address";
 import { NameTree } from "../kit/names/name-tree";
 import { WalkSearch } from "../kit/search/walk-search";
-import { tlsIn } from "../kit/tls";
 import { Client } from "./client/client";
 import { ItemTable } from "./client/item-table";
 import { gone, Items, type ItemValue, isPlain } from "./client/items";
@@ -26,8 +25,8 @@ export async function openSession(connection: Connection, context: SessionContex
   const user = textOf(values.user);
   const client = new Client({
     server: server.of(values),
-    tls: await tlsIn(values),
-    login: user === undefined ? undefined : { user, password: (await secretOf(context, "password")) ?? "" },
+    dial: context.dial,
+    login: user === undefined ? undefined : { user, password: secretSource(context, "password") },
     sent: context.sent,
     timeout: context.timeout,
   });

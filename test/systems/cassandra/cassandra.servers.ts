@@ -26,6 +26,7 @@ import { cassandra } from "../../../src/systems/cassandra/system";
 import { keepsTheContract } from "../../support/contract";
 import { pagedLabels } from "../../support/pages";
 import { facts, NEVER, openSystem, type SessionOptions, say, using } from "../../support/session";
+import { assertSurvivesRotation } from "../kit/rotation";
 import { fillZoo, KEYS, ROWS } from "./zoo";
 
 const ROOT = root("p", "cassandra");
@@ -46,6 +47,7 @@ describe("a real Cassandra", function () {
     writeFileSync(keystore, Buffer.concat([authority.read("localhost.key"), authority.read("localhost.crt")]));
     const settings = {
       authenticator: "PasswordAuthenticator",
+      credentials_validity: "0ms",
       authorizer: "CassandraAuthorizer",
       // The same port takes both.
       client_encryption_options: {
@@ -287,6 +289,19 @@ describe("a real Cassandra", function () {
         code: "denied",
       });
       assert.ok((await guest.children(child(ROOT, "token-ring"), { limit: 1 }, NEVER)).nodes.length);
+    });
+  });
+
+  it("reconnects through a host map with a rotated password", async () => {
+    await assertSurvivesRotation({
+      system: cassandra,
+      values: { servers: [`localhost:${server.port}`], user: "rotating", tls: true, ca: authority.file("ca.crt") },
+      port: server.port,
+      setPassword: (password) =>
+        tell(async (client) => {
+          await client.execute("DROP ROLE IF EXISTS rotating");
+          await client.execute(`CREATE ROLE rotating WITH PASSWORD = '${password}' AND LOGIN = true`);
+        }),
     });
   });
 });

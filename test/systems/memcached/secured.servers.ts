@@ -4,12 +4,13 @@ import assert from "node:assert/strict";
 import { chmodSync, writeFileSync } from "node:fs";
 import { Authority } from "../../../dev/servers/certificates";
 import { startMemcached, tellMemcached } from "../../../dev/servers/neighbours/memcached";
-import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/neighbour";
+import { type OwnNeighbour, startOwn, stopIn } from "../../../dev/servers/neighbours/neighbour";
 import { root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Values } from "../../../src/core/contract/system";
 import { memcached } from "../../../src/systems/memcached/system";
 import { facts, NEVER, openSystem, using } from "../../support/session";
+import { assertSurvivesRotation } from "../kit/rotation";
 
 const ROOT = root("p", "memcached");
 
@@ -78,5 +79,21 @@ describe("a Memcached with TLS and a login", () => {
   it("is explained where it speaks only the binary protocol, as with SASL", async () => {
     const server = await start("-B", "binary");
     await assert.rejects(open(server, { user: "observer" }), { code: "closed", message: /binary protocol/ });
+  });
+
+  it("reconnects through a host map with a rotated password", async () => {
+    const users = authority.file("rotated");
+    const server = await start();
+    await assertSurvivesRotation({
+      system: memcached,
+      values: { server: `localhost:${server.port}`, user: "observer" },
+      port: server.port,
+      async setPassword(password) {
+        writeFileSync(users, `observer:${password}\n`);
+        chmodSync(users, 0o644);
+        await stopIn(server.dir);
+        await startMemcached(server, ["-Y", users]);
+      },
+    });
   });
 });

@@ -1,14 +1,14 @@
 import type { Socket } from "node:net";
 import type { SentLog } from "../../../core/contract/sent";
+import type { Dial, Server } from "../../../core/contract/server";
 import { throwIfAborted, withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isUnanswered } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { isDecodeError, LimitError } from "../../../decoders/budget";
 import { Reader } from "../../../decoders/reader";
-import { formatHostPort, type HostPort } from "../../kit/fields";
+import type { SecretSource } from "../../kit/connection/secret-source";
+import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, protocolIn, requestFailure } from "../../kit/network-failure";
-import { dial } from "../../kit/socket";
-import type { TlsOptions } from "../../kit/tls";
 import { operationOf } from "../allowed";
 import { ANSWER_MOST, errorFailure, loginMissing, tooLarge, unexpectedAnswer } from "./failures";
 import {
@@ -30,11 +30,10 @@ const IDLE = 60_000;
 
 export interface ClientOptions {
   /** asked in this order until one answers */
-  readonly servers: readonly HostPort[];
-  readonly tls: TlsOptions | undefined;
+  readonly servers: readonly Server[];
+  readonly dial: Dial;
   readonly user: string | undefined;
-  /** read when it is needed */
-  readonly password: () => Promise<string | undefined>;
+  readonly password: SecretSource;
   /** milliseconds of one call */
   readonly timeout: () => number;
   readonly sent: SentLog | undefined;
@@ -93,7 +92,9 @@ export class Client {
   }
 
   private async connect(signal: AbortSignal): Promise<Link> {
-    const { servers, timeout } = this.options;
+    const { servers, timeout, user } = this.options;
+    // Fetched first, so that a slow password command does not use up a server's share of the timeout.
+    const password = user === undefined ? "" : await this.options.password(signal);
     let first: unknown;
     for (let tried = 0; tried < servers.length; tried++) {
       const index = (this.current + tried) % servers.length;
@@ -102,7 +103,9 @@ export class Client {
       try {
         const name = text("Cassandra at {0}", formatHostPort(server));
         // A silent server must leave time for the others.
-        const link = await withDeadline(name, timeout() / servers.length, signal, (inner) => this.open(server, inner));
+        const link = await withDeadline(name, timeout() / servers.length, signal, (inner) =>
+          this.open(server, password, inner),
+        );
         this.current = index;
         return link;
       } catch (error) {
@@ -114,9 +117,9 @@ export class Client {
     throw first;
   }
 
-  private async open(server: HostPort, signal: AbortSignal): Promise<Link> {
-    const { tls, sent, user, password } = this.options;
-    const link = await Link.open(server, tls, sent, signal);
+  private async open(server: Server, password: string, signal: AbortSignal): Promise<Link> {
+    const { dial, sent, user } = this.options;
+    const link = await Link.open(server, dial, sent, signal);
     try {
       const asked = await link.send(startup(), signal, ({ opcode, body }) => {
         if (opcode === ANSWERS.ready) return undefined;
@@ -125,8 +128,7 @@ export class Client {
       });
       if (asked === undefined) return link;
       if (user === undefined) throw loginMissing(link.dialled, asked);
-      const secret = (await password()) ?? "";
-      await link.send(login(user, secret), signal, ({ opcode }) => {
+      await link.send(login(user, password), signal, ({ opcode }) => {
         if (opcode !== ANSWERS.authSuccess) throw unexpectedAnswer(link.dialled);
       });
       return link;
@@ -157,12 +159,11 @@ class Link {
     this.chunks = socket[Symbol.asyncIterator]();
   }
 
-  static async open(server: HostPort, tls: TlsOptions | undefined, log: SentLog | undefined, signal: AbortSignal) {
+  static async open(server: Server, dial: Dial, log: SentLog | undefined, signal: AbortSignal) {
     const to = formatHostPort(server);
-    const fields = { host: "servers", ca: "ca", serverName: "serverName", tls: "tls" };
-    const dialled = { server: text("Cassandra at {0}", to), fields };
+    const dialled = { server: text("Cassandra at {0}", to), fields: server.fields };
     try {
-      return new Link(await dial(server, tls, signal), to, dialled, log);
+      return new Link(await dial(server, signal), to, dialled, log);
     } catch (error) {
       throwIfAborted(signal);
       throw requestFailure(error, dialled);

@@ -4,7 +4,7 @@ import { Failure } from "../../../core/failure";
 import { withoutLogin } from "../../../core/known-secrets";
 import { type Text, text, verbatim } from "../../../core/text";
 import { completeHostPort, type FieldProblem, formatHostPort, type HostPort, listOf, parseHostPort } from "../fields";
-import { HOST_MAP_FIELD } from "./host-map";
+import { checkHostMapField, HOST_MAP_FIELD, mapServer } from "./host-map";
 import { LOGIN_FIELDS } from "./login-fields";
 import { ROUTE_FIELDS } from "./route-fields";
 import { checkTls, TLS_FIELDS, tlsOf } from "./tls-fields";
@@ -36,13 +36,13 @@ export function oneServer(field: string, title: string, port: number) {
       return server ? formatHostPort(server) : String(values[field] ?? "");
     },
     check: (values) => (find(values) ? checkSecurity(values) : { field, why: problem }),
-    servers: (values) => secured(title, field, [find(values) ?? []].flat(), values),
+    servers: (values) => [find(values) ?? []].flat().map((address) => serverAt(title, field, address, values)),
   } satisfies Partial<System>;
   return {
     declaration,
-    /** The server's address, for the session. Throws a failure "invalid" if there is none. */
-    of(values: Values): HostPort {
-      const server = find(values);
+    /** The server that the session dials. Throws a failure "invalid" if there is none. */
+    of(values: Values): Server {
+      const [server] = declaration.servers(values);
       if (!server) throw new Failure({ code: "invalid", what: problem });
       return server;
     },
@@ -104,19 +104,19 @@ export function declareServers(title: string, list: ServersField) {
     localhost,
     endpoint,
     check: (values) => check(values) ?? checkSecurity(values),
-    servers: (values) => secured(title, field.name, of(values), values),
+    servers: (values) => of(values).map((address) => serverAt(title, field.name, address, values)),
   } satisfies Partial<System>;
 }
 
-const secured = (title: string, field: string, servers: readonly HostPort[], values: Values): readonly Server[] =>
-  servers.map((server) => ({
-    role: verbatim(title),
-    ...server,
-    ...(values.tls === true ? { tls: tlsOf(values) } : {}),
-    fields: { host: field, ca: "ca", serverName: "serverName", tls: "tls" },
-  }));
+/** How to dial an address: with the connection's TLS settings and host map. */
+export function serverAt(title: string, field: string, address: HostPort, values: Values): Server {
+  const tls = values.tls === true ? { tls: tlsOf(values) } : {};
+  const fields = { host: field, ca: "ca", serverName: "serverName", tls: "tls" };
+  return mapServer({ role: verbatim(title), ...address, ...tls, fields }, values);
+}
 
-const checkSecurity = (values: Values): FieldProblem => checkTls(values, values.tls === true, '"tls": true');
+const checkSecurity = (values: Values): FieldProblem =>
+  checkTls(values, values.tls === true, '"tls": true') ?? checkHostMapField(values);
 
 /** Login and TLS, for servers that are named as host:port. */
 const SECURITY_FIELDS: readonly Field[] = [

@@ -1,7 +1,7 @@
-import type { Destination } from "../../../core/contract/server";
+import type { Destination, Server } from "../../../core/contract/server";
 import type { Field, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { hostMapOf, mapHostPort } from "../fields";
+import { checkHostMap, type FieldProblem, hostMapOf, mapHostPort } from "../fields";
 
 export const HOST_MAP_FIELD: Field = {
   name: "hostMap",
@@ -16,3 +16,14 @@ export function mapDestination<T extends Destination>(server: T, values: Values)
   const { host, port } = mapHostPort(server, hostMapOf(values.hostMap));
   return host === server.host && port === server.port ? server : { ...server, host, port, originalHost: server.host };
 }
+
+/** Like `mapDestination`. Errors about a mapped address name `hostMap` as the field to correct. */
+export function mapServer(server: Server, values: Values): Server {
+  const mapped = mapDestination(server, values);
+  if (mapped === server) return server;
+  const { host = "url", tls = host } = server.fields;
+  return { ...mapped, fields: { ...server.fields, tls, host: HOST_MAP_FIELD.name } };
+}
+
+/** An entry without a port applies to all ports of its host, so any default port will do for the check. */
+export const checkHostMapField = (values: Values): FieldProblem => checkHostMap(values, HOST_MAP_FIELD.name, 1);

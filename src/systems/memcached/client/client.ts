@@ -1,12 +1,12 @@
 import type { Socket } from "node:net";
 import type { EndOfCall, SentLog } from "../../../core/contract/sent";
+import type { Dial, Server } from "../../../core/contract/server";
 import { throwIfAborted, withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { formatHostPort, type HostPort } from "../../kit/fields";
+import type { SecretSource } from "../../kit/connection/secret-source";
+import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, requestFailure } from "../../kit/network-failure";
-import { dial } from "../../kit/socket";
-import type { TlsOptions } from "../../kit/tls";
 import { allowLogin, allowLooking, type Permit, type Request } from "../allowed";
 import { Answers } from "./answers";
 import { Dump, type DumpMode } from "./dump";
@@ -16,9 +16,9 @@ const IDLE = 10_000;
 const IDLE_MOST = 32;
 
 export interface ClientOptions {
-  readonly server: HostPort;
-  readonly tls: TlsOptions | undefined;
-  readonly login: { readonly user: string; readonly password: string } | undefined;
+  readonly server: Server;
+  readonly dial: Dial;
+  readonly login: { readonly user: string; readonly password: SecretSource } | undefined;
   readonly sent: SentLog | undefined;
   /** of one request, in milliseconds */
   readonly timeout: () => number;
@@ -44,8 +44,7 @@ export class Client {
     private readonly permit: Permit = allowLooking,
   ) {
     this.hostPort = formatHostPort(options.server);
-    const fields = { host: "server", ca: "ca", serverName: "serverName", tls: "tls" };
-    this.dialled = { server: text("Memcached at {0}", this.hostPort), fields };
+    this.dialled = { server: text("Memcached at {0}", this.hostPort), fields: options.server.fields };
   }
 
   /** A client for one edit, which the caller closes. */
@@ -91,7 +90,7 @@ export class Client {
     let socket: Socket | undefined;
     try {
       // It must be the first request that this connection has in progress.
-      ({ socket } = await this.open(signal));
+      ({ socket } = await this.inTime(signal, (inner) => this.open(inner)));
       socket.write(`${request.line}\r\n`);
     } catch (error) {
       ended({ outcome: "unanswered" });
@@ -150,8 +149,8 @@ export class Client {
 
   /** Opens a connection. The first one, and those with a login, are asked who answers before anything else is sent. */
   private async open(signal: AbortSignal): Promise<Link> {
-    const { server, tls, login } = this.options;
-    const socket = await dial(server, tls, signal);
+    const { server, dial, login } = this.options;
+    const socket = await dial(server, signal);
     socket.on("timeout", () => socket.destroy());
     const link = { socket, answers: new Answers(socket, this.dialled) };
     if (this.isKnown && !login) return link;
@@ -159,7 +158,7 @@ export class Client {
     signal.addEventListener("abort", end, { once: true });
     try {
       const asksForLogin = await this.greet(link);
-      if (asksForLogin && login) await this.logIn(link, login);
+      if (asksForLogin && login) await this.logIn(link, login.user, await login.password(signal));
       this.isKnown = true;
     } catch (error) {
       end();
@@ -199,10 +198,7 @@ export class Client {
    * A login looks like a value to be stored, and a server that asks for none would keep the password as one, for everybody to
    * read. So it is only sent over a connection on which the server has just refused another request.
    */
-  private async logIn(
-    { socket, answers }: Link,
-    { user, password }: NonNullable<ClientOptions["login"]>,
-  ): Promise<void> {
+  private async logIn({ socket, answers }: Link, user: string, password: string): Promise<void> {
     const data = Buffer.from(`${user} ${password}`);
     const request = { line: `set login 0 0 ${data.length}`, data };
     const ended = this.log([allowLogin(request)]);
