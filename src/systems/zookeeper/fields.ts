@@ -3,8 +3,9 @@ import { text } from "../../core/text";
 import { declareServers, serverList } from "../kit/connection/declare-servers";
 import { type FieldProblem, textOf } from "../kit/fields";
 import { lockPatterns } from "./locks/offer";
+import { nameProblem } from "./tree/target";
 
-export const servers = serverList(
+const servers = serverList(
   "servers",
   2181,
   text("Servers"),
@@ -12,6 +13,20 @@ export const servers = serverList(
 );
 
 const declared = declareServers("ZooKeeper", servers);
+
+export const serversOf = declared.servers;
+
+const chroot: Field = {
+  name: "chroot",
+  type: "text",
+  label: text("Root znode"),
+  help: text("The znode to show as the root, as in the connection string host:2181/kafka."),
+  placeholder: "/kafka",
+  advanced: true,
+};
+
+/** The prefix of all paths, such as `/kafka`; empty if there is none. */
+export const chrootOf = (values: Values): string => (textOf(values.chroot) ?? "").replace(/\/$/, "");
 
 const sasl: Field = {
   name: "sasl",
@@ -26,11 +41,19 @@ const sasl: Field = {
 
 export const connectionSchema: ConnectionSchema = {
   ...declared,
-  fields: [...declared.fields, sasl, lockPatterns],
-  check: (values) => declared.check(values) ?? checkLogin(values),
+  fields: [...declared.fields, chroot, sasl, lockPatterns],
+  endpoint: (values) => declared.endpoint(values) + chrootOf(values),
+  secretEndpoint: (_field, values) => declared.endpoint(values),
+  check: (values) => declared.check(values) ?? checkChroot(values) ?? checkLogin(values),
 };
 
 const checkLogin = ({ sasl, user }: Values): FieldProblem =>
   textOf(sasl) && !textOf(user)
     ? { field: "user", why: text("is missing: this SASL mechanism needs a user") }
     : undefined;
+
+function checkChroot(values: Values): FieldProblem {
+  const [beforeSlash, ...names] = chrootOf(values).split("/");
+  if (!beforeSlash && !names.some(nameProblem)) return undefined;
+  return { field: "chroot", why: text("must look like {0}", "/kafka") };
+}

@@ -12,7 +12,7 @@ import { requireTarget } from "./tree/target";
 import { znodeTree } from "./tree/tree";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
-  const client = await Client.of(connection.values, context);
+  const client = Client.of(connection.values, context);
   const tree = znodeTree(client, root(connection.profile.id, connection.name));
   const decoder = context.decoder?.();
 
@@ -41,5 +41,5 @@ export async function openSession(connection: Connection, context: SessionContex
     close: () => client.close(),
   } satisfies Session;
   const search = new WalkSearch(session, { together: 1_000, folders: 32 });
-  return verified({ ...session, search }, client.about(opening));
+  return verified({ ...session, search }, client.verify(opening));
 }

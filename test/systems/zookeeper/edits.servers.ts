@@ -8,10 +8,11 @@ import { child, root } from "../../../src/core/address";
 import type { Answers, EditPlan } from "../../../src/core/contract/edit";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
+import { zookeeper as system } from "../../../src/systems/zookeeper/system";
 import { CutProxy } from "../../support/cut-proxy";
 import { assertDeletionReport } from "../../support/deletion-report";
 import { planned as planText } from "../../support/editor";
-import { NEVER, say, using } from "../../support/session";
+import { NEVER, openSystem, say, using } from "../../support/session";
 import { open, transactions, zkCli } from "./tools";
 
 const ROOT = root("p", "zookeeper");
@@ -68,6 +69,29 @@ describe("edits of ZooKeeper", function () {
     for (const type of ["createContainer", "createTTL"]) assert.ok(log.includes(type), type);
     assert.match(await apply(await plan("create", [], { name: "app" })).catch(String), /already exists/);
     for (const name of ["", "a/../b", "a\0"]) await assert.rejects(plan("create", [], { name }), { code: "invalid" });
+  });
+
+  it("stay below a chroot, which must be the path of a znode", async () => {
+    await write("/jail", "");
+    const values = (chroot: string) => ({ servers: [`127.0.0.1:${server.port}`], chroot });
+    const openAt = (chroot: string) => openSystem(system, "zookeeper", values(chroot), { access: "edit" });
+    await using(openAt("/jail/"), async (jailed) => {
+      const edits = jailed.edits ?? assert.fail();
+      const creation = await edits.plan("create", [ROOT], { name: "a/b", data: Buffer.from("inside") }, NEVER);
+      assert.equal(await apply(creation), "/a/b was created.");
+      assert.match(await zkCli(server, "get /jail/a/b"), /^inside$/m);
+      const { nodes } = await jailed.children(ROOT, { limit: 9 }, NEVER);
+      assert.deepEqual(
+        nodes.map(({ label }) => label),
+        ["a"],
+      );
+      await assert.rejects(edits.plan("delete", [ROOT], {}, NEVER), /root cannot be deleted/);
+      await apply(await edits.plan("delete", [child(ROOT, "a")], {}, NEVER));
+      assert.deepEqual((await session.children(child(ROOT, "jail"), { limit: 9 }, NEVER)).nodes, []);
+    });
+    await assert.rejects(openAt("/missing"), { code: "notFound", field: "chroot" });
+    for (const wrong of ["jail", "/a//b", "/a/.."]) assert.equal(system.check?.(values(wrong))?.field, "chroot");
+    assert.equal(system.endpoint(values("/")), system.endpoint(values("")));
   });
 
   it("save a document only if nobody else has changed it", async () => {

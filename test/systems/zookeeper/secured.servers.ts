@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { Authority } from "../../../dev/servers/certificates";
-import { type OwnNeighbour, type Place, startOwn } from "../../../dev/servers/neighbours/neighbour";
+import { type OwnNeighbour, type Place, startOwn, stopIn } from "../../../dev/servers/neighbours/neighbour";
 import { startZooKeeper } from "../../../dev/servers/neighbours/zookeeper";
 import { freePort } from "../../../dev/servers/process";
 import { child, root } from "../../../src/core/address";
@@ -12,6 +12,7 @@ import { isComplete } from "../../../src/core/coverage";
 import { english, renderAll } from "../../../src/core/text";
 import { zookeeper } from "../../../src/systems/zookeeper/system";
 import { facts, NEVER, openSystem, say, using } from "../../support/session";
+import { assertSurvivesRotation } from "../kit/rotation";
 import { zkCli } from "./tools";
 
 const ROOT = root("p", "zookeeper");
@@ -22,6 +23,7 @@ describe("a ZooKeeper with TLS and logins", function () {
   const authority = new Authority();
   let server: OwnNeighbour;
   let secure = 0;
+  let start: (place: Place, rotating?: string) => Promise<void>;
 
   before(async () => {
     authority.sign("localhost");
@@ -30,7 +32,6 @@ describe("a ZooKeeper with TLS and logins", function () {
     const both = Buffer.concat([authority.read("localhost.key"), authority.read("localhost.crt")]);
     writeFileSync(authority.file("localhost.pem"), both);
     const login = "org.apache.zookeeper.server.auth.DigestLoginModule";
-    writeFileSync(authority.file("jaas.conf"), `Server { ${login} required user_observer="s3cret-观察"; };\n`);
     const lines = [
       `secureClientPort=${secure}`,
       "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
@@ -42,7 +43,12 @@ describe("a ZooKeeper with TLS and logins", function () {
       "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
     ];
     const jvm = [`-Djava.security.auth.login.config=${authority.file("jaas.conf")}`];
-    server = await startOwn({ id: "zookeeper", start: (place: Place) => startZooKeeper(place, { lines, jvm }) });
+    start = (place, rotating = "unused") => {
+      const users = `user_observer="s3cret-观察" user_rotating="${rotating}"`;
+      writeFileSync(authority.file("jaas.conf"), `Server { ${login} required ${users}; };\n`);
+      return startZooKeeper(place, { lines, jvm });
+    };
+    server = await startOwn({ id: "zookeeper", start });
     await zkCli(
       server,
       "addauth digest observer:s3cret-观察",
@@ -130,4 +136,23 @@ describe("a ZooKeeper with TLS and logins", function () {
     });
     await assert.rejects(open(login, "wrong"), { code: "authentication" });
   });
+
+  it("reconnects through a host map with a rotated password", () =>
+    assertSurvivesRotation({
+      system: zookeeper,
+      values: {
+        servers: [`localhost:${secure}`],
+        user: "rotating",
+        sasl: "digest-md5",
+        tls: true,
+        ca: authority.file("ca.crt"),
+      },
+      port: secure,
+      // The version comes from `srvr`, on a socket of its own.
+      use: async (session) => assert.equal(facts(await session.check(NEVER)).Version, "3.9.4"),
+      async setPassword(password) {
+        await stopIn(server.dir);
+        await start(server, password);
+      },
+    }));
 });

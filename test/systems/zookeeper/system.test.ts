@@ -54,8 +54,8 @@ describe("ZooKeeper", () => {
   it("is sent what leaves no trace, and never a watch", () => {
     const looks = [exists("/a"), getData("/a"), getChildren("/a")];
     for (const { operation, body } of looks) {
-      assert.ok(typeOf(operation, body, "observe") > 0);
-      const watching = Buffer.concat([body.subarray(0, -1), flag(true)]);
+      assert.ok(typeOf(operation, body(""), "observe") > 0);
+      const watching = Buffer.concat([body("").subarray(0, -1), flag(true)]);
       for (const access of ["observe", "edit"] as const)
         assert.throws(() => typeOf(operation, watching, access), { code: "forbidden" });
     }
@@ -65,8 +65,8 @@ describe("ZooKeeper", () => {
       remove("/a", 1),
     ];
     for (const { operation, body } of changes) {
-      assert.throws(() => typeOf(operation, body, "observe"), { code: "forbidden" });
-      assert.ok(typeOf(operation, body, "edit") > 0);
+      assert.throws(() => typeOf(operation, body(""), "observe"), { code: "forbidden" });
+      assert.ok(typeOf(operation, body(""), "edit") > 0);
     }
     for (const name of ["setACL", "multi", "reconfig", "addWatch", "toString"])
       assert.throws(() => typeOf(name as Operation, Buffer.alloc(1), "edit"), { code: "forbidden" }, name);

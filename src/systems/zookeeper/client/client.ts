@@ -1,17 +1,22 @@
+import type { Server } from "../../../core/contract/server";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { cancelled, throwIfAborted, withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isFailure } from "../../../core/failure";
-import { secretOf } from "../../../core/known-secrets";
 import { type Text, text } from "../../../core/text";
-import { formatHostPort, type HostPort, textOf } from "../../kit/fields";
+import { type SecretSource, secretSource } from "../../kit/connection/secret-source";
+import { formatHostPort, textOf } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
-import { tlsIn } from "../../kit/tls";
-import { servers } from "../fields";
-import { askStatus, Connection, type ConnectionOptions } from "./connection";
-import type { Request } from "./requests";
+import { chrootOf, serversOf } from "../fields";
+import { askStatus, Connection, type ConnectionOptions, type Login } from "./connection";
+import { exists, type Request } from "./requests";
 
 /** Milliseconds without a request after which the session is ended; the next request opens another one. */
 const IDLE = 120_000;
+
+interface ClientOptions extends Omit<ConnectionOptions, "server" | "readOnly" | "login"> {
+  readonly account: Omit<Login, "password"> | undefined;
+  readonly password: SecretSource;
+}
 
 /**
  * The servers of an ensemble, of which one is asked. Its session is opened when it is needed, and kept as long as it is
@@ -26,16 +31,35 @@ export class Client {
   private current = 0;
 
   constructor(
-    private readonly servers: readonly HostPort[],
-    private readonly options: Omit<ConnectionOptions, "server" | "readOnly">,
+    private readonly servers: readonly Server[],
+    private readonly options: ClientOptions,
     private readonly timeout: () => number,
   ) {}
 
-  static async of(values: Values, context: SessionContext): Promise<Client> {
-    const [user, password = ""] = [textOf(values.user), await secretOf(context, "password")];
-    const login = user === undefined ? undefined : { user, password, sasl: textOf(values.sasl) !== undefined };
-    const options = { tls: await tlsIn(values), login, access: "observe", sent: context.sent } as const;
-    return new Client(servers.of(values), options, context.timeout);
+  static of(values: Values, context: SessionContext): Client {
+    const { dial, sent, timeout } = context;
+    const user = textOf(values.user);
+    const account = user === undefined ? undefined : { user, sasl: textOf(values.sasl) !== undefined };
+    const password = secretSource(context, "password");
+    const options = { dial, sent, account, password, chroot: chrootOf(values), access: "observe" } as const;
+    return new Client(serversOf(values), options, timeout);
+  }
+
+  get chroot(): string {
+    return this.options.chroot;
+  }
+
+  /** Connects, and checks that the chroot exists. */
+  async verify(signal: AbortSignal): Promise<void> {
+    await this.connected(signal);
+    const [root] = this.chroot ? await this.ask([exists("/")], signal) : [];
+    if (!hasCode(root, "notFound")) return;
+    throw new Failure({
+      code: "notFound",
+      what: text("The znode {0} does not exist.", this.chroot),
+      fix: text("Correct the path in the field “{0}”.", "chroot"),
+      field: "chroot",
+    });
   }
 
   /** A client with a session of its own that may send changes. The caller closes it. */
@@ -93,7 +117,7 @@ export class Client {
     return text("ZooKeeper at {0}", formatHostPort(this.server(this.current)));
   }
 
-  private server(index: number): HostPort {
+  private server(index: number): Server {
     const server = this.servers[index];
     if (!server) throw new Failure({ code: "invalid", what: text("The profile lists no servers.") });
     return server;
@@ -124,17 +148,20 @@ export class Client {
 
   /** The first server that answers, from the current one on. One without a quorum is asked only if there is no other. */
   private async open(signal: AbortSignal): Promise<Connection> {
+    const { account, password } = this.options;
+    // Fetched first, so that a slow password command does not use up a server's share of the timeout.
+    const login = account && { ...account, password: await password(signal) };
     const failures: Failure[] = [];
     for (const readOnly of [false, true]) {
       for (const _ of this.servers) {
         const server = this.server(this.current);
-        const open = (inner: AbortSignal) => Connection.open({ ...this.options, server, readOnly }, inner);
+        const open = (inner: AbortSignal) => Connection.open({ ...this.options, server, login, readOnly }, inner);
         try {
           const patience = this.timeout() / this.servers.length;
           return await withDeadline(this.name, patience, signal, open);
         } catch (error) {
           throwIfAborted(signal);
-          if (!isFailure(error) || hasCode(error, "authentication")) throw error;
+          if (!isFailure(error) || hasCode(error, "authentication") || hasCode(error, "cancelled")) throw error;
           failures.push(error);
           this.current = (this.current + 1) % this.servers.length;
         }

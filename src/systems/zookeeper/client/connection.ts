@@ -1,13 +1,12 @@
 import type { Socket } from "node:net";
 import type { SentLog } from "../../../core/contract/sent";
+import type { Dial, Server } from "../../../core/contract/server";
 import type { Access } from "../../../core/contract/system";
 import { endable, throwIfAborted, timedOut, withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { formatHostPort, type HostPort } from "../../kit/fields";
+import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, protocolIn, requestFailure } from "../../kit/network-failure";
-import { dial } from "../../kit/socket";
-import type { TlsOptions } from "../../kit/tls";
 import { type Operation, typeOf } from "../allowed";
 import { refusal } from "./failures";
 import { buffer, Frames, flag, int, JuteReader, long } from "./jute";
@@ -15,8 +14,10 @@ import { digestAnswer } from "./login";
 import { hex, type Request } from "./requests";
 
 export interface ConnectionOptions {
-  readonly server: HostPort;
-  readonly tls: TlsOptions | undefined;
+  readonly server: Server;
+  readonly dial: Dial;
+  /** the prefix of all paths; empty if there is none */
+  readonly chroot: string;
   readonly login: Login | undefined;
   readonly access: Access;
   readonly sent: SentLog | undefined;
@@ -81,8 +82,8 @@ export class Connection {
 
   /** Opens a session and logs in. Rejects with a `Failure`, and leaves no socket behind then. */
   static async open(options: ConnectionOptions, signal: AbortSignal): Promise<Connection> {
-    const { server, tls } = options;
-    const socket = await dial(server, tls, signal).catch((error: unknown) => {
+    const { server, dial } = options;
+    const socket = await dial(server, signal).catch((error: unknown) => {
       throwIfAborted(signal);
       throw requestFailure(error, dialledServer(server));
     });
@@ -106,13 +107,14 @@ export class Connection {
   async ask<T>(requests: readonly Request<T>[], signal: AbortSignal): Promise<readonly (T | Failure)[]> {
     if (!requests.length) return [];
     const [first] = requests;
-    const frames = requests.map(({ operation, body }) => this.frame(++this.number, operation, body));
+    const { chroot } = this.options;
+    const frames = requests.map(({ operation, body }) => this.frame(++this.number, operation, body(chroot)));
     const operation = requests.length > 1 ? `${first?.operation} ×${requests.length}` : `${first?.operation}`;
     const answers = await this.exchange(operation, frames, signal);
     try {
       return requests.map((request, index) => {
         const { code = 0, body } = answers[index] ?? {};
-        return code === 0 && body ? request.read(body) : refusal(code, request.path, this.dialled.server);
+        return code === 0 && body ? request.read(body, chroot) : refusal(code, request.path, this.dialled.server);
       });
     } catch (error) {
       throw this.end(error);
@@ -281,9 +283,9 @@ interface Numbered {
   readonly bytes: Buffer;
 }
 
-export const dialledServer = (server: HostPort): DialledServer => ({
+const dialledServer = (server: Server): DialledServer => ({
   server: text("ZooKeeper at {0}", formatHostPort(server)),
-  fields: { host: "servers", ca: "ca", serverName: "serverName", tls: "tls" },
+  fields: server.fields,
 });
 
 /** bytes */
@@ -291,7 +293,7 @@ const STATUS_MOST = 65_536;
 
 /** The answer to the command `srvr`, which needs no session. A server may refuse it in words of its own. */
 export async function askStatus(
-  { server, tls, sent }: Pick<ConnectionOptions, "server" | "tls" | "sent">,
+  { server, dial, sent }: Pick<ConnectionOptions, "server" | "dial" | "sent">,
   signal: AbortSignal,
 ): Promise<string> {
   throwIfAborted(signal);
@@ -301,7 +303,7 @@ export async function askStatus(
   signal.addEventListener("abort", end, { once: true });
   let said = "";
   try {
-    socket = await dial(server, tls, signal);
+    socket = await dial(server, signal);
     socket.setEncoding("utf8").write("srvr");
     for await (const chunk of socket) {
       said += chunk;

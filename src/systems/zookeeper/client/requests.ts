@@ -4,10 +4,10 @@ import { buffer, flag, int, type JuteReader, long } from "./jute";
 /** One question or change. The client adds its number and its type, and reads the answer with `read`. */
 export interface Request<T> {
   readonly operation: Operation;
-  readonly body: Buffer;
-  /** for failures; empty if it is about no znode */
+  body(chroot: string): Buffer;
+  /** relative to the chroot, for failures; empty if it is about no znode */
   readonly path: string;
-  read(answer: JuteReader): T;
+  read(answer: JuteReader, chroot: string): T;
 }
 
 export interface Stat {
@@ -60,7 +60,7 @@ export const hex = (value: bigint): string => `0x${BigInt.asUintN(64, value).toS
 const about = <T>(operation: Operation, path: string, body: readonly Buffer[], read: Request<T>["read"]) => ({
   operation,
   path,
-  body: Buffer.concat([buffer(path), ...body]),
+  body: (chroot: string) => Buffer.concat([buffer(chroot && path === "/" ? chroot : chroot + path), ...body]),
   read,
 });
 
@@ -75,6 +75,12 @@ export interface Znode {
 
 export const getData = (path: string): Request<Znode> =>
   about("getData", path, [NO_WATCH], (answer) => ({ data: answer.buffer(), stat: readStat(answer) }));
+
+/** The list of the ensemble's servers, which is outside of any chroot. */
+export function getConfig(): Request<Znode> {
+  const request = getData("/zookeeper/config");
+  return { ...request, body: () => request.body("") };
+}
 
 export interface Children {
   /** not in any order */
@@ -104,7 +110,7 @@ export const getAcl = (path: string): Request<readonly AclEntry[]> => about("get
 export const whoAmI: Request<readonly string[]> = {
   operation: "whoAmI",
   path: "",
-  body: Buffer.alloc(0),
+  body: () => Buffer.alloc(0),
   read: (answer) => answer.list(() => `${answer.text()}:${answer.text()}`),
 };
 
@@ -116,7 +122,7 @@ export function create(path: string, data: Uint8Array, acl: readonly AclEntry[],
     Buffer.concat([int(permissions), buffer(scheme), buffer(id)]),
   );
   const common = [buffer(data), int(acl.length), ...entries];
-  const read = (answer: JuteReader) => answer.text();
+  const read = (answer: JuteReader, chroot: string) => answer.text().slice(chroot.length);
   if (typeof life === "object") return about("createTTL", path, [...common, int(5), long(BigInt(life.ttl))], read);
   if (life === "container") return about("createContainer", path, [...common, int(4)], read);
   return about("create", path, [...common, int(life === "sequential" ? 2 : 0)], read);

@@ -7,7 +7,7 @@ import { readLockSettings } from "../../../core/lock-settings";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Client } from "../client/client";
 import { type Children, getChildren, getData, type Request, type Znode } from "../client/requests";
-import { servers } from "../fields";
+import { connectionSchema } from "../fields";
 import { NO_QUORUM } from "../tree/ensemble";
 import { addressAt, pathBelow } from "../tree/target";
 import { LockWalk } from "./walk";
@@ -21,7 +21,7 @@ const CONTINUED = 60_000;
 
 /** The queues of locks: znodes below one znode, which end with their sessions. The name of a lock is its path. */
 export function zooKeeperLocks(client: Client, connection: Connection): LockSource {
-  const id = servers.endpoint(connection.values);
+  const id = connectionSchema.endpoint(connection.values);
   const walks = new RecentCache<LockWalk>(CONTINUED, 4);
   let lastWalk = 0;
   return {

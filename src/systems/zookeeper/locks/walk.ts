@@ -74,7 +74,8 @@ export class LockWalk {
       const { names, stat } = answer;
       if (stat.session === undefined) {
         consider(path);
-        this.wait(path, names);
+        const hasInternals = path === "/" && !client.chroot;
+        this.wait(path, hasInternals ? names.filter((name) => name !== "zookeeper") : names);
         continue;
       }
       const parent = path.slice(0, path.lastIndexOf("/"));
@@ -94,6 +95,6 @@ export class LockWalk {
   private wait(path: ZnodePath, names: readonly string[]): void {
     const waiting = names.length > MANY ? this.later : this.next;
     if (this.next.length + this.later.length + names.length > WAITING_MOST) this.isWhole = false;
-    else for (const name of names) if (path !== "/" || name !== "zookeeper") waiting.push(pathBelow(path, name));
+    else for (const name of names) waiting.push(pathBelow(path, name));
   }
 }

@@ -3,7 +3,7 @@ import type { Fact } from "../../../core/contract/system";
 import { hasCode, isFailure, orUnknown } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import type { Client } from "../client/client";
-import { getAcl, getData, whoAmI } from "../client/requests";
+import { getAcl, getConfig, whoAmI } from "../client/requests";
 import { aclText } from "./znodes";
 
 /** Who answers, which version it is, and which servers belong to the ensemble. */
@@ -11,7 +11,7 @@ export async function ensembleFacts(client: Client, signal: AbortSignal): Promis
   const { server, session, isReadOnly } = await client.about(signal);
   const [status = "", [config]] = await Promise.all([
     client.status(signal).catch(orUnknown),
-    client.ask([getData("/zookeeper/config")], signal),
+    client.ask([getConfig()], signal),
   ]);
   const told = (name: string) => new RegExp(`^${name}: (.*)$`, "m").exec(status)?.[1];
   const version = told("Zookeeper version")?.split(/[-,]/, 1)[0];
@@ -19,6 +19,7 @@ export async function ensembleFacts(client: Client, signal: AbortSignal): Promis
   const lines = config && !isFailure(config) ? config.data.toString().split("\n") : [];
   return [
     { label: text("Server"), value: verbatim(server) },
+    ...(client.chroot ? [{ label: text("Root znode"), value: verbatim(shown(client.chroot)) }] : []),
     { label: text("Version"), value: version === undefined ? text("unknown") : verbatim(shown(version)) },
     { label: text("Mode"), value: isReadOnly ? NO_QUORUM : modeText(told("Mode")) },
     ...(Number.isNaN(nodes) ? [] : [{ label: text("Znodes"), value: count(nodes) }]),
