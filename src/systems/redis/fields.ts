@@ -1,6 +1,7 @@
 import type { ConnectionSchema, Field } from "../../core/contract/system";
 import { readLockSettings } from "../../core/lock-settings";
 import { text } from "../../core/text";
+import { checkHostMapField, HOST_MAP_FIELD } from "../kit/connection/host-map";
 import { PASSWORD_COMMAND_FIELD } from "../kit/connection/login-fields";
 import { ROUTE_FIELDS } from "../kit/connection/route-fields";
 import { checkTls, TLS_FIELDS } from "../kit/connection/tls-fields";
@@ -49,11 +50,12 @@ const fields: readonly Field[] = [
   },
   PASSWORD_COMMAND_FIELD,
   ...TLS_FIELDS,
+  HOST_MAP_FIELD,
   ...ROUTE_FIELDS,
   ...sentinelFields,
+  // Not an alias of `hostMap`: it maps only announced addresses, and certificates must name the mapped host.
   {
     name: "natMap",
-    alias: "hostMap",
     type: "map",
     label: text("Node address mapping"),
     help: text(
@@ -82,6 +84,7 @@ export const connectionSchema: ConnectionSchema = {
       checkTls(values, location.tls, "rediss://") ??
       checkSentinels(values) ??
       checkHostMap(values, "natMap") ??
+      checkHostMapField(values) ??
       checkLocks(values)
     );
   },

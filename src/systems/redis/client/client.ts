@@ -1,26 +1,27 @@
 import { setMaxListeners } from "node:events";
-import type { RedisOptions } from "ioredis";
+import type { Socket } from "node:net";
 import type { SentLog } from "../../../core/contract/sent";
 import { withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { count, type Message, size, text } from "../../../core/text";
-import { explainFault } from "../../kit/network-failure";
+import type { SecretSource } from "../../kit/connection/secret-source";
 import { allowLooking, type Command, fullName, type Permit } from "../allowed";
 import { failureOf, portFix } from "./failures";
-import { GuardedRedis, RequestLog } from "./guarded";
+import { connectorFor, GuardedRedis, RequestLog } from "./guarded";
 import { type HangUps, Suspects } from "./hang-ups";
 import type { KeyPipeline } from "./key-pipeline";
 import { isConnectionRejected } from "./refusals";
 import { isReply, isReplyError, LINES_MOST, type Reply, type Scanned, scanIn } from "./replies";
 import { ScanAnswer } from "./scan-answer";
-import { FIELDS } from "./servers";
 
 export interface ClientOptions {
   /** the server's name in messages: "Redis at localhost:6379" */
   readonly server: Message;
   /** its address: `localhost:6379` */
   readonly hostPort: string;
-  readonly redis: RedisOptions;
+  readonly openSocket: (signal: AbortSignal) => Promise<Socket>;
+  readonly user?: string;
+  readonly password?: SecretSource;
   /** the only database of this connection */
   readonly db: number;
   /** timeout of one call in milliseconds */
@@ -47,6 +48,8 @@ export type Outcome = Reply | Failure;
 export const REPLY_MOST = 64 * 1024 * 1024;
 const LINE_END = 0x0a;
 
+const asksForLogin = ({ message }: Error): boolean => /^(NOAUTH|NEEDAUTH)/.test(message);
+
 /**
  * A connection to one server and one database. All commands go through `send`, which refuses those that are not
  * allowed. It never reconnects: when `closed` is true, another client must be opened.
@@ -55,6 +58,7 @@ export class Client {
   private cause: unknown;
   private ended = false;
   private ready = false;
+  private isLoggedOut = false;
   private readonly sending?: RequestLog;
   /** number of bytes and line ends since the last complete answer */
   private received = 0;
@@ -82,11 +86,13 @@ export class Client {
   }
 
   static async open(options: ClientOptions, signal: AbortSignal): Promise<Client> {
-    // Calls have their own deadlines. This longer timeout closes sockets that nobody waits for.
-    const patience = options.timeout() + 1_000;
+    const password = (await options.password?.(signal)) || undefined;
+    const socket = await options.openSocket(signal);
     const redis = new GuardedRedis(
       {
-        ...options.redis,
+        Connector: connectorFor(socket),
+        username: options.user,
+        password,
         lazyConnect: true,
         protocol: 2,
         replyMapping: "legacy",
@@ -97,9 +103,8 @@ export class Client {
         autoResendUnfulfilledCommands: false,
         maxRetriesPerRequest: 0,
         retryStrategy: () => null,
-        connectTimeout: patience,
-        socketTimeout: patience,
-        disconnectTimeout: 0,
+        // Calls have their own deadlines. This longer timeout closes sockets that nobody waits for.
+        socketTimeout: options.timeout() + 1_000,
       },
       options.hostPort,
       options.sent,
@@ -108,8 +113,9 @@ export class Client {
     try {
       await withDeadline(options.server, options.timeout(), signal, (inner) => client.connect(inner));
     } catch (error) {
-      const failure = client.openingFailure(error);
+      const failure = client.openingFailure(error, "encrypted" in socket);
       client.close();
+      socket.destroy();
       if (await client.hungUpOnCommand(failure, signal)) return Client.open(options, signal);
       throw failure;
     }
@@ -119,6 +125,14 @@ export class Client {
 
   get closed(): boolean {
     return this.ended;
+  }
+
+  /**
+   * Whether the login has expired, and a new connection can take over. That of an edit or a subscription cannot: it
+   * would lack the WATCH or the channels.
+   */
+  get needsNewLogin(): boolean {
+    return this.isLoggedOut && !!this.redis.options.password && !this.options.permit;
   }
 
   /** Whether the error arose because the server hung up on a command, which a new connection will not send. */
@@ -159,7 +173,8 @@ export class Client {
       const sending = this.counted(() => this.sending?.run(commands, this.redis.stream, send) ?? send());
       this.alone = sending.catch(() => {});
       await sending;
-      return pipeline.replies;
+      // A pipeline cannot be sent twice, so the new login is left to `batch`.
+      return pipeline.error && asksForLogin(pipeline.error) ? undefined : pipeline.replies;
     });
   }
 
@@ -201,19 +216,12 @@ export class Client {
     }
   }
 
-  private openingFailure(error: unknown): Failure {
-    const { redis: options, server } = this.options;
-    const secure = options.tls !== undefined;
-    if (!isFailure(error) || error.code === "closed") {
-      const failure = failureOf(this.cause ?? error, server);
-      // A port that expects TLS or another protocol closes the connection.
-      const { code, what } = failure;
-      return code === "closed" && !secure && !this.heard ? new Failure({ code, what, fix: portFix() }) : failure;
-    }
-    // A server without TLS takes the handshake for a command, and waits for its end.
-    const { code, what } = error;
-    const unsecured = secure && this.redis.status === "connecting" && code === "timeout";
-    return unsecured ? new Failure({ code, what, fix: explainFault("notTls", { server, fields: FIELDS }).fix }) : error;
+  private openingFailure(error: unknown, secure: boolean): Failure {
+    if (isFailure(error) && error.code !== "closed") return error;
+    const failure = failureOf(this.cause ?? error, this.options.server);
+    // A port that expects TLS or another protocol closes the connection.
+    const { code, what } = failure;
+    return code === "closed" && !secure && !this.heard ? new Failure({ code, what, fix: portFix() }) : failure;
   }
 
   private async scanAlone(command: Command): Promise<Scanned | Failure> {
@@ -289,6 +297,7 @@ export class Client {
     this.startAnswer();
     if (isReplyError(error)) {
       const { message } = error;
+      this.isLoggedOut ||= asksForLogin(error);
       if (this.lastError?.message !== message) this.lastError = { message, failure: this.failure(error) };
       return this.lastError.failure;
     }

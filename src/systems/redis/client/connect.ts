@@ -1,77 +1,39 @@
-import type { RedisOptions } from "ioredis";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { Failure, isFailure } from "../../../core/failure";
-import { secretOf } from "../../../core/known-secrets";
 import { text, verbatim } from "../../../core/text";
-import {
-  formatHostPort,
-  type HostMap,
-  type HostPort,
-  hostMapOf,
-  listOf,
-  mapHostPort,
-  parseHostPort,
-  textOf,
-} from "../../kit/fields";
-import { readTls, serverNameOf, type TlsOptions } from "../../kit/tls";
+import { secretSource } from "../../kit/connection/secret-source";
+import { formatHostPort, type HostPort, hostMapOf, mapHostPort, textOf } from "../../kit/fields";
 import type { Permit } from "../allowed";
 import { Client, type ClientOptions } from "./client";
 import { ClusterDeployment } from "./cluster";
 import { type Deployment, ServerNode, Standalone } from "./deployment";
+import { dialRedis } from "./dial";
 import { failureOf } from "./failures";
 import { HangUps } from "./hang-ups";
 import { type Identity, identify, knowsNamesOnly, mayNoTouch, readRole } from "./identity";
 import { arrayIn, infoIn, textIn } from "./replies";
-import { isLocation, type Location, parseUrl, SENTINEL_PORT } from "./servers";
+import { isLocation, type Location, otherSentinels, parseUrl, serverAt } from "./servers";
 
-/** The settings of a profile, ready to connect with. */
-export interface Settings {
-  readonly location: Location;
-  readonly credentials: Credentials;
-  readonly sentinel?: Awaited<ReturnType<typeof readSentinel>>;
-  readonly tls?: TlsOptions;
-  readonly natMap: HostMap;
+/** The fields that hold a login. */
+interface LoginFields {
+  readonly user: string;
+  readonly password: string;
 }
 
-interface Credentials {
-  readonly username?: string;
-  readonly password?: string;
-}
-
-/** Reads the fields, secrets and certificate files. Rejects with a failure "invalid" that names the wrong field. */
-export async function readSettings(values: Values, context: SessionContext): Promise<Settings> {
-  const location = parseUrl(String(values.url ?? ""));
-  if (!isLocation(location))
-    throw new Failure({ code: "invalid", what: text("The field “{0}” {1}.", "url", location) });
-  const master = textOf(values.master);
-  return {
-    location,
-    credentials: { username: textOf(values.user), password: (await secretOf(context, "password")) || undefined },
-    sentinel: master === undefined ? undefined : await readSentinel(values, context, master),
-    tls: location.tls ? await readTls(values) : undefined,
-    natMap: hostMapOf(values.natMap),
-  };
-}
-
-const readSentinel = async (values: Values, context: SessionContext, master: string) => ({
-  master,
-  others: listOf(values.sentinels).flatMap((sentinel) => parseHostPort(sentinel, SENTINEL_PORT) ?? []),
-  credentials: {
-    username: textOf(values.sentinelUser),
-    password: (await secretOf(context, "sentinelPassword")) || undefined,
-  },
-});
+const SERVER_LOGIN: LoginFields = { user: "user", password: "password" };
+const SENTINEL_LOGIN: LoginFields = { user: "sentinelUser", password: "sentinelPassword" };
 
 /** Number of unused connections to databases of one server that stay open. */
 const IDLE_MOST = 4;
 
 /** Creates nodes that connect to a server with the settings of the profile. */
-export class Connector {
+class Connector {
   /** set once the server is known to support CLIENT NO-TOUCH */
   noTouch = false;
 
   constructor(
-    private readonly settings: Settings,
+    private readonly values: Values,
+    private readonly location: Location,
     private readonly context: SessionContext,
     private readonly lost: (failure: Failure) => void,
     /** creates the permit of each connection; absent: only browsing is allowed */
@@ -82,22 +44,27 @@ export class Connector {
 
   /** The node for an announced address, mapped if the profile says so. */
   node(server: HostPort): ServerNode {
-    const reached = mapHostPort(server, this.settings.natMap);
-    return this.serverAt({ ...this.settings.location, socket: undefined, ...reached });
+    const reached = mapHostPort(server, hostMapOf(this.values.natMap));
+    return this.serverAt({ ...this.location, socket: undefined, ...reached });
   }
 
   serverAt(location: Location): ServerNode {
-    return this.make(location, this.settings.credentials, this.lost);
+    return this.make(location, SERVER_LOGIN, this.lost);
   }
 
   sentinelAt(location: Location): ServerNode {
-    return this.make(location, this.settings.sentinel?.credentials ?? {}, () => {});
+    return this.make(location, SENTINEL_LOGIN, () => {});
   }
 
-  private make(location: Location, credentials: Credentials, lost: (failure: Failure) => void): ServerNode {
-    const hostPort = formatHostPort(location);
+  private make(location: Location, login: LoginFields, lost: (failure: Failure) => void): ServerNode {
+    const target = serverAt(this.values, location);
+    const hostPort = formatHostPort(target);
     const server = text("Redis at {0}", hostPort);
-    const redis: RedisOptions = { ...target(location), ...credentials, ...this.tls(location) };
+    const access = {
+      openSocket: (signal: AbortSignal) => dialRedis(target, this.context, signal),
+      user: textOf(this.values[login.user]),
+      password: secretSource(this.context, login.password),
+    };
     const timeout = () => this.context.timeout();
     const connect = async (
       db: number,
@@ -110,7 +77,7 @@ export class Connector {
       try {
         const { sent } = context;
         return await Client.open(
-          { server, hostPort, redis, db, timeout, noTouch, permit, sent, onMessage: hear, ...own },
+          { server, hostPort, ...access, db, timeout, noTouch, permit, sent, onMessage: hear, ...own },
           signal,
         );
       } catch (error) {
@@ -125,19 +92,10 @@ export class Connector {
     const open = (db: number, signal: AbortSignal) => connect(db, signal, { hangUps, onLost });
     // Connections of edits and subscriptions have a state (WATCH, SUBSCRIBE), so they are never closed for being
     // unused.
-    return new ServerNode(hostPort, open, hangUps, timeout, this.permits || this.hear ? undefined : IDLE_MOST);
-  }
-
-  private tls({ host }: Location): RedisOptions {
-    const { tls } = this.settings;
-    if (!tls) return {};
-    // Without a name in the handshake, a server with several certificates may send the wrong one.
-    return { tls: { ...serverNameOf(host), ...tls } };
+    const idle = this.permits || this.hear ? undefined : IDLE_MOST;
+    return new ServerNode(formatHostPort(location), open, hangUps, timeout, idle);
   }
 }
-
-const target = ({ host, port, socket }: Location): RedisOptions =>
-  socket === undefined ? { host, port } : { path: socket };
 
 /** A connected server or cluster, with its features. */
 export interface Opened {
@@ -167,10 +125,14 @@ export async function openDeployment(
   permits?: () => Permit,
   hear?: ClientOptions["onMessage"],
 ): Promise<Opened> {
-  const settings = await readSettings(values, context);
-  const { location, sentinel } = settings;
-  const connector = new Connector(settings, context, (failure) => context.lost(failure), permits, hear);
-  const node = sentinel ? connector.node(await findMaster(connector, settings, signal)) : connector.serverAt(location);
+  const location = parseUrl(String(values.url ?? ""));
+  if (!isLocation(location))
+    throw new Failure({ code: "invalid", what: text("The field “{0}” {1}.", "url", location), field: "url" });
+  const master = textOf(values.master);
+  const connector = new Connector(values, location, context, (failure) => context.lost(failure), permits, hear);
+  const node = master
+    ? connector.node(await findMaster(connector, master, [location, ...otherSentinels(values, location)], signal))
+    : connector.serverAt(location);
   try {
     const identity = await identify(node, location.db, signal);
     connector.noTouch = mayNoTouch(identity);
@@ -178,7 +140,7 @@ export async function openDeployment(
     return {
       deployment: identity.cluster
         ? new ClusterDeployment(node, location, (server) => connector.node(server))
-        : new Standalone(sentinel ? "sentinel" : "standalone", node),
+        : new Standalone(master ? "sentinel" : "standalone", node),
       node,
       identity,
       home: location.db,
@@ -223,12 +185,14 @@ async function policyOf(node: ServerNode, db: number, signal: AbortSignal): Prom
 }
 
 /** Asks the Sentinels for the master, one after the other. Rejects if none of them knows it. */
-async function findMaster(connector: Connector, settings: Settings, signal: AbortSignal): Promise<HostPort> {
-  const { location, sentinel } = settings;
-  const master = sentinel?.master ?? "";
+async function findMaster(
+  connector: Connector,
+  master: string,
+  sentinels: readonly Location[],
+  signal: AbortSignal,
+): Promise<HostPort> {
   let failure: unknown;
-  const others = (sentinel?.others ?? []).map((server) => ({ ...location, path: undefined, ...server }));
-  for (const server of [location, ...others]) {
+  for (const server of sentinels) {
     const node = connector.sentinelAt(server);
     try {
       const found = await ask(node, master, signal);
@@ -256,5 +220,6 @@ function unknownMaster(master: string, sentinel: string): Failure {
     code: "notFound",
     what: text("The Sentinel at {0} does not monitor a master named “{1}”.", verbatim(sentinel), master),
     fix: text("Correct the field “master” in the profile; “SENTINEL MASTERS” lists the names."),
+    field: "master",
   });
 }

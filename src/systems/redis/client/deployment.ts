@@ -106,15 +106,22 @@ export class ServerNode {
   private async using<T>(db: number, signal: AbortSignal, run: (client: Client) => Promise<T>): Promise<T> {
     this.calls.set(db, (this.calls.get(db) ?? 0) + 1);
     try {
-      // Each repetition leaves out at least one more command, so the loop ends.
+      let mayLogIn = true;
+      // Apart from one new login, each repetition leaves out at least one more command, so the loop ends.
       for (;;) {
         const client = await this.client(db, signal);
         this.clients.delete(db);
         this.clients.set(db, client);
+        const logsInAgain = () => mayLogIn && client.needsNewLogin && !this.closed;
         try {
-          return await run(client);
+          const result = await run(client);
+          if (!logsInAgain()) return result;
         } catch (error) {
-          if (this.closed || !(await client.hungUpOnCommand(error, signal))) throw error;
+          if (!logsInAgain() && (this.closed || !(await client.hungUpOnCommand(error, signal)))) throw error;
+        }
+        if (logsInAgain()) {
+          mayLogIn = false;
+          client.close();
         }
       }
     } finally {

@@ -1,4 +1,5 @@
-import { type Command as LibraryCommand, Redis, type RedisOptions } from "ioredis";
+import type { Socket } from "node:net";
+import { AbstractConnector, type Command as LibraryCommand, Redis, type RedisOptions } from "ioredis";
 import DataHandler from "ioredis/built/DataHandler";
 import type { SentEnd, SentLog } from "../../../core/contract/sent";
 import { isFailure, messageOf } from "../../../core/failure";
@@ -86,6 +87,19 @@ export class GuardedRedis extends Redis {
     return answer;
   }
 }
+
+/** For the option `Connector`: makes the library use an open socket instead of opening its own. */
+export const connectorFor = (socket: Socket): RedisOptions["Connector"] =>
+  class extends AbstractConnector {
+    constructor() {
+      super(0);
+      this.stream = socket;
+    }
+
+    async connect(): Promise<Socket> {
+      return socket;
+    }
+  };
 
 /**
  * Protects the extension host from malformed answers. The library throws uncaught exceptions for some of them (a null

@@ -1,7 +1,8 @@
 import type { Server } from "../../../core/contract/server";
-import type { Field, Value, Values } from "../../../core/contract/system";
+import type { Field, Values } from "../../../core/contract/system";
 import { LOCK_MASTERS, readLockSettings } from "../../../core/lock-settings";
 import { type Text, text } from "../../../core/text";
+import { mapServer } from "../../kit/connection/host-map";
 import { tlsOf } from "../../kit/connection/tls-fields";
 import {
   type FieldProblem,
@@ -17,7 +18,7 @@ import { urlCompleter } from "../../kit/web-address";
 /** The fields to correct if a server cannot be reached. */
 export const FIELDS = { host: "url", ca: "ca", serverName: "serverName" } as const;
 
-export const SENTINEL_PORT = 26379;
+const SENTINEL_PORT = 26379;
 
 /** The fields for Sentinels. */
 export const sentinelFields: readonly Field[] = [
@@ -63,37 +64,49 @@ export function checkSentinels(values: Values): FieldProblem {
 
 /** The server of the URL, or the Sentinels, and the masters of locks. */
 export function serversOf(values: Values): readonly Server[] {
-  const own = serverAt(values, values.url, text("Redis"), "url");
-  if (!own) return [];
+  const location = parseUrl(String(values.url ?? ""));
+  if (!isLocation(location)) return [];
   const masters = readLockSettings(values)
-    .masters.flatMap((url) => serverAt(values, url, text("The lock master"), LOCK_MASTERS) ?? [])
-    .filter((server) => formatHostPort(server) !== formatHostPort(own) || !server.tls !== !own.tls);
-  if (!textOf(values.master)) return [own, ...masters];
+    .masters.map(parseUrl)
+    .filter(isLocation)
+    .filter((master) => formatHostPort(master) !== formatHostPort(location) || master.tls !== location.tls)
+    .map((master) => serverAt(values, master, text("The lock master"), { ...FIELDS, host: LOCK_MASTERS }));
+  if (!textOf(values.master)) return [serverAt(values, location), ...masters];
   const role = text("The Sentinel");
-  const others = listOf(values.sentinels).flatMap((sentinel) => parseHostPort(sentinel, SENTINEL_PORT) ?? []);
   const fields = { ...FIELDS, host: "sentinels" };
-  return [{ ...own, role }, ...others.map((server) => ({ ...own, role, ...server, fields })), ...masters];
+  const others = otherSentinels(values, location).map((other) => serverAt(values, other, role, fields));
+  return [serverAt(values, location, role), ...others, ...masters];
 }
 
-function serverAt(values: Values, url: Value | undefined, role: Text, field: string): Server | undefined {
-  const location = parseUrl(String(url ?? ""));
-  if (!isLocation(location)) return undefined;
-  const { host, port, socket, tls } = location;
-  const fields = { ...FIELDS, host: field };
-  return { role, host, port, ...(socket ? { socket } : {}), ...(tls ? { tls: tlsOf(values) } : {}), fields };
+/** They use TLS if the Sentinel of the URL does. */
+export const otherSentinels = (values: Values, { tls, db }: Location): readonly Location[] =>
+  listOf(values.sentinels)
+    .flatMap((sentinel) => parseHostPort(sentinel, SENTINEL_PORT) ?? [])
+    .map((address) => ({ ...address, tls, db }));
+
+/** How to dial a location: with the connection's TLS settings and host map. */
+export function serverAt(
+  values: Values,
+  { host, port, socket, tls }: Location,
+  role: Text = text("Redis"),
+  fields: Server["fields"] = FIELDS,
+): Server {
+  if (socket) return { role, host, port, socket, fields };
+  const security = tls ? { tls: { ...tlsOf(values), trustsOnlyCa: true } } : {};
+  return mapServer({ role, host, port, ...security, fields }, values);
 }
 
 /** The nodes of a cluster, with the addresses that are used and those that were announced. */
 export function clusterServers(values: Values, nodes: readonly { readonly hostPort: string }[]): readonly Server[] {
   const announced = new Map(Object.entries(values.natMap ?? {}).map(([from, to]) => [String(to), from]));
   const location = parseUrl(String(values.url ?? ""));
-  const tls = isLocation(location) && location.tls ? { tls: tlsOf(values) } : {};
-  return nodes.flatMap(({ hostPort: dialled }): Server[] => {
-    const server = parseHostPort(dialled);
-    if (!server) return [];
-    const name = announced.get(dialled) ?? dialled;
-    const fields = { ca: FIELDS.ca, serverName: FIELDS.serverName, map: "natMap" };
-    return [{ role: text("Node {0}", name), ...server, ...tls, announced: name, fields }];
+  const tls = isLocation(location) && location.tls;
+  const fields = { ca: FIELDS.ca, serverName: FIELDS.serverName, map: values.hostMap ? "hostMap" : "natMap" };
+  return nodes.flatMap(({ hostPort }): Server[] => {
+    const address = parseHostPort(hostPort);
+    if (!address) return [];
+    const name = announced.get(hostPort) ?? hostPort;
+    return [{ ...serverAt(values, { ...address, tls, db: 0 }, text("Node {0}", name), fields), announced: name }];
   });
 }
 
