@@ -93,7 +93,8 @@ async function connect(system: System, values: Values, secret: string) {
       rows.push(await session.describe(address, signal));
     }).catch((thrown: unknown) => error.push(thrown, JSON.stringify(thrown)));
     const state = pool.state(connection);
-    for await (const step of runConnectionTest({ system, connection, timeout: TIMEOUT_MS, run }, NEVER))
+    const access = () => pool.access(address);
+    for await (const step of runConnectionTest({ system, connection, timeout: TIMEOUT_MS, access, run }, NEVER))
       connectionTest.push(step);
     const sent = pool.sent(connection).after(0);
     return {

@@ -60,6 +60,7 @@ describe("the way to a real Kafka", () => {
   it("leads through TLS to the version and what the user may do", async () => {
     const steps = await tested(kafka, { brokers: [tls], ssl: true, ca: authority.file("ca.crt") });
     assert.deepEqual(steps.map(line), [
+      "Certificate files: ok",
       "DNS lookup of localhost: ok",
       `Connection to ${tls}: ok`,
       `TLS with ${tls}: ok`,
@@ -67,8 +68,8 @@ describe("the way to a real Kafka", () => {
       "Permissions: ok",
       "Other nodes: skipped",
     ]);
-    assert.match(told(steps[3]).join(), /Version: Kafka \d/);
-    assert.match(told(steps[4]).join(), /With the cluster: .*ALTER/);
+    assert.match(told(steps[4]).join(), /Version: Kafka \d/);
+    assert.match(told(steps[5]).join(), /With the cluster: .*ALTER/);
   });
 
   it("says that a user without permissions may do nothing with the cluster", async () => {

@@ -51,6 +51,7 @@ describe("the way to a real Redis", () => {
   it("leads through TLS and a login to the version", async () => {
     const steps = await tested(redis, secure(), { secrets: { password: PASSWORD } });
     assert.deepEqual(steps.map(line), [
+      "Certificate files: ok",
       "DNS lookup of localhost: ok",
       `Connection to localhost:${tlsPort}: ok`,
       `TLS with localhost:${tlsPort}: ok`,
@@ -58,10 +59,10 @@ describe("the way to a real Redis", () => {
       "Permissions: ok",
       "Other nodes: skipped",
     ]);
-    assert.ok(told(steps[2]).includes("Issued by: authority"));
+    assert.ok(told(steps[3]).includes("Issued by: authority"));
     assert.ok(
-      told(steps[3]).some((fact) => /^Server: Redis \d/.test(fact)),
-      told(steps[3]).join(),
+      told(steps[4]).some((fact) => /^Server: Redis \d/.test(fact)),
+      told(steps[4]).join(),
     );
   });
 
