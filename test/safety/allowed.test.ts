@@ -12,6 +12,7 @@ import { ALLOWED, type Command, fullName } from "../../src/systems/redis/allowed
 import { Client } from "../../src/systems/redis/client/client";
 import { GuardedRedis } from "../../src/systems/redis/client/guarded";
 import { filesEnding } from "../support/files";
+import { sessionContext } from "../support/session";
 import { fakeBroker } from "../systems/kafka/fake-broker";
 import { met } from "../systems/redis/stranger";
 import { NEVER } from "./looking";
@@ -52,7 +53,9 @@ describe("the way to a socket", () => {
   /** for every server that speaks HTTP, except HDFS, which redirects */
   const HTTP_CLIENT = "src/systems/kit/http-client.ts";
   /** the client, and the class of its connections */
-  const MONGODB_DRIVER = ["driver", "guarded-connection"].map((name) => `src/systems/mongodb/client/${name}.ts`);
+  const MONGODB_DRIVER = ["driver-sockets", "driver", "guarded-connection"].map(
+    (name) => `src/systems/mongodb/client/${name}.ts`,
+  );
 
   it("is in one file for each kind of server; the connection test and “Find Local Servers” connect and send nothing", () => {
     const sockets = importing(SOCKETS);
@@ -121,7 +124,15 @@ describe("what is not allowed", () => {
       async (url) => {
         const port = Number(new URL(url).port);
         const redis = { host: "127.0.0.1", port };
-        const options = { server: verbatim("R"), hostPort: "r:1", redis, db: 0, timeout: () => 2_000, noTouch: false };
+        const openSocket = () => sessionContext().dial(redis, NEVER);
+        const options = {
+          server: verbatim("R"),
+          hostPort: "r:1",
+          openSocket,
+          db: 0,
+          timeout: () => 2_000,
+          noTouch: false,
+        };
         const client = await Client.open({ ...options, server: { message: "R", args: [] }, onLost: () => {} }, NEVER);
         const word = fc.stringMatching(/^[A-Za-z]{1,12}$/);
         await fc.assert(

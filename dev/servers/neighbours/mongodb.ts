@@ -1,9 +1,11 @@
+import { once } from "node:events";
+import { connect } from "node:net";
 import { dirname, join } from "node:path";
 import { onPath } from "../../../scripts/programs.mjs";
 import { isTrue, valueAt } from "../../../src/systems/mongodb/bson/elements";
 import { jsonOf } from "../../../src/systems/mongodb/bson/json";
 import type { Fields } from "../../../src/systems/mongodb/bson/write";
-import { Driver } from "../../../src/systems/mongodb/client/driver";
+import { Driver, type DriverOptions } from "../../../src/systems/mongodb/client/driver";
 import { condaCommand, fetchFromConda } from "../conda";
 import { isListening, launch, running, waitUntil } from "../process";
 import { shopCommands } from "./mongodb-shop";
@@ -65,6 +67,16 @@ const options = ({ dir, port }: Place): readonly string[] => [
 const program = async (libs: string, version: string): Promise<string> =>
   (version === "8.0" && onPath(NAME)) || join(await fetchFromConda(libs, { name: "mongodb", version }), "bin", NAME);
 
+/** Plain TCP, for a driver outside of a session. */
+export const DIRECT: Pick<DriverOptions, "dial" | "timeout"> = {
+  timeout: () => 60_000,
+  async dial({ host, port }, signal) {
+    const socket = connect({ host, port, signal });
+    await once(socket, "connect");
+    return socket;
+  },
+};
+
 /** Runs any command, as a client of the server would. Rejects if the server refuses it. */
 export async function tellMongodb(
   port: number,
@@ -72,7 +84,7 @@ export async function tellMongodb(
   ...commands: readonly Fields[]
 ): Promise<readonly Buffer[]> {
   const { signal } = new AbortController();
-  const driver = new Driver({ host: "127.0.0.1", port }, { permit: () => "test" });
+  const driver = new Driver({ host: "127.0.0.1", port }, { ...DIRECT, permit: () => "test" });
   try {
     await driver.connect(signal);
     const answers: Buffer[] = [];

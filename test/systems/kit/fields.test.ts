@@ -42,7 +42,7 @@ describe("a system with one server", () => {
     const values = { server: " Cache-1 " };
     assert.equal(declaration.check(values), undefined);
     assert.equal(declaration.endpoint(values), "cache-1:11211");
-    assert.deepEqual(of(values), { host: "cache-1", port: 11211 });
+    assert.partialDeepStrictEqual(of(values), { host: "cache-1", port: 11211 });
     const [server, ...more] = declaration.servers(values);
     assert.deepEqual([server?.host, server?.port, server?.fields.host, more.length], ["cache-1", 11211, "server", 0]);
   });
