@@ -2,7 +2,7 @@ import type { ConnectionSchema } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { PASSWORD_COMMAND_FIELD, TOKEN_COMMAND_FIELD } from "../kit/connection/login-fields";
 import { ROUTE_FIELDS } from "../kit/connection/route-fields";
-import { TLS_FIELDS } from "../kit/connection/tls-fields";
+import { checkTls, TLS_FIELDS } from "../kit/connection/tls-fields";
 import { checkHostMap, formatHostPort } from "../kit/fields";
 import { isWebAddress, urlCompleter } from "../kit/web-address";
 import { endpointsIn, parseEndpoint } from "./client/endpoint";
@@ -93,7 +93,9 @@ export const connectionSchema: ConnectionSchema = {
   check(values) {
     for (const { entry, endpoint } of endpointsIn(values))
       if (!isWebAddress(endpoint)) return { field: entry, why: endpoint };
+    // `ca` is also valid beside http://, since DataNodes may still use TLS.
+    const tlsProblem = checkTls({ ...values, ca: "" }, /^\s*https:/i.test(String(values.url)), '"url": "https://…"');
     // A DataNode may be mapped by its host alone, and then keeps its port.
-    return checkHostMap(values, "hostMap", 1);
+    return checkHostMap(values, "hostMap", 1) ?? tlsProblem;
   },
 };

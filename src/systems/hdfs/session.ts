@@ -1,11 +1,10 @@
 import { root } from "../../core/address";
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
 import { orNothing, orUnknown } from "../../core/failure";
-import { secretOf } from "../../core/known-secrets";
 import { hostMapOf, textOf } from "../kit/fields";
-import { readTls } from "../kit/tls";
 import { verified } from "../kit/verified-session";
 import { allowLooking, type Permit } from "./allowed";
+import { SimpleAuthenticator } from "./auth/simple";
 import { startCall } from "./client/call";
 import { Client } from "./client/client";
 import { endpointsOf } from "./client/endpoint";
@@ -25,10 +24,9 @@ import { parseTarget, requireTarget } from "./tree/target";
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values, profile, name } = connection;
   const namenodes = new NameNodes(endpointsOf(values));
-  const identity = { user: textOf(values.user), token: await secretOf(context, "token") };
-  const { ca } = await readTls(values);
-  const transport = (permit: Permit) => new Transport(ca, context.log, context.sent, permit);
-  const client = new Client(transport(allowLooking), namenodes, identity, hostMapOf(values.hostMap));
+  const authenticator = new SimpleAuthenticator(textOf(values.user), context);
+  const transport = (permit: Permit) => new Transport(values, context, permit);
+  const client = new Client(transport(allowLooking), namenodes, authenticator, hostMapOf(values.hostMap));
   const lister = new Lister(client);
   const directory = new Directory(lister);
   const opened = new OpenedFiles();

@@ -1,11 +1,12 @@
+import type { Server } from "../../core/contract/server";
 import type { System, Values } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
-import { HOST_MAP_FIELD } from "./connection/host-map";
+import { HOST_MAP_FIELD, mapDestination } from "./connection/host-map";
 import { LOGIN_FIELDS } from "./connection/login-fields";
 import { ROUTE_FIELDS } from "./connection/route-fields";
 import { checkTls, TLS_FIELDS, tlsOf } from "./connection/tls-fields";
-import { completeHostPort, formatHostPort, type HostPort } from "./fields";
+import { checkHostMap, completeHostPort, formatHostPort, type HostPort } from "./fields";
 
 export interface Origin extends HostPort {
   readonly protocol: "http:" | "https:";
@@ -53,6 +54,11 @@ export const urlCompleter =
 export function oneWebServer(field: string, title: string, port: number, help: Text) {
   const example = `http://localhost:${port}`;
   const read = (values: Values) => parseWebAddress(String(values[field] ?? ""), example);
+  const serverAt = ({ host, port, protocol }: Origin, values: Values): Server => {
+    const tls = protocol === "https:" ? { tls: tlsOf(values) } : {};
+    const fields = { host: field, ca: "ca", serverName: "serverName", tls: field };
+    return mapDestination({ role: verbatim(title), host, port, isHttp: true, ...tls, fields }, values);
+  };
   const declaration = {
     fields: [
       {
@@ -77,19 +83,19 @@ export function oneWebServer(field: string, title: string, port: number, help: T
     check(values) {
       const address = read(values);
       if (!isWebAddress(address)) return { field, why: address };
-      return checkTls(values, address.protocol === "https:", `"${field}": "https://…"`);
+      return (
+        checkHostMap(values, "hostMap", port) ??
+        checkTls(values, address.protocol === "https:", `"${field}": "https://…"`)
+      );
     },
     servers(values) {
       const address = read(values);
-      if (!isWebAddress(address)) return [];
-      const { host, port, protocol } = address;
-      const tls = protocol === "https:" ? { tls: tlsOf(values) } : {};
-      const fields = { host: field, ca: "ca", serverName: "serverName", tls: field };
-      return [{ role: verbatim(title), host, port, ...tls, fields }];
+      return isWebAddress(address) ? [serverAt(address, values)] : [];
     },
   } satisfies Partial<System>;
   return {
     declaration,
+    serverAt,
     /** The server's address, for the session. Throws a failure "invalid" if there is none. */
     of(values: Values): WebAddress {
       const address = read(values);

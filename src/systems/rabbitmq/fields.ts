@@ -1,6 +1,7 @@
 import type { Server } from "../../core/contract/server";
 import type { ConnectionSchema, Values } from "../../core/contract/system";
 import { text } from "../../core/text";
+import { mapDestination } from "../kit/connection/host-map";
 import { completeHostPort, type HostPort, parseHostPort, textOf } from "../kit/fields";
 import { oneWebServer } from "../kit/web-address";
 
@@ -38,16 +39,18 @@ export const connectionSchema: ConnectionSchema = {
       (isWrong ? { field: "amqp", why: text("must look like {0}", "localhost:5672") } : undefined)
     );
   },
-  servers: (values) => [...declaration.servers(values), ...amqpServers(values)],
+  servers(values) {
+    const amqp = amqpIn(values);
+    return [...declaration.servers(values), ...(amqp ? [amqpServer(amqp, values)] : [])];
+  },
 };
 
 /** The address in the field `amqp`, which gets the login, too. */
 export const amqpIn = (values: Values): HostPort | undefined => parseHostPort(textOf(values.amqp) ?? "", 5672);
 
-function amqpServers(values: Values): readonly Server[] {
-  const server = amqpIn(values);
+/** AMQP uses TLS if the management API does. */
+export function amqpServer(address: HostPort, values: Values): Server {
   const [{ tls, fields } = { fields: {} }] = declaration.servers(values);
-  return server
-    ? [{ role: text("RabbitMQ's AMQP port"), ...server, ...(tls ? { tls } : {}), fields: { ...fields, host: "amqp" } }]
-    : [];
+  const role = text("RabbitMQ's AMQP port");
+  return mapDestination({ role, ...address, ...(tls && { tls }), fields: { ...fields, host: "amqp" } }, values);
 }

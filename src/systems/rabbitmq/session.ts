@@ -25,13 +25,10 @@ export async function openSession(connection: Connection, context: SessionContex
   const session = {
     decoder,
     lag: rabbitLag(api, top),
-    edits: rabbitEdits(profile.access, decoder, (step, signal) => ({
-      api: step === "apply" && profile.access === "edit" ? createApi([...LOOKING, ...EDITING], values, context) : api,
-      signal,
-      top,
-      decoder,
-      openAmqp: (vhost) => openAmqp(api, vhost, values, context, signal),
-    })),
+    edits: rabbitEdits(profile.access, decoder, (step, signal) => {
+      const own = step === "apply" ? api.allowing(profile.access === "edit" ? [...LOOKING, ...EDITING] : LOOKING) : api;
+      return { api: own, signal, top, decoder, openAmqp: (vhost) => openAmqp(own, vhost, values, context, signal) };
+    }),
     children: async (parent, request, signal) => tree.children(requireTarget(parent), request, signal),
     async find(address, signal) {
       const target = parseTarget(address);

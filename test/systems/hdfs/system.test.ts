@@ -7,7 +7,7 @@ import { startCall } from "../../../src/systems/hdfs/client/call";
 import { Transport } from "../../../src/systems/hdfs/client/transport";
 import { hdfs } from "../../../src/systems/hdfs/system";
 import { parseTarget } from "../../../src/systems/hdfs/tree/target";
-import { NEVER, say } from "../../support/session";
+import { NEVER, say, sessionContext } from "../../support/session";
 import { startFake } from "./fake";
 
 describe("the system HDFS", () => {
@@ -85,7 +85,7 @@ describe("what may be asked of HDFS", () => {
 
   it("is checked before anything is sent, also the operation that is hidden in a target", async () => {
     const fake = await startFake();
-    const transport = new Transport(undefined, () => {});
+    const transport = new Transport({}, sessionContext());
     const { hostname: host, port } = new URL(fake.url);
     const origin = { protocol: "http:", host, port: Number(port) } as const;
     const send = (operation: string, method: string, target: string) =>

@@ -9,7 +9,7 @@ import { rabbitmq } from "../../../src/systems/rabbitmq/system";
 import { nameIn, readName } from "../../../src/systems/rabbitmq/tree/target";
 import { askEverything } from "../../support/contract";
 import { planned, SessionEditor } from "../../support/editor";
-import { facts, NEVER, openSystem, say, using } from "../../support/session";
+import { facts, NEVER, openSystem, say, sessionContext, using } from "../../support/session";
 import { opened, queueAt, TOP } from "./opened";
 
 const OVERVIEW = JSON.stringify({ rabbitmq_version: "3.10.8", object_totals: { queues: 1 } });
@@ -237,7 +237,14 @@ describe("an AMQP port that", () => {
     return Buffer.concat([head, payload, Buffer.from([end])]);
   };
   const start = frame(1, Buffer.from([0, 10, 0, 10, 0, 9, 0, 0, 0, 0]));
-  const options = { tls: undefined, user: "u", password: "p", vhost: "/", clusterName: "", log: undefined };
+  const options = {
+    dial: sessionContext().dial,
+    user: "u",
+    password: "p",
+    vhost: "/",
+    clusterName: "",
+    log: undefined,
+  };
 
   async function listening(talk: (socket: Socket) => void, use: (port: number) => Promise<void>): Promise<void> {
     const server = createTcp((socket) => {

@@ -27,9 +27,10 @@ export interface Authorization {
   onRedirect?(target: string): void;
   /**
    * Called if the server has rejected the login, and so has not executed the request. Returns true if other credentials
-   * may succeed: the request is then sent again, but only once. May throw a `Failure` with better advice.
+   * may succeed: the request is then sent again. May throw a `Failure` with better advice.
+   * @param canRetry false for a second attempt, and for an upload
    */
-  onRejected?(failure: Failure): boolean;
+  onRejected?(failure: Failure, canRetry: boolean): boolean | Promise<boolean>;
   /** Called last, whatever the outcome. */
   onSettled?(): void;
 }

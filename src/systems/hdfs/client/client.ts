@@ -3,7 +3,10 @@ import { type Failure, isFailure, messageOf, orUnknown } from "../../../core/fai
 import { withoutSecrets } from "../../../core/known-secrets";
 import { text, verbatim } from "../../../core/text";
 import { formatHostPort, type HostMap } from "../../kit/fields";
+import { readUpTo } from "../../kit/http/body";
 import { serverWords } from "../../kit/network-failure";
+import type { Authenticator, Authorization } from "../auth/authenticator";
+import { type LoginRequest, type ReadResponse, sendWithLogin } from "../auth/send-with-login";
 import type { Call } from "./call";
 import type { Endpoint } from "./endpoint";
 import { protocolFailure, type ServerName } from "./failures";
@@ -23,7 +26,7 @@ import {
   string,
 } from "./path";
 import { statusFailure } from "./remote";
-import { type Message, readAll, readUpTo, type Transport } from "./transport";
+import { type Message, readAll, type Transport } from "./transport";
 
 export type Params = Readonly<Record<string, string>>;
 
@@ -39,25 +42,19 @@ const MOST_METADATA = 64 * 1024 * 1024;
 /** number of bytes that are read of an error's answer */
 const MOST_ERROR = 256 * 1024;
 
-/** The user, by name or by a delegation token. */
-export interface Identity {
-  readonly user?: string;
-  readonly token?: string;
-}
-
 /** Sends WebHDFS requests to the NameNodes. Every method rejects with a `Failure`. */
 export class Client {
   constructor(
     readonly transport: Transport,
     readonly namenodes: NameNodes,
-    private readonly identity: Identity,
+    private readonly authenticator: Authenticator,
     /** maps announced DataNodes to addresses that can be reached from here */
     readonly hostMap: HostMap = new Map(),
   ) {}
 
   /** A client for the same user with another transport. */
   by(transport: Transport, namenodes = this.namenodes): Client {
-    return new Client(transport, namenodes, this.identity, this.hostMap);
+    return new Client(transport, namenodes, this.authenticator, this.hostMap);
   }
 
   /** The NameNode that answered last. */
@@ -111,14 +108,12 @@ export class Client {
   async nameNodeInfo(attribute: string, call: Call, bean = "NameNodeInfo"): Promise<string | undefined> {
     const { server } = this;
     const origin = this.namenodes.current;
-    const target = `${origin.prefix}/jmx?get=Hadoop:service=NameNode,name=${bean}::${attribute}`;
+    const target = () => `${origin.prefix}/jmx?get=Hadoop:service=NameNode,name=${bean}::${attribute}`;
     const request = { operation: "JMX", method: "GET", origin, role: server.role, target };
-    const answer = await this.transport
-      .send(request, call, async (message) => {
-        if (message.statusCode !== 200) throw await this.badAnswer(message, server, "/jmx");
-        return jsonBody(message, server);
-      })
-      .catch(orUnknown);
+    const answer = await this.sendWithLogin(request, call, async (message) => {
+      if (message.statusCode !== 200) throw await this.badAnswer(message, server, "/jmx");
+      return jsonBody(message, server);
+    }).catch(orUnknown);
     const beans = own(answer, "beans");
     return Array.isArray(beans) ? string(own(beans[0], attribute)) : undefined;
   }
@@ -127,19 +122,24 @@ export class Client {
   ask<T>(
     { method, operation, path, params }: Operation,
     call: Call,
-    use: (message: Message, server: ServerName, endpoint: Endpoint) => Promise<T>,
+    use: (message: Message, server: ServerName, endpoint: Endpoint, login: Authorization) => Promise<T>,
     accept: (status: number) => boolean = (status) => status === 200,
   ): Promise<T> {
     const attempt = (endpoint: Endpoint, inner: Call) => {
       const server: ServerName = { host: formatHostPort(endpoint), role: "NameNode" };
-      const target = `${endpoint.prefix}/webhdfs/v1${encodePath(path)}?${this.query(operation, params)}`;
+      const target = (login?: Params) =>
+        `${endpoint.prefix}/webhdfs/v1${encodePath(path)}?${encodeQuery({ op: operation, ...login, ...params })}`;
       const request = { operation, method, origin: endpoint, role: server.role, target };
-      return this.transport.send(request, inner, async (message) => {
+      return this.sendWithLogin(request, inner, async (message, login) => {
         if (!accept(message.statusCode ?? 0)) throw await this.badAnswer(message, server, showPath(path));
-        return use(message, server, endpoint);
+        return use(message, server, endpoint, login);
       });
     };
     return method === "GET" ? this.namenodes.ask(call, attempt) : this.namenodes.change(call, attempt);
+  }
+
+  sendWithLogin<T>(request: LoginRequest, call: Call, read: ReadResponse<T>): Promise<T> {
+    return sendWithLogin(this.transport, this.authenticator, request, call, read);
   }
 
   /** Turns an error answer into a failure. Its cause keeps the server's words, from which secrets are removed. */
@@ -148,19 +148,16 @@ export class Client {
     return statusFailure({ status: message.statusCode ?? 0, headers: message.headers, body }, server, path);
   }
 
-  private query(operation: string, params: Params = {}): string {
-    const { user, token } = this.identity;
-    const identity: Params = token ? { delegation: token } : user ? { "user.name": user } : {};
-    return Object.entries({ op: operation, ...identity, ...params })
-      .map(([name, value]) => `${encodeURIComponent(name)}=${encodeURIComponent(value)}`)
-      .join("&");
-  }
-
   private malformed(error: unknown): Failure {
     if (isFailure(error)) return error;
     return protocolFailure(this.server, serverWords(messageOf(error)));
   }
 }
+
+const encodeQuery = (params: Params): string =>
+  Object.entries(params)
+    .map(([name, value]) => `${encodeURIComponent(name)}=${encodeURIComponent(value)}`)
+    .join("&");
 
 export async function jsonBody(message: Message, server: ServerName): Promise<Json> {
   const body = (await readAll(message, MOST_METADATA, server)).toString("utf8");

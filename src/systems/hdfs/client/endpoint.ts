@@ -2,7 +2,7 @@ import type { Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { withoutLogin } from "../../../core/known-secrets";
 import { type Text, text } from "../../../core/text";
-import { type HostMap, listOf, mapHostPort } from "../../kit/fields";
+import { formatHostPort, type HostMap, listOf, mapHostPort } from "../../kit/fields";
 import { isWebAddress, type Origin, parseWebAddress, type WebAddress } from "../../kit/web-address";
 
 /** The address of WebHDFS. `prefix` is the path before `/webhdfs/v1`, which only gateways have. */
@@ -41,3 +41,10 @@ export function endpointsOf(values: Values): readonly [Endpoint, ...Endpoint[]] 
 
 /** The address at which a DataNode can be reached from here. */
 export const mapOrigin = (origin: Origin, map: HostMap): Origin => ({ ...origin, ...mapHostPort(origin, map) });
+
+/** Only an entry with a port applies: one for the host alone is meant for a DataNode on the same machine. */
+export const mapNameNode = (origin: Origin, map: HostMap): Origin =>
+  map.has(formatHostPort(origin)) ? mapOrigin(origin, map) : origin;
+
+export const isSameOrigin = (a: Origin, b: Origin): boolean =>
+  a.protocol === b.protocol && a.host === b.host && a.port === b.port;

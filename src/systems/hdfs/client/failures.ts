@@ -20,7 +20,7 @@ export const nameOf = ({ host, role }: ServerName): Message =>
 export function connectionFailure(cause: unknown, server: ServerName): Failure {
   if (server.role === "DataNode") return isFailure(cause) ? cause : dataNodeFailure(cause, server);
   const name = nameOf(server);
-  const dialled = { server: name, fields: { host: "url", ca: "ca" } };
+  const dialled = { server: name, fields: { host: "url", ca: "ca", serverName: "serverName" } };
   const fix = checkScheme(dialled.fields);
   const { what } = explainFault("unanswered", dialled);
   const rpc = text(
@@ -50,6 +50,7 @@ function dataNodeFailure(cause: unknown, server: ServerName): Failure {
       : text("HDFS stores this data on the DataNode {0}, and reading from it failed.", host),
     why: fault.what,
     fix: fault.fix ?? text("Check the health of that DataNode."),
+    field: fault.field,
     cause,
   });
 }

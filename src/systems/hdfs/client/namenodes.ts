@@ -111,6 +111,7 @@ function mostTelling(failures: readonly Failure[]): Failure {
     what: told.what,
     why: text("All other NameNodes are on standby."),
     fix: told.fix,
+    field: told.field,
     cause: told,
   });
 }

@@ -3,12 +3,14 @@ import { text } from "../../../core/text";
 import { formatHostPort, type HostMap } from "../../kit/fields";
 import { serverWords } from "../../kit/network-failure";
 import { type Origin, originOf } from "../../kit/web-address";
+import type { Authorization } from "../auth/authenticator";
 import type { Call } from "./call";
 import { type Client, jsonBody, type Operation } from "./client";
-import { type Endpoint, mapOrigin } from "./endpoint";
+import { type Endpoint, isSameOrigin, mapNameNode, mapOrigin } from "./endpoint";
 import { nameOf, protocolFailure, type ServerName } from "./failures";
 import { encodePath, type Json, own, showPath, string } from "./path";
-import type { Body, Message } from "./transport";
+import type { Message } from "./transport";
+import type { Body } from "./upload-body";
 
 /** Reads an answer. `json` is its content if it was JSON, which has then been read already. */
 export type ReadAnswer<T> = (message: Message, server: ServerName, json?: Json) => Promise<T>;
@@ -17,6 +19,10 @@ export type ReadAnswer<T> = (message: Message, server: ServerName, json?: Json) 
 export interface Redirect {
   readonly origin: Origin;
   readonly target: string;
+  /** the host of a DataNode before the host map */
+  readonly announcedHost?: string;
+  /** set if a gateway has redirected to itself, the only case in which the request gets the login */
+  readonly gateway?: Endpoint;
 }
 
 /**
@@ -35,13 +41,15 @@ export function askNameNode<T>(
   read: ReadAnswer<T>,
 ): Promise<Redirect | { readonly answer: T }> {
   const request = { ...asked, params: { ...asked.params, noredirect: "true" } };
-  const follow = async (message: Message, server: ServerName, from: Endpoint) => {
+  const follow = async (message: Message, server: ServerName, from: Endpoint, login: Authorization) => {
     const { location: header, "content-type": type = "" } = message.headers;
     const isJson = header === undefined && /^application\/json/i.test(type);
     const json = isJson ? await jsonBody(message, server) : undefined;
     const location = header ?? string(own(json, "Location"));
     if (location === undefined) return { answer: await read(message, server, json) };
-    return readRedirect(location, { ...asked, from }, client.hostMap);
+    const redirect = readRedirect(location, { ...asked, from }, client.hostMap);
+    login.onRedirect?.(redirect.target);
+    return redirect;
   };
   return client.ask(request, call, follow, (status) => [200, 302, 303, 307].includes(status));
 }
@@ -54,12 +62,17 @@ export function askDataNode<T>(
   read: ReadAnswer<T>,
   body?: Body,
 ): Promise<T> {
-  const server: ServerName = { host: formatHostPort(redirect.origin), role: "DataNode" };
-  return client.transport.send({ method, operation, role: server.role, ...redirect, body }, call, async (message) => {
+  const { gateway, ...address } = redirect;
+  const server: ServerName = { host: formatHostPort(address.origin), role: "DataNode" };
+  const request = { method, operation, role: server.role, ...address, body };
+  const use = async (message: Message) => {
     const { statusCode: status } = message;
     if (status !== 200 && status !== 201) throw await client.badAnswer(message, server, showPath(path));
     return read(message, server);
-  });
+  };
+  return gateway
+    ? client.sendWithLogin({ ...request, origin: gateway, target: () => address.target }, call, use)
+    : client.transport.send(request, call, use);
 }
 
 interface RedirectedRequest extends Pick<Operation, "operation" | "path"> {
@@ -85,7 +98,10 @@ export function readRedirect(location: string, asked: RedirectedRequest, hostMap
     throw protocolFailure(server, text("It redirects to {0}.", serverWords(location.split("?", 1)[0] ?? "")));
   if (from.protocol === "https:" && origin.protocol === "http:" && !from.allowHttpDataNodes)
     throw insecure(server, origin);
-  return { origin: mapOrigin(origin, hostMap), target: pathname + url.search };
+  const target = pathname + url.search;
+  const mapped = mapOrigin(origin, hostMap);
+  const isGateway = [from, mapNameNode(from, hostMap)].some((own) => isSameOrigin(own, mapped));
+  return isGateway ? { origin: from, target, gateway: from } : { origin: mapped, target, announcedHost: origin.host };
 }
 
 /**
@@ -131,10 +147,10 @@ const insecure = (server: ServerName, origin: Origin): Failure =>
   });
 
 /** The same request for another range; undefined if a gateway has encrypted the query. */
-export function withRange({ origin, target }: Redirect, offset: number, length: number): Redirect | undefined {
+export function withRange({ target, ...server }: Redirect, offset: number, length: number): Redirect | undefined {
   const [OFFSET, LENGTH] = [/([?&]offset=)\d+/, /([?&]length=)\d+/];
   if (!OFFSET.test(target) || !LENGTH.test(target)) return undefined;
-  return { origin, target: target.replace(OFFSET, `$1${offset}`).replace(LENGTH, `$1${length}`) };
+  return { ...server, target: target.replace(OFFSET, `$1${offset}`).replace(LENGTH, `$1${length}`) };
 }
 
 function decoded(part: string): string | undefined {

@@ -136,20 +136,33 @@ function meaningOf({ exception, status }: RemoteException, name: Text, path: str
 function authenticationFailure(headers: IncomingHttpHeaders, server: ServerName): Failure {
   const asked = headers["www-authenticate"] ?? "";
   const what = text("{0} requires authentication.", nameOf(server));
-  if (/^negotiate/i.test(asked))
-    return new Failure({
-      code: "authentication",
-      what,
-      why: text("It requires Kerberos, which is not supported directly."),
-      fix: tokenFix(),
-    });
-  return new Failure({ code: "authentication", what, why: serverWords(`HTTP 401 ${asked}`.trim()), fix: tokenFix() });
+  return new Failure({
+    code: "authentication",
+    what,
+    why: serverWords(`HTTP 401 ${asked}`.trim()),
+    ...adviceFor(asked),
+  });
+}
+
+/** @param challenges the WWW-Authenticate headers, joined by commas */
+function adviceFor(challenges: string): Partial<FailureParts> {
+  const schemes = challenges.replace(/"[^"]*"/g, "");
+  const offersBasic = /(^|,) ?basic\b/i.test(schemes);
+  const offersKerberos = /(^|,) ?negotiate\b/i.test(schemes);
+  const kerberos = '"auth": "kerberos"';
+  if (offersBasic && offersKerberos)
+    return { fix: text("Check “user” and “password” in the connection, or set {0} and run kinit.", kerberos) };
+  if (offersBasic) return { fix: text("Check “user” and “password” in the connection."), field: "password" };
+  if (!offersKerberos) return { fix: text("Check “user”, and the password or delegation token of the connection.") };
+  return {
+    why: text("It requires Kerberos."),
+    fix: text("Set {0} in the connection and run kinit, or enter a fresh delegation token.", kerberos),
+    field: "auth",
+  };
 }
 
 const tokenFix = (): Text =>
-  text(
-    "Enter a fresh delegation token for the connection (“hdfs fetchdt --print”, or GETDELEGATIONTOKEN after kinit).",
-  );
+  text("Enter a fresh delegation token for the connection (“hadoop dtutil print”, or GETDELEGATIONTOKEN after kinit).");
 
 /** A gateway redirects to its sign-in page. */
 function portalFailure(headers: IncomingHttpHeaders, server: ServerName): Failure {

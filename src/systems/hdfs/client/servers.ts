@@ -1,23 +1,19 @@
 import type { Server } from "../../../core/contract/server";
 import type { Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { tlsOf } from "../../kit/connection/tls-fields";
 import { formatHostPort } from "../../kit/fields";
 import { isWebAddress, type Origin } from "../../kit/web-address";
 import type { Call } from "./call";
 import type { Client } from "./client";
+import { dataNodeDestination, nameNodeDestination } from "./destinations";
 import { endpointsIn, mapOrigin } from "./endpoint";
 import { object, parseJson, string } from "./path";
-
-const securityOf = ({ protocol }: Origin, values: Values): Pick<Server, "tls"> =>
-  protocol === "https:" ? { tls: tlsOf(values) } : {};
 
 export const nameNodes = (values: Values): readonly Server[] =>
   endpointsIn(values).flatMap(({ field, endpoint }) => {
     if (!isWebAddress(endpoint)) return [];
-    const { host, port } = endpoint;
-    const fields = { host: field, ca: "ca" };
-    return [{ role: text("The NameNode"), host, port, ...securityOf(endpoint, values), fields }];
+    const fields = { host: field, ca: "ca", serverName: "serverName" };
+    return [{ role: text("The NameNode"), ...nameNodeDestination(endpoint, values), fields }];
   });
 
 /**
@@ -35,9 +31,9 @@ export async function dataNodes(client: Client, values: Values, call: Call) {
       const origin = webOrigin(name, string(object(node)?.[protocol === "https:" ? "infoSecureAddr" : "infoAddr"]));
       if (!origin) return [];
       const announced = formatHostPort(origin);
-      const { host, port } = mapOrigin(origin, client.hostMap);
+      const destination = dataNodeDestination(mapOrigin(origin, client.hostMap), origin.host, values);
       const role = text("The DataNode {0}", announced);
-      return [{ role, host, port, ...securityOf(origin, values), announced, fields: { map: "hostMap", ca: "ca" } }];
+      return [{ role, ...destination, announced, fields: { map: "hostMap", ca: "ca" } }];
     });
 
   /**

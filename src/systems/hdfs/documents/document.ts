@@ -3,6 +3,7 @@ import { Failure, orUnknown } from "../../../core/failure";
 import { count, size, text } from "../../../core/text";
 import { readPart } from "../../kit/document-part";
 import { findEnd } from "../../kit/document-source";
+import { readUpTo } from "../../kit/http/body";
 import { serverWords } from "../../kit/network-failure";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Call } from "../client/call";
@@ -11,7 +12,7 @@ import { protocolFailure, type ServerName } from "../client/failures";
 import { joinPath, type Path, showPath } from "../client/path";
 import { askDataNode, askForData, askNameNode, type Redirect, withRange } from "../client/redirect";
 import { remoteException } from "../client/remote";
-import { type Message, readUpTo } from "../client/transport";
+import type { Message } from "../client/transport";
 
 /** milliseconds for which further parts are read from the same DataNode without asking the NameNode */
 const SAME_DATANODE = 30_000;

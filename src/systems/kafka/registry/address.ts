@@ -1,7 +1,9 @@
 import type { Server } from "../../../core/contract/server";
 import type { Field, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { tlsOf } from "../../kit/connection/tls-fields";
+import { mapDestination } from "../../kit/connection/host-map";
+import { PASSWORD_COMMAND_FIELD } from "../../kit/connection/login-fields";
+import { checkTls, prefixedTlsFields, tlsOf } from "../../kit/connection/tls-fields";
 import { formatHostPort, textOf } from "../../kit/fields";
 import { isWebAddress, parseWebAddress, urlCompleter, type WebAddress } from "../../kit/web-address";
 
@@ -31,6 +33,8 @@ export const registryFields: readonly Field[] = [
     help: text("The password for the schema registry. Without a user, it is sent as a bearer token."),
     advanced: true,
   },
+  { ...PASSWORD_COMMAND_FIELD, name: "registry.passwordCommand", label: text("Registry password command") },
+  ...prefixedTlsFields("registry.", text("Schema registry")),
 ];
 
 /** The address of the schema registry; undefined if the connection has none. */
@@ -43,12 +47,13 @@ export function registryAddress(values: Values): WebAddress | undefined {
 /** Checks the fields of the registry. */
 export function checkRegistry(values: Values) {
   const url = textOf(values["registry.url"]);
+  const tlsProblem = (isOn: boolean) => checkTls(values, isOn, '"registry.url": "https://…"', "registry.");
   if (url === undefined) {
     const why = text("is missing: a schema registry user is set without a registry URL");
-    return textOf(values["registry.user"]) === undefined ? undefined : { field: "registry.url", why };
+    return textOf(values["registry.user"]) === undefined ? tlsProblem(false) : { field: "registry.url", why };
   }
   const address = parseWebAddress(url, EXAMPLE);
-  return isWebAddress(address) ? undefined : { field: "registry.url", why: address };
+  return isWebAddress(address) ? tlsProblem(address.protocol === "https:") : { field: "registry.url", why: address };
 }
 
 /** The registry's password belongs to its address and user alone. */
@@ -58,16 +63,17 @@ export function registryEndpoint(values: Values): string {
   return `${endpoint} ${textOf(values["registry.user"]) ?? ""}`;
 }
 
-/** The fields to correct if the registry cannot be reached. */
-export const REGISTRY_FIELDS = { host: "registry.url", ca: "ca" } as const;
+/** Where the registry is dialed. */
+export function registryServer({ protocol, host, port }: WebAddress, values: Values): Server {
+  const tls = protocol === "https:" ? { tls: tlsOf(values, "registry.") } : {};
+  const fields = { host: "registry.url", ca: "registry.ca", serverName: "registry.serverName" };
+  return mapDestination({ role: text("The schema registry"), host, port, isHttp: true, ...tls, fields }, values);
+}
 
 /** For the connection test. */
 export function registryServers(values: Values): readonly Server[] {
   const address = registryAddress(values);
-  if (!address) return [];
-  const { protocol, host, port } = address;
-  const tls = protocol === "https:" ? { tls: tlsOf(values) } : {};
-  return [{ role: text("The schema registry"), host, port, ...tls, fields: REGISTRY_FIELDS }];
+  return address ? [registryServer(address, values)] : [];
 }
 
 /** All requests that are sent to the schema registry; they only read. The last four are Apicurio's own. */

@@ -1,12 +1,12 @@
 import type { RegisteredSchema, SchemaRegistry } from "../../../core/contract/decoding";
-import type { SessionContext, Values } from "../../../core/contract/system";
+import type { Fact, SessionContext, Values } from "../../../core/contract/system";
 import { withDeadline } from "../../../core/deadline";
 import { Failure, type FailureCode, hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
-import { HttpClient } from "../../kit/http-client";
+import { HttpClient } from "../../kit/http/client";
 import { RecentCache, SharedTask } from "../../kit/recent-cache";
-import { REGISTRY_REQUESTS, registryAddress } from "./address";
+import { REGISTRY_REQUESTS, registryAddress, registryServer } from "./address";
 import { type RegistryClient, SchemaReader } from "./schema-reader";
 
 /** number of cached schemas; they never change */
@@ -19,6 +19,8 @@ const BUSY_TTL_MS = 1_000;
 const PROVISIONAL_TTL_MS = 10_000;
 /** Binary data can look like another GUID in every record. After so many unknown ones, a subject's lookups pause. */
 const MAX_UNKNOWN_GUIDS = 20;
+/** by status, while the registry is rate-limiting or restarting */
+const MAX_RETRIES = { 408: 2, 429: 6, 502: 2, 503: 2, 504: 2 };
 /** largest answer in bytes */
 const ANSWER_MOST = 4 * 1024 * 1024;
 
@@ -32,11 +34,12 @@ export function registryOf(values: Values, context: SessionContext): Registry | 
       system: "Kafka",
       name,
       address,
+      server: registryServer(address, values),
       requests: REGISTRY_REQUESTS,
       fields: { url: "registry.url", user: "registry.user", password: "registry.password" },
       accept: "application/vnd.schemaregistry.v1+json, application/json, */*;q=0.5",
       most: ANSWER_MOST,
-      retryTime: () => context.timeout() / 3,
+      retries: { maxByStatus: MAX_RETRIES, time: () => context.timeout() / 3 },
       explain: (status) =>
         status === 404 ? { what: text("{0} does not have this schema.", name), fix: undefined } : undefined,
     },
@@ -76,6 +79,24 @@ export class Registry implements SchemaRegistry {
       ...(await reader.byVersion(subject, String(version))),
       isProvisional: version === "latest",
     }));
+  }
+
+  /**
+   * For the connection test: rejects if the login is refused. Any schema will do, even one that does not exist. Other
+   * failures are left to the steps that dial the registry.
+   */
+  async checkLogin(signal: AbortSignal): Promise<readonly Fact[]> {
+    const { client } = this;
+    const label = text("Schema registry");
+    try {
+      await withDeadline(client.service.name, this.timeout(), signal, (inner) =>
+        client.json("GET /schemas/ids/{id}", ["1"], inner),
+      );
+      return [{ label, value: text("schemas can be read") }];
+    } catch (error) {
+      if (!isFailure(error) || signal.aborted || error.code === "authentication") throw error;
+      return [{ label, value: error.code === "notFound" ? text("the login was not rejected") : error.what }];
+    }
   }
 
   private async readGuid(reader: SchemaReader, guid: string, subject: string): Promise<RegisteredSchema> {

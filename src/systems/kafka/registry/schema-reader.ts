@@ -3,7 +3,7 @@ import { withDeadline } from "../../../core/deadline";
 import { Failure, hasCode } from "../../../core/failure";
 import { isRecord } from "../../../core/is-record";
 import { count, text } from "../../../core/text";
-import type { HttpClient } from "../../kit/http-client";
+import type { HttpClient } from "../../kit/http/client";
 import type { RegistryRequest } from "./address";
 
 export type RegistryClient = HttpClient<RegistryRequest>;

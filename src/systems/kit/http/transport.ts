@@ -3,8 +3,10 @@ import type { Socket } from "node:net";
 import type { Destination } from "../../../core/contract/server";
 import type { SessionContext } from "../../../core/contract/system";
 import { getOrCreate } from "../../../core/group-by";
+import { forwardProxyOf } from "../connection/forward-proxy";
 import { formatHostPort, type HostPort } from "../fields";
 import { codeOf } from "../network-failure";
+import { addressToProxy, proxyFailure } from "./proxied-request";
 import { logRequest } from "./sent-requests";
 import { SocketPool } from "./socket-pool";
 
@@ -89,19 +91,32 @@ export class HttpTransport {
   private start(outgoing: ClientRequest, request: HttpRequest): Promise<IncomingMessage> {
     const { destination, operation, headers, body } = request;
     const { sent } = this.context;
-    if (sent) logRequest(outgoing, sent, formatHostPort(destination), operation);
+    const server = formatHostPort(destination);
+    if (sent) logRequest(outgoing, sent, server, operation);
     return new Promise((resolve, reject) => {
       outgoing.on("error", reject).once("close", () => reject(hangUp()));
-      // An error after the response was read must not become an uncaught exception.
-      outgoing.once("response", (response) => resolve(response.on("error", () => {})));
+      outgoing.once("response", (response) => {
+        // An error after the response was read must not become an uncaught exception.
+        response.on("error", () => {});
+        const proxy = forwardProxyOf(response.socket);
+        const failure = proxy && proxyFailure(response, proxy, server);
+        if (failure) reject(failure);
+        else resolve(response);
+      });
       for (const [name, value] of Object.entries({ host: hostHeader(request), ...headers }))
         if (value !== undefined) outgoing.setHeader(name, value);
       if (this.options.keepAlive === false) outgoing.setHeader("connection", "close");
       outgoing.once("socket", (socket) => {
-        // A route may have paused the socket after its handshake.
-        socket.resume();
-        if (typeof body === "function") body(outgoing);
-        else outgoing.end(body);
+        try {
+          const proxy = forwardProxyOf(socket);
+          if (proxy) addressToProxy(outgoing, proxy, server);
+          // A route may have paused the socket after its handshake.
+          socket.resume();
+          if (typeof body === "function") body(outgoing);
+          else outgoing.end(body);
+        } catch (error) {
+          reject(error);
+        }
       });
     });
   }

@@ -1,13 +1,12 @@
 import type { Socket } from "node:net";
 import type { SentLog } from "../../../core/contract/sent";
+import type { Destination, Dial } from "../../../core/contract/server";
 import { withDeadline } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { notAllowed } from "../../kit/allowed";
-import { formatHostPort, type HostPort } from "../../kit/fields";
+import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, requestFailure, serverWords } from "../../kit/network-failure";
-import { dial } from "../../kit/socket";
-import type { TlsOptions } from "../../kit/tls";
 import { AMQP } from "../allowed";
 import { asString, FieldReader, findValue, long, short } from "./amqp-fields";
 
@@ -49,8 +48,8 @@ interface Frame {
 }
 
 export interface AmqpOptions {
-  readonly server: HostPort;
-  readonly tls: TlsOptions | undefined;
+  readonly server: Destination;
+  readonly dial: Dial;
   readonly user: string;
   readonly password: string;
   readonly vhost: string;
@@ -89,7 +88,7 @@ export class Amqp {
   }
 
   static async open(options: AmqpOptions, signal: AbortSignal): Promise<Amqp> {
-    const { server, tls, user, password, vhost, log } = options;
+    const { server, dial, user, password, vhost, log } = options;
     const hostPort = formatHostPort(server);
     const fields = { host: "amqp", ca: "ca", serverName: "serverName" };
     const dialled = { server: text("RabbitMQ's AMQP port at {0}", hostPort), fields };
@@ -97,7 +96,7 @@ export class Amqp {
     let socket: Socket | undefined;
     try {
       return await withDeadline(dialled.server, options.timeout, signal, async (inner) => {
-        const line = await dial(server, tls, inner);
+        const line = await dial(server, inner);
         socket = line;
         inner.addEventListener("abort", () => line.destroy(), { once: true });
         const amqp = new Amqp(line, dialled, options, signal);

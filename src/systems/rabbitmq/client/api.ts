@@ -4,7 +4,7 @@ import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { isDecodeError } from "../../../decoders/budget";
 import { parseJson } from "../../../decoders/values/json";
-import type { HttpClient, RequestOptions } from "../../kit/http-client";
+import type { HttpClient, RequestOptions } from "../../kit/http/client";
 import type { RabbitRequest } from "../allowed";
 
 /** A JSON object as the server has written it: any field may be absent or of another type. */
@@ -13,6 +13,10 @@ export type Fields = Readonly<Record<string, unknown>>;
 /** Asks the management API. */
 export class Api {
   constructor(private readonly http: HttpClient<RabbitRequest>) {}
+
+  allowing(requests: readonly RabbitRequest[]): Api {
+    return new Api(this.http.allowing(requests));
+  }
 
   async object(request: RabbitRequest, names: readonly string[], signal: AbortSignal, options?: RequestOptions) {
     const answer = await this.http.json(request, addressable(names), signal, options);

@@ -2,10 +2,9 @@ import type { SessionContext, Values } from "../../../core/contract/system";
 import { secretOf } from "../../../core/known-secrets";
 import { text } from "../../../core/text";
 import { formatHostPort, textOf } from "../../kit/fields";
-import { HttpClient } from "../../kit/http-client";
-import { readTls } from "../../kit/tls";
+import { HttpClient } from "../../kit/http/client";
 import type { RabbitRequest } from "../allowed";
-import { amqpIn, management } from "../fields";
+import { amqpIn, amqpServer, management } from "../fields";
 import { Amqp } from "./amqp";
 import { Api, type Fields, numberIn, textIn } from "./api";
 
@@ -30,12 +29,15 @@ export function createApi(requests: readonly RabbitRequest[], values: Values, co
         system: "RabbitMQ",
         name: text("RabbitMQ at {0}", formatHostPort(address)),
         address,
+        server: management.serverAt(address, values),
         requests,
-        fields: { url: "url", user: "user", password: "password", serverName: "serverName" },
+        fields: { url: "url", user: "user", password: "password" },
         guest: GUEST,
         accept: "application/json, */*;q=0.5",
         most: ANSWER_MOST,
         keepAlive: true,
+        // Two first requests at once race to start a cache of the management plugin, and one of them gets a 500.
+        retries: { maxByStatus: { 500: 1 }, time: context.timeout },
         explain: explained,
       },
       values,
@@ -54,9 +56,9 @@ export async function openAmqp(
   const overview = await api.object("GET /api/overview", [], signal);
   return Amqp.open(
     {
-      server: amqpServer(overview, values),
+      server: amqpServer(amqpAddress(overview, values), values),
+      dial: context.dial,
       clusterName: textIn(overview, "cluster_name"),
-      tls: management.of(values).protocol === "https:" ? await readTls(values) : undefined,
       ...(await loginOf(values, context)),
       vhost,
       timeout: context.timeout(),
@@ -67,7 +69,7 @@ export async function openAmqp(
 }
 
 /** The server tells its AMQP port to those who may see it. */
-function amqpServer({ listeners }: Fields, values: Values) {
+function amqpAddress({ listeners }: Fields, values: Values) {
   const given = amqpIn(values);
   if (given) return given;
   const address = management.of(values);

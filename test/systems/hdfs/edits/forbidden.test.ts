@@ -4,11 +4,12 @@ import { allowDownloads, allowEdits, allowed, allowLooking, type Permit } from "
 import { startCall } from "../../../../src/systems/hdfs/client/call";
 import { Client } from "../../../../src/systems/hdfs/client/client";
 import { NameNodes } from "../../../../src/systems/hdfs/client/namenodes";
-import { bodyOf, Transport } from "../../../../src/systems/hdfs/client/transport";
+import { Transport } from "../../../../src/systems/hdfs/client/transport";
+import { bodyOf } from "../../../../src/systems/hdfs/client/upload-body";
 import { EDITS_OF_HDFS } from "../../../../src/systems/hdfs/edits/list";
 import { withEditContext } from "../../../../src/systems/hdfs/edits/source";
 import { hdfs } from "../../../../src/systems/hdfs/system";
-import { NEVER } from "../../../support/session";
+import { NEVER, sessionContext } from "../../../support/session";
 import { startFake } from "../fake";
 import { at } from "../opened";
 import { openedToEdit } from "./editing";
@@ -45,8 +46,8 @@ describe("what an edit of HDFS may send", () => {
     const fake = await startFake();
     const { hostname: host, port } = new URL(fake.url);
     const origin = { protocol: "http:", host, port: Number(port), prefix: "" } as const;
-    const transport = (permit: Permit) => new Transport(undefined, () => {}, undefined, permit);
-    const client = new Client(transport(allowLooking), new NameNodes([origin]), {});
+    const transport = (permit: Permit) => new Transport({}, sessionContext(), permit);
+    const client = new Client(transport(allowLooking), new NameNodes([origin]), { authorize: async () => ({}) });
     const options = {
       client,
       access: "observe",

@@ -32,7 +32,7 @@ describe("a schema registry that", () => {
       [403, "", "denied", /denied access to your user\. HTTP 403/],
       [404, "<html>", "notFound", /does not have this schema\. HTTP 404/],
       [302, "", "protocol", /unexpected response\. HTTP 302/],
-      [503, "", "unavailable", /unexpected response\. HTTP 503/],
+      [503, "", "unavailable", /could not process the request\. HTTP 503\. Try again/],
       [200, "<html>", "protocol", /unexpected response\. <html>\. Check the address in the field “registry\.url”/],
       [200, '{"schema":5}', "protocol", /unexpected response/],
       [200, '{"schema":"{}","schemaType":"XML"}', "protocol", /unexpected response/],

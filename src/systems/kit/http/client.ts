@@ -1,18 +1,16 @@
-import * as http from "node:http";
-import * as https from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
-import { rootCertificates } from "node:tls";
-import type { SessionContext, Values } from "../../core/contract/system";
-import { withDeadline } from "../../core/deadline";
-import { Failure, type FailureParts } from "../../core/failure";
-import { secretOf } from "../../core/known-secrets";
-import { type Message, size, text } from "../../core/text";
-import { notAllowed } from "./allowed";
-import { formatHostPort, textOf } from "./fields";
-import { logRequest } from "./http/sent-requests";
-import { checkScheme, codeOf, explainFault, requestFailure, serverWords } from "./network-failure";
-import { readTls } from "./tls";
-import type { WebAddress } from "./web-address";
+import type { Server } from "../../../core/contract/server";
+import type { SessionContext, Values } from "../../../core/contract/system";
+import { withDeadline } from "../../../core/deadline";
+import { Failure, type FailureParts } from "../../../core/failure";
+import { type Message, text } from "../../../core/text";
+import { notAllowed } from "../allowed";
+import { listOf, textOf } from "../fields";
+import { checkScheme, explainFault, requestFailure, serverWords } from "../network-failure";
+import type { WebAddress } from "../web-address";
+import { readBody } from "./body";
+import { authorizationOf, CachedSecret } from "./login";
+import { type HttpRequest, HttpTransport } from "./transport";
 
 /** A service that answers requests over HTTP. */
 export interface WebService<Request extends string> {
@@ -21,6 +19,8 @@ export interface WebService<Request extends string> {
   /** "The schema registry at localhost:8081" */
   readonly name: Message;
   readonly address: WebAddress;
+  /** where the address is dialed */
+  readonly server: Server;
   /** all that may be sent: `GET /schemas/ids/{id}` */
   readonly requests: readonly Request[];
   /** the fields of the connection with its URL and login; without a user, the password is a bearer token */
@@ -28,7 +28,6 @@ export interface WebService<Request extends string> {
     readonly url: string;
     readonly user: string;
     readonly password: string;
-    readonly serverName?: string;
   };
   /** the login of those who have neither a user nor a password */
   readonly guest?: { readonly user: string; readonly password: string };
@@ -37,8 +36,12 @@ export interface WebService<Request extends string> {
   readonly most: number;
   /** true: sockets stay open until `close` */
   readonly keepAlive?: boolean;
-  /** Milliseconds for which a GET is retried while the service is rate-limiting or restarting. Default: no retries. */
-  retryTime?(): number;
+  /** How a GET is retried. Default: not at all. */
+  readonly retries?: {
+    readonly maxByStatus: Readonly<Record<number, number>>;
+    /** milliseconds for all of them */
+    time(): number;
+  };
   /** The service's own explanation of an error. @param said its message */
   explain?(status: number, said: string): Partial<FailureParts> | undefined;
 }
@@ -62,22 +65,26 @@ interface HttpResponse extends HttpAnswer {
   readonly retryAfter?: string;
 }
 
-/** by status */
-const MAX_RETRIES: Readonly<Record<number, number>> = { 408: 2, 429: 6, 502: 2, 503: 2, 504: 2 };
+type PreparedRequest = Pick<HttpRequest, "operation" | "method" | "target" | "body">;
+
 const FIRST_RETRY_MS = 100;
 
 /** Sends all requests to a service: only those of its list, each logged, with answers of a limited size. */
 export class HttpClient<Request extends string> {
-  private readonly agent: http.Agent;
-  private options: Promise<https.RequestOptions> | undefined;
+  private readonly transport: HttpTransport;
 
   constructor(
     readonly service: WebService<Request>,
     private readonly values: Values,
     private readonly context: SessionContext,
+    private readonly password = new CachedSecret(context, service.fields.password),
   ) {
-    const { address, keepAlive = false } = service;
-    this.agent = new (address.protocol === "https:" ? https : http).Agent({ maxSockets: 4, keepAlive });
+    this.transport = new HttpTransport(context, { keepAlive: service.keepAlive ?? false });
+  }
+
+  /** A client with the same login that may send other requests. The caller closes it. */
+  allowing(requests: readonly Request[]): HttpClient<Request> {
+    return new HttpClient({ ...this.service, requests }, this.values, this.context, this.password);
   }
 
   /**
@@ -91,15 +98,12 @@ export class HttpClient<Request extends string> {
     options: RequestOptions = {},
   ): Promise<HttpAnswer> {
     const { service, context } = this;
-    const path = this.pathOf(request, params, options);
+    const target = this.pathOf(request, params, options);
+    const prepared = { operation: request, method: methodOf(request), target, body: options.body };
     return withDeadline(service.name, context.timeout(), signal, async (inner) => {
-      this.options ??= this.secured();
       try {
-        const secured = { ...(await this.options), method: methodOf(request), path, signal: inner };
-        return await this.withRetries(request, secured, options.body);
+        return await this.withRetries(prepared, inner);
       } catch (error) {
-        // Read them again next time: the user may correct a file or enter a password.
-        this.options = undefined;
         throw this.failureOf(error);
       }
     });
@@ -132,83 +136,49 @@ export class HttpClient<Request extends string> {
     return `${prefix ?? address.prefix}${path}${search.length ? `?${search.join("&")}` : ""}`;
   }
 
-  /** Reads the certificates and the login. */
-  private async secured(): Promise<https.RequestOptions> {
-    const { values, context } = this;
-    const { address, fields, accept, guest } = this.service;
-    const { ca, ...tls } = address.protocol === "https:" ? await readTls(values) : {};
-    const user = textOf(values[fields.user]);
-    const password = await secretOf(context, fields.password);
-    const bearer = password ? `Bearer ${password}` : guest && basic(guest.user, guest.password);
-    const login = user === undefined ? bearer : basic(user, password);
-    const headers = { accept, ...(login ? { authorization: login } : {}) };
-    return { ...tls, ...(ca ? { ca: [...rootCertificates, ca.toString()] } : {}), headers };
-  }
-
-  private async withRetries(request: Request, options: https.RequestOptions, body?: string): Promise<HttpAnswer> {
-    const until = performance.now() + (options.method === "GET" ? (this.service.retryTime?.() ?? 0) : 0);
+  private async withRetries(request: PreparedRequest, signal: AbortSignal): Promise<HttpAnswer> {
+    const policy = request.method === "GET" ? this.service.retries : undefined;
+    const until = performance.now() + (policy?.time() ?? 0);
     for (let retries = 0; ; retries++) {
-      const { status, retryAfter, ...answer } = await this.exchange(request, options, body);
+      const { status, retryAfter, ...answer } = await this.withLogin(request, signal);
       if (status >= 200 && status <= 299) return answer;
       const wait = Math.max(FIRST_RETRY_MS * 2 ** retries, requestedDelay(retryAfter));
-      if (retries >= (MAX_RETRIES[status] ?? 0) || performance.now() + wait > until)
+      if (retries >= (policy?.maxByStatus[status] ?? 0) || performance.now() + wait > until)
         throw this.refusal(status, messageIn(answer.text));
-      await delay(wait, undefined, { signal: options.signal });
+      await delay(wait, undefined, { signal });
     }
   }
 
-  /** The server may have closed a socket that was kept open: then a request that only reads is sent once more. */
-  private async exchange(operation: Request, options: https.RequestOptions, body?: string): Promise<HttpResponse> {
-    // Changes are sent only once, on a new socket.
-    if (options.method !== "GET") return this.read(await this.open(operation, { ...options, agent: false }, body).head);
-    const { request, head } = this.open(operation, { ...options, agent: this.agent });
-    try {
-      return await this.read(await head);
-    } catch (error) {
-      const isStale = request.reusedSocket && /^(ECONNRESET|EPIPE)$/.test(codeOf(error));
-      if (!isStale || options.signal?.aborted) throw error;
-      return this.read(await this.open(operation, { ...options, agent: false }).head);
-    }
+  /** A request that gets a 401 was not executed, so even a change is sent again if there is a new password. */
+  private async withLogin(request: PreparedRequest, signal: AbortSignal, canRetry = true): Promise<HttpResponse> {
+    const password = await this.password.get();
+    const response = await this.exchange(request, password.value, signal);
+    if (response.status === 401 || response.status === 403) password.forget();
+    const isRenewed = response.status === 401 && canRetry && (await password.renew());
+    return isRenewed ? this.withLogin(request, signal, false) : response;
   }
 
-  private open(operation: Request, options: https.RequestOptions, body?: string) {
-    const { host, port, protocol } = this.service.address;
-    const type = body === undefined ? {} : { "content-type": "application/json" };
-    const headers = { ...options.headers, ...type };
-    const request = (protocol === "https:" ? https : http).request({ ...options, headers, host, port });
-    const { sent } = this.context;
-    if (sent) logRequest(request, sent, formatHostPort(this.service.address), operation);
-    const head = new Promise<http.IncomingMessage>((resolve, reject) => {
-      request.once("response", resolve).on("error", reject).end(body);
-    });
-    return { request, head };
-  }
-
-  private async read(message: http.IncomingMessage): Promise<HttpResponse> {
-    const { most, name } = this.service;
-    const chunks: Buffer[] = [];
-    let length = 0;
-    for await (const chunk of message as AsyncIterable<Buffer>) {
-      length += chunk.length;
-      // Leaving the loop closes the socket.
-      if (length > most)
-        throw new Failure({ code: "tooLarge", what: text("{0} sent more than {1}.", name, size(most)) });
-      chunks.push(chunk);
-    }
-    const answer = Buffer.concat(chunks).toString();
-    const { statusCode: status = 0, headers } = message;
-    return {
-      status,
-      retryAfter: headers["retry-after"],
-      text: answer,
-      type: (headers["content-type"] ?? "").toLowerCase(),
+  private exchange(request: PreparedRequest, password: string | undefined, signal: AbortSignal): Promise<HttpResponse> {
+    const { name, address, server, fields, accept, guest, most } = this.service;
+    const login = authorizationOf(textOf(this.values[fields.user]), password);
+    const headers = {
+      accept,
+      authorization: login ?? authorizationOf(guest?.user, guest?.password),
+      "content-type": request.body === undefined ? undefined : "application/json",
     };
+    const addressed = { ...request, destination: server, authority: address, headers };
+    return this.transport.send(addressed, signal, async (response) => ({
+      status: response.statusCode ?? 0,
+      retryAfter: response.headers["retry-after"],
+      type: (response.headers["content-type"] ?? "").toLowerCase(),
+      text: (await readBody(response, most, name)).toString(),
+    }));
   }
 
   /** An error without an answer. Node says “socket hang up” if not even the beginning of one came. */
   private failureOf(error: unknown): Failure {
-    const { name, fields } = this.service;
-    const dialled = { server: name, fields: { host: fields.url, ca: "ca", serverName: fields.serverName } };
+    const { name, server } = this.service;
+    const dialled = { server: name, fields: server.fields };
     const isUnanswered = error instanceof Error && error.message === "socket hang up";
     const { what } = explainFault("unanswered", dialled);
     return requestFailure(error, dialled, isUnanswered ? { closed: { what, fix: checkScheme(dialled.fields) } } : {});
@@ -221,11 +191,14 @@ export class HttpClient<Request extends string> {
 
   private meaningOf(status: number): FailureParts {
     const { name, fields } = this.service;
+    const command = `${fields.password}Command`;
+    const field = listOf(this.values[command]).length ? command : fields.password;
     if (status === 401)
       return {
         code: "authentication",
         what: text("{0} rejected the login.", name),
-        fix: text("Correct “{0}” and “{1}” in the profile.", fields.user, fields.password),
+        fix: text("Correct “{0}” and “{1}” in the profile.", fields.user, field),
+        field,
       };
     if (status === 403)
       return {
@@ -235,15 +208,14 @@ export class HttpClient<Request extends string> {
       };
     if (status === 429)
       return { code: "unavailable", what: text("{0} is rate-limiting requests.", name), fix: text("Try again later.") };
+    if (status >= 500 || status === 408)
+      return {
+        code: "unavailable",
+        what: text("{0} could not process the request.", name),
+        fix: text("Try again; if it happens again, check the server's log."),
+      };
     const { what, fix } = this.unexpected("");
-    const code =
-      status === 404
-        ? "notFound"
-        : status >= 500 || status === 408
-          ? "unavailable"
-          : status >= 400
-            ? "unsupported"
-            : "protocol";
+    const code = status === 404 ? "notFound" : status >= 400 ? "unsupported" : "protocol";
     return { code, what, fix };
   }
 
@@ -255,11 +227,12 @@ export class HttpClient<Request extends string> {
       what: text("{0} sent an unexpected response.", name),
       why: serverWords(answer),
       fix: text("Check the address in the field “{0}”.", fields.url),
+      field: fields.url,
     });
   }
 
   close(): void {
-    this.agent.destroy();
+    this.transport.close();
   }
 }
 
@@ -268,8 +241,6 @@ const requestedDelay = (header = ""): number =>
   (/^[\d.]+$/.test(header) ? Number(header) * 1_000 : Date.parse(header) - Date.now()) || 0;
 
 const methodOf = (request: string): string => request.slice(0, request.indexOf(" "));
-
-const basic = (user: string, password = ""): string => `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}`;
 
 /** The server's own words for an error. */
 function messageIn(answer: string): string {

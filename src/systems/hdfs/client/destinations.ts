@@ -1,0 +1,32 @@
+import type { Destination, TlsSettings } from "../../../core/contract/server";
+import type { Values } from "../../../core/contract/system";
+import { tlsOf } from "../../kit/connection/tls-fields";
+import { hostMapOf } from "../../kit/fields";
+import { isWebAddress, type Origin } from "../../kit/web-address";
+import { isSameOrigin, mapNameNode, parseEndpoint } from "./endpoint";
+
+/** Where a NameNode or a gateway is dialed. */
+export function nameNodeDestination(origin: Origin, values: Values): Destination {
+  const { host, port } = mapNameNode(origin, hostMapOf(values.hostMap));
+  const destination = { host, port, isHttp: true, ...(host !== origin.host && { originalHost: origin.host }) };
+  if (origin.protocol === "http:") return destination;
+  const first = parseEndpoint(String(values.url ?? ""));
+  return { ...destination, tls: isWebAddress(first) && isSameOrigin(first, origin) ? tlsOf(values) : nodeTls(values) };
+}
+
+/**
+ * Where a DataNode is dialed. It is addressed by its mapped name, which an ingress needs; behind a forwarded port, its
+ * certificate has the announced one.
+ */
+export function dataNodeDestination(mapped: Origin, announcedHost: string, values: Values): Destination {
+  const { protocol, host, port } = mapped;
+  const names = announcedHost === host ? [] : [announcedHost];
+  return { host, port, isHttp: true, ...(protocol === "https:" && { tls: nodeTls(values, names) }) };
+}
+
+/** `serverName` describes the server in `url`. The other nodes may share its certificate, or have their own. */
+function nodeTls(values: Values, names: readonly string[] = []): TlsSettings {
+  const { serverName, ...tls } = tlsOf(values);
+  const otherNames = serverName === undefined ? names : [...names, serverName];
+  return otherNames.length ? { ...tls, otherNames } : tls;
+}
