@@ -14,23 +14,27 @@ export interface KerberizedHdfs {
   /** nothing listens there unless `hasStandby` is set */
   readonly standbyUrl: string;
   /** Makes the standby the active NameNode. The user needs a ticket. */
-  failOver(): Promise<void>;
+  failOver(): Promise<unknown>;
+  /** Runs `hdfs dfs` with the user's ticket, and returns its output. */
+  dfs(...args: string[]): Promise<string>;
 }
 
 export interface KerberizedHdfsOptions {
   readonly hasStandby?: boolean;
   /** lifetime of the cookie `hadoop.auth` */
   readonly cookieSeconds?: number;
+  /** lifetime of the delegation tokens that are issued after a failover */
+  readonly standbyTokenSeconds?: number;
 }
 
 /**
- * Starts HDFS with Kerberos on RPC, WebHDFS and JMX. The user is a superuser and needs a ticket. The DataNode may
- * register a moment later. `stopHdfs` stops it.
+ * Starts HDFS with Kerberos on RPC, WebHDFS and JMX. The user is a superuser and needs a ticket.
+ * `stopHdfs` stops it.
  */
 export async function startKerberizedHdfs(
   dir: string,
   kdc: Kdc,
-  { hasStandby = false, cookieSeconds = 36_000 }: KerberizedHdfsOptions = {},
+  { hasStandby = false, cookieSeconds = 36_000, standbyTokenSeconds = 86_400 }: KerberizedHdfsOptions = {},
 ): Promise<KerberizedHdfs> {
   const first = { httpPort: await freePort(), rpcPort: await freePort() };
   const second = { httpPort: await freePort(), rpcPort: await freePort() };
@@ -40,20 +44,26 @@ export async function startKerberizedHdfs(
   if (hasStandby) cpSync(join(dir, "name"), join(dir, "standby"), { recursive: true });
 
   const options = [...javaOptions("256m"), kdc.javaOption];
-  const start = async (name: string, port: number, ...args: string[]) =>
-    waitUntil(await daemon(name, dir, [...options, "-cp", server.classPath, ...args]), () => isListening(port));
-  const haAdmin = async (...args: string[]) => {
-    await runHadoop(server, "org.apache.hadoop.hdfs.tools.DFSHAAdmin", args, { options, variables: kdc.env });
+  const start = async (name: string, port: number, ...args: string[]) => {
+    const started = await daemon(name, dir, [...options, "-cp", server.classPath, ...args]);
+    await waitUntil(started, () => isListening(port));
+    return started;
   };
-  await Promise.all([
+  const tool = (program: string, args: readonly string[]) =>
+    runHadoop(server, `org.apache.hadoop.${program}`, args, { options, variables: kdc.env });
+  const haAdmin = (...args: string[]) => tool("hdfs.tools.DFSHAAdmin", args);
+  const tokenLifetime = `dfs.namenode.delegation.token.renew-interval=${standbyTokenSeconds * 1_000}`;
+  const [namenode] = await Promise.all([
     start("namenode", first.rpcPort, NAMENODE),
     start("datanode", ports.dataIpc, DATANODE),
-    hasStandby && start("standby", second.rpcPort, NAMENODE, "-D", "dfs.ha.namenode.id=second"),
+    hasStandby && start("standby", second.rpcPort, NAMENODE, "-D", "dfs.ha.namenode.id=second", "-D", tokenLifetime),
   ]);
   if (hasStandby) await haAdmin("-transitionToActive", "first");
+  await waitUntil(namenode, async () => /Live datanodes \(1\)/.test(await tool("hdfs.tools.DFSAdmin", ["-report"])));
   return {
     url: server.url,
     standbyUrl: `http://localhost:${second.httpPort}`,
+    dfs: (...args) => tool("fs.FsShell", args),
     failOver: () => haAdmin("-failover", "first", "second"),
   };
 }

@@ -1,5 +1,7 @@
 import type { Connection, SessionContext } from "../../../core/contract/system";
-import { bearer, givenToken } from "./bearer";
+import { bearer } from "./bearer";
+import { oauthTokens } from "./client-credentials";
+import { gssapi } from "./gssapi";
 import type { Mechanism } from "./mechanism";
 import { mskTokens } from "./msk-iam";
 import { plain, scram } from "./password";
@@ -22,7 +24,9 @@ export function chooseMechanism(
     case "scram-sha-512":
       return scram(512, values, context);
     case "oauthbearer":
-      return bearer(givenToken(values, context), values);
+      return bearer(oauthTokens(values, context, closed), values);
+    case "gssapi":
+      return gssapi(values, context);
     case "aws-msk-iam":
       return bearer(mskTokens(connection, context.credentials, closed), values);
     default:

@@ -2,7 +2,7 @@ import { Failure, type FailureParts, messageOf } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { serverWords } from "../network-failure";
 
-// The module reports no error codes, so these match the messages of MIT Kerberos, Heimdal, Windows and Java.
+// The module reports no error codes, so these match the messages of MIT Kerberos, Heimdal and Windows.
 const CLOCK_SKEW = /clock skew|clocks .* skewed|not yet valid|time (and\/or date )?difference/i;
 const EXPIRED = /(ticket|credentials?|context) (has |have )?expired/i;
 const UNKNOWN_SERVICE = /server .*(not found in kerberos database|unknown)|target is unknown/i;
@@ -15,11 +15,11 @@ const BOILERPLATE = /^Unspecified GSS failure\.\s+Minor code may provide more in
 /** Explains an error of the system's Kerberos library. */
 export function loginFailure(error: unknown, principal: string): Failure {
   const message = messageOf(error).replace(BOILERPLATE, "");
+  if (CLOCK_SKEW.test(message)) return clockSkew(serverWords(message));
   return new Failure({ code: "authentication", ...explain(message, principal), why: serverWords(message) });
 }
 
 function explain(message: string, principal: string): Partial<FailureParts> & Pick<FailureParts, "what"> {
-  if (CLOCK_SKEW.test(message)) return clockSkew();
   if (EXPIRED.test(message)) return { what: text("Your Kerberos ticket has expired."), fix: runKinit() };
   if (UNKNOWN_SERVICE.test(message))
     return {
@@ -36,15 +36,25 @@ function explain(message: string, principal: string): Partial<FailureParts> & Pi
   };
 }
 
-/** Explains why a server refused a ticket. Brokers do not give the reason. */
-export function ticketRejected(server: Text, principal: string, reason: string): Failure {
-  const rejected = {
+/** Servers keep the exact reason to their own logs. */
+export const ticketRejected = (server: Text, principal: string, why?: Text): Failure =>
+  new Failure({
+    code: "authentication",
     what: text("{0} rejected your Kerberos ticket for {1}.", server, principal),
-    fix: text("Run kinit again. Check this machine's clock, and that the server runs as this principal."),
-  };
-  const explanation = CLOCK_SKEW.test(reason) ? clockSkew() : rejected;
-  return new Failure({ code: "authentication", ...explanation, why: serverWords(reason) });
-}
+    why,
+    fix: rejectedTicketFix(),
+  });
+
+export const rejectedTicketFix = (): Text =>
+  text("Run kinit again. Check this machine's clock, and the principal that the server runs as.");
+
+export const clockSkew = (why?: Text): Failure =>
+  new Failure({
+    code: "authentication",
+    what: text("This machine's clock differs too much from the cluster's for Kerberos."),
+    why,
+    fix: text("Synchronize the clock, then run kinit again."),
+  });
 
 /** The code is not "unreachable", which would blame the server and leave the outcome of an edit open. */
 export const kdcUnreachable = (principal: string): FailureParts => ({
@@ -62,8 +72,3 @@ export const moduleMissing = (error: unknown, alternative: Text): Failure =>
   });
 
 const runKinit = (): Text => text("Run kinit on the machine where this extension runs, then try again.");
-
-const clockSkew = () => ({
-  what: text("This machine's clock differs too much from the cluster's for Kerberos."),
-  fix: text("Synchronize the clock, then run kinit again."),
-});
