@@ -1,4 +1,5 @@
 import type { FoundConnection } from "../core/contract/found-connection";
+import type { Values } from "../core/contract/system";
 import { cassandraSyntax } from "./cassandra/connection-string";
 import { hdfsSyntax } from "./hdfs/connection-string";
 import { kafkaSyntax } from "./kafka/connection-string/syntax";
@@ -50,6 +51,10 @@ export function parseConnectionString(input: string, systemHint?: string): reado
   return readings.filter(({ score }) => score === best).map(({ found }) => found);
 }
 
+/** See `ConnectionSyntax.loginFields`. */
+export const loginFields = (system: string, values: Values): readonly string[] | undefined =>
+  SYNTAXES.find((syntax) => syntax.system === system)?.loginFields?.(values);
+
 const acceptsScheme = ({ schemes, isHttp = false }: ConnectionSyntax, { scheme }: LooseUrl): boolean =>
   scheme === "" || schemes.test(scheme) || (/^https?$/.test(scheme) ? isHttp : scheme === "tcp" && !isHttp);
 
@@ -63,4 +68,12 @@ function evidenceFor({ pages, ports, keywords }: ConnectionSyntax, url: LooseUrl
     keywords.test(host),
   ];
   return clues.reduce((score, clue) => score * 2 + (clue ? 1 : 0), 0);
+}
+
+/** Separates the login from the URL of a proxy or a registry. Returns undefined if the URL has no password. */
+export function splitUrlLogin(input: string): { url: string; user: string; password: string } | undefined {
+  const { scheme, user = "", password } = parseLooseUrl(input) ?? {};
+  return scheme && password
+    ? { url: `${scheme}://${input.slice(input.lastIndexOf("@") + 1)}`, user, password }
+    : undefined;
 }

@@ -1,3 +1,4 @@
+import type { Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
 import { assignments, parseCommandLine } from "../../kit/connection-string/command-line";
 import { ConnectionBuilder } from "../../kit/connection-string/connection-builder";
@@ -27,9 +28,21 @@ export const kafkaSyntax: ConnectionSyntax = {
   schemes: /^((sasl_)?(ssl|plaintext)|plaintext_host|kafkas?(\+\w+)*)$/,
   keywords: /kafka|bootstrap|redpanda|confluent/i,
   ports: [PORT, 9093, 19092, 29092, ...MSK_PORTS.keys()],
+  loginFields,
   fromUrl,
   fromText: (input) => fromCommandLine(input) ?? readProperties(parseProperties(input)) ?? fromEventHubs(input),
 };
+
+function loginFields(values: Values): readonly string[] {
+  const mechanism = String(values.sasl).toLowerCase();
+  if (/^(plain|scram)/.test(mechanism)) return ["user", "password"];
+  if (mechanism === "aws-msk-iam") return ["aws.profile"];
+  if (mechanism !== "oauthbearer" || values.tokenCommand) return [];
+  return [
+    "oauth.tokenUrl",
+    ...(values["oauth.tokenUrl"] ? ["oauth.clientId", "oauth.clientSecret", "oauth.scope"] : ["token"]),
+  ];
+}
 
 function fromUrl(url: LooseUrl): ConnectionBuilder | undefined {
   if (url.path && !url.scheme) return undefined;

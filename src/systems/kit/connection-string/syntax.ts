@@ -1,3 +1,4 @@
+import type { Values } from "../../../core/contract/system";
 import type { ConnectionBuilder } from "./connection-builder";
 import type { LooseUrl } from "./loose-url";
 
@@ -13,6 +14,8 @@ export interface ConnectionSyntax {
   readonly ports: readonly number[];
   /** matches the path and fragment of this system's web pages */
   readonly pages?: RegExp;
+  /** The fields that complete the login which these values choose. Absent: a user and a password, both optional. */
+  loginFields?(values: Values): readonly string[];
   /** Reads a URL, or hosts without a scheme. */
   fromUrl(url: LooseUrl): ConnectionBuilder | undefined;
   /** Reads the forms that only this system has, such as the command line of its client. */

@@ -1,14 +1,18 @@
 import { l10n, type QuickPickItem, window } from "vscode";
-import type { Field, Value } from "../../../core/contract/system";
+import type { Field } from "../../../core/contract/system";
 import { type Next, showConnectionTest } from "../../connection-test/show-test";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import type { Services } from "../../services";
-import { checkConnection, type Draft, type DraftConnection, fingerprint, setValue } from "./draft";
-import { askField, formatValue, type Step, type Suggestion } from "./steps";
+import { applyAnswer, loadParsers } from "./answer";
+import { askField, type Suggestion } from "./ask-field";
+import { checkConnection, type Draft, type DraftConnection, fingerprint } from "./draft";
+import { fieldItem, isProminent, noteItems, separator } from "./menu-items";
+import { type Agenda, agendaAfterChange, agendaOfNew, dropUnusedLogin, nextField } from "./questions";
+import type { Step } from "./steps";
 
 interface Item extends QuickPickItem {
-  readonly go: Step;
+  readonly go?: Step;
 }
 
 export class ConnectionSteps {
@@ -22,40 +26,62 @@ export class ConnectionSteps {
   ) {}
 
   /** Asks for the required fields and tests the connection. Its menu is shown only if the test found a problem. */
-  get add(): Step {
-    const { connection, draft } = this;
-    const test: Step = async (ask) => {
-      if (!draft.connections.includes(connection)) draft.connections.push(connection);
-      return this.test(this.then, this.menu)(ask);
-    };
-    return connection.system.fields
-      .filter((field) => !field.advanced)
-      .reduceRight<Step>((next, field) => this.change(field, next), test);
+  async add(): Promise<Step> {
+    const agenda = agendaOfNew(this.connection, await loadParsers());
+    return this.follow(agenda, this.test(this.finish, this.menu));
   }
+
+  /** Asks for what a connection string left out, and shows the result. Nothing connects before a route can be set. */
+  review(): Promise<Step> {
+    return this.follow({ wanted: [], settled: [] }, this.menu);
+  }
+
+  private readonly finish: Step = (ask) => {
+    const { connection, draft } = this;
+    if (!draft.connections.includes(connection)) draft.connections.push(connection);
+    return this.then(ask);
+  };
 
   readonly menu: Step = async (ask) => {
     const { connection, draft, then, title } = this;
-    const { name, secrets, system, values } = connection;
-    const done: Item = { label: `$(check) ${l10n.t("Done")}`, go: then };
+    const { name, system, tested } = connection;
+    const done: Item = { label: `$(check) ${l10n.t("Done")}`, go: this.finish };
+    const afterTest = draft.connections.includes(connection) ? this.menu : this.finish;
+    const test: Item = { label: `$(debug-start) ${l10n.t("Test Connection")}`, go: this.test(afterTest, this.menu) };
     const remove: Item = { label: `$(trash) ${l10n.t("Remove")}`, go: then };
-    const shown = ({ name, type }: Field) =>
-      type === "secret" ? (secrets[name] ? "•••" : "") : escapeMarkup(formatValue(values[name]));
     const items: Item[] = [
       done,
-      { label: `$(debug-start) ${l10n.t("Test Connection")}`, go: this.test(this.menu, this.menu) },
-      ...system.fields.map((field) => ({
-        label: `$(edit) ${localize(field.label)}`,
-        description: shown(field),
-        go: this.change(field, this.menu),
-      })),
+      test,
+      ...noteItems(draft, connection),
+      separator,
+      ...this.fieldItems(true),
+      {
+        label: `$(ellipsis) ${l10n.t("More Fields…")}`,
+        description: l10n.t("certificates, logins, address mapping"),
+        go: this.moreFields,
+      },
+      separator,
       { label: `$(tag) ${l10n.t("Name")}`, description: escapeMarkup(name ?? system.id), go: this.rename },
       remove,
     ];
     const question = l10n.t("Test it, change it or continue");
-    const chosen = await ask.pick(`${title}: ${system.title}`, question, items, done);
+    const chosen = await ask.pick(`${title}: ${system.title}`, question, items, tested ? done : test);
     if (chosen === remove) draft.connections = draft.connections.filter((other) => other !== connection);
-    return chosen.go;
+    return chosen.go ?? this.menu(ask);
   };
+
+  private readonly moreFields: Step = async (ask) => {
+    const title = `${this.title}: ${this.connection.system.title} › ${l10n.t("More Fields…")}`;
+    return (await ask.pick(title, l10n.t("Select the field to set"), this.fieldItems(false))).go;
+  };
+
+  private fieldItems(prominent: boolean): readonly Item[] {
+    const { connection, draft } = this;
+    return connection.system.fields
+      .filter((field) => isProminent(connection, field) === prominent)
+      .filter((field) => prominent || !field.userOnly || draft.origin === "user")
+      .map((field) => ({ ...fieldItem(draft, connection, field), go: this.change(field, this.menu) }));
+  }
 
   private readonly rename: Step = async (ask) => {
     const { connection, title } = this;
@@ -65,20 +91,28 @@ export class ConnectionSteps {
     return this.menu;
   };
 
+  /** Asks for a field, and then for those that its new value requires. */
   change(field: Field, next: Step, suggestion?: Suggestion): Step {
+    return async (ask) =>
+      this.question(field, agendaAfterChange(this.connection, await loadParsers()), next, suggestion)(ask);
+  }
+
+  private question(field: Field, agenda: Agenda, next: Step, suggestion?: Suggestion): Step {
     const { connection } = this;
     const title = `${this.title}: ${connection.system.title} › ${localize(field.label)}`;
     return async (ask) => {
-      if (field.type === "secret") {
-        const secret = await askField(ask, title, field, undefined, () => undefined, suggestion);
-        if (typeof secret === "string") connection.secrets[field.name] = secret;
-      } else {
-        const problem = (typed: Value | undefined) => fieldProblem(connection, field, typed);
-        const value = await askField(ask, title, field, connection.values[field.name], problem, suggestion);
-        setValue(connection, field.name, value);
-      }
-      return next;
+      const parsers = await loadParsers();
+      const answer = await askField(ask, { title, connection, field, suggestion }, parsers);
+      const answered = applyAnswer(connection, field, answer);
+      if (field.options) dropUnusedLogin(connection, agenda, parsers);
+      return this.follow({ ...agenda, settled: [...agenda.settled, ...answered] }, next);
     };
+  }
+
+  /** Not a step itself, because “Back” would return to it and be sent forward again. */
+  private async follow(agenda: Agenda, next: Step): Promise<Step> {
+    const field = nextField(this.connection, agenda, await loadParsers());
+    return field ? this.question(field, agenda, next) : next;
   }
 
   /** Tests the connection, and again after each corrected field. */
@@ -99,11 +133,11 @@ export class ConnectionSteps {
   private async runTest(): Promise<Next | undefined> {
     const { connection, draft } = this;
     const { consent, host } = this.services;
-    const { checked, problems } = checkConnection(connection, draft.origin);
+    const { checked, problems } = checkConnection(connection, draft.origin, draft.kept);
     if (!checked) {
       const [problem] = problems;
       const said = problem ? `${problem.field} ${localize(problem.why)}` : l10n.t("This connection cannot be used.");
-      await window.showErrorMessage(escapeMarkup(said));
+      void window.showErrorMessage(escapeMarkup(said));
       return undefined;
     }
     const access = checked.foreign ? checked.profile.access : draft.access;
@@ -112,13 +146,4 @@ export class ConnectionSteps {
     const secrets = (field: string) => connection.secrets[field];
     return (await showConnectionTest(host, { system: connection.system, connection: candidate, secrets })).next;
   }
-}
-
-function fieldProblem(connection: DraftConnection, field: Field, value: Value | undefined): string | undefined {
-  const values = { ...connection.values };
-  if (value === undefined) delete values[field.name];
-  else values[field.name] = value;
-  const { problems } = checkConnection({ ...connection, values }, "user");
-  const own = problems.find((problem) => problem.field.endsWith(`.${field.name}`));
-  return own && `${localize(field.label)} ${localize(own.why)}`;
 }

@@ -1,9 +1,12 @@
 import { type Color, flattened, nested, type Origin, type Problem, type Profile } from "../../../connections/profile";
 import { checkProfiles } from "../../../connections/profile-check";
-import { securityOf } from "../../../connections/secret-keys";
-import type { Access, Connection, System, Value } from "../../../core/contract/system";
+import { routeOf, securityOf } from "../../../connections/secret-keys";
+import type { FoundConnection } from "../../../core/contract/found-connection";
+import type { Access, Connection, System, Value, Values } from "../../../core/contract/system";
 import { isRecord } from "../../../core/is-record";
+import { type Text, text } from "../../../core/text";
 import { systemOf, systems } from "../../../systems/index";
+import { ROUTE_FIELDS } from "../../../systems/kit/connection/route-fields";
 import type { RawProfile } from "../profiles";
 
 export interface Draft {
@@ -12,8 +15,10 @@ export interface Draft {
   color?: Color;
   production: boolean;
   connections: DraftConnection[];
-  /** the rules of the settings entry, which the wizard leaves as they are */
-  readonly decode?: unknown;
+  /** the properties of the settings entry that the wizard does not edit, such as `decode`, `search` and `ssh` */
+  readonly kept?: RawProfile;
+  /** the entries of `connections` that name no known system */
+  readonly unknownConnections?: readonly unknown[];
   readonly origin: Origin;
   /** the name of the settings entry that this draft replaces */
   readonly replaces?: string;
@@ -22,9 +27,12 @@ export interface Draft {
 export interface DraftConnection {
   readonly system: System;
   name?: string;
+  /** as written in the settings, with aliases and `${env:…}` */
   values: Record<string, Value>;
   /** typed in this session, not stored yet */
   secrets: Record<string, string>;
+  /** what was guessed or left out of the connection string */
+  notes?: readonly Text[];
   /** fingerprint at the last test, whatever its result */
   tested?: string;
   /** the connection in the settings; absent if it was created in the wizard */
@@ -39,6 +47,11 @@ export const emptyDraft = (): Draft => ({
   origin: "user",
 });
 
+const EDITED = ["name", "access", "color", "production", "connections"];
+
+const systemIn = (entry: unknown): System | undefined =>
+  isRecord(entry) && typeof entry.system === "string" ? systemOf(entry.system) : undefined;
+
 /** Reads a settings entry as far as possible: the user can correct invalid fields in the wizard. */
 export function draftOf(raw: RawProfile, profile: Profile): Draft {
   const connections = Array.isArray(raw.connections) ? raw.connections : [];
@@ -47,13 +60,14 @@ export function draftOf(raw: RawProfile, profile: Profile): Draft {
     access: profile.access,
     color: profile.color,
     production: profile.production,
-    decode: raw.decode,
+    kept: Object.fromEntries(Object.entries(raw).filter(([key]) => !EDITED.includes(key))),
+    unknownConnections: connections.filter((entry) => !systemIn(entry)),
     origin: profile.origin,
     replaces: typeof raw.name === "string" ? raw.name : profile.name,
     connections: connections.flatMap((entry: unknown): DraftConnection[] => {
       if (!isRecord(entry)) return [];
       const { system: id, name, ...values } = entry;
-      const system = typeof id === "string" ? systemOf(id) : undefined;
+      const system = systemIn(entry);
       if (!system) return [];
       const names = system.fields.map((field) => field.name);
       const connection: DraftConnection = {
@@ -83,37 +97,94 @@ export function rawOf(draft: Draft): RawProfile {
     access: draft.access,
     ...(draft.color ? { color: draft.color } : {}),
     ...(draft.production ? { production: true } : {}),
-    ...(draft.decode === undefined ? {} : { decode: draft.decode }),
-    connections: draft.connections.map(({ system, name, values }) => ({
-      system: system.id,
-      ...(name && name !== system.id ? { name } : {}),
-      ...nested(values),
-    })),
+    ...draft.kept,
+    connections: [...draft.connections.map(entryOf), ...(draft.unknownConnections ?? [])],
   };
 }
+
+const entryOf = ({ system, name, values }: DraftConnection) => ({
+  system: system.id,
+  ...(name && name !== system.id ? { name } : {}),
+  ...nested(values),
+});
 
 export function checkDraft(draft: Draft): { readonly profile?: Profile; readonly problems: readonly Problem[] } {
   const { profiles, problems } = checkProfiles([{ origin: draft.origin, value: [rawOf(draft)] }], systems, process.env);
   return { profile: profiles[0], problems };
 }
 
-/** Checks a single connection. One from workspace settings stays untrusted. */
+/**
+ * Checks a single connection. One from workspace settings stays untrusted.
+ * @param kept the profile's properties, whose route the connection inherits
+ */
 export function checkConnection(
   connection: DraftConnection,
   origin: Origin,
+  kept: RawProfile = {},
 ): { readonly checked?: Connection; readonly problems: readonly Problem[] } {
-  const alone = { ...emptyDraft(), origin, name: "draft", connections: [connection] };
+  const route = Object.entries(kept).filter(([key]) => ROUTE_FIELDS.some(({ name }) => name === key));
+  const alone = { ...emptyDraft(), origin, kept: Object.fromEntries(route), name: "draft", connections: [connection] };
   const { profile, problems } = checkDraft(alone);
   return { checked: profile?.connections[0], problems };
 }
 
-/** Changes a field. Typed secrets are dropped if the connection would send them to another server or without TLS. */
+/** The name under which the settings have a field: its own, or its alias. */
+export function writtenName({ system, values }: DraftConnection, field: string): string {
+  const alias = system.fields.find(({ name }) => name === field)?.alias;
+  return alias !== undefined && alias in values && !(field in values) ? alias : field;
+}
+
+export const getValue = (connection: DraftConnection, field: string): Value | undefined =>
+  connection.values[writtenName(connection, field)];
+
+export const isSet = (connection: DraftConnection, field: string): boolean =>
+  getValue(connection, field) !== undefined || field in connection.secrets;
+
+/**
+ * Changes a field. Typed secrets are dropped if the connection would send them to another server, without TLS, or without
+ * its route.
+ */
 export function setValue(connection: DraftConnection, field: string, value: Value | undefined): void {
   const { system, values } = connection;
-  const security = securityOf(system, values);
-  if (value === undefined) delete values[field];
-  else values[field] = value;
-  if (security && security !== securityOf(system, values)) connection.secrets = {};
+  const before = effectiveValues(connection);
+  if (value === undefined) delete values[writtenName(connection, field)];
+  else values[writtenName(connection, field)] = value;
+  const after = effectiveValues(connection);
+  const security = securityOf(system, before);
+  if ((security && security !== securityOf(system, after)) || (routeOf(before) && !routeOf(after)))
+    connection.secrets = {};
+}
+
+/** The values that a session would get. While the connection is invalid, only aliases are resolved. */
+function effectiveValues(connection: DraftConnection): Values {
+  const written = connection.system.fields.flatMap(({ name }) => {
+    const value = getValue(connection, name);
+    return value === undefined ? [] : [[name, value] as const];
+  });
+  return checkConnection(connection, "user").checked?.values ?? Object.fromEntries(written);
+}
+
+/** Sets what a connection string contains, and keeps the other fields. */
+export function applyFound(connection: DraftConnection, found: FoundConnection): void {
+  for (const [field, value] of Object.entries(found.values)) setValue(connection, field, value);
+  for (const [field, secret] of Object.entries(found.secrets)) {
+    // A `${env:…}` would take precedence.
+    delete connection.values[field];
+    connection.secrets[field] = secret;
+  }
+  const notes = notesOf(found);
+  if (notes.length) connection.notes = notes;
+}
+
+export const notesOf = ({ ignored, notes }: FoundConnection): readonly Text[] =>
+  ignored.length ? [text("Ignored options: {0}", ignored.join(", ")), ...notes] : notes;
+
+/** A further connection of a draft. The caller adds it to `draft.connections`. */
+export function connectionFrom(draft: Draft, found: FoundConnection): DraftConnection {
+  const system = systemOf(found.system);
+  if (!system) throw new Error(`Unknown system: ${found.system}`);
+  const { values, secrets } = found;
+  return { ...newConnection(draft, system), values: { ...values }, secrets: { ...secrets }, notes: notesOf(found) };
 }
 
 /** A further connection of a draft, with the values of localhost. */

@@ -1,13 +1,24 @@
 import { l10n, type QuickPickItem } from "vscode";
 import { COLORS, type Color, profileId } from "../../../connections/profile";
-import { systems } from "../../../systems/index";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { confirmDone } from "../../notifications";
 import type { Services } from "../../services";
+import { askConnection, type ConnectionChoice } from "./ask-connection";
+import type { Suggestion } from "./ask-field";
 import { ConnectionSteps } from "./connection-steps";
-import { checkDraft, type Draft, type DraftConnection, draftOf, fingerprint, newConnection, rawOf } from "./draft";
-import { runSteps, type Step, type Suggestion } from "./steps";
+import {
+  checkConnection,
+  checkDraft,
+  connectionFrom,
+  type Draft,
+  type DraftConnection,
+  draftOf,
+  fingerprint,
+  newConnection,
+} from "./draft";
+import { saveDraft } from "./save-draft";
+import { runSteps, type Step } from "./steps";
 
 interface Item extends QuickPickItem {
   readonly go?: Step;
@@ -23,7 +34,7 @@ export class ProfileWizard {
   /** For a new profile, asks for name, access, colour and a first connection. Then, or for an existing one, shows the menu. */
   async run(): Promise<boolean> {
     return runSteps(
-      this.draft.replaces === undefined ? this.askName(this.askAccess(this.askColor(this.askSystem()))) : this.menu,
+      this.draft.replaces === undefined ? this.askName(this.askAccess(this.askColor(this.askConnection))) : this.menu,
     );
   }
 
@@ -33,6 +44,17 @@ export class ProfileWizard {
     const field = connection?.system.fields.find(({ name }) => name === fieldName);
     if (!connection || !field) return false;
     return runSteps(this.steps(connection).change(field, () => this.save(), suggestion));
+  }
+
+  /** Continues with a connection that the user has already chosen. A new profile needs only a name. */
+  async continueWith(choice: ConnectionChoice): Promise<Step> {
+    const add = await this.add(choice);
+    return this.draft.replaces === undefined ? this.askName(add) : add;
+  }
+
+  private add({ system, found }: ConnectionChoice): Promise<Step> {
+    const { draft } = this;
+    return found ? this.steps(connectionFrom(draft, found)).review() : this.steps(newConnection(draft, system)).add();
   }
 
   private steps(connection: DraftConnection): ConnectionSteps {
@@ -100,13 +122,7 @@ export class ProfileWizard {
     };
   }
 
-  private askSystem(): Step {
-    return async (ask) => {
-      const items = systems.map((system) => ({ label: system.title, system }));
-      const chosen = await ask.pick(this.title(), l10n.t("Select the system for the first connection"), items);
-      return this.steps(newConnection(this.draft, chosen.system)).add;
-    };
-  }
+  private readonly askConnection: Step = async (ask) => this.add(await askConnection(ask, this.title()));
 
   private readonly menu: Step = async (ask) => {
     const { draft } = this;
@@ -122,10 +138,7 @@ export class ProfileWizard {
         description: l10n.t("change, test or remove"),
         go: this.steps(connection).menu,
       })),
-      ...systems.map((system) => ({
-        label: `$(add) ${l10n.t("Add {0}", system.title)}`,
-        go: this.steps(newConnection(draft, system)).add,
-      })),
+      { label: `$(add) ${l10n.t("Add Connection…")}`, go: this.askConnection },
       { label: `$(edit) ${l10n.t("Name")}`, description: escapeMarkup(draft.name), go: this.askName(this.menu) },
       {
         label: `$(shield) ${l10n.t("Access")}`,
@@ -147,22 +160,17 @@ export class ProfileWizard {
     const { draft } = this;
     const untested = draft.connections.find((connection) => connection.tested !== fingerprint(connection));
     if (untested) return this.steps(untested).test(this.saveTested, this.menu);
-    return this.save();
+    // Secrets cannot be stored for an invalid connection, and would be lost.
+    const invalid = draft.connections.find(
+      (connection) =>
+        Object.keys(connection.secrets).length && !checkConnection(connection, draft.origin, draft.kept).checked,
+    );
+    return invalid ? this.steps(invalid).menu : this.save();
   };
 
   private async save(): Promise<undefined> {
     const { draft, services } = this;
-    const { profile } = checkDraft(draft);
-    for (const connection of draft.connections) {
-      const known = profile?.connections.find((checked) => checked.name === (connection.name ?? connection.system.id));
-      if (!known) continue;
-      // New connections are allowed implicitly; untrusted ones do not become allowed by an edit to their profile.
-      if (!connection.before || services.consent.isAllowed(connection.before)) await services.consent.allow(known);
-      for (const [field, secret] of Object.entries(connection.secrets)) {
-        await services.secrets.set(connection.system, known, field, secret);
-      }
-    }
-    await services.profiles.save(rawOf(draft), draft.origin, draft.replaces);
+    await saveDraft(services, draft);
     confirmDone(l10n.t("Profile “{0}” was saved.", draft.name));
   }
 }

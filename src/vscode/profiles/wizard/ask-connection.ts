@@ -1,0 +1,60 @@
+import { l10n } from "vscode";
+import type { FoundConnection } from "../../../core/contract/found-connection";
+import type { System } from "../../../core/contract/system";
+import { systemOf, systems } from "../../../systems/index";
+import { escapeMarkup } from "../../escape-markup";
+import { localize } from "../../localize";
+import { formatValue, loadParsers, type Parsers } from "./answer";
+import { notesOf } from "./draft";
+import type { Ask, Suggested } from "./steps";
+
+export interface ConnectionChoice {
+  readonly system: System;
+  /** absent: the user enters the fields one by one */
+  readonly found?: FoundConnection;
+}
+
+type Item = Suggested<ConnectionChoice>;
+
+/** The first question about a new connection: one box for a connection string, above the list of systems. */
+export async function askConnection(ask: Ask, title: string): Promise<ConnectionChoice> {
+  const parsers = await loadParsers();
+  const placeholder = l10n.t("Paste a URL, hosts, a command line or Kafka properties, or select a system");
+  return ask.suggest(title, placeholder, (typed) => itemsFor(typed.trim(), parsers));
+}
+
+function itemsFor(typed: string, parsers: Parsers): readonly Item[] {
+  const all = systems.map((system) => ({ label: system.title, value: { system } }));
+  const named = all.filter(({ label }) => label.toLowerCase().startsWith(typed.toLowerCase()));
+  if (named.length) return named;
+  const variable = /^\$\{env:([^}]+)\}$/.exec(typed)?.[1];
+  const input = variable ? process.env[variable] : typed;
+  if (input === undefined)
+    return [{ label: `$(warning) ${l10n.t("This variable is not set where the extension runs")}` }, ...all];
+  const readings = parsers.parseConnectionString(variable ? `${variable}=${input}` : input);
+  const items = readings.flatMap((found) => itemOf(found, variable && typed) ?? []);
+  // The question is the active item, so that Enter does not choose a system by accident.
+  if (items.length > 1) return [{ label: `$(question) ${l10n.t("Which system is this?")}` }, ...items];
+  if (items.length) return items;
+  const detail = l10n.t("Select a system to enter its fields, or use “Import Connections…” for a file.");
+  return [{ label: `$(warning) ${l10n.t("No server address was recognized")}`, detail }, ...all];
+}
+
+/** @param reference the `${env:…}` to save in place of what it holds */
+function itemOf(parsed: FoundConnection, reference: string | undefined): Item | undefined {
+  const system = systemOf(parsed.system);
+  const address = system?.fields.find(({ required }) => required);
+  if (!system || !address) return undefined;
+  const found = reference ? { ...parsed, values: { [address.name]: reference }, secrets: {}, notes: [] } : parsed;
+  const hasSecrets = Object.keys(found.secrets).length > 0;
+  const remarks = [
+    ...(hasSecrets ? [l10n.t("Passwords go to secret storage")] : []),
+    ...notesOf(found).map((note) => localize(note)),
+  ];
+  return {
+    label: system.title,
+    description: escapeMarkup(formatValue(address, parsed.values[address.name])),
+    detail: escapeMarkup(remarks.join(" · ")) || undefined,
+    value: { system, found },
+  };
+}
