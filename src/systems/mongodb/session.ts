@@ -2,19 +2,20 @@ import { root } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { Connection, Fact, Session, SessionContext, Suggestion } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
-import { secretOf } from "../../core/known-secrets";
 import { matcher } from "../../core/matcher";
-import { count, text, verbatim } from "../../core/text";
-import { textOf } from "../kit/fields";
+import { count, text } from "../../core/text";
+import { serverAt } from "../kit/connection/declare-servers";
+import { secretSource } from "../kit/connection/secret-source";
+import { type HostPort, textOf } from "../kit/fields";
 import { filtered, pageOf } from "../kit/paging";
 import { WalkSearch } from "../kit/search/walk-search";
-import { tlsIn } from "../kit/tls";
 import { verified } from "../kit/verified-session";
 import { allowLooking } from "./allowed";
 import { Client } from "./client/client";
-import { ignoredOptions, isLocation, parseUrl, withTls } from "./client/location";
+import { isLocation, parseUrl, withTls } from "./client/location";
 import { Queries } from "./client/queries";
 import { rightsOf, serverFacts } from "./client/server-facts";
+import { withUrlFacts } from "./client/url-facts";
 import { Documents, findDocument } from "./documents/documents";
 import { idText, parseId } from "./documents/id";
 import { mongodbEdits } from "./edits/source";
@@ -31,12 +32,11 @@ export async function openSession(connection: Connection, context: SessionContex
   if (!isLocation(location)) throw new Failure({ code: "invalid", what: location });
   const options = {
     location,
-    tls: await tlsIn(withTls(values)),
-    login: {
-      user: textOf(values.user),
-      password: await secretOf(context, "password"),
-      authSource: textOf(values.authSource),
-    },
+    dial: context.dial,
+    serverAt: (address: HostPort) => serverAt("MongoDB", "url", address, withTls(values)),
+    hasRoute: (textOf(values.ssh) ?? textOf(values.proxy)) !== undefined,
+    login: { user: textOf(values.user), authSource: textOf(values.authSource) },
+    password: secretSource(context, "password"),
     log: context.sent,
     timeout: context.timeout,
   };
@@ -109,17 +109,7 @@ export async function openSession(connection: Connection, context: SessionContex
       return suggestions.slice(0, SUGGESTIONS);
     },
 
-    async check(signal) {
-      const facts = [...(await serverFacts(queries, signal))];
-      if (location.options.get("proxyhost"))
-        facts.unshift({
-          label: text("Proxy"),
-          value: text("not used: proxyHost is not supported, so the connection is direct"),
-        });
-      const ignored = shown(ignoredOptions(location).join(", "));
-      return ignored ? [...facts, { label: text("Ignored URL options"), value: verbatim(ignored) }] : facts;
-    },
-
+    check: async (signal) => withUrlFacts(await serverFacts(queries, signal), location, options.hasRoute),
     rights: (signal) => rightsOf(queries, signal),
     async close() {
       client.close();

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import dns from "node:dns/promises";
 import { writeFileSync } from "node:fs";
+import { MongoClient } from "mongodb";
 import { Authority } from "../../../dev/servers/certificates";
 import { startMongodb, tellMongodb } from "../../../dev/servers/neighbours/mongodb";
 import { type OwnNeighbour, startOwn, stopIn } from "../../../dev/servers/neighbours/neighbour";
@@ -10,6 +11,7 @@ import { root } from "../../../src/core/address";
 import type { Values } from "../../../src/core/contract/system";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { facts, NEVER, openSystem, type SessionOptions, using } from "../../support/session";
+import { assertSurvivesRotation } from "../kit/rotation";
 import { DnsServer } from "./dns-server";
 import { describeMongodb } from "./own-server";
 
@@ -143,6 +145,12 @@ describeMongodb("a MongoDB with users and TLS", () => {
       }
     });
 
+    it("says that a route does not apply to the SRV lookup", () =>
+      assert.rejects(open({ url: "mongodb+srv://other.0.0.1", proxy: `socks5://127.0.0.1:${server.port}` }), {
+        field: "url",
+        message: /looked up on this machine/,
+      }));
+
     it("explains a name without SRV records", () => assert.rejects(user("other.0.0.1"), { code: "unresolvable" }));
   });
 
@@ -170,4 +178,24 @@ describeMongodb("a MongoDB with users and TLS", () => {
       await assert.rejects(session.children(version, { limit: 9 }, NEVER), { code: "denied" });
     });
   });
+
+  it("reconnects through a host map with a rotated password", async () => {
+    const admin = new MongoClient(url, { auth: { username: "ann", password: PASSWORD } });
+    try {
+      await admin.db("admin").command({ createUser: "rotating", pwd: PASSWORD, roles: ["root"] });
+      await assertSurvivesRotation({
+        system: mongodb,
+        values: { url: `mongodb://localhost:${server.port}/?tls=true`, user: "rotating", ca: authority.file("ca.crt") },
+        port: server.port,
+        setPassword: (pwd) => admin.db("admin").command({ updateUser: "rotating", pwd }),
+      });
+    } finally {
+      await admin.close();
+    }
+  });
+
+  it("names the field that replaces an ignored URL option", () =>
+    using(open({ url: `${url}?tlsCAFile=ca.pem`, user: "ann" }, ann), async (session) =>
+      assert.equal(facts(await session.check(NEVER))["Fields to use instead"], "tlsCAFile → ca"),
+    ));
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { MongoClient, type ServerType } from "mongodb";
 import {
   credentialsOf,
-  driverAddress,
+  driverUrl,
   FIXED_OPTIONS,
   type Login,
 } from "../../../src/systems/mongodb/client/driver-options";
@@ -17,9 +17,9 @@ function locationOf(query: string) {
 
 // Nothing here connects: the constructor of a MongoClient only parses its arguments.
 describe("the options that reach the MongoDB driver", () => {
-  const ann = { user: "ann", password: "secret" };
+  const ann = { user: "ann" };
   function parsed(query: string, login: Login = ann, host = "db.invalid") {
-    const { url } = driverAddress({ host, port: 1 });
+    const url = driverUrl({ host, port: 1 });
     const { options } = new MongoClient(url, { ...FIXED_OPTIONS, ...credentialsOf(locationOf(query), login) });
     // These two hold a promise and a function, which differ between any two clients.
     return { ...options, metadata: undefined, mongoLoggerOptions: undefined };

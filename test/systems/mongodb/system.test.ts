@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
+import { DIRECT } from "../../../dev/servers/neighbours/mongodb";
 import { child, formatAddress, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import { isFailure } from "../../../src/core/failure";
@@ -98,9 +99,9 @@ describe("what is sent to MongoDB", () => {
     await answering(answer, async (url) => {
       const server = { host: "127.0.0.1", port: Number(new URL(url).port) };
       const forbid = () => allowLooking(documentOf({}));
-      await assert.rejects(new Driver(server, { permit: forbid }).connect(NEVER), { code: "forbidden" });
+      await assert.rejects(new Driver(server, { ...DIRECT, permit: forbid }).connect(NEVER), { code: "forbidden" });
       const log = new SentLog();
-      const driver = new Driver(server, { permit: allowLooking, log });
+      const driver = new Driver(server, { ...DIRECT, permit: allowLooking, log });
       await driver.connect(NEVER);
       await assert.rejects(driver.send(Buffer.from("d"), { drop: "c" }, NEVER), { code: "forbidden" });
       await driver.send(Buffer.from("d"), { buildInfo: 1 }, NEVER);

@@ -35,3 +35,26 @@ declare module "mongodb/lib/cmap/connection" {
     onError(error: unknown): void;
   }
 }
+
+declare module "mongodb/lib/cmap/connect" {
+  import type { Socket } from "node:net";
+  import type { MongoCredentials } from "mongodb";
+  import type { Connection } from "mongodb/lib/cmap/connection";
+
+  interface ConnectOptions {
+    readonly connectionType: typeof Connection;
+    readonly credentials?: MongoCredentials;
+    /** used in place of a new socket */
+    readonly existingSocket?: Socket;
+  }
+
+  export interface ConnectModule {
+    makeSocket(options: ConnectOptions): Promise<Socket>;
+    /** Opens a socket, sends the handshake and logs in. */
+    connect(options: ConnectOptions): Promise<Connection>;
+  }
+}
+
+declare module "mongodb/lib/cmap/auth/mongo_credentials" {
+  export { MongoCredentials } from "mongodb";
+}

@@ -1,4 +1,3 @@
-import { lookup } from "node:dns";
 import type { MongoClientOptions } from "mongodb";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
@@ -7,7 +6,6 @@ import type { Location } from "./location";
 
 export interface Login {
   readonly user?: string;
-  readonly password?: string;
   /** the database in which the user was created */
   readonly authSource?: string;
 }
@@ -33,23 +31,20 @@ export function credentialsOf({ options, db = "admin" }: Location, login: Login)
     });
   }
   return {
-    auth: { username: login.user, password: login.password ?? "" },
+    // The password is fetched for each socket.
+    auth: { username: login.user, password: "" },
     authMechanism,
     authSource: mechanism === "PLAIN" ? "$external" : (login.authSource ?? options.get("authsource") ?? db),
   };
 }
 
 /**
- * A URL without options. Unusual host names stay out of it: the driver cannot parse an IPv6 zone or a non-ASCII name, and
+ * A URL without options, which only names the server in messages of the driver.
+ * Unusual host names stay out of it: the driver cannot parse an IPv6 zone or a non-ASCII name, and
  * a name from DNS or from another server must not be able to add options.
  */
-export function driverAddress(server: HostPort): { readonly url: string } & Pick<MongoClientOptions, "lookup"> {
-  if (/^([\w.-]+|[\da-f:.]+)$/.test(server.host)) return { url: `mongodb://${formatHostPort(server)}` };
-  return {
-    url: `mongodb://host.invalid:${server.port}`,
-    lookup: (_name, options, done) => lookup(server.host, options, done),
-  };
-}
+export const driverUrl = (server: HostPort): string =>
+  `mongodb://${/^([\w.-]+|[\da-f:.]+)$/.test(server.host) ? formatHostPort(server) : `host.invalid:${server.port}`}`;
 
 export const FIXED_OPTIONS = {
   appName: "Cluster Observer",

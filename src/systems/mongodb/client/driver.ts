@@ -1,27 +1,23 @@
 import { once, setMaxListeners } from "node:events";
-import { checkServerIdentity, createSecureContext, rootCertificates, type SecureContext } from "node:tls";
-import {
-  type Db,
-  MongoClient,
-  type MongoClientOptions,
-  MongoCompatibilityError,
-  MongoNetworkError,
-  type ServerDescription,
-} from "mongodb";
-import { throwIfAborted } from "../../../core/deadline";
+import { type Db, MongoClient, MongoCompatibilityError, MongoNetworkError, type ServerDescription } from "mongodb";
+import type { Dial } from "../../../core/contract/server";
+import { throwIfAborted, withDeadline } from "../../../core/deadline";
 import { Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import type { HostPort } from "../../kit/fields";
+import type { SecretSource } from "../../kit/connection/secret-source";
 import { explainFault, requestFailure, systemWords } from "../../kit/network-failure";
-import { serverNameOf, type TlsOptions } from "../../kit/tls";
 import { documentOf, type Fields, stringValue } from "../bson/write";
-import { type Credentials, driverAddress, FIXED_OPTIONS } from "./driver-options";
-import { dialledServer, wrongProtocol } from "./failures";
+import { type Credentials, driverUrl, FIXED_OPTIONS } from "./driver-options";
+import { supplySockets } from "./driver-sockets";
+import { dialledServer, type Target, wrongProtocol } from "./failures";
 import { type Guard, guardedConnection, type RawCall } from "./guarded-connection";
 import { scram } from "./scram";
 
 export interface DriverOptions extends Pick<Guard, "permit" | "log"> {
-  readonly tls?: TlsOptions;
+  readonly dial: Dial;
+  /** milliseconds that one call may take */
+  readonly timeout: () => number;
+  readonly password?: SecretSource;
   readonly credentials?: Credentials;
 }
 
@@ -34,18 +30,26 @@ export class Driver {
   private readonly hasLogin: boolean;
 
   constructor(
-    private readonly server: HostPort,
-    { tls, credentials, permit, log }: DriverOptions,
+    private readonly server: Target,
+    { dial, timeout, password, credentials, permit, log }: DriverOptions,
   ) {
+    const closed = this.closed.signal;
+    const dialled = dialledServer(server);
+    const connectionType = guardedConnection({ server, permit, log, calls: this.calls, closed });
+    supplySockets(connectionType, {
+      open: () =>
+        withDeadline(dialled.server, timeout(), closed, (signal) => dial(server, signal)).catch((error: unknown) => {
+          throw requestFailure(error, dialled);
+        }),
+      password: () => credentials?.auth && password?.(closed),
+    });
     const internal = {
-      connectionType: guardedConnection({ server, permit, log, calls: this.calls, closed: this.closed.signal }),
+      connectionType,
       // Defers the login to the first command, so that only the selected server gets it.
       __skipPingOnConnect: true,
     };
-    const { url, lookup } = driverAddress(server);
-    const options = { lookup, ...FIXED_OPTIONS, ...credentials, ...(tls && tlsOptions(tls, server)), ...internal };
     this.hasLogin = credentials !== undefined;
-    this.client = new MongoClient(url, options);
+    this.client = new MongoClient(driverUrl(server), { ...FIXED_OPTIONS, ...credentials, ...internal });
     this.db = this.client.db();
     if (/[=,]/.test(credentials?.auth?.username ?? ""))
       Reflect.get(this.client, "s")
@@ -110,22 +114,4 @@ export class Driver {
       return new Failure({ code: "authentication", what: text("Could not log in to {0}.", dialled.server), why });
     return requestFailure(error, dialled);
   }
-}
-
-/** Shared by all sockets of a session, because parsing the root certificates blocks the thread. */
-const secureContexts = new WeakMap<TlsOptions, SecureContext>();
-
-function tlsOptions(tls: TlsOptions, { host }: HostPort): MongoClientOptions {
-  const { ca, cert, key, rejectUnauthorized, servername: name = host } = tls;
-  const secureContext =
-    secureContexts.get(tls) ?? createSecureContext({ ca: ca && [...rootCertificates, ca], cert, key });
-  secureContexts.set(tls, secureContext);
-  return {
-    tls: true,
-    rejectUnauthorized,
-    secureContext,
-    ...serverNameOf(name),
-    // `servername` cannot hold an IP address.
-    checkServerIdentity: (_host, certificate) => checkServerIdentity(name, certificate),
-  };
 }

@@ -1,15 +1,18 @@
+import type { Destination, Server } from "../../../core/contract/server";
 import { Failure, type FailureCode, type FailureParts } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
-import { formatHostPort, type HostPort } from "../../kit/fields";
+import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, protocolIn, serverWords } from "../../kit/network-failure";
 import { isTrue, numberIn, textIn, valueAt } from "../bson/elements";
 
 /** The fields to correct if a server cannot be reached. */
 export const FIELDS = { host: "url", ca: "ca", serverName: "serverName", tls: "tls" } as const;
 
-export const dialledServer = (server: HostPort): DialledServer => ({
+export type Target = Destination & Partial<Pick<Server, "fields">>;
+
+export const dialledServer = (server: Target) => ({
   server: text("MongoDB at {0}", formatHostPort(server)),
-  fields: FIELDS,
+  fields: server.fields ?? FIELDS,
 });
 
 /** The name of the server's error; undefined if the command was executed. */

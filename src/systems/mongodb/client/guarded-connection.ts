@@ -2,10 +2,10 @@ import type { Socket } from "node:net";
 import { BSON, MongoNetworkError } from "mongodb";
 import { Connection, type Request, type RequestOptions } from "mongodb/lib/cmap/connection";
 import type { SentLog } from "../../../core/contract/sent";
-import { formatHostPort, type HostPort } from "../../kit/fields";
+import { formatHostPort } from "../../kit/fields";
 import type { Permit } from "../allowed";
 import { documentOf } from "../bson/write";
-import { codeName, dialledServer, failureOf, unprovenServer, wrongProtocol } from "./failures";
+import { codeName, dialledServer, failureOf, type Target, unprovenServer, wrongProtocol } from "./failures";
 import { ResponseCheck } from "./response-check";
 
 /** MongoDB's maxMessageSizeBytes */
@@ -23,7 +23,7 @@ export interface RawCall {
 }
 
 export interface Guard {
-  readonly server: HostPort;
+  readonly server: Target;
   readonly permit: Permit;
   readonly log?: SentLog;
   /** Keyed by signal, which `Db.command` passes on to the connection unchanged. */

@@ -1,4 +1,5 @@
 import type { ServerDescription } from "mongodb";
+import type { Server } from "../../../core/contract/server";
 import { throwIfAborted, timedOut, withDeadline } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
@@ -19,8 +20,10 @@ export interface SelectionOptions extends Omit<DriverOptions, "credentials"> {
   readonly login: Login;
   /** true: only a server that accepts writes will do */
   readonly writes: boolean;
-  /** milliseconds that one call may take */
-  readonly timeout: () => number;
+  /** how to dial a listed or announced address */
+  readonly serverAt: (address: HostPort) => Server;
+  /** whether the connection goes through SSH or a proxy */
+  readonly hasRoute: boolean;
 }
 
 export interface SelectedServer {
@@ -37,7 +40,7 @@ export async function selectServer(options: SelectionOptions, signal: AbortSigna
   const timeout = options.timeout();
   const deadline = performance.now() + timeout;
   const location = await withDeadline(verbatim("DNS"), timeout, signal, () =>
-    resolveLocation(options.location, timeout / 2),
+    resolveLocation(options.location, timeout / 2, options.hasRoute),
   );
   const credentials = credentialsOf(location, options.login);
   const preference: ReadPreference = options.writes ? { mode: "primary" } : parseReadPreference(location);
@@ -56,7 +59,7 @@ export async function selectServer(options: SelectionOptions, signal: AbortSigna
   async function contact(host: HostPort | undefined, setName: string | null | undefined): Promise<void> {
     if (!host || drivers.has(formatHostPort(host)) || drivers.size >= MAX_SERVERS) return;
     try {
-      const driver = new Driver(host, { ...options, credentials });
+      const driver = new Driver(options.serverAt(host), { ...options, credentials });
       drivers.set(formatHostPort(host), driver);
       const server = await driver.connect(until);
       if (setName && server.setName !== setName) throw wrongReplicaSet(host, setName);

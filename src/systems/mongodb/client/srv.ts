@@ -9,24 +9,29 @@ import { type Location, parseOptions } from "./location";
 /** DNS is not authenticated, so it may set no other option. */
 const TXT_OPTIONS = ["authsource", "replicaset"];
 
+/** Neither SOCKS nor HTTP CONNECT can ask the far side for these records. */
+export const LOCAL_LOOKUP = text("SRV and TXT records are looked up on this machine, not through SSH or the proxy.");
+
 /** For `mongodb+srv://`, adds the hosts of the SRV records and the default options of the TXT record. */
-export async function resolveLocation(location: Location, txtTimeoutMs: number): Promise<Location> {
+export async function resolveLocation(location: Location, txtTimeoutMs: number, hasRoute: boolean): Promise<Location> {
   const { srv, options } = location;
   if (srv === undefined) return location;
   // The record is optional, and some resolvers reject or drop TXT queries.
   const txt = Promise.race([dns.resolveTxt(srv).catch(() => []), sleep(txtTimeoutMs, [], { ref: false })]);
-  const hosts = await resolveHosts(srv);
+  const hosts = await resolveHosts(srv, hasRoute);
   const defaults = (await txt)
     .flatMap((parts) => parseOptions(parts.join("")))
     .filter(([name]) => TXT_OPTIONS.includes(name));
   return { ...location, hosts, options: new Map([...defaults, ...options]) };
 }
 
-async function resolveHosts(srv: string): Promise<readonly HostPort[]> {
+async function resolveHosts(srv: string, hasRoute: boolean): Promise<readonly HostPort[]> {
   const records = await dns.resolveSrv(`_mongodb._tcp.${srv}`).catch((error: unknown) => {
+    const what = text("DNS lists no MongoDB servers for {0}.", srv);
     throw new Failure({
       code: "unresolvable",
-      what: text("DNS lists no MongoDB servers for {0}.", srv),
+      what: hasRoute ? text("{0} {1}", what, LOCAL_LOOKUP) : what,
+      field: FIELDS.host,
       why: verbatim(messageOf(error)),
       fix: text(
         "Correct the name in the field “{0}”, or list the servers directly: {1}",
