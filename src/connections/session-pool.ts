@@ -9,6 +9,7 @@ import { remembered, withoutSecrets } from "../core/known-secrets";
 import { Listeners } from "../core/listeners";
 import { type Text, text, type Verbatim, verbatim } from "../core/text";
 import type { ConnectionAccess } from "./access";
+import type { RouteHost } from "./dialer/route";
 
 export type ConnectionState =
   | { readonly state: "closed" }
@@ -18,8 +19,7 @@ export type ConnectionState =
   | { readonly state: "failed"; readonly failure: Failure };
 
 /** What the pool needs from its surroundings: settings, secrets and a log. */
-export interface SessionHost {
-  timeout(): number;
+export interface SessionHost extends RouteHost {
   setting<T extends string | number | boolean>(system: string, name: string, fallback: T): T;
   secret(system: System, connection: Connection, field: string): Promise<string | undefined>;
   log(line: string): void;
@@ -37,6 +37,7 @@ class Entry {
   readonly server: Text;
   readonly closing = new AbortController();
   access?: Promise<ConnectionAccess>;
+  tunnelReady?: Promise<void>;
   session?: Promise<Session>;
   state: ConnectionState = { state: "closed" };
 
@@ -109,6 +110,7 @@ export class SessionPool {
     call: (session: Session, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const entry = this.allowedEntry(address);
+    if (entry.connection.values.ssh) await this.awaitTunnel(entry, signal);
     const session = await this.open(entry, signal);
     return this.guarded(entry, signal, (inner) => call(session, inner));
   }
@@ -116,6 +118,11 @@ export class SessionPool {
   /** The dialer and the credentials that the sessions of a connection use. Connects to nothing. */
   async access(address: Address): Promise<ConnectionAccess> {
     return this.accessOf(this.allowedEntry(address));
+  }
+
+  /** Lets the next call repeat a rejected or canceled login to the route. For actions of the user, never for polls. */
+  async allowRetry(connection: Connection): Promise<void> {
+    (await this.entries.get(keyOf(connection))?.access)?.dialer.allowRetry();
   }
 
   /** Closes the session; the next call opens a new one. */
@@ -139,6 +146,33 @@ export class SessionPool {
     if (!entry) throw unknownConnection(address);
     this.host.assertAllowed?.(entry.connection);
     return entry;
+  }
+
+  /** Outside the deadline of the call, because ssh may ask the user. The login has a deadline of its own. */
+  private awaitTunnel(entry: Entry, signal: AbortSignal): Promise<void> {
+    const ready = () => {
+      entry.tunnelReady ??= this.openTunnel(entry).finally(() => {
+        entry.tunnelReady = undefined;
+      });
+      return entry.tunnelReady;
+    };
+    return endable(entry.server, signal, ready, () => () => {});
+  }
+
+  private async openTunnel(entry: Entry): Promise<void> {
+    const { dialer } = await this.accessOf(entry);
+    const wasClosed = entry.state.state === "closed";
+    if (wasClosed) this.setState(entry, { state: "connecting" });
+    try {
+      await dialer.ready();
+      // If all callers have given up, no session follows.
+      if (wasClosed) this.setState(entry, { state: "closed" });
+    } catch (error) {
+      const failure = this.asFailure(error, entry.connection);
+      const isKnown = entry.state.state === "failed" && entry.state.failure === failure;
+      if (!isKnown) this.setState(entry, { state: "failed", failure });
+      throw failure;
+    }
   }
 
   /** All callers share one attempt to open. If a caller gives up, the attempt continues for the others. */

@@ -31,6 +31,8 @@ export interface Services {
   readonly openingTabs: OpeningTabs;
 }
 
+const loadEditorAccess = async () => (await import("./access/editor-access")).editorAccess;
+
 export function createServices(context: ExtensionContext): Services {
   const log = window.createOutputChannel("Cluster Observer", { log: true });
   const secrets = new Secrets(context.secrets, context.globalStorageUri.fsPath, env.remoteName !== undefined);
@@ -42,6 +44,8 @@ export function createServices(context: ExtensionContext): Services {
     secret: (system, connection, field) => secrets.get(system, connection, field),
     // The log is also a file that may be printed in a terminal: control characters from servers are made visible.
     log: (line) => log.info(line.split("\n").map(shown).join("\n")),
+    askSsh: async (question, signal) => (await loadEditorAccess()).askSsh(question, signal),
+    editorProxy: async (url) => (await loadEditorAccess()).editorProxy(url),
     assertAllowed: (connection) => consent.assertAllowed(connection),
     decoder: (profile, registry) => new RuledDecoder(() => profiles.rulesOf(profile), schemas, registry),
   };

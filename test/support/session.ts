@@ -1,5 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { createAccess } from "../../src/connections/access";
+import type { RouteHost } from "../../src/connections/dialer/route";
 import type { SchemaRegistry } from "../../src/core/contract/decoding";
 import type { SentLog } from "../../src/core/contract/sent";
 import type { Access, Fact, Session, SessionContext, System, Values } from "../../src/core/contract/system";
@@ -23,6 +24,9 @@ export interface SessionOptions {
   /** access of the profile, default "observe" */
   readonly access?: Access;
   readonly loadKerberos?: () => unknown;
+  readonly editorProxy?: RouteHost["editorProxy"];
+  /** ends the SSH tunnel */
+  readonly closed?: AbortSignal;
   /** of `decode` */
   readonly rules?: DecodeRules;
 }
@@ -39,7 +43,11 @@ export function sessionContext(values: Values = {}, options: SessionOptions = {}
   const { timeout: given = 10_000, secrets = {}, settings = {}, lost, log, sent, rules, loadKerberos } = options;
   const timeout = typeof given === "function" ? given : () => given;
   const storedSecret = async (field: string) => secrets[field];
-  const { dialer, credentials } = createAccess({ values }, { storedSecret, timeout, loadKerberos }, NEVER);
+  const { dialer, credentials } = createAccess(
+    { values },
+    { storedSecret, timeout, loadKerberos, editorProxy: options.editorProxy },
+    options.closed ?? NEVER,
+  );
   return {
     dial: dialer.dial,
     secret: credentials.secret,

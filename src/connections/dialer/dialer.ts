@@ -1,33 +1,106 @@
 import type { Socket } from "node:net";
 import type { Destination, Dial } from "../../core/contract/server";
 import type { SessionContext, Values } from "../../core/contract/system";
+import { Failure } from "../../core/failure";
+import { getOrCreate } from "../../core/group-by";
+import { text } from "../../core/text";
+import { checkRoute, parseProxy } from "../../systems/kit/connection/route-fields";
+import { formatHostPort, textOf } from "../../systems/kit/fields";
 import { TlsClient } from "../tls/tls-client";
-import type { Route } from "./route";
+import { type ProxyOptions, ProxyRoute } from "./proxy/proxy-route";
+import type { Route, RouteHost } from "./route";
 import { openSocket } from "./socket";
+import { SshRoute } from "./ssh/ssh-route";
 
-/** Opens all sockets of one connection. */
+/** Opens all sockets of one connection. A connection with a route never connects directly. */
 export class Dialer {
   readonly tls: TlsClient;
+  private route?: Route;
+  private readonly editorRoutes = new Map<string, Route>();
 
+  /** @param closed releases the route */
   constructor(
     readonly values: Values,
-    secret: SessionContext["secret"],
+    private readonly secret: SessionContext["secret"],
+    private readonly host: RouteHost,
+    private readonly closed: AbortSignal,
   ) {
     this.tls = new TlsClient(secret);
   }
 
-  readonly dial: Dial = (destination, signal) => {
-    const open = () => this.open(destination, signal);
-    return destination.tls ? this.tls.connect(destination, open, signal) : open();
-  };
-
-  /** Undefined for a direct connection. */
-  async routeTo(_destination: Destination): Promise<Route | undefined> {
-    return undefined;
-  }
+  readonly dial: Dial = (destination, signal) => this.secure(destination, () => this.open(destination, signal), signal);
 
   /** Opens a socket over the route, without TLS. */
   async open(destination: Destination, signal: AbortSignal): Promise<Socket> {
-    return (await openSocket(destination, signal)).setNoDelay(true);
+    const route = await this.routeTo(destination);
+    if (route && destination.socket !== undefined)
+      throw new Failure({
+        code: "invalid",
+        what: text("The Unix socket {0} cannot be reached through {1}.", destination.socket, route.name),
+        fix: text("Use a host and a port, or remove the route."),
+        field: route.field,
+      });
+    return (await (route ? route.open(destination, signal) : openSocket(destination, signal))).setNoDelay(true);
+  }
+
+  /** Undefined for a direct connection. */
+  async routeTo(destination: Destination): Promise<Route | undefined> {
+    return this.ownRoute() ?? (destination.isHttp ? this.editorRoute(destination) : undefined);
+  }
+
+  /** Waits for the SSH login, if there is one. It may ask the user, so call this before a deadline starts. */
+  async ready(): Promise<void> {
+    const route = this.ownRoute();
+    if (route instanceof SshRoute) await route.ready(this.closed);
+  }
+
+  /** See `Route.allowRetry`. */
+  allowRetry(): void {
+    this.route?.allowRetry();
+    this.editorRoutes.clear();
+  }
+
+  private secure(destination: Destination, open: () => Promise<Socket>, signal: AbortSignal): Promise<Socket> {
+    return destination.tls ? this.tls.connect(destination, open, signal) : open();
+  }
+
+  private ownRoute(): Route | undefined {
+    this.route ??= this.createRoute();
+    return this.route;
+  }
+
+  private createRoute(): Route | undefined {
+    const problem = checkRoute(this.values);
+    if (problem) {
+      const { field, why } = problem;
+      throw new Failure({ code: "invalid", what: text("The field “{0}” {1}.", field, why), field });
+    }
+    const [destination, config, proxy] = [this.values.ssh, this.values.sshConfig, this.values.proxy].map(textOf);
+    if (destination) return SshRoute.acquire({ destination, config }, this.host, this.closed);
+    const address = proxy ? parseProxy(proxy) : undefined;
+    return address && this.proxyRoute({ address, password: () => this.secret("proxyPassword") });
+  }
+
+  private async editorRoute(destination: Destination): Promise<Route | undefined> {
+    const editor = await this.host.editorProxy?.(
+      `${destination.tls ? "https" : "http"}://${formatHostPort(destination)}/`,
+    );
+    if (!editor) return undefined;
+    // VS Code ignores a path.
+    const address = parseProxy(editor.url.replace(/^(\w+:\/\/[^/]+)\/[^@]*$/, "$1"));
+    if (!address)
+      throw new Failure({
+        code: "invalid",
+        what: text("The address of VS Code's proxy is not valid."),
+        fix: text("Check the http.proxy setting, or add the server's host to http.noProxy."),
+      });
+    return getOrCreate(this.editorRoutes, `${editor.url} ${editor.authorization}`, () =>
+      this.proxyRoute({ address, editor }),
+    );
+  }
+
+  private proxyRoute(options: Omit<ProxyOptions, "dialDirect" | "timeout">): Route {
+    const dialDirect: Dial = (proxy, signal) => this.secure(proxy, () => openSocket(proxy, signal), signal);
+    return new ProxyRoute({ ...options, dialDirect, timeout: () => this.host.timeout() });
   }
 }

@@ -13,6 +13,33 @@ export interface Route {
    * deadline, which excludes the time that the user takes to answer questions.
    */
   connect(signal: AbortSignal): Promise<void>;
+  /** Forgets a rejected or canceled login, which is otherwise not repeated. */
+  allowRetry(): void;
   /** Opens a socket without TLS. Rejects with a `Failure` that names the route. */
   open(destination: Destination, signal: AbortSignal): Promise<Socket>;
+}
+
+/** What routes need from the editor. */
+export interface RouteHost {
+  timeout(): number;
+  /** Resolves to undefined if the user declines. The signal withdraws the question. */
+  readonly askSsh?: (question: SshQuestion, signal: AbortSignal) => Promise<string | undefined>;
+  /** The proxy that the editor would use for a URL. */
+  readonly editorProxy?: (url: string) => Promise<EditorProxy | undefined>;
+}
+
+export interface SshQuestion {
+  readonly destination: string;
+  /** A confirmation is answered with "yes". A notice, such as to touch a security key, takes no answer. */
+  readonly kind: "secret" | "confirmation" | "notice";
+  /** from ssh or from the server, so not to be trusted */
+  readonly prompt: string;
+}
+
+export interface EditorProxy {
+  readonly url: string;
+  /** the value of the Proxy-Authorization header, if the URL has no login */
+  readonly authorization?: string;
+  /** Answers a Proxy-Authenticate header with the editor's own login. `state` is shared by the attempts for one socket. */
+  readonly authenticate?: (challenges: readonly string[], state: object) => Promise<string | undefined>;
 }

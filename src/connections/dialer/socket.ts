@@ -34,3 +34,18 @@ export function untilReady<T extends Socket>(
     else signal.addEventListener("abort", onAbort, { once: true });
   });
 }
+
+/** Destroys the socket if the handshake fails or the signal is aborted before it ends. */
+export async function withHandshake<T>(socket: Socket, signal: AbortSignal, handshake: () => Promise<T>): Promise<T> {
+  const abort = () => socket.destroy();
+  signal.addEventListener("abort", abort, { once: true });
+  try {
+    signal.throwIfAborted();
+    return await handshake();
+  } catch (error) {
+    socket.destroy();
+    throw error;
+  } finally {
+    signal.removeEventListener("abort", abort);
+  }
+}

@@ -1,0 +1,85 @@
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp } from "node:fs/promises";
+import { type AddressInfo, createServer } from "node:net";
+import { homedir, tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import type { Destination } from "../../../core/contract/server";
+import { expandHome } from "../../expand-home";
+
+export interface SshTarget {
+  readonly destination: string;
+  readonly config?: string;
+}
+
+/** The effective configuration for a target, with keywords in lower case. */
+export type SshConfig = ReadonlyMap<string, string>;
+
+export const IS_WINDOWS = process.platform === "win32";
+
+/** Not the workspace: Windows looks for a program in the working directory first. */
+export const workingDirectory = (): string | undefined => (IS_WINDOWS ? homedir() : undefined);
+
+const runSsh = (args: readonly string[], signal: AbortSignal) =>
+  promisify(execFile)("ssh", args, { signal, cwd: workingDirectory(), windowsHide: true });
+
+const targetArguments = ({ destination, config }: SshTarget) => [
+  ...(config ? ["-F", expandHome(config)] : []),
+  "--",
+  destination,
+];
+
+export async function readConfig(target: SshTarget, signal: AbortSignal): Promise<SshConfig> {
+  const { stdout } = await runSsh(["-G", "-T", ...targetArguments(target)], signal);
+  return new Map([...stdout.matchAll(/^(\w+) (.*)$/gm)].map(([, keyword = "", value = ""]) => [keyword, value]));
+}
+
+/** Only this user can open it. The path of a socket has about 100 bytes at most, and ssh interprets `:` and `%` in it. */
+export const createPrivateDirectory = (): Promise<string> =>
+  mkdtemp(join(IS_WINDOWS || /^[\w/.-]{1,60}$/.test(tmpdir()) ? tmpdir() : "/tmp", "co-ssh-"));
+
+/** Where ssh will serve SOCKS. On Windows, it has no Unix sockets. */
+export async function chooseEndpoint(dir: string): Promise<Destination> {
+  const host = "127.0.0.1";
+  if (!IS_WINDOWS) return { host, port: 0, socket: join(dir, "socks") };
+  const server = createServer();
+  await once(server.listen(0, host), "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return { host, port };
+}
+
+const controlPath = (socket: string): string => `${socket}.c`;
+
+/** Overrides what in a configuration for terminals would detach ssh, run commands or open ports. */
+export function tunnelArguments(target: SshTarget, config: SshConfig, { host, port, socket }: Destination): string[] {
+  const options = ["ControlPersist=no", "PermitLocalCommand=no", "Tunnel=no", "ExitOnForwardFailure=no"];
+  // Only if set, since older versions reject these keywords.
+  if (config.get("forkafterauthentication") === "yes") options.push("ForkAfterAuthentication=no");
+  if (config.has("remotecommand")) options.push("RemoteCommand=none");
+  if (config.get("stricthostkeychecking") === "false") options.push("StrictHostKeyChecking=accept-new");
+  if (config.get("serveraliveinterval") === "0") options.push("ServerAliveInterval=10");
+  // ClearAllForwardings would also clear ours, so `addForwarding` adds it after the login.
+  if (socket) options.push("ClearAllForwardings=yes", "ControlMaster=yes", `ControlPath=${controlPath(socket)}`);
+  else options.push("ControlPath=none", `DynamicForward=${host}:${port}`);
+  if (IS_WINDOWS) options.push("KbdInteractiveAuthentication=no");
+  // Unlike LogLevel, -v also applies to jump hosts, whose warnings a quiet configuration would hide.
+  return ["-v", "-N", "-T", "-a", "-x", ...options.map((option) => `-o${option}`), ...targetArguments(target)];
+}
+
+/**
+ * On Windows a prompt passes through cmd.exe, so a server must not choose its text. Keyboard-interactive logins are
+ * therefore off, but that option does not reach jump hosts.
+ */
+export const canPrompt = (config: SshConfig): boolean =>
+  !IS_WINDOWS || !(config.has("proxyjump") || config.has("proxycommand"));
+
+/** Accepts connections once ssh has logged in. */
+export const loginIndicator = (endpoint: Destination): Destination =>
+  endpoint.socket ? { ...endpoint, socket: controlPath(endpoint.socket) } : endpoint;
+
+export async function addForwarding({ socket }: Destination, signal: AbortSignal): Promise<void> {
+  if (socket)
+    await runSsh(["-F", "/dev/null", "-S", controlPath(socket), "-O", "forward", "-D", socket, "unused"], signal);
+}

@@ -1,0 +1,50 @@
+import { once } from "node:events";
+import { CancellationTokenSource, l10n, ProgressLocation, window } from "vscode";
+import type { SshQuestion } from "../../connections/dialer/route";
+import { shown } from "../../core/bytes";
+
+let previous: Promise<unknown> = Promise.resolve();
+
+/** Asks one question at a time: a second input box would dismiss the first. */
+export function askSsh(question: SshQuestion, signal: AbortSignal): Promise<string | undefined> {
+  const answer = previous.then(() => (signal.aborted ? undefined : PROMPTS[question.kind](question, signal)));
+  previous = answer.catch(() => {});
+  return answer;
+}
+
+const PROMPTS = { secret: askSecret, confirmation: confirm, notice: notify };
+
+const titleOf = ({ destination }: SshQuestion): string => l10n.t("SSH login to {0}", destination);
+
+const linesOf = (prompt: string): string[] => prompt.split(/\r?\n/).map((line) => shown(line));
+
+/** Input boxes and notifications would turn a server's `[text](command:…)` into a link. */
+const plainLine = (prompt: string): string => linesOf(prompt).join(" ").replaceAll("](", "] (");
+
+async function askSecret(question: SshQuestion, signal: AbortSignal): Promise<string | undefined> {
+  const source = new CancellationTokenSource();
+  signal.addEventListener("abort", () => source.cancel(), { once: true });
+  try {
+    const prompt = plainLine(question.prompt);
+    return await window.showInputBox(
+      { title: titleOf(question), prompt, password: true, ignoreFocusOut: true },
+      source.token,
+    );
+  } finally {
+    source.dispose();
+  }
+}
+
+async function confirm(question: SshQuestion): Promise<string | undefined> {
+  const detail = linesOf(question.prompt.replace(/ \(yes\/no[^)]*\)/, "")).join("\n");
+  const choice = await window.showWarningMessage(titleOf(question), { modal: true, detail }, l10n.t("Continue"));
+  return choice && "yes";
+}
+
+async function notify(question: SshQuestion, signal: AbortSignal): Promise<undefined> {
+  const withdrawn = once(signal, "abort");
+  const title = `${titleOf(question)}: ${plainLine(question.prompt)}`;
+  await window.withProgress({ location: ProgressLocation.Notification, title, cancellable: true }, (_, token) =>
+    Promise.race([withdrawn, new Promise((resolve) => token.onCancellationRequested(resolve))]),
+  );
+}
