@@ -2,6 +2,7 @@ import { type ExtensionContext, env, type LogOutputChannel, window } from "vscod
 import { type SessionHost, SessionPool } from "../connections/session-pool";
 import { shown } from "../core/bytes";
 import { systems } from "../systems/index";
+import { loadKerberos } from "./access/kerberos-module";
 import { RuledDecoder } from "./decoding/ruled-decoder";
 import { WorkspaceSchemas } from "./decoding/workspace-schemas";
 import { DecodedDocuments } from "./documents/decoded-documents";
@@ -46,6 +47,7 @@ export function createServices(context: ExtensionContext): Services {
     log: (line) => log.info(line.split("\n").map(shown).join("\n")),
     askSsh: async (question, signal) => (await loadEditorAccess()).askSsh(question, signal),
     editorProxy: async (url) => (await loadEditorAccess()).editorProxy(url),
+    loadKerberos: () => loadKerberos(env.appRoot),
     assertAllowed: (connection) => consent.assertAllowed(connection),
     decoder: (profile, registry) => new RuledDecoder(() => profiles.rulesOf(profile), schemas, registry),
   };

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { CancellationTokenSource, l10n, ProgressLocation, window } from "vscode";
 import type { SshQuestion } from "../../connections/dialer/route";
 import { shown } from "../../core/bytes";
+import { escapeMarkup } from "../escape-markup";
 
 let previous: Promise<unknown> = Promise.resolve();
 
@@ -16,10 +17,9 @@ const PROMPTS = { secret: askSecret, confirmation: confirm, notice: notify };
 
 const titleOf = ({ destination }: SshQuestion): string => l10n.t("SSH login to {0}", destination);
 
-const linesOf = (prompt: string): string[] => prompt.split(/\r?\n/).map((line) => shown(line));
+const linesOf = (prompt: string): string[] => prompt.split(/\r?\n/).map((line) => escapeMarkup(shown(line)));
 
-/** Input boxes and notifications would turn a server's `[text](command:…)` into a link. */
-const plainLine = (prompt: string): string => linesOf(prompt).join(" ").replaceAll("](", "] (");
+const plainLine = (prompt: string): string => linesOf(prompt).join(" ");
 
 async function askSecret(question: SshQuestion, signal: AbortSignal): Promise<string | undefined> {
   const source = new CancellationTokenSource();

@@ -21,9 +21,6 @@ export const IS_WINDOWS = process.platform === "win32";
 /** Not the workspace: Windows looks for a program in the working directory first. */
 export const workingDirectory = (): string | undefined => (IS_WINDOWS ? homedir() : undefined);
 
-const runSsh = (args: readonly string[], signal: AbortSignal) =>
-  promisify(execFile)("ssh", args, { signal, cwd: workingDirectory(), windowsHide: true });
-
 const targetArguments = ({ destination, config }: SshTarget) => [
   ...(config ? ["-F", expandHome(config)] : []),
   "--",
@@ -31,7 +28,8 @@ const targetArguments = ({ destination, config }: SshTarget) => [
 ];
 
 export async function readConfig(target: SshTarget, signal: AbortSignal): Promise<SshConfig> {
-  const { stdout } = await runSsh(["-G", "-T", ...targetArguments(target)], signal);
+  const options = { signal, cwd: workingDirectory(), windowsHide: true };
+  const { stdout } = await promisify(execFile)("ssh", ["-GT", ...targetArguments(target)], options);
   return new Map([...stdout.matchAll(/^(\w+) (.*)$/gm)].map(([, keyword = "", value = ""]) => [keyword, value]));
 }
 
@@ -50,22 +48,40 @@ export async function chooseEndpoint(dir: string): Promise<Destination> {
   return { host, port };
 }
 
-const controlPath = (socket: string): string => `${socket}.c`;
+export interface SshCommand {
+  readonly args: readonly string[];
+  /** accepts connections once the command is ready */
+  readonly listener: Destination;
+}
 
-/** Overrides what in a configuration for terminals would detach ssh, run commands or open ports. */
-export function tunnelArguments(target: SshTarget, config: SshConfig, { host, port, socket }: Destination): string[] {
+/** The commands to start, in order. Unlike LogLevel, -v also applies to jump hosts, whose warnings must not be hidden. */
+export function tunnelCommands(target: SshTarget, config: SshConfig, endpoint: Destination): readonly SshCommand[] {
+  const { host, port, socket } = endpoint;
+  const login = (...args: string[]) => ["-vNTax", ...overrides(config), ...args, ...targetArguments(target)];
+  const hasForwardings = ["localforward", "remoteforward", "dynamicforward"].some((keyword) => config.has(keyword));
+  if (!socket || !(hasForwardings || config.get("clearallforwardings") === "yes")) {
+    const args = login("-oControlPath=none", "-oClearAllForwardings=no", "-D", socket ?? `${host}:${port}`);
+    return [{ args, listener: endpoint }];
+  }
+  // The configured forwardings would take the ports of the user's terminal. ClearAllForwardings clears ours as well, and
+  // `-O forward` refuses SOCKS on a Unix socket, so a second ssh serves it over the login of the first.
+  const control = `${socket}.c`;
+  return [
+    { args: login("-oClearAllForwardings=yes", "-M", "-S", control), listener: { ...endpoint, socket: control } },
+    { args: ["-vN", "-F", "/dev/null", "-S", control, "-O", "proxy", "-D", socket, "unused"], listener: endpoint },
+  ];
+}
+
+/** Overrides what in a configuration for terminals would detach ssh, run commands or accept any host key. */
+function overrides(config: SshConfig): string[] {
   const options = ["ControlPersist=no", "PermitLocalCommand=no", "Tunnel=no", "ExitOnForwardFailure=no"];
   // Only if set, since older versions reject these keywords.
   if (config.get("forkafterauthentication") === "yes") options.push("ForkAfterAuthentication=no");
   if (config.has("remotecommand")) options.push("RemoteCommand=none");
   if (config.get("stricthostkeychecking") === "false") options.push("StrictHostKeyChecking=accept-new");
   if (config.get("serveraliveinterval") === "0") options.push("ServerAliveInterval=10");
-  // ClearAllForwardings would also clear ours, so `addForwarding` adds it after the login.
-  if (socket) options.push("ClearAllForwardings=yes", "ControlMaster=yes", `ControlPath=${controlPath(socket)}`);
-  else options.push("ControlPath=none", `DynamicForward=${host}:${port}`);
   if (IS_WINDOWS) options.push("KbdInteractiveAuthentication=no");
-  // Unlike LogLevel, -v also applies to jump hosts, whose warnings a quiet configuration would hide.
-  return ["-v", "-N", "-T", "-a", "-x", ...options.map((option) => `-o${option}`), ...targetArguments(target)];
+  return options.map((option) => `-o${option}`);
 }
 
 /**
@@ -74,12 +90,3 @@ export function tunnelArguments(target: SshTarget, config: SshConfig, { host, po
  */
 export const canPrompt = (config: SshConfig): boolean =>
   !IS_WINDOWS || !(config.has("proxyjump") || config.has("proxycommand"));
-
-/** Accepts connections once ssh has logged in. */
-export const loginIndicator = (endpoint: Destination): Destination =>
-  endpoint.socket ? { ...endpoint, socket: controlPath(endpoint.socket) } : endpoint;
-
-export async function addForwarding({ socket }: Destination, signal: AbortSignal): Promise<void> {
-  if (socket)
-    await runSsh(["-F", "/dev/null", "-S", controlPath(socket), "-O", "forward", "-D", socket, "unused"], signal);
-}

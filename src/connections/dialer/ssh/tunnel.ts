@@ -8,14 +8,12 @@ import type { RouteHost } from "../route";
 import { openSocket } from "../socket";
 import { type Question, serveAskpass } from "./askpass";
 import {
-  addForwarding,
   canPrompt,
   chooseEndpoint,
   createPrivateDirectory,
-  loginIndicator,
   readConfig,
   type SshTarget,
-  tunnelArguments,
+  tunnelCommands,
 } from "./command";
 import { exited, hostKeyChanged, loginCanceled, loginTimedOut, notStarted, sshName, tunnelLost } from "./failures";
 import { SshLog } from "./ssh-log";
@@ -81,10 +79,8 @@ export class Tunnel {
   }
 
   private async start(): Promise<Destination> {
-    const {
-      target,
-      closing: { signal },
-    } = this;
+    const { target } = this;
+    const { signal } = this.closing;
     this.resetDeadline();
     const config = await readConfig(target, signal);
     const dir = await createPrivateDirectory();
@@ -92,14 +88,15 @@ export class Tunnel {
     try {
       const endpoint = await chooseEndpoint(dir);
       const env = canPrompt(config) ? await serveAskpass(dir, this.ask, signal) : { SSH_ASKPASS_REQUIRE: "never" };
-      void superviseSsh({ dir, env, args: tunnelArguments(target, config, endpoint), onLine: this.onLine }, signal)
-        .then(
-          () => this.close(exited(target, this.log.summary())),
-          (error) => this.close(notStarted(target, error)),
-        )
-        .then(removeDirectory);
-      await untilListening(loginIndicator(endpoint), signal);
-      await addForwarding(endpoint, signal);
+      for (const { args, listener } of tunnelCommands(target, config, endpoint)) {
+        void superviseSsh({ dir, env, args, onLine: this.onLine }, signal)
+          .then(
+            () => this.close(exited(target, this.log.summary())),
+            (error) => this.close(notStarted(target, error)),
+          )
+          .then(removeDirectory);
+        await untilListening(listener, signal);
+      }
       this.isReady = true;
       this.unattended = this.endpoint;
       this.resetDeadline();
