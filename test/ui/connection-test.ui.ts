@@ -1,6 +1,7 @@
 // @needs redis openssl
 
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { createServer as createSecureServer } from "node:tls";
 import { Authority } from "../../dev/servers/certificates";
@@ -47,7 +48,11 @@ describe("the test of a connection in the workbench", function () {
     const mute = createServer((socket) => void keep(socket).resume());
     const [tlsPort, mutePort, deadPort] = [await listen(secured), await listen(mute), await freePort()];
     const redis = (name: string, url: string) => ({ system: "redis", name, url });
+    const keyStore = authority.file("client.p12");
+    const files = ["-in", authority.file("localhost.crt"), "-inkey", authority.file("localhost.key")];
+    execFileSync("openssl", ["pkcs12", "-export", ...files, "-out", keyStore, "-passout", "pass:store-pw-71c"]);
     const connections = [
+      { ...redis("store", `rediss://localhost:${tlsPort}`), ca: authority.file("ca.crt"), keyStore },
       redis("plain", `redis://localhost:${servers().redis.port}`),
       redis("secured", `rediss://localhost:${tlsPort}`),
       redis("unsaid", `redis://localhost:${tlsPort}`),
@@ -119,6 +124,20 @@ describe("the test of a connection in the workbench", function () {
     await workbench.quickInput.asks("Test Connection: staging › secured");
     assert.match((await ended()).join("\n"), /TLS with[\s\S]*Login and protocol[\s\S]*Done/);
     await workbench.screenshot("connection-test-mended-light");
+    await workbench.quickInput.accept();
+    await workbench.quickInput.closed();
+  });
+
+  it("asks for the password of a key store, and connects with it", async () => {
+    await test("store");
+    assert.match((await ended()).join("\n"), /Certificate files[\s\S]*Change “Key store password”/);
+    await workbench.screenshot("connection-test-store-light");
+    await workbench.quickInput.accept();
+    await workbench.quickInput.asks("Edit Profile “staging”: Redis › Key store password");
+    await workbench.quickInput.answer("store-pw-71c");
+    await workbench.quickInput.asks("Test Connection: staging › store");
+    assert.match((await ended()).join("\n"), /Certificate files[\s\S]*Login and protocol[\s\S]*Done/);
+    await workbench.screenshot("connection-test-store-opened-light");
     await workbench.quickInput.accept();
     await workbench.quickInput.closed();
   });

@@ -66,8 +66,16 @@ function openPkcs12(bytes: Uint8Array, password: string): forge.pkcs12.Pkcs12Pfx
 const toDer = (value: forge.asn1.Asn1): Buffer => Buffer.from(asn1.toDer(value).getBytes(), "latin1");
 
 /** Forge decodes only RSA, and leaves the rest as ASN.1. */
-const certificateOf = (bag: forge.pkcs12.Bag): string =>
-  new X509Certificate(toDer(bag.cert ? pki.certificateToAsn1(bag.cert) : bag.asn1)).toString();
+function certificateOf(bag: forge.pkcs12.Bag): string {
+  if (!bag.cert) return new X509Certificate(toDer(bag.asn1)).toString();
+  const encoded = pki.certificateToAsn1(bag.cert);
+  // Forge encodes PSS parameters anew, but they must equal those in the signed part byte for byte.
+  const algorithm = childrenOf(bag.cert.tbsCertificate).find(({ type }) => type === asn1.Type.SEQUENCE);
+  if (algorithm) childrenOf(encoded)[1] = algorithm;
+  return new X509Certificate(toDer(encoded)).toString();
+}
+
+const childrenOf = ({ value }: forge.asn1.Asn1): forge.asn1.Asn1[] => (typeof value === "string" ? [] : value);
 
 function keyOf(bag: forge.pkcs12.Bag): string {
   if (bag.key) return pki.privateKeyToPem(bag.key);

@@ -34,7 +34,7 @@ export async function loadTls(tls: TlsSettings, secret: SessionContext["secret"]
   }
   const publicRoots = tls.ca !== undefined && !tls.trustsOnlyCa ? rootCertificates : [];
   const trust = {
-    ca: trusted.size ? [...publicRoots, ...trusted] : machineAuthorities(),
+    ca: [...(trusted.size && !tls.keepsMachineTrust ? publicRoots : machineAuthorities()), ...trusted],
     // In Java every entry of a trust store is an anchor, also an intermediate or the server's own certificate.
     allowPartialTrustChain: tls.trustStore !== undefined,
   };

@@ -34,7 +34,7 @@ export class TlsClient {
 
   private async loadCached(tls: TlsSettings): Promise<LoadedTls> {
     const files = filesOf(tls);
-    const key = JSON.stringify([files, tls.trustsOnlyCa]);
+    const key = JSON.stringify([files, tls.trustsOnlyCa, tls.keepsMachineTrust]);
     let version = "";
     for (const file of files) version += `${await versionOf(file)};`;
     const cached = this.cache.get(key);

@@ -36,6 +36,8 @@ export interface TlsSettings {
   readonly verifyHostname?: boolean;
   /** true: `ca` replaces the public authorities; absent: it adds to them */
   readonly trustsOnlyCa?: boolean;
+  /** true: `ca` and `trustStore` add to everything that is trusted without them */
+  readonly keepsMachineTrust?: boolean;
   /** what precedes the names of the fields `ca` and `trustStore` and of the password, such as `registry.` */
   readonly trustPrefix?: string;
   /** the same for `cert`, `key` and `keyStore` */

@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
+import { rootCertificates } from "node:tls";
+import { loadTls } from "../../../src/connections/tls/secure-context";
 import { systems } from "../../../src/systems/index";
-import { readTls } from "../../../src/systems/kit/tls";
+import { tlsOf } from "../../../src/systems/kit/connection/tls-fields";
 import { openSystem } from "../../support/session";
 import { securedAt } from "../../support/values";
 
@@ -21,10 +23,11 @@ describe("the PEM files of a connection", () => {
   after(() => rmSync(home, { recursive: true }));
 
   it("are read from where they stand, also below ~", async () => {
-    writeFileSync(join(home, "ca.pem"), "authority");
-    const read = await readTls({ ca: "~/ca.pem", cert: join(home, "ca.pem"), key: "" });
-    assert.deepEqual(Object.keys(read), ["rejectUnauthorized", "ca", "cert"]);
-    assert.equal(String(read.ca), "authority");
+    writeFileSync(join(home, "ca.pem"), rootCertificates[0] ?? "");
+    for (const ca of ["~/ca.pem", join(home, "ca.pem")]) {
+      const { authorities, client } = await loadTls(tlsOf({ ca, key: "" }), async () => undefined);
+      assert.deepEqual([authorities, client], [1, undefined]);
+    }
   });
 
   for (const system of systems.filter(({ fields }) => fields.some(({ name }) => name === "ca"))) {
