@@ -25,6 +25,8 @@ export interface CertificateFile {
 const MAX_FILE_MIB = 4;
 const MAX_FILE_BYTES = MAX_FILE_MIB * 2 ** 20;
 
+const CONVERT = text("Convert it with {0}.", "keytool -importkeystore -deststoretype PKCS12");
+
 export const filesOf = (tls: TlsSettings): readonly CertificateFile[] =>
   (["ca", "trustStore", "cert", "key", "keyStore"] as const).flatMap((name) => {
     const path = tls[name];
@@ -52,7 +54,7 @@ export async function readCertificateFile(
   const format = formatOf(bytes);
   if (format === "JCEKS") {
     const what = text("The file in the field “{0}” is a JCEKS store, which is not supported.", field);
-    throw invalid(field, what, text("Convert it with {0}.", "keytool -importkeystore -deststoretype PKCS12"));
+    throw invalid(field, what, CONVERT);
   }
   const isStore = format === "JKS" || format === "PKCS12";
   const wantsKeys = name === "key" || name === "keyStore";
@@ -66,6 +68,12 @@ export async function readCertificateFile(
   if ("problem" in result) {
     if (result.problem === "storePassword") throw wrongPassword(file, storeField, storePassword);
     if (result.problem === "keyPassword") throw wrongPassword(file, keyField, keyPassword);
+    if (result.problem === "keyType")
+      throw invalid(
+        field,
+        text("The file in the field “{0}” has a type of key that cannot be read from JKS.", field),
+        CONVERT,
+      );
     const what = text("The {0} file in the field “{1}” is damaged or of an unsupported kind.", format, field);
     throw invalid(field, what, formats, result.detail ? serverWords(result.detail) : undefined);
   }

@@ -14,6 +14,8 @@ export function parseStore(request: ParseRequest): ParseResult {
     return formatOf(request.bytes) === "JKS" ? readJks(request) : readPkcs12(request);
   } catch (error) {
     const detail = error instanceof Error ? error.message : String(error);
+    // jks-js takes every key that is not EC or DSA for RSA.
+    if (detail.includes("wrong with algorithm")) return { problem: "keyType" };
     return WRONG_PASSWORD.test(detail) ? { problem: "storePassword" } : { problem: "unreadable", detail };
   }
 }

@@ -77,9 +77,10 @@ describe("key and trust stores in a mutual handshake", () => {
     assert.equal(await login(store, { ...PASSWORDS, keyPassword: "key-pw-71c" }), "ec");
   });
 
-  it("reads an Ed25519 key from JKS", async () => {
+  it("reads an Ed25519 key from PKCS12, and says how to convert a JKS store with one", async () => {
     company.issue("ed", { key: "ed25519" });
-    assert.equal(await login(importKey("ed", "ed.jks", "JKS")), "ed");
+    await assert.rejects(login(importKey("ed", "ed.jks", "JKS")), { field: "keyStore", message: /Convert it/ });
+    assert.equal(await login(company.file("ed.p12")), "ed");
   });
 
   it("trusts a JKS store without its password, also as ca, but not a truncated one", async () => {
