@@ -19,6 +19,7 @@ const lazy = {
       .filter(([, file]) => existsSync(join(top, file))),
   ),
   access: "src/connections/access.ts",
+  "connection-strings": "src/systems/connection-strings.ts",
   "data-view": "src/vscode/data/data-view.ts",
   decode: "src/decoders/decode.ts",
   "open-table": "src/decoders/open-table.ts",
