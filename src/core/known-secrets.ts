@@ -113,9 +113,7 @@ function base64Of(secret: string): readonly string[] {
 
 /**
  * An invalid address as an error message repeats it. It may contain a user and a password, so everything
- * before the last `@` is left out.
+ * before the last `@` is left out, and so are options, such as the key in an Azure connection string.
  */
-export const withoutLogin = (input: string): string => {
-  const at = input.lastIndexOf("@");
-  return at < 0 ? input : `…${input.slice(at)}`;
-};
+export const withoutLogin = (input: string): string =>
+  /=.*@/s.test(input) ? "…" : input.replace(/^.*@/s, "…@").replace(/=.*/s, "=…");

@@ -14,7 +14,7 @@ export interface HostPort {
  * @param port the default
  */
 export function parseHostPort(input: string, port?: number): HostPort | undefined {
-  const match = /^(?:\[([\da-f:.]+(?:%[\w.-]+)?)\]|([^\s:/?#@[\]]+))(?::(\d{1,5}))?$/i.exec(input.trim());
+  const match = /^(?:\[([\da-f:.]+(?:%[\w.-]+)?)\]|([^\s:/?#@[\]=,;"']+))(?::(\d{1,5}))?$/i.exec(input.trim());
   const host = match?.[1] ?? match?.[2];
   const found = match?.[3] === undefined ? port : Number(match[3]);
   return host && found !== undefined && isPort(found) ? { host: host.toLowerCase(), port: found } : undefined;
