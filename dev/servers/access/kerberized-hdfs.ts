@@ -40,7 +40,8 @@ export async function startKerberizedHdfs(
   const second = { httpPort: await freePort(), rpcPort: await freePort() };
   const settings = hasStandby ? haSettings(dir, first, second) : {};
   const { server, ports } = await prepareHdfs({ libs: LIBS, dir, ...first, settings });
-  writeConfiguration(dir, ports, { ...settings, ...hdfsSettings(kdc) }, coreSettings(dir, kdc, cookieSeconds));
+  const core = { ...coreSettings(dir, kdc, cookieSeconds), "fs.defaultFS": hasStandby ? "hdfs://ha" : server.fs };
+  writeConfiguration(dir, ports, { ...settings, ...hdfsSettings(kdc) }, core);
   if (hasStandby) cpSync(join(dir, "name"), join(dir, "standby"), { recursive: true });
 
   const options = [...javaOptions("256m"), kdc.javaOption];
@@ -98,7 +99,6 @@ const hdfsSettings = ({ keytab }: Kdc): Record<string, string> => ({
 type NameNodePorts = Readonly<Record<"httpPort" | "rpcPort", number>>;
 
 const haSettings = (dir: string, first: NameNodePorts, second: NameNodePorts): Record<string, string> => ({
-  "fs.defaultFS": "hdfs://ha",
   "dfs.nameservices": "ha",
   "dfs.ha.namenodes.ha": "first,second",
   "dfs.ha.namenode.id": "first",

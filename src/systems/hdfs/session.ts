@@ -4,6 +4,7 @@ import { orNothing, orUnknown } from "../../core/failure";
 import { hostMapOf, textOf } from "../kit/fields";
 import { verified } from "../kit/verified-session";
 import { allowLooking, type Permit } from "./allowed";
+import { KerberosAuthenticator } from "./auth/kerberos";
 import { SimpleAuthenticator } from "./auth/simple";
 import { startCall } from "./client/call";
 import { Client } from "./client/client";
@@ -24,7 +25,10 @@ import { parseTarget, requireTarget } from "./tree/target";
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values, profile, name } = connection;
   const namenodes = new NameNodes(endpointsOf(values));
-  const authenticator = new SimpleAuthenticator(textOf(values.user), context);
+  const authenticator =
+    values.auth === "kerberos"
+      ? new KerberosAuthenticator(context)
+      : new SimpleAuthenticator(textOf(values.user), context);
   const transport = (permit: Permit) => new Transport(values, context, permit);
   const client = new Client(transport(allowLooking), namenodes, authenticator, hostMapOf(values.hostMap));
   const lister = new Lister(client);
