@@ -14,6 +14,7 @@ import { kafkaLag } from "./lag/source";
 import { chooseMechanism } from "./login/choose-mechanism";
 import { tokenServer } from "./login/fields";
 import { explainMissingLogin } from "./login/missing-login";
+import { checkStoredSecret } from "./login/required-secret";
 import { registryServers } from "./registry/address";
 import { registryOf } from "./registry/registry";
 import { KafkaSearch } from "./search/source";
@@ -23,6 +24,7 @@ import { Caches, runCalls } from "./tree/view";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values } = connection;
+  await checkStoredSecret(values, context);
   const closed = new AbortController();
   const options: ClusterOptions = {
     bootstrap: brokers.of(values),
@@ -55,7 +57,10 @@ export async function openSession(connection: Connection, context: SessionContex
     readValue: (address, range, signal) => run(signal, (view) => readValue(view, requireTarget(address), range)),
     suggest: (way, typed, signal) => run(signal, (view) => suggestions(view, way, typed)),
     check: (signal) => run(signal, (view) => factsOf(view, { is: "root" })),
-    rights: (signal) => run(signal, (view) => clusterRights(view.cluster)),
+    async rights(signal) {
+      const rights = run(signal, (view) => clusterRights(view.cluster));
+      return (await Promise.all([rights, registry?.checkLogin(signal) ?? []])).flat();
+    },
     servers: (signal) =>
       run(signal, async (view) => [
         ...(await announcedServers(view.cluster, values)),

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from "kafkajs";
@@ -135,6 +135,37 @@ describe("a secured cluster", () => {
     await assert.rejects(opened({ brokers: [sasl] }), { code: "closed", message: /may require a login/ });
     await assert.rejects(opened({ brokers: [tls] }), { code: "tls", message: /uses TLS/ });
   });
+
+  it("names the mechanisms of a listener, or says that it has none", async () => {
+    const message = /offers OAUTHBEARER, PLAIN, SCRAM-SHA-256, SCRAM-SHA-512\./;
+    await assert.rejects(opened({ brokers: [sasl] }), { field: "sasl", message });
+    await assert.rejects(
+      opened({ ...login("plain"), brokers: tools.server.brokers }, { secrets: { password: PASSWORD } }),
+      {
+        field: "sasl",
+        message: /does not use a SASL login/,
+      },
+    );
+  });
+
+  for (const [mechanism, field, secret] of [
+    ["plain", "passwordCommand", PASSWORD],
+    ["scram-sha-512", "passwordCommand", "second"],
+    ["oauthbearer", "tokenCommand", token("alice", 86_400)],
+  ] as const) {
+    it(`runs ${field} at each login with ${mechanism}`, async () => {
+      const file = join(dir, "secret");
+      writeFileSync(file, secret);
+      await withSession({ ...login(mechanism), [field]: ["cat", file] }, {}, async (session) => {
+        // Fetch opens a second socket.
+        const read = () => document(session, "topics", "allowed", "0", "0");
+        writeFileSync(file, token("alice", -3_600));
+        await assert.rejects(read(), { code: "authentication", field });
+        writeFileSync(file, secret);
+        assert.equal((await read()).json.value, "seen");
+      });
+    });
+  }
 
   it("speaks TLS with the authority that is named, and refuses others", async () => {
     assert.equal(await seen({ brokers: [tls], ssl: true, ca }, {}), "seen");

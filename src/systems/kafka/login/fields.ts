@@ -82,13 +82,19 @@ const MECHANISM_OF_GROUP: Readonly<Record<string, string>> = {
   aws: "aws-msk-iam",
 };
 
+/** The secret that the login needs, if any. */
+export function secretFieldOf(values: Values) {
+  if (values.sasl === "oauthbearer") return textOf(values["oauth.tokenUrl"]) ? "oauth.clientSecret" : "token";
+  return PASSWORD_MECHANISMS.some((name) => name === values.sasl) ? "password" : undefined;
+}
+
 export function checkLogin(values: Values): FieldProblem {
   const { sasl, user } = values;
   if (textOf(user) && !textOf(sasl)) {
     const why = text("is missing: specify the SASL mechanism for “user”, for example {0}", "scram-sha-512");
     return { field: "sasl", why };
   }
-  if (PASSWORD_MECHANISMS.some((name) => name === sasl) && !textOf(user))
+  if (secretFieldOf(values) === "password" && !textOf(user))
     return { field: "user", why: text("is missing: this SASL mechanism needs a user") };
   for (const { name, type } of MECHANISM_FIELDS) {
     const needed = MECHANISM_OF_GROUP[name.replace(/\..*/, "")];

@@ -26,4 +26,4 @@ export const scram = (bits: 256 | 512, values: Values, context: SessionContext):
 const adviceFor = (values: Values): Mechanism["advice"] =>
   listOf(values.passwordCommand).length
     ? { fix: text("Check “user”, and that “passwordCommand” prints the current password."), field: "passwordCommand" }
-    : { field: "password" };
+    : undefined;

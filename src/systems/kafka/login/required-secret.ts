@@ -1,7 +1,9 @@
-import type { SessionContext } from "../../../core/contract/system";
+import type { SessionContext, Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { secretOf } from "../../../core/known-secrets";
 import { text } from "../../../core/text";
+import { listOf } from "../../kit/fields";
+import { secretFieldOf } from "./fields";
 
 const MISSING = {
   password: text("The login needs a password, and none is stored."),
@@ -14,4 +16,10 @@ export async function requiredSecret(context: SessionContext, field: keyof typeo
   if (secret) return secret;
   const fix = text("Enter it with “Edit Profile”.");
   throw new Failure({ code: "authentication", what: MISSING[field], fix, field });
+}
+
+/** Reports a missing secret before anything is dialed. Commands run only at a login. */
+export async function checkStoredSecret(values: Values, context: SessionContext): Promise<void> {
+  const field = secretFieldOf(values);
+  if (field && !listOf(values[`${field}Command`]).length) await requiredSecret(context, field);
 }

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { Authority } from "../../../../dev/servers/certificates";
 import { startKafka, stopKafka } from "../../../../dev/servers/kafka";
 import { freePort } from "../../../../dev/servers/process";
+import type { Values } from "../../../../src/core/contract/system";
 import { kafka } from "../../../../src/systems/kafka/system";
 import { fieldsOf, line, said, tested, told } from "../../../connections/connection-test/tested";
 
@@ -55,6 +56,18 @@ describe("the way to a real Kafka", () => {
     await stopKafka(dir);
     rmSync(dir, { recursive: true, force: true });
     authority?.remove();
+  });
+
+  it("follows the host map for a bootstrap broker, and accepts a server name", async () => {
+    const address = tls.replace("localhost", "127.0.0.1");
+    const variants: Values[] = [
+      { brokers: [plain], hostMap: { [plain]: address } },
+      { brokers: [address], serverName: "localhost" },
+    ];
+    for (const values of variants) {
+      const steps = await tested(kafka, { ...values, ssl: true, ca: authority.file("ca.crt") });
+      assert.deepEqual(steps.filter(({ state }) => state === "failed").map(line), []);
+    }
   });
 
   it("leads through TLS to the version and what the user may do", async () => {

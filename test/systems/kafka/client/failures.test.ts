@@ -5,7 +5,12 @@ import { Failure } from "../../../../src/core/failure";
 import { text } from "../../../../src/core/text";
 import { brokerAt, firstAnswer } from "../../../../src/systems/kafka/client/cluster";
 import { connectionFailure } from "../../../../src/systems/kafka/client/failures";
-import { FrameError, LoginError, SocketClosedError } from "../../../../src/systems/kafka/client/protocol/errors";
+import {
+  FrameError,
+  LoginError,
+  MechanismError,
+  SocketClosedError,
+} from "../../../../src/systems/kafka/client/protocol/errors";
 import { MalformedError } from "../../../../src/systems/kafka/client/protocol/schema";
 import { FramedSocket } from "../../../../src/systems/kafka/client/transport/framed-socket";
 import { RequestGuard } from "../../../../src/systems/kafka/client/transport/request-guard";
@@ -50,6 +55,14 @@ describe("what a fault of a connection means", () => {
     assert.equal(connectionFailure(new SocketClosedError(true), BROKER, answered).code, "closed");
     assert.equal(connectionFailure(new SocketClosedError(false), BROKER, { ...AT, ssl: true }).code, "tls");
     assert.equal(connectionFailure(new LoginError("no"), BROKER, { ...AT, sasl: true }).code, "authentication");
+  });
+
+  it("names Kerberos and MSK IAM where a listener offers them", () => {
+    const advice = (...offered: string[]) =>
+      connectionFailure(new MechanismError("PLAIN", offered), BROKER, AT).message;
+    assert.match(advice("GSSAPI"), /gssapi \(Kerberos\)/);
+    assert.match(advice("AWS_MSK_IAM", "OAUTHBEARER"), /oauthbearer, aws-msk-iam/);
+    assert.match(advice("NTLM"), /None of them is supported/);
   });
 
   it("names the broker as the cluster announces it, and the way to map it", () => {
