@@ -2,6 +2,7 @@ import { type ExtensionContext, env, type LogOutputChannel, window } from "vscod
 import { type SessionHost, SessionPool } from "../connections/session-pool";
 import { shown } from "../core/bytes";
 import { systems } from "../systems/index";
+import { interruptWith } from "./access/interruptions";
 import { loadKerberos } from "./access/kerberos-module";
 import { RuledDecoder } from "./decoding/ruled-decoder";
 import { WorkspaceSchemas } from "./decoding/workspace-schemas";
@@ -45,7 +46,7 @@ export function createServices(context: ExtensionContext): Services {
     secret: (system, connection, field) => secrets.get(system, connection, field),
     // The log is also a file that may be printed in a terminal: control characters from servers are made visible.
     log: (line) => log.info(line.split("\n").map(shown).join("\n")),
-    askSsh: async (question, signal) => (await loadEditorAccess()).askSsh(question, signal),
+    askSsh: async (question, signal) => interruptWith((await loadEditorAccess()).askSsh(question, signal)),
     editorProxy: async (url) => (await loadEditorAccess()).editorProxy(url),
     loadKerberos: () => loadKerberos(env.appRoot),
     assertAllowed: (connection) => consent.assertAllowed(connection),

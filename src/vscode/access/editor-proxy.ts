@@ -38,7 +38,7 @@ export async function editorProxy(target: string): Promise<EditorProxy | undefin
 }
 
 /** For localhost, VS Code wraps the given agent, and this one never opens a socket. */
-function unsentRequest(): ClientRequest & { readonly agent?: EditorAgent } {
+export function unsentRequest(): ClientRequest & { readonly agent?: EditorAgent } {
   const agent = Object.assign(new Agent(), { addRequest() {} });
   return request({ host: "localhost", agent }).on("error", () => {});
 }
