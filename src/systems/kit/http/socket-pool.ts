@@ -4,10 +4,13 @@ import type { Duplex } from "node:stream";
 
 const MAX_IDLE_SOCKETS = 4;
 
-interface DialOptions extends ClientRequestArgs {
+export interface Dialing {
+  readonly signal: AbortSignal;
   /** opens a socket for this request, with its signal */
   readonly dial: () => Promise<Socket>;
 }
+
+type DialOptions = ClientRequestArgs & Dialing;
 
 /** TLS is the dialer's job, so this agent also serves https. */
 class DialingAgent extends Agent {
@@ -31,11 +34,7 @@ export class SocketPool {
    * Creates a request once it is its turn, and passes it to `start`. VS Code patches `http.request` to replace the agent,
    * which would skip the route and keep-alive, but it leaves the constructor alone.
    */
-  async request<T>(
-    options: DialOptions & { readonly signal: AbortSignal },
-    reuse: boolean,
-    start: (request: ClientRequest) => Promise<T>,
-  ): Promise<T> {
+  async request<T>(options: DialOptions, reuse: boolean, start: (request: ClientRequest) => Promise<T>): Promise<T> {
     if (!reuse) return start(new ClientRequest({ ...options, agent: this.singleUse }));
     await this.acquire(options.signal);
     try {

@@ -8,7 +8,7 @@ import { formatHostPort, type HostPort } from "../fields";
 import { codeOf } from "../network-failure";
 import { addressToProxy, proxyFailure } from "./proxied-request";
 import { logRequest } from "./sent-requests";
-import { SocketPool } from "./socket-pool";
+import { type Dialing, SocketPool } from "./socket-pool";
 
 export interface HttpRequest {
   /** with `tls` for https */
@@ -52,7 +52,13 @@ export class HttpTransport {
     read: (response: IncomingMessage) => Promise<T>,
   ): Promise<T> {
     // Changes are sent only once, so they never get a socket that may be stale.
-    const response = await this.exchange(request, signal, request.method === "GET");
+    const reuse = request.method === "GET" && !this.closed.signal.aborted;
+    const closed = this.closed.signal.aborted ? undefined : this.closed.signal;
+    const response = await this.exchange(
+      request,
+      { signal, dial: () => this.dial(request.destination, signal, closed) },
+      reuse,
+    );
     try {
       return await read(response);
     } finally {
@@ -61,30 +67,29 @@ export class HttpTransport {
   }
 
   /** If the server has closed a reused socket, the request is sent once more on a new one. */
-  private async exchange(request: HttpRequest, signal: AbortSignal, reuse: boolean): Promise<IncomingMessage> {
+  private async exchange(request: HttpRequest, dialing: Dialing, reuse: boolean): Promise<IncomingMessage> {
     const { destination, method, target: path } = request;
     const { maxSockets = 4 } = this.options;
     const pool = getOrCreate(this.pools, poolKey(destination), () => new SocketPool(maxSockets));
-    const dial = () => this.dial(destination, signal);
-    return pool.request({ method, path, setHost: false, signal, dial }, reuse, async (outgoing) => {
+    return pool.request({ method, path, setHost: false, ...dialing }, reuse, async (outgoing) => {
       try {
         return await this.start(outgoing, request);
       } catch (error) {
         outgoing.destroy();
         const isStale = outgoing.reusedSocket && /^(ECONNRESET|EPIPE)$/.test(codeOf(error));
-        if (!isStale || signal.aborted) throw error;
-        return this.exchange(request, signal, false);
+        if (!isStale || dialing.signal.aborted) throw error;
+        return this.exchange(request, dialing, false);
       }
     });
   }
 
-  private async dial(destination: Destination, signal: AbortSignal): Promise<Socket> {
-    const either = AbortSignal.any([signal, this.closed.signal]);
+  private async dial(destination: Destination, signal: AbortSignal, closed?: AbortSignal): Promise<Socket> {
+    const either = closed ? AbortSignal.any([signal, closed]) : signal;
     try {
       either.throwIfAborted();
       return await this.context.dial({ ...destination, isHttp: true }, either);
     } catch (error) {
-      throw this.closed.signal.aborted ? hangUp() : error;
+      throw closed?.aborted ? hangUp() : error;
     }
   }
 
@@ -121,6 +126,7 @@ export class HttpTransport {
     });
   }
 
+  /** Ends pending dials and GET requests. Later ones work, but keep no socket: a decoder outlives its session. */
   close(): void {
     this.closed.abort();
     for (const pool of this.pools.values()) pool.close();
