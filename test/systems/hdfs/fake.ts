@@ -13,7 +13,14 @@ export interface Fake {
   close(): Promise<void>;
 }
 
-const ROOT = { pathSuffix: "", type: "DIRECTORY", owner: "o", group: "g", permission: "755", modificationTime: 1 };
+export const ROOT = {
+  pathSuffix: "",
+  type: "DIRECTORY",
+  owner: "o",
+  group: "g",
+  permission: "755",
+  modificationTime: 1,
+};
 const FILE = { ...ROOT, type: "FILE", length: 10, replication: 1, blockSize: 1024 };
 
 /**
@@ -75,3 +82,13 @@ export const batch = (names: readonly string[], remainingEntries: number) => ({
 export const listing = (names: readonly string[]) => ({
   FileStatuses: { FileStatus: names.map((pathSuffix) => ({ ...FILE, pathSuffix })) },
 });
+
+/** Serves every path as a file, and redirects reads to the URL that `dataNode` returns. */
+export const redirectingTo =
+  (dataNode: () => string): Handler =>
+  ({ url = "" }, response) => {
+    if (url.includes("_=")) sendBytes(response, "0123456789");
+    else if (url.includes("op=OPEN"))
+      response.writeHead(307, { location: `${dataNode()}/webhdfs/data/v1/webhdfs/v1/f?_=x` }).end();
+    else sendJson(response, { FileStatus: url.includes("/v1/?") ? ROOT : FILE });
+  };
