@@ -20,6 +20,7 @@ const lazy = {
   ),
   access: "src/connections/access.ts",
   "connection-strings": "src/systems/connection-strings.ts",
+  "editor-access": "src/vscode/access/editor-access.ts",
   "data-view": "src/vscode/data/data-view.ts",
   decode: "src/decoders/decode.ts",
   "open-table": "src/decoders/open-table.ts",
