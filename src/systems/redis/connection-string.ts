@@ -11,9 +11,9 @@ import {
 } from "../kit/connection-string/loose-url";
 import { Options } from "../kit/connection-string/options";
 import type { ConnectionSyntax } from "../kit/connection-string/syntax";
-import { SENTINEL_PORT } from "./client/servers";
 
 const PORT = 6379;
+const SENTINEL_PORT = 26379;
 const SCHEMES = /^(redis|valkey)s?([+-](sentinel|cluster|ssl|tls))?$|^sentinel$/;
 const TLS_SCHEMES = /^(rediss|valkeys)|(ssl|tls)$/;
 
