@@ -49,7 +49,8 @@ function webUrl({ scheme, path }: LooseUrl, host: Host): string {
 function fromCommandLine(input: string): ConnectionBuilder | undefined {
   const line = parseCommandLine(input, {
     name: /^(hdfs|hadoop|curl)$/,
-    switches: /^(-[^uXHo]|--(negotiate|insecure|location|silent))$/,
+    words: /^-(ls|du|cat|get|put|count|stat|tail|text|fs)$/,
+    switches: /^(-[^uXHo]|-\w{2,}|--(negotiate|insecure|location|silent))$/,
   });
   const target = line?.operands.find((operand) => /^(s?web)?hdfs:\/\/|^http.*\/webhdfs\/v1/.test(operand));
   const url = target === undefined ? undefined : parseLooseUrl(target);

@@ -1,11 +1,12 @@
 import { parseLines } from "dot-properties";
 import type { Option } from "../../kit/connection-string/loose-url";
 
-const KEY = String.raw`(?:[a-z][a-z\d_-]*(?:\.[\w-]+)+|acks|retries|debug) ?=`;
+/** Strimzi's `oauth.*` are options within the JAAS line. */
+const KEY = String.raw`(?!oauth\.)(?:[a-z][a-z\d_-]*(?:\.[\w-]+)+|acks|retries|debug) ?=`;
 
 /** Quoted values and properties that are commented out are matched only to be skipped. */
 const LINE_START = new RegExp(
-  String.raw`= ?(?:"(?:\\.|[^"\\])*"|'[^']*')|(?<!\S)# ?${KEY}|(?<!=)(\s)(?=#)|(\s)(?=${KEY})`,
+  String.raw`= ?(?:"(?:\\.|[^"\\])*"|'[^']*')|(?<!\S)# ?${KEY}|(?<! =)(\s)(?=#)|(\s)(?=${KEY})`,
   "g",
 );
 

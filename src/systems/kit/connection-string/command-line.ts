@@ -34,6 +34,11 @@ export function parseCommandLine(input: string, program: Program): CommandLine |
     }
     const isLong = arg.startsWith("--") || program.words?.test(arg);
     const [name, attached] = isLong ? splitOnce(arg, "=") : [arg.slice(0, 2), arg.slice(2) || undefined];
+    if (!isLong && attached && program.switches?.test(name) && /^[a-z]{1,4}$/i.test(attached)) {
+      // `-iku` is short for `-i -k -u`.
+      args.unshift(name, `-${attached}`);
+      continue;
+    }
     const isSecret = program.secrets?.test(name) ?? false;
     const hasValue = !program.switches?.test(name) && !(args[0] ?? "--").startsWith(isSecret ? "--" : "-");
     options.push([name, attached ?? (hasValue ? args.shift() : undefined) ?? (isSecret ? "" : "true")]);

@@ -1,7 +1,7 @@
 import { splitWords } from "../../../core/input/shell-words";
 
-/** `export X=`, `$env:X = `, `const x = `, `- X=`, `x.y: ` and `"x": ` */
-const ASSIGNMENT = /^(?:(?:export|set|env|const|let|var|-)\s+|\$env:)?["']?([a-z_][\w.-]*)(?:["']\s*:|\s*=|:\s)(.+)$/is;
+/** `export X=`, `$env:X = `, `const x = `, `x.y: ` and `"x": ` */
+const ASSIGNMENT = /^(?:(?:export|set|env|const|let|var)\s+|\$env:)?["']?([a-z_][\w.-]*)(?:["']\s*:|\s*=|:\s)(.+)$/is;
 
 /** Removes what was copied along with a value: a prompt, quotes, a comment, or the brackets of a list. */
 export function unquote(input: string): string {
@@ -13,9 +13,9 @@ export function unquote(input: string): string {
 
 /** Splits a line of a script or a configuration file into the name, if there is one, and the value. */
 export function unwrap(input: string): { readonly name: string; readonly value: string } {
-  const [, name = "", value = input] = ASSIGNMENT.exec(input.trim()) ?? ASSIGNMENT.exec(unquote(input)) ?? [];
-  const unquoted = unquote(value);
-  // In `"X=value"`, the closing quote belongs to the whole line.
-  if (name && /^["'][\w.-]+=/.test(input.trim()) && unquote(input) !== input.trim()) return unwrap(unquote(input));
-  return { name, value: unquoted };
+  const item = input.trim().replace(/^(?:-|[$>%]) +/, "");
+  // The quotes of `"x": "value"` do not enclose the line, unlike those of `"X=value"`.
+  const line = /^["'][\w.-]+["']/.test(item) ? item : unquote(item);
+  const [, name = "", value = line] = ASSIGNMENT.exec(line) ?? [];
+  return { name, value: unquote(value) };
 }

@@ -2,7 +2,7 @@ import { isVariable } from "../../../connections/url-login";
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import type { Field, Value, Values } from "../../../core/contract/system";
 import { joinWords, splitWords } from "../../../core/input/shell-words";
-import { type Text, text } from "../../../core/text";
+import { joinSentences, type Text, text } from "../../../core/text";
 import { applyFound, type DraftConnection, getValue, setValue } from "./draft";
 
 export const loadParsers = () => import("../../../systems/connection-strings");
@@ -47,6 +47,9 @@ export function readAnswer(connection: DraftConnection, field: Field, typed: str
   if (field.required) {
     const [found] = parsers.parseConnectionString(input, system);
     if (found) return { found };
+    // The check of a list would quote the invalid entry, which may be part of a password.
+    if (field.type === "list" && /[@=]|\s-/.test(input))
+      return { why: joinSentences(field.label, text("must look like {0}", field.placeholder ?? "")) };
   }
   const login = /^proxy$|\.url$/.test(field.name) ? parsers.splitUrlLogin(input) : undefined;
   if (!login) return readValue(field, input);

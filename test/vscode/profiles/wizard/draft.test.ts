@@ -45,6 +45,31 @@ describe("a profile in the wizard", () => {
     assert.deepEqual(rawOf(own).decode, decode);
   });
 
+  it("keeps all that it does not edit, and tests with the profile's route", () => {
+    const connections = [{ system: "redis", url, tls: true, password: `\${env:PATH}` }, { system: "pulsar" }];
+    const raw = { name: "p", access: "observe", ssh: "bastion", search: ["redis/0"], connections };
+    const own = draft(raw, "user");
+    assert.deepEqual(rawOf(own), raw);
+    const [connection] = own.connections;
+    assert.ok(connection);
+    assert.equal(checkConnection(connection, "user", own.kept).checked?.values.ssh, "bastion");
+  });
+
+  it("changes a field under its alias, and drops typed secrets with TLS or the route", () => {
+    const entry = { system: "kafka", brokers: ["a:1"], tls: true, ssh: "bastion" };
+    const [connection] = draft({ name: "p", connections: [entry] }, "user").connections;
+    assert.ok(connection);
+    for (const [field, value] of [
+      ["ssl", false],
+      ["ssh", undefined],
+    ] as const) {
+      connection.secrets = { password: "s" };
+      setValue(connection, field, value);
+      assert.deepEqual(connection.secrets, {});
+    }
+    assert.deepEqual(connection.values, { brokers: ["a:1"], tls: false });
+  });
+
   it("knows which connections were there before, by their names", () => {
     const connections = [
       { system: "redis", url },
