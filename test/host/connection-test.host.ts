@@ -2,8 +2,9 @@
 
 import assert from "node:assert/strict";
 import { createServer, type Socket } from "node:net";
-import { commands, env } from "vscode";
+import { commands } from "vscode";
 import { servers } from "../../dev/servers/shared";
+import { connectionReport } from "./connection-report";
 import { eventually } from "./profiles";
 
 const COMMAND = "clusterObserver.testConnection";
@@ -18,35 +19,7 @@ const row = (name: string, url: string) => ({
 describe("the test of a connection", () => {
   afterEach(() => commands.executeCommand("workbench.action.closeQuickOpen"));
 
-  /**
-   * Runs the test, takes "Copy Report", with `below` entries after it, and answers what was copied. Tests again, with more patience,
-   * where the list changed between the two key presses, so that another entry was taken.
-   */
-  async function report(url: string, below = 0): Promise<string> {
-    await env.clipboard.writeText("");
-    let patience = 0;
-    await eventually("the report", async () => {
-      patience += 200;
-      await takeLast(url, patience, below);
-      return (await env.clipboard.readText()) !== "";
-    });
-    return env.clipboard.readText();
-  }
-
-  async function takeLast(url: string, patience: number, below: number): Promise<void> {
-    let ended = false;
-    const test = commands.executeCommand(COMMAND, row("redis", url)).then(() => {
-      ended = true;
-    });
-    await new Promise((done) => setTimeout(done, patience));
-    await eventually("the end of the test", async () => {
-      await commands.executeCommand("quickInput.last");
-      for (let step = 0; step < below; step++) await commands.executeCommand("quickInput.previous");
-      await commands.executeCommand("workbench.action.acceptSelectedQuickOpenItem");
-      return ended;
-    });
-    await test;
-  }
+  const report = (url: string, below = 0) => connectionReport("redis", { url }, below);
 
   it("reports each step to a server that answers", async () => {
     const { port } = servers().redis;

@@ -90,6 +90,8 @@ const HUNG_UP: readonly FailureCode[] = [
 function loginFixes({ system, connection, missing }: TestedConnection, code: FailureCode): readonly FieldFix[] {
   if (code !== "authentication" && code !== "denied") return [];
   const { values } = connection;
+  // Kerberos takes the user from the ticket, and needs no secret.
+  if (values.auth === "kerberos" || values.sasl === "gssapi") return [];
   const rank = ({ field }: FieldFix): number => (code === "authentication" && missing?.has(field) ? 0 : 1);
   const isSetCommand = (name: string) => /^\w+Command$/.test(name) && values[name] !== undefined;
   return system.fields

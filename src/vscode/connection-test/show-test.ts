@@ -5,6 +5,7 @@ import type { SessionHost } from "../../connections/session-pool";
 import type { Connection, System } from "../../core/contract/system";
 import { hasCode, paragraph } from "../../core/failure";
 import { duration } from "../../core/text";
+import { onDidDismiss } from "../access/interruptions";
 import { localize } from "../localize";
 import { copy } from "../notifications";
 
@@ -59,7 +60,7 @@ class StepsBox implements Disposable {
         const next = box.selectedItems[0]?.next;
         if (next) resolve(next);
       });
-      box.onDidHide(() => {
+      onDidDismiss(box, () => {
         this.closing.abort();
         resolve({ do: "close" });
       });
