@@ -100,6 +100,6 @@ describe("a gateway with TLS in front of a real HDFS", () => {
     const missing = await failureOf({ url, ca: join(dir, "none.pem") });
     assert.equal(missing.code, "invalid");
     writeFileSync(join(dir, "odd.pem"), "nothing");
-    assert.equal((await failureOf({ url, ca: join(dir, "odd.pem") })).code, "tls");
+    await assert.rejects(opened({ url, ca: join(dir, "odd.pem") }), { code: "invalid", field: "ca" });
   });
 });
