@@ -13,12 +13,23 @@ export interface Endpoint extends WebAddress {
 
 /** Reads the url of a NameNode or a gateway, or says what is wrong with it. */
 export function parseEndpoint(url: string): Endpoint | Text {
-  const other = /^\s*(?:hdfs|webhdfs|swebhdfs):(?:\/\/(?:[^/?#]*@)?(\[[^\]/]*\]|[^:/?#]*))?/i.exec(url);
-  if (other)
-    return text("must be the HTTP address of the NameNode, such as {0}", `http://${other[1] || "localhost"}:9870`);
+  const suggestion = httpUrlFor(url);
+  if (suggestion) return text("must be the HTTP address of the NameNode, such as {0}", suggestion);
   const address = parseWebAddress(url, "http://localhost:9870");
   if (!isWebAddress(address)) return address;
-  return { ...address, prefix: address.prefix.replace(/\/webhdfs(\/v1)?$/, "") };
+  return { ...address, prefix: address.prefix.replace(OWN_PATH, "") };
+}
+
+/** The API or a page of the NameNode, as opposed to the path of a gateway. */
+const OWN_PATH = /\/(webhdfs(\/v1(\/.*)?)?|(dfshealth|explorer|index)\.(html|jsp))$/;
+
+/** The likely HTTP address for a URL of Hadoop's own clients. The port of hdfs:// is that of RPC. */
+function httpUrlFor(url: string): string | undefined {
+  const match = /^\s*(s?web)?hdfs:(?:\/\/(?:[^/?#]*@)?(\[[^\]/]*\]|[^:/?#]*)(?::(\d{1,5})\b)?)?/i.exec(url);
+  if (!match) return undefined;
+  const [, web, host, port] = match;
+  const [scheme, defaultPort] = web?.toLowerCase() === "sweb" ? ["https", 9871] : ["http", 9870];
+  return `${scheme}://${host || "localhost"}:${(web && port) || defaultPort}`;
 }
 
 /** The URLs of the NameNodes, or of the gateway, with the names of their fields: `url`, `standby[1]`. */
