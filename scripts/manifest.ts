@@ -23,6 +23,8 @@ import {
 /** Commands of the palette: id → icon. Their titles are `command.<id>` of package.nls.json. */
 const COMMANDS: Readonly<Record<string, string | undefined>> = {
   addProfile: "add",
+  addConnection: "add",
+  importConnections: "desktop-download",
   editProfile: "edit",
   removeProfile: "trash",
   testConnection: "debug-start",
@@ -176,6 +178,8 @@ function menus(): Entry {
       // Without a profile these two are the buttons of the welcome view.
       item("addProfile", `${inProfiles} && !${ID}.noProfiles`, "navigation@1"),
       item("lookOnLocalhost", `${inProfiles} && !${ID}.noProfiles`, "navigation@2"),
+      item("addConnection", inProfiles, "0_add@1"),
+      item("importConnections", inProfiles, "0_add@2"),
       item("showView", inProfiles, "0_view@1"),
       item("openProfilesSetting", inProfiles, "1_settings@1"),
       item("goToAddress", inProfiles, "2_go@1"),
@@ -196,6 +200,7 @@ function menus(): Entry {
     "view/item/context": [
       item("editProfile", profileRow, "inline@1"),
       item("editProfile", profileRow, "1_profile@1"),
+      item("addConnection", profileRow, "1_profile@2"),
       item("removeProfile", profileRow, "9_remove@1"),
       item("testConnection", profileConnection, "inline@1"),
       item("testConnection", profileConnection, "1_connection@1"),

@@ -1,8 +1,9 @@
 import { commands, l10n, type Uri, window } from "vscode";
 import type { Origin, Profile } from "../../connections/profile";
-import type { Connection, Field, Values } from "../../core/contract/system";
+import type { Connection } from "../../core/contract/system";
 import { text, verbatim } from "../../core/text";
 import { systemOf } from "../../systems/index";
+import { isRelevantSecret } from "../../systems/kit/connection/relevant-secrets";
 import { offerTest, testConnection } from "../connection-test/test-connection";
 import { profileOf } from "../documents/access";
 import { addressOfUri } from "../documents/uris";
@@ -11,6 +12,7 @@ import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirm, inform } from "../notifications";
 import { lookOnLocalhost } from "../profiles/localhost";
+import { addConnection } from "../profiles/wizard/add-connection";
 import { emptyDraft } from "../profiles/wizard/draft";
 import { ProfileWizard, wizardFor } from "../profiles/wizard/profile-wizard";
 import type { SentView } from "../sent-view";
@@ -42,6 +44,9 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
   };
   return {
     addProfile: async () => void (await new ProfileWizard(services, emptyDraft()).run()),
+    addConnection: (target?: Target) =>
+      addConnection(services, target?.type === "profile" ? target.profile.id : undefined),
+    importConnections: async () => (await import("../profiles/import/import-connections")).importConnections(services),
     editProfile: onProfile(async (profile) => void (await wizardFor(services, profile.id)?.run())),
     fillIn: async (document: Uri, field: string) => {
       const { profile, connection } = addressOfUri(document);
@@ -70,7 +75,7 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
     disconnect: onConnection((connection) => pool.close(connection)),
     setPassword: onConnection(async (connection) => {
       const system = systemOf(connection.system);
-      for (const field of system?.fields.filter((field) => isWanted(field, connection.values)) ?? []) {
+      for (const field of system?.fields.filter((field) => isRelevantSecret(field, connection.values)) ?? []) {
         const secret = await window.showInputBox({
           title: `${connection.profile.name} › ${connection.name}: ${localize(field.label)}`,
           prompt: l10n.t(
@@ -93,12 +98,6 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
     },
     showLog: () => services.log.show(),
   };
-}
-
-/** Whether to ask for a password such as `registry.password`: only if the profile has other fields of that group. */
-function isWanted({ name, type }: Field, values: Values): boolean {
-  const group = name.slice(0, name.indexOf(".") + 1);
-  return type === "secret" && Object.keys(values).some((other) => other.startsWith(group));
 }
 
 /** Changes the access of a profile from “observe” to “edit” after a confirmation. */

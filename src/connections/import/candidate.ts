@@ -1,0 +1,111 @@
+import { dirname } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import type { FoundConnection } from "../../core/contract/found-connection";
+import type { Connection, Field, System, Value, Values } from "../../core/contract/system";
+import { type Text, text } from "../../core/text";
+import { ROUTE_FIELDS } from "../../systems/kit/connection/route-fields";
+import { type Environment, nested } from "../profile";
+import { checkProfiles } from "../profile-check";
+import { absolutePath } from "./build-connection";
+import { type Source, skipped } from "./context";
+import { isReference, stringsOf, variablesIn } from "./references";
+
+/** A valid connection that the user can pick. */
+export interface Candidate extends Omit<FoundConnection, "system"> {
+  readonly system: System;
+  readonly sources: readonly Source[];
+  /** with defaults and the values of variables: for comparing, never for showing */
+  readonly resolved: Values;
+}
+
+/** What a config provider, a template engine, Maven, Jasypt or Spring Cloud Config would replace. */
+const UNRESOLVED = /\$\{(?!env:\w+\})[^{}]*\}|\{\{[^{}]*\}\}|^@[\w.-]+@$|^ENC\(|^\{cipher\}|^<[\w -]+>$/;
+const MAX_VALUE_LENGTH = 2_000;
+
+/** Drops what somebody else's file must not set, and checks the rest. Throws a failure if it is not usable. */
+export function candidateOf(found: FoundConnection, system: System, source: Source, env: Environment): Candidate {
+  const values: Record<string, Value> = {};
+  const secrets: Record<string, string> = {};
+  const ignored = [...found.ignored];
+  const notes = [...found.notes];
+  for (const [name, value] of Object.entries({ ...found.values, ...found.secrets })) {
+    const field = system.fields.find((one) => one.name === name || one.alias === name);
+    const unset = variablesIn(value).find((variable) => /^\w+$/.test(variable) && env[variable] === undefined);
+    const isUnresolved = stringsOf(value).some((part) => UNRESOLVED.test(part));
+    if (!field && name === "tls") values.tls = value;
+    else if (!field || !isImportable(field)) ignored.push(name);
+    else if (unset || isUnresolved || isPartialSecret(field, value)) {
+      const missing = unset
+        ? text("Missing: {0} (the variable {1} is not set).", field.label, unset)
+        : text("Missing: {0} (encrypted or a placeholder).", field.label);
+      if (field.required) throw skipped(missing);
+      notes.push(missing);
+    } else if (field.type === "secret" && !isReference(String(value))) secrets[field.name] = String(value);
+    else if (stringsOf(value).some((part) => part.length > MAX_VALUE_LENGTH || part.includes("\n")))
+      throw skipped(text("The value of “{0}” is invalid.", name));
+    else values[field.name] = field.type === "file" ? absolutePath(dirname(source.file), String(value)) : value;
+  }
+  const resolved = resolve(system, values, env, notes.slice(found.notes.length));
+  return { system, values, secrets, ignored: unique(ignored), notes: unique(notes), sources: [source], resolved };
+}
+
+const isImportable = ({ name, userOnly }: Field): boolean =>
+  !userOnly && !ROUTE_FIELDS.some((route) => route.name === name);
+
+/** The settings can name a variable that holds a secret, but not one that holds a part of it. */
+const isPartialSecret = ({ type }: Field, value: Value): boolean =>
+  type === "secret" && variablesIn(value).length > 0 && !isReference(String(value));
+
+/** @param missing what was dropped, which explains a failed check better than the check does */
+function resolve(system: System, values: Values, env: Environment, missing: readonly Text[]): Values {
+  const value = [{ name: "import", connections: [{ system: system.id, ...nested(values) }] }];
+  const { profiles, problems } = checkProfiles([{ origin: "user", value }], [system], env);
+  const [problem] = problems;
+  if (!problem) return profiles[0]?.connections[0]?.values ?? values;
+  const field = problem.field.replace("connections[0].", "");
+  // The reason may quote the value of a variable.
+  const isPrivate = Object.values(values).some((part) => variablesIn(part).length);
+  throw skipped(
+    missing[0] ?? (isPrivate ? text("The value of “{0}” is invalid.", field) : text("{0} {1}", field, problem.why)),
+  );
+}
+
+/** Spellings of the same address compare as equal. */
+function identity(values: Values): string {
+  const normalize = (part: string) => part.replace(/\b127\.0\.0\.1\b/, "localhost").replace(/\/0?$/, "");
+  const entries = Object.entries(values).map(([name, value]) => [name, stringsOf(value).map(normalize).sort()]);
+  return JSON.stringify(entries.sort());
+}
+
+/** Whether a connection already has all that the candidate would set. */
+export function isSameAs({ system, resolved }: Candidate, connection: Connection): boolean {
+  const shared = Object.entries(connection.values).filter(([name]) => name in resolved);
+  return connection.system === system.id && identity(resolved) === identity(Object.fromEntries(shared));
+}
+
+/** Merges candidates with the same fields, unless their secrets differ. */
+export function mergeDuplicates(candidates: readonly Candidate[]): readonly Candidate[] {
+  const groups = new Map<string, Candidate[]>();
+  for (const next of candidates) {
+    const key = next.system.id + identity(next.values);
+    const group = groups.get(key) ?? [];
+    groups.set(key, group);
+    const same = group.find(({ secrets }) =>
+      isDeepStrictEqual({ ...secrets, ...next.secrets }, { ...next.secrets, ...secrets }),
+    );
+    if (!same) group.push(next);
+    else
+      group[group.indexOf(same)] = {
+        ...same,
+        secrets: { ...same.secrets, ...next.secrets },
+        sources: unique([...same.sources, ...next.sources]),
+        ignored: unique([...same.ignored, ...next.ignored]),
+        notes: unique([...same.notes, ...next.notes]),
+      };
+  }
+  return [...groups.values()].flat();
+}
+
+export const unique = <T>(items: readonly T[]): T[] => [
+  ...new Map(items.map((item) => [JSON.stringify(item), item])).values(),
+];

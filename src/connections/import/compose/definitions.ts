@@ -1,0 +1,74 @@
+import { dirname, resolve } from "node:path";
+import { type Document, isNode, isScalar, visit } from "yaml";
+import { isRecord } from "../../../core/is-record";
+import { text } from "../../../core/text";
+import { type ImportContext, skipped } from "../context";
+import { parseYaml } from "../yaml-documents";
+
+export type Definition = Readonly<Record<string, unknown>>;
+
+/** Marks a key whose value replaces the inherited one. */
+const REPLACE = "!";
+const MAX_EXTENDS = 10;
+
+export const recordOf = (value: unknown): Definition => (isRecord(value) ? value : {});
+export const itemsOf = (value: unknown): readonly unknown[] => [value ?? []].flat();
+
+/** The services of a file, by name. */
+export const loadDefinitions = async (file: string, context: ImportContext): Promise<Definition> =>
+  (await context.load(file, parseServices)) ?? {};
+
+function parseServices(content: string): Definition {
+  const documents = parseYaml(content, markReplacements).map(recordOf);
+  // The first version of the format has its services at the top.
+  return Object.assign({}, ...documents.map((document) => recordOf(document.services ?? document)));
+}
+
+function markReplacements(document: Document): void {
+  visit(document, {
+    Pair(_, pair) {
+      const tag = isNode(pair.value) ? pair.value.tag : undefined;
+      if (!isScalar(pair.key) || (tag !== "!reset" && tag !== "!override")) return;
+      pair.key.value = `${REPLACE}${pair.key.value}`;
+      if (tag === "!reset") pair.value = null;
+    },
+  });
+}
+
+/** Merges by the rules of Compose: mappings by key, ports and files added up, and other values replaced. */
+export function merge(base: Definition, override: Definition): Definition {
+  const merged = new Map(Object.entries(base));
+  for (const [key, value] of Object.entries(override)) {
+    const inherited = merged.get(key);
+    if (key.startsWith(REPLACE) && value === null) merged.delete(key.slice(REPLACE.length));
+    else if (key.startsWith(REPLACE)) merged.set(key.slice(REPLACE.length), value);
+    else if (key === "environment") merged.set(key, merge(environmentOf(inherited), environmentOf(value)));
+    else if (key === "ports" || key === "env_file") merged.set(key, [...itemsOf(inherited), ...itemsOf(value)]);
+    else merged.set(key, isRecord(value) && isRecord(inherited) ? merge(inherited, value) : value);
+  }
+  return Object.fromEntries(merged);
+}
+
+/** A variable without a value is null. */
+export function environmentOf(value: unknown): Definition {
+  if (!Array.isArray(value)) return recordOf(value);
+  const entries = value.map((entry) => (typeof entry === "string" ? entry.split("=") : []));
+  return Object.fromEntries(entries.map(([name, ...rest]) => [name, rest.length ? rest.join("=") : null]));
+}
+
+/** A service merged into those that it extends. */
+export async function withExtends(
+  name: string,
+  { file, definitions }: { readonly file: string; readonly definitions: Definition },
+  context: ImportContext,
+  depth = 0,
+): Promise<Definition> {
+  if (!(name in definitions) || depth > MAX_EXTENDS)
+    throw skipped(text("The service that it extends cannot be resolved."));
+  const own = recordOf(definitions[name]);
+  if (!own.extends) return merge({}, own);
+  const target = isRecord(own.extends) ? own.extends : { service: own.extends };
+  const from = typeof target.file === "string" ? resolve(dirname(file), target.file) : file;
+  const source = { file: from, definitions: from === file ? definitions : await loadDefinitions(from, context) };
+  return merge(await withExtends(String(target.service), source, context, depth + 1), own);
+}

@@ -1,0 +1,109 @@
+import type { FoundConnection } from "../../../core/contract/found-connection";
+import { text } from "../../../core/text";
+import { connectionOf, PORTS, splitList } from "../build-connection";
+import { skipped } from "../context";
+import type { Service } from "./service";
+
+interface Listener {
+  readonly name: string;
+  readonly advertised: string;
+  readonly published: string;
+}
+
+const setting = (service: Service, name: string) => service.variable(`KAFKA_CFG_${name}`, `KAFKA_${name}`);
+
+/** Brokers with the same value belong to one cluster. */
+const clusterOf = (service: Service): string =>
+  setting(service, "ZOOKEEPER_CONNECT") ??
+  setting(service, "CONTROLLER_QUORUM_VOTERS")?.replace(/localhost|127\.0\.0\.1/, service.name) ??
+  setting(service, "CONTROLLER_QUORUM_BOOTSTRAP_SERVERS") ??
+  service.flag("--seeds")?.split(":")[0] ??
+  service.name;
+
+/** The connection to a broker's whole cluster. */
+export function kafkaCluster(service: Service, all: readonly Service[]): readonly FoundConnection[] {
+  const isClient = service.command.some((word) => /kafka-(topics|console)|^rpk$/.test(word));
+  if (setting(service, "PROCESS_ROLES") === "controller") return [];
+  const [own] = listenersOf(service);
+  if (!own && isClient) return [];
+  if (!own) throw skipped(text("No advertised listener is published at a fixed port of the host."));
+  const brokers = all.filter((other) => other.kind === "kafka" && clusterOf(other) === clusterOf(service));
+  const listeners = brokers.flatMap((broker) => listenersOf(broker).filter(({ name }) => name === own.name));
+  const protocols = splitList(setting(service, "LISTENER_SECURITY_PROTOCOL_MAP")?.toUpperCase());
+  const protocol = protocols.find((entry) => entry.startsWith(`${own.name}:`))?.split(":")[1] ?? own.name;
+  const { sasl, user, password } = protocol.startsWith("SASL") ? loginOf(service, own.name) : {};
+  const mapped = listeners.filter(needsMapping);
+  if (mapped.some(({ advertised }) => /[${]/.test(advertised)))
+    throw skipped(text("The {0} address is invalid or has an unresolved placeholder.", "kafka"));
+  const ssl = protocol.endsWith("SSL") || undefined;
+  const values = {
+    brokers: listeners.map(({ published }) => published),
+    hostMap: Object.fromEntries(mapped.map(({ advertised, published }) => [advertised, published])),
+    ssl,
+    sasl: user && sasl,
+    user,
+    "registry.url": registryOf(brokers, all),
+  };
+  const notes = [
+    ...(sasl && !user ? [text("The listener needs a SASL login ({0}) that is not in the file.", sasl)] : []),
+    ...(ssl ? [text("Certificates in the container are not imported.")] : []),
+  ];
+  return [connectionOf("kafka", { values, secrets: { password }, notes })];
+}
+
+const needsMapping = ({ advertised, published }: Listener): boolean =>
+  advertised.replace("127.0.0.1:", "localhost:") !== published.replace("127.0.0.1:", "localhost:");
+
+/** The listeners that can be reached from the host, first those that are meant for it. */
+function listenersOf(service: Service): readonly Listener[] {
+  const bound = setting(service, "LISTENERS") ?? service.flag("--kafka-addr");
+  const host = setting(service, "ADVERTISED_HOST_NAME") ?? "localhost";
+  const explicit = setting(service, "ADVERTISED_LISTENERS") ?? service.flag("--advertise-kafka-addr");
+  const advertised = explicit ?? bound ?? `${host}:${setting(service, "ADVERTISED_PORT") ?? PORTS.kafka}`;
+  const ports = new Map(parseListeners(bound ?? explicit).map(({ name, port }) => [name, port]));
+  const controllers = splitList(setting(service, "CONTROLLER_LISTENER_NAMES")?.toUpperCase() ?? "CONTROLLER");
+  const rank = (listener: Listener) =>
+    Number(needsMapping(listener)) + Number(!/^(localhost|127\.)/.test(listener.advertised));
+  return parseListeners(advertised)
+    .flatMap(({ name, host, port }) => {
+      const published = service.published(ports.get(name) ?? PORTS.kafka);
+      if (!published || controllers.includes(name)) return [];
+      return { name, published, advertised: `${host || service.hostname}:${port}` };
+    })
+    .sort((a, b) => rank(a) - rank(b));
+}
+
+const parseListeners = (list: string | undefined) =>
+  splitList(list).flatMap((entry) => {
+    const [, name = "PLAINTEXT", host, port] = /^(?:([\w-]+):\/\/)?(.*):(\d+|\$\{env:\w+\})$/.exec(entry) ?? [];
+    return port ? { name: name.toUpperCase(), host, port } : [];
+  });
+
+function loginOf(service: Service, listener: string): { sasl?: string; user?: string; password?: string } {
+  const prefix = `LISTENER_NAME_${listener}_`;
+  const enabled = setting(service, `${prefix}SASL_ENABLED_MECHANISMS`) ?? setting(service, "SASL_ENABLED_MECHANISMS");
+  const [mechanism = "PLAIN"] = splitList(enabled);
+  const jaas = setting(service, `${prefix}${mechanism.replaceAll("-", "___")}_SASL_JAAS_CONFIG`) ?? "";
+  const [, user, password] =
+    /\buser_([\w.-]+)="([^"]*)"/.exec(jaas) ?? /\busername="([^"]*)"[\s\\]+password="([^"]*)"/.exec(jaas) ?? [];
+  return {
+    sasl: mechanism.toLowerCase(),
+    user: user ?? splitList(setting(service, "CLIENT_USERS"))[0],
+    password: password ?? splitList(setting(service, "CLIENT_PASSWORDS"))[0],
+  };
+}
+
+function registryOf(brokers: readonly Service[], all: readonly Service[]): string | undefined {
+  const names = brokers.flatMap(({ name, hostname }) => [name, hostname]);
+  const servesBrokers = ({ kind, variable }: Service) => {
+    const store = variable("SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS", "SCHEMA_REGISTRY_KAFKA_BROKERS");
+    return kind === "registry" && (!store || parseListeners(store).some(({ host = "" }) => names.includes(host)));
+  };
+  const registry = all.find(servesBrokers) ?? brokers.find(({ image }) => image === "redpanda");
+  const listeners = registry?.variable("SCHEMA_REGISTRY_LISTENERS") ?? registry?.flag("--schema-registry-addr");
+  for (const { name, port } of parseListeners(listeners ?? ":8081")) {
+    const address = registry?.published(port);
+    if (address) return `${name === "HTTPS" ? "https" : "http"}://${address}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,24 @@
+import { isRecord } from "../../../core/is-record";
+
+/** `[address:]published:target[/protocol]`; a variable that is left has a colon of its own. */
+const SHORT_SYNTAX = /^(?:(.*):)?([\d-]+|\$\{env:\w+\}):(\d+(?:-\d+)?|\$\{env:\w+\})(?:\/(\w+))?$/;
+
+/** The host:port at which a container's TCP port is published. Undefined if it is not, or if Docker picks the port. */
+export function publishedAddress(entry: unknown, port: string, expand: (value: unknown) => string): string | undefined {
+  const [ip = "", published = "", target = "", protocol] = isRecord(entry)
+    ? [entry.host_ip, entry.published, entry.target, entry.protocol].map(expand)
+    : (SHORT_SYNTAX.exec(expand(entry).trim())?.slice(1) ?? []);
+  if (!published || (protocol && protocol.toLowerCase() !== "tcp")) return undefined;
+  if (published.startsWith("$")) return target === port ? `${hostOf(ip)}:${published}` : undefined;
+  const [first = 0, last = first] = target.split("-").map(Number);
+  const [start = 0, end = start] = published.split("-").map(Number);
+  const offset = Number(port) - first;
+  const isFixed = start > 0 && end - start === last - first;
+  return isFixed && offset >= 0 && Number(port) <= last ? `${hostOf(ip)}:${start + offset}` : undefined;
+}
+
+function hostOf(ip: string): string {
+  const bare = ip.replace(/^\[|\]$/g, "");
+  if (["", "0.0.0.0", "::"].includes(bare)) return "localhost";
+  return bare.includes(":") && !bare.startsWith("$") ? `[${bare}]` : bare;
+}

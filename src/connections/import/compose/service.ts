@@ -1,0 +1,110 @@
+import { resolve } from "node:path";
+import { text } from "../../../core/text";
+import { type ImportContext, type Properties, skipped } from "../context";
+import { loadVariables } from "../env-variables";
+import { expand, shellVariables } from "../placeholders";
+import { type Definition, environmentOf, itemsOf, recordOf } from "./definitions";
+import { publishedAddress } from "./ports";
+
+/** Whole names, so that kafka-ui, mongo-express and redis_exporter do not match. */
+const IMAGES = [
+  ["redis", /^((redis|valkey)(-stack|-stack-server|-cluster|-bundle)?|keydb|dragonfly)$/],
+  ["kafka", /^(kafka(-native)?|cp-(enterprise-)?kafka|cp-server|confluent-local|redpanda)$/],
+  ["registry", /^(cp-)?schema-registry$/],
+  ["mongodb", /^(mongo|mongodb(-(community|enterprise)-server|-atlas-local)?|percona-server-mongodb)$/],
+  ["rabbitmq", /^rabbitmq$/],
+  ["cassandra", /^(cassandra|scylla(db)?|dse-server)$/],
+  ["zookeeper", /^(cp-)?zookeeper$/],
+  ["memcached", /^memcached$/],
+  ["hadoop", /^(hadoop|hdfs)(-namenode|-datanode)?$/],
+] as const;
+
+export type Kind = (typeof IMAGES)[number][0];
+
+export interface Service {
+  readonly name: string;
+  readonly kind: Kind;
+  readonly image: string;
+  readonly hostname: string;
+  readonly command: readonly string[];
+  /** the first of these variables that is not empty */
+  variable(...names: readonly string[]): string | undefined;
+  /** the value of an option of the command */
+  flag(name: string): string | undefined;
+  /** the host:port at which a port of the container is reached from here */
+  published(port: string): string | undefined;
+}
+
+/** Undefined for an image that is none of our systems. */
+export async function loadService(
+  name: string,
+  definition: Definition,
+  { folder, dotenv }: { readonly folder: string; readonly dotenv: Properties },
+  context: ImportContext,
+): Promise<Service | undefined> {
+  const variables = shellVariables((variable) => dotenv.get(variable), context.env);
+  const interpolate = (value: unknown) => (typeof value === "string" ? expand(value, variables, true) : "");
+  const image =
+    interpolate(definition.image)
+      .replace(/\$\{env:\w+\}/g, "")
+      .split("/")
+      .at(-1)
+      ?.split(/[:@]/)[0] ?? "";
+  const kind = IMAGES.find(([, pattern]) => pattern.test(image))?.[0];
+  if (!kind) return undefined;
+  const environment = new Map<string, string>();
+  for (const entry of itemsOf(definition.env_file)) {
+    const file = resolve(folder, interpolate(recordOf(entry).path ?? entry));
+    for (const [key, value] of await loadVariables(file, context)) environment.set(key, value);
+  }
+  for (const [key, value] of Object.entries(environmentOf(definition.environment)))
+    environment.set(key, interpolate(value ?? `\${${key}}`));
+  const words = [definition.entrypoint, definition.command].flatMap((part) =>
+    Array.isArray(part) ? part.map(interpolate) : splitWords(interpolate(part)),
+  );
+  const extra = ["REDIS_ARGS", "REDIS_EXTRA_FLAGS", "VALKEY_EXTRA_FLAGS"].flatMap((key) =>
+    splitWords(environment.get(key)),
+  );
+  const command = [...withScripts(words, environment), ...extra];
+  return {
+    name,
+    kind,
+    image,
+    command,
+    hostname: interpolate(definition.hostname) || name,
+    variable: (...names) => names.map((key) => environment.get(key)).find(Boolean),
+    flag(flag) {
+      const index = command.findLastIndex((word) => word.split(/[= ]/)[0] === flag);
+      return command[index] === flag ? command[index + 1] : command[index]?.slice(flag.length + 1);
+    },
+    published: (port) =>
+      definition.network_mode === "host"
+        ? `localhost:${port}`
+        : itemsOf(definition.ports)
+            .map((entry) => publishedAddress(entry, port, interpolate))
+            .findLast(Boolean),
+  };
+}
+
+export function requirePublished(service: Service, port: string): string {
+  const address = service.published(port);
+  if (!address) throw skipped(text("Port {0} is not published at a fixed port of the host.", port));
+  return address;
+}
+
+/** Replaces the script of `sh -c` with its words, in which the shell expands the container's variables. */
+function withScripts(words: readonly string[], environment: Properties): readonly string[] {
+  const variables = shellVariables((name) => environment.get(name), {});
+  return words.flatMap((word, index) =>
+    /^-\w*c$/.test(words[index - 1] ?? "") ? splitWords(word).map((part) => expand(part, variables, true)) : word,
+  );
+}
+
+const splitWords = (line = ""): readonly string[] =>
+  (line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/g) ?? []).map((word) =>
+    word.replace(
+      /"((?:\\.|[^"\\])*)"|'([^']*)'|\\(.)/g,
+      (_, double?: string, single?: string, escaped?: string) =>
+        double?.replace(/\\(["\\])/g, "$1") ?? single ?? escaped ?? "",
+    ),
+  );

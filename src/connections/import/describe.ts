@@ -1,0 +1,46 @@
+// What is shown of a candidate. Nothing here returns a secret or the value of a variable.
+import { type Text, text } from "../../core/text";
+import type { Candidate } from "./candidate";
+import { stringsOf, variablesIn } from "./references";
+
+/** The fields that name other servers than the main address. */
+const OTHER_SERVERS = ["standby", "sentinels", "amqp", "hostMap", "natMap", "registry.url", "oauth.tokenUrl"];
+
+const addressesIn = ({ values }: Candidate, fields: readonly string[]): readonly string[] =>
+  fields.flatMap((name) => stringsOf(values[name] ?? [])).map((address) => address.replace(/\/?\?.*/, ""));
+
+const mainAddresses = (candidate: Candidate) =>
+  addressesIn(
+    candidate,
+    candidate.system.fields.flatMap(({ name, required }) => (required ? name : [])),
+  );
+
+export const targetOf = (candidate: Candidate): string => mainAddresses(candidate).join(", ");
+
+/** What the connection would take from this machine, and could send to the servers that the file names. */
+export function localUses({ system, values, resolved }: Candidate): readonly Text[] {
+  const variables = new Set(Object.values(values).flatMap(variablesIn));
+  const files = system.fields.flatMap(({ name, type }) => (type === "file" ? stringsOf(values[name] ?? []) : []));
+  return [
+    ...[...variables].map((name) => text("Uses your environment variable {0}.", name)),
+    ...(resolved.auth === "kerberos" || resolved.sasl === "gssapi" ? [text("Uses your Kerberos ticket.")] : []),
+    ...(resolved.sasl === "aws-msk-iam" ? [text("Uses your AWS credentials.")] : []),
+    ...[...new Set(files)].map((file) => text("Uses the file {0}.", file)),
+  ];
+}
+
+export function remarks(candidate: Candidate): readonly Text[] {
+  const { system, values, resolved, secrets, notes, ignored } = candidate;
+  const main = mainAddresses(candidate);
+  const others = addressesIn(candidate, OTHER_SERVERS).filter((address) => !main.includes(address));
+  const lacksPassword = system.id !== "hdfs" && !secrets.password && !resolved.password;
+  const user = String(values.user ?? "");
+  return [
+    ...notes,
+    ...(user ? [lacksPassword ? text("User {0}, without a password.", user) : text("User {0}.", user)] : []),
+    ...(Object.keys(secrets).length ? [text("Includes a password.")] : []),
+    ...(values.verifyHostname === false ? [text("Host names are not verified.")] : []),
+    ...(others.length ? [text("Also connects to {0}.", others.join(", "))] : []),
+    ...(ignored.length ? [text("Ignored options: {0}.", ignored.join(", "))] : []),
+  ];
+}

@@ -1,0 +1,91 @@
+import { basename, dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import type { FoundConnection } from "../../../core/contract/found-connection";
+import { splitList } from "../build-connection";
+import type { ImportContext, Properties } from "../context";
+import { loadVariables } from "../env-variables";
+import { SPRING_CLIENTS } from "./clients";
+import { canonical, projectFolder, SpringConfig } from "./config";
+import { propertiesDocuments, yamlDocuments } from "./documents";
+
+interface Document {
+  readonly file: string;
+  /** profile expressions that must all match: the file's and the document's own */
+  readonly conditions: readonly string[];
+  readonly properties: Properties;
+}
+
+const ACTIVATION_KEYS = ["spring.config.activate.on-profile", "spring.profiles"].map(canonical);
+const PROFILE_NAME = /[^\s,|&!()]+/g;
+const MAX_PARENTHESES = 8;
+
+/** Imports the files of one folder: as the application starts by default, and with each profile. */
+export async function importSpring(files: readonly string[], context: ImportContext): Promise<void> {
+  const folder = dirname(files[0] ?? "");
+  const documents = await loadDocuments(folder, files, context);
+  const dotenv = await loadVariables(join(projectFolder(folder), ".env"), context);
+  const activeIn = (profiles: readonly string[]) =>
+    documents.filter(({ conditions }) => conditions.every((condition) => matches(condition, profiles)));
+  const configOf = (active: readonly Document[]) =>
+    new SpringConfig(
+      active.map(({ properties }) => properties),
+      folder,
+      context.env,
+      dotenv,
+    );
+  const base = configOf(activeIn([]));
+  const named = documents.flatMap(({ conditions }) => conditions.flatMap((condition) => condition.split(/[,|]/)));
+  const choices = new Set([
+    base.get("spring.profiles.active")?.replace(/.*[@$].*/s, "") || "default",
+    ...base.namesBelow("spring.profiles.group"),
+    ...named.map((condition) => condition.match(PROFILE_NAME)?.join() ?? "default"),
+    "default",
+  ]);
+  const seen: FoundConnection[] = [];
+  for (const choice of choices) {
+    const profiles = [...splitList(base.get("spring.profiles.include")), ...splitList(choice)].flatMap((profile) => [
+      profile,
+      ...splitList(base.get(`spring.profiles.group.${profile}`)),
+    ]);
+    const rank = ({ file }: Document) => profiles.indexOf(profileOf(file) ?? "");
+    const active = activeIn(profiles).sort((a, b) => rank(a) - rank(b));
+    const file = active.at(-1)?.file;
+    if (!file) continue;
+    const config = configOf(active);
+    for (const read of SPRING_CLIENTS) {
+      await context.section({ file, section: choice === "default" ? undefined : choice }, () => {
+        const added = read(config, context).filter((found) => !seen.some((other) => isDeepStrictEqual(found, other)));
+        seen.push(...added);
+        return added;
+      });
+    }
+  }
+}
+
+const profileOf = (file: string): string | undefined =>
+  /^(?:application|bootstrap)-(.+)\.\w+$/.exec(basename(file))?.[1];
+
+async function loadDocuments(folder: string, files: readonly string[], context: ImportContext): Promise<Document[]> {
+  const bases = ["yaml", "yml", "properties"].map((extension) => join(folder, `application.${extension}`));
+  const isProperties = (file: string) => file.endsWith(".properties");
+  const ordered = [...new Set([...bases, ...files])].sort((a, b) => Number(isProperties(a)) - Number(isProperties(b)));
+  const documents: Document[] = [];
+  for (const file of ordered) {
+    for (const properties of (await context.load(file, isProperties(file) ? propertiesDocuments : yamlDocuments)) ??
+      []) {
+      const own = [...properties].find(([name]) => ACTIVATION_KEYS.includes(canonical(name)))?.[1];
+      documents.push({ file, properties, conditions: [profileOf(file) || [], own || []].flat() });
+    }
+  }
+  return documents;
+}
+
+/** Evaluates a profile expression such as `prod & (eu | !us)`. */
+function matches(expression: string, profiles: readonly string[]): boolean {
+  const evaluate = (flat: string) =>
+    flat.split(/[,|]/).some((all) => all.split("&").every((term) => term === "1" || term === "!0"));
+  let rest = expression.replace(PROFILE_NAME, (name) => (profiles.includes(name) ? "1" : "0")).replace(/\s/g, "");
+  for (let depth = 0; depth < MAX_PARENTHESES; depth++)
+    rest = rest.replace(/\(([^()]*)\)/g, (_, inner: string) => (evaluate(inner) ? "1" : "0"));
+  return evaluate(rest);
+}

@@ -1,0 +1,52 @@
+import { l10n } from "vscode";
+import { type ScanHost, type Skipped, scan } from "../../../connections/import/scan";
+import { shown } from "../../../core/bytes";
+import { throwIfAborted } from "../../../core/deadline";
+import { parseConnectionString } from "../../../systems/connection-strings";
+import { systems } from "../../../systems/index";
+import { fromClientProperties } from "../../../systems/kafka/connection-string/client-properties";
+import { localize } from "../../localize";
+import { inform, withProgress } from "../../notifications";
+import type { Services } from "../../services";
+import { chooseFile, type FoundFiles, findFiles } from "./find-files";
+import { pickCandidates, sourceLabel } from "./pick-candidates";
+import { pickProfileName } from "./pick-profile";
+import { saveCandidates } from "./save-candidates";
+
+const HOST: ScanHost = { systems, env: process.env, parseConnectionString, fromClientProperties };
+
+/**
+ * "Import Connections…", the entry of a lazy bundle.
+ * @param chosen the files to read instead of those of the workspace
+ */
+export async function importConnections(services: Services, chosen?: FoundFiles): Promise<void> {
+  const candidates = await withProgress(l10n.t("Reading configuration files…"), async (signal) => {
+    const files = chosen ?? (await findFiles(signal));
+    throwIfAborted(signal);
+    const result = await scan(files.sets, HOST, signal);
+    void reportSkipped(services, [...files.skipped, ...result.skipped]);
+    return result.candidates;
+  });
+  const picked = candidates.length ? await pickCandidates(candidates, services.profiles.all) : await offerFile();
+  if (picked === "chooseFile") {
+    const file = await chooseFile();
+    if (file) await importConnections(services, file);
+  } else if (picked) {
+    const name = await pickProfileName(services.profiles);
+    if (name) await saveCandidates(services, name, picked);
+  }
+}
+
+async function offerFile(): Promise<"chooseFile" | undefined> {
+  const none = l10n.t("No connections found. Kafka properties, Spring, .env, Compose and Hadoop files are supported.");
+  return (await inform(none, l10n.t("Choose a File…"))) ? "chooseFile" : undefined;
+}
+
+async function reportSkipped({ log }: Services, skipped: readonly Skipped[]): Promise<void> {
+  const lines = skipped.map((entry) => l10n.t("Skipped {0}: {1}", sourceLabel(entry), shown(localize(entry.why))));
+  const [first, ...others] = lines;
+  if (!first) return;
+  for (const line of lines) log.warn(line);
+  const summary = others.length ? l10n.t("{0} The log lists {1} more.", first, others.length) : first;
+  if (await inform(summary, l10n.t("Show Log"))) log.show();
+}

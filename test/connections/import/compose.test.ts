@@ -1,0 +1,80 @@
+import assert from "node:assert/strict";
+import { importProject } from "./project";
+
+describe("importing Compose files", () => {
+  const INTERPOLATED = `"\${PORT:-\${OTHER-7000}}:6379"`;
+  const PORTS = {
+    "7000:6379": "localhost:7000",
+    "127.0.0.2:7000:6379/tcp": "127.0.0.2:7000",
+    '"[::1]:7000:6379"': "[::1]:7000",
+    "7000-7002:6378-6380": "localhost:7001",
+    "{target: 6379, published: 7000, host_ip: 0.0.0.0}": "localhost:7000",
+    [INTERPOLATED]: "localhost:7000",
+    "6379": undefined,
+    "127.0.0.1::6379": undefined,
+    "7000-7002:6379": undefined,
+    "7000:6379/udp": undefined,
+  };
+  for (const [entry, address] of Object.entries(PORTS)) {
+    it(`reads the port ${entry}`, async () => {
+      const { targets, skipped } = await importProject({
+        "compose.yml": `services: {a: {image: redis, ports: [${entry}]}}`,
+      });
+      assert.deepEqual(targets, address ? [`redis://${address}`] : []);
+      assert.equal(skipped.length, address ? 0 : 1);
+    });
+  }
+
+  it("applies anchors, extends, .env and overrides, and leaves out tools", async () => {
+    const { values, secrets, skipped } = await importProject({
+      ".env": "PW=from env",
+      "compose.yml": `x-base: &base {image: "registry.example:5000/library/redis:8"}
+services:
+  a:
+    <<: *base
+    ports: [1:6379]
+    command: sh -c 'redis-server --requirepass "$$SECRET"'
+    environment: [SECRET=$PW]
+  b: {extends: a, command: [--requirepass, a$$b], ports: !override [3:6379]}
+  c: {image: mongo, ports: [4:27017], environment: {MONGO_INITDB_ROOT_USERNAME: root}}
+  d: {image: memcached, ports: [5:11211]}
+  ui: {image: mongo-express, ports: [6:27017]}
+  exporter: {image: bitnami/redis-exporter, ports: [7:6379]}`,
+      "compose.override.yml": `services:
+  a: {ports: !override [2:6379]}
+  c: {environment: [MONGO_INITDB_ROOT_PASSWORD=x=y]}
+  d: !reset null`,
+    });
+    assert.deepEqual(skipped, []);
+    assert.deepEqual(values, [
+      { url: "redis://localhost:2" },
+      { url: "redis://localhost:3" },
+      { url: "mongodb://localhost:4", user: "root" },
+    ]);
+    assert.deepEqual(
+      secrets.map(({ password }) => password),
+      ["from env", "a$b", "x=y"],
+    );
+  });
+
+  const broker = (id: number, ports: string, listeners: string) => `
+  k${id}: {image: apache/kafka, ports: [${ports}], environment: {KAFKA_ZOOKEEPER_CONNECT: z, KAFKA_ADVERTISED_LISTENERS: "${listeners}"}}`;
+
+  it("prefers the listener for the host", async () => {
+    const { values } = await importProject({
+      "compose.yml": `services:${broker(1, "1:1, 2:2", "IN://k1:1,OUT://localhost:2")}`,
+    });
+    assert.deepEqual(values, [{ brokers: ["localhost:2"] }]);
+  });
+
+  it("maps the advertised addresses of a cluster, and adds its registry", async () => {
+    const { values } = await importProject({
+      "compose.yml": `services:${broker(1, "1:9092", "PLAINTEXT://k1:9092")}${broker(2, "2:9092", "PLAINTEXT://k2:9092")}
+  registry: {image: confluentinc/cp-schema-registry, ports: [3:8081]}`,
+    });
+    const hostMap = { "k1:9092": "localhost:1", "k2:9092": "localhost:2" };
+    assert.deepEqual(values, [
+      { brokers: ["localhost:1", "localhost:2"], hostMap, "registry.url": "http://localhost:3" },
+    ]);
+  });
+});

@@ -1,0 +1,44 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, relative } from "node:path";
+import { localUses, remarks, targetOf } from "../../../src/connections/import/describe";
+import { scan } from "../../../src/connections/import/scan";
+import type { Environment } from "../../../src/connections/profile";
+import { english, render } from "../../../src/core/text";
+import { parseConnectionString } from "../../../src/systems/connection-strings";
+import { systems } from "../../../src/systems/index";
+import { fromClientProperties } from "../../../src/systems/kafka/connection-string/client-properties";
+
+/** The content by path, or a function that creates the file. */
+type Files = Readonly<Record<string, string | Buffer | ((path: string) => void)>>;
+
+export async function importProject(files: Files, env: Environment = {}) {
+  const scratch = mkdtempSync(join(tmpdir(), "import-"));
+  const root = join(scratch, "project");
+  try {
+    const paths = Object.entries(files).map(([name, content]) => {
+      const path = join(root, name);
+      mkdirSync(dirname(path), { recursive: true });
+      if (typeof content === "function") content(path);
+      else writeFileSync(path, content);
+      return path;
+    });
+    const host = { systems, env, parseConnectionString, fromClientProperties };
+    const set = { root, files: paths.filter((path) => path.startsWith(root)) };
+    const { candidates, skipped } = await scan([set], host, new AbortController().signal);
+    return {
+      root,
+      candidates,
+      values: candidates.map(({ values }) => values),
+      secrets: candidates.map(({ secrets }) => secrets),
+      targets: candidates.map(targetOf),
+      details: candidates
+        .flatMap((one) => [...localUses(one), ...remarks(one)])
+        .map((line) => render(line, english()))
+        .join(" "),
+      skipped: skipped.map(({ file, why }) => `${relative(root, file)}: ${render(why, english())}`),
+    };
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
+}

@@ -1,0 +1,111 @@
+import assert from "node:assert/strict";
+import { symlinkSync } from "node:fs";
+import fc from "fast-check";
+import { candidateOf } from "../../../src/connections/import/candidate";
+import { systemOf } from "../../../src/systems/index";
+import { importProject } from "./project";
+
+describe("scanning files for connections", () => {
+  it("reads URLs and groups of variables from .env", async () => {
+    const { values, secrets } = await importProject({
+      ".env": `Z=cache\nexport BROKER="redis://:pw@\${Z}:1/2" # queue\nJOBS_REDIS_HOST=jobs\nJOBS_REDIS_PASSWORD=null
+KAFKA_BROKERS=a:1\nKAFKA_SASL_USERNAME=app\nKAFKA_SASL_PASSWORD='a$b'\nKAFKA_CONNECT_URL=http://a:8083\nSPRING_DATA_REDIS_HOST=spring`,
+    });
+    assert.deepEqual(values, [
+      { url: "redis://cache:1/2" },
+      { url: "redis://jobs:6379" },
+      { brokers: ["a:1"], sasl: "plain", user: "app" },
+      { url: "redis://spring:6379" },
+    ]);
+    assert.deepEqual(secrets, [{ password: "pw" }, {}, { password: "a$b" }, {}]);
+  });
+
+  it("merges duplicates in any encoding, unless their passwords differ", async () => {
+    const { candidates } = await importProject({
+      "a.env": "\ufeffREDIS_URL=redis://:one@localhost:6379/0\r\n",
+      "b.env": Buffer.from("\ufeffREDIS_HOST=127.0.0.1", "utf16le"),
+      "c.env": "REDIS_URL=redis://:two@localhost",
+    });
+    assert.deepEqual(
+      candidates.map(({ sources }) => sources.length),
+      [2, 1],
+    );
+  });
+
+  it("names the user's variables and never copies their values", async () => {
+    const files = { "application.properties": `spring.redis.url=redis://:\${TOKEN}@\${HOST}:\${PORT}` };
+    const { values, secrets, details } = await importProject(files, { TOKEN: "private", HOST: "private", PORT: "1" });
+    assert.deepEqual(values, [{ url: `redis://\${env:HOST}:\${env:PORT}`, password: `\${env:TOKEN}` }]);
+    assert.deepEqual(secrets, [{}]);
+    assert.match(details, /variable HOST.*variable PORT.*variable TOKEN/);
+    assert.deepEqual((await importProject(files)).skipped, [
+      "application.properties: Missing: URL (the variable HOST is not set).",
+    ]);
+  });
+
+  it("names ambient logins", async () => {
+    const { details } = await importProject({
+      "client.properties":
+        "bootstrap.servers=b-1.x.kafka.eu-west-1.amazonaws.com:9098\nsecurity.protocol=SASL_SSL\nsasl.mechanism=AWS_MSK_IAM",
+    });
+    assert.match(details, /Uses your AWS credentials/);
+  });
+
+  it("imports no commands or routes", () => {
+    const values = { url: "redis://a", passwordCommand: ["true"], ssh: "a", sshConfig: "a" };
+    const found = { system: "redis", values, secrets: {}, ignored: [], notes: [] };
+    const candidate = candidateOf(found, systemOf("redis") ?? assert.fail(), { file: "a" }, {});
+    assert.deepEqual(candidate.values, { url: "redis://a" });
+    assert.deepEqual(candidate.ignored, ["passwordCommand", "ssh", "sshConfig"]);
+  });
+
+  it("reports what it cannot read, and reads the rest", async () => {
+    const levels = Array.from(
+      { length: 30 },
+      (_, level) => `a${level + 1}: &a${level + 1} {<<: [*a${level}, *a${level}]}`,
+    );
+    const { skipped, targets } = await importProject({
+      "../private": "REDIS_HOST=private",
+      "a.env": (path) => symlinkSync("../private", path),
+      "b.env": "#".repeat(300_000),
+      "c/compose.yml": `a0: &a0 {a: b}\n${levels.join("\n")}`,
+      "d/compose.yml": "a: &a [*a]",
+      "e/compose.yml": 'a: b\npassword: "private',
+      "f/application.properties": `spring.redis.host=\${spring.redis.host}`,
+      "g/core-site.xml": "<private>",
+      "h.properties": "source.bootstrap.servers=a:1",
+    });
+    const reasons = [
+      /outside the project/,
+      /larger than/,
+      /aliases/,
+      /aliases/,
+      /YAML in line 2/,
+      /refers to itself/,
+      /XML in line 1/,
+    ];
+    assert.equal(skipped.length, reasons.length);
+    for (const [index, reason] of reasons.entries()) assert.match(skipped[index] ?? "", reason);
+    assert.doesNotMatch(skipped.join(), /private/);
+    assert.deepEqual(targets, ["a:1"]);
+  });
+
+  it("keeps any password intact and out of what is shown", async () => {
+    const passwords = fc
+      .string()
+      .filter((part) => !/[${]/.test(part))
+      .map((part) => `canary${part}`);
+    const property = fc.asyncProperty(passwords, async (password) => {
+      const { secrets, values, details } = await importProject({
+        ".env": `URL="redis://:${encodeURIComponent(password)}@localhost:1"`,
+        "application.yml": JSON.stringify({ spring: { redis: { port: 1, password } } }),
+        "compose.yml": JSON.stringify({
+          services: { a: { image: "redis", ports: ["1:6379"], command: ["--requirepass", password] } },
+        }),
+      });
+      assert.deepEqual(secrets, [{ password }]);
+      assert.doesNotMatch(JSON.stringify([values, details]), /canary/);
+    });
+    await fc.assert(property, { seed: 1, numRuns: 15 });
+  });
+});
