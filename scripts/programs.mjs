@@ -104,8 +104,8 @@ export const PROGRAMS = [
   {
     id: "kerberos",
     name: "MIT Kerberos with its headers, and a C++ compiler",
-    look: absent("krb5kdc", "kadmin.local", "kinit", "krb5-config", "g++", "make"),
-    debian: ["krb5-kdc", "krb5-admin-server", "krb5-user", "libkrb5-dev", "g++", "make"],
+    look: absent("krb5kdc", "kadmin.local", "kinit", "krb5-config", "g++"),
+    debian: ["krb5-kdc", "krb5-admin-server", "krb5-user", "libkrb5-dev", "g++"],
     brew: "krb5",
   },
   {

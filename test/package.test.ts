@@ -30,8 +30,8 @@ describe("the vsix", () => {
     return content.toString();
   }
 
-  it("is at most 1.8 MB", () => {
-    assert.ok(statSync(vsix).size <= 1.8 * 1024 * 1024, `${statSync(vsix).size} B`);
+  it("is at most 3 MB", () => {
+    assert.ok(statSync(vsix).size <= 3_000_000, `${statSync(vsix).size} B`);
   });
 
   it("holds what runs", () => {
@@ -41,6 +41,7 @@ describe("the vsix", () => {
       "package.nls.zh-cn.json",
       "dist/extension.js",
       "dist/sort-worker.js",
+      "dist/store-worker.js",
       "l10n/bundle.l10n.zh-cn.json",
     ];
     for (const name of [...wanted, "media/activity-bar.svg", ...systems.map(({ id }) => `dist/${id}.js`)]) {

@@ -50,6 +50,9 @@ export function questionOf(connection: Connection, system: System): Question {
       ),
       ...system.fields.flatMap((field) => saidOf(field, values[field.name])).map(lineOf),
       ...(variables.length ? [text("It reads these environment variables: {0}.", whole(variables.join(", ")))] : []),
+      ...(values.auth === "kerberos" || values.sasl === "gssapi"
+        ? [text("It logs in with your Kerberos ticket.")]
+        : []),
       text("You are asked once, and again whenever it changes."),
     ],
   };

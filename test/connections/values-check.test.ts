@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import fc from "fast-check";
 import { fingerprintOf, questionOf } from "../../src/connections/consent";
 import type { Environment, Origin } from "../../src/connections/profile";
@@ -98,7 +100,7 @@ describe("the fields of a connection", () => {
         system.servers?.(values).map(({ tls }) => tls?.trustStore),
         ["/t.jks"],
       );
-      assert.deepEqual(values.hostMap ?? values.natMap, { "a:1": "b:2" });
+      assert.deepEqual(values.hostMap, { "a:1": "b:2" });
     });
 
     it(`run no program for ${system.title} from a workspace or a remote machine`, () => {
@@ -116,6 +118,22 @@ describe("the fields of a connection", () => {
         }
     });
   }
+
+  it("are valid in each recipe of the manual", () => {
+    const recipes = [
+      ...readFileSync(join(__dirname, "../../docs/connecting.md"), "utf8").matchAll(/```json\n(.*?)```/gs),
+    ];
+    assert.ok(recipes.length >= 7);
+    for (const [, recipe = ""] of recipes) valid(JSON.parse(recipe));
+  });
+
+  it("do not take a pasted option for a host, or repeat its key", () => {
+    for (const broker of ["bootstrap.servers=h:9092", "Endpoint=sb://h/;SharedAccessKey=s3cret", "u:s3cret=@h"]) {
+      const { connections, problems } = check({ connections: [{ ...KAFKA, brokers: [broker] }] });
+      assert.deepEqual(connections, []);
+      assert.doesNotMatch(problems.join(), /s3cret/);
+    }
+  });
 
   it("keep TLS on if the released spelling says so", () => {
     const { connections, problems } = check({

@@ -44,49 +44,57 @@ describe("the way to a socket", () => {
     );
 
   const SOCKETS = "net|tls|http|https|http2|dgram|quic|undici|ws";
-  const { dependencies } = JSON.parse(readFileSync(join(top, "package.json"), "utf8"));
-  // Of webhdfs, the requests are never used: see below.
-  const libraries = Object.keys(dependencies).filter(
-    (name) => !["@mongodb-js/saslprep", "preact", "uplot", "webhdfs"].includes(name),
-  );
+  const under = (folder: string, ...names: string[]) => names.map((name) => `src/${folder}/${name}.ts`);
+  const MONGODB_DRIVER = under("systems/mongodb/client", "driver-sockets", "driver", "guarded-connection");
 
-  /** for every server that speaks HTTP, except HDFS, which redirects */
-  const HTTP_CLIENT = "src/systems/kit/http-client.ts";
-  /** the client, and the class of its connections */
-  const MONGODB_DRIVER = ["driver-sockets", "driver", "guarded-connection"].map(
-    (name) => `src/systems/mongodb/client/${name}.ts`,
-  );
-
-  it("is in one file for each kind of server; the connection test and “Find Local Servers” connect and send nothing", () => {
-    const sockets = importing(SOCKETS);
-    assert.deepEqual(
-      sockets.filter((file) => !systems.some(({ id }) => file.startsWith(`src/systems/${id}/`))),
-      [
-        "src/connections/connection-test/steps.ts",
-        HTTP_CLIENT,
-        "src/systems/kit/socket.ts",
-        "src/systems/kit/tls.ts", // isIP
-      ],
-    );
-    const dialling = users(/\bdial\(/).filter((file) => !file.startsWith("src/systems/kit/"));
-    const all = [...importing([SOCKETS, ...libraries].join("|")), ...dialling];
-    for (const { id } of systems) {
-      const own = all.filter((file) => file.startsWith(`src/systems/${id}/`));
-      if (id === "mongodb") assert.deepEqual(own, MONGODB_DRIVER);
-      else assert.equal(own.length, 1, `${id}: ${own.join(", ")}`);
-    }
-    const imports = readFileSync(join(top, "src/systems/kit/tls.ts"), "utf8").match(
-      /^import (?!type ).*"node:(?:net|tls)";$/gm,
-    );
-    assert.deepEqual(imports, ['import { isIP } from "node:net";']);
-    for (const file of ["src/connections/connection-test/steps.ts", "src/systems/kit/socket.ts"])
-      assert.doesNotMatch(readFileSync(join(top, file), "utf8"), /\.(?:write|end|send|pipe)\(/, file);
+  it("is the dialer", () => {
+    assert.deepEqual(importing(`${SOCKETS}|socks`), [
+      "src/connections/connection-test/server-steps.ts", // isIP
+      ...under("connections/dialer", "proxy/handshakes", "socket", "ssh/askpass", "ssh/command"),
+      ...under("connections/tls", "secure-context", "tls-client"),
+      "src/systems/kit/http/socket-pool.ts",
+      "src/vscode/access/editor-proxy.ts", // a request that is never sent
+    ]);
+    assert.deepEqual(importing("dns"), [
+      "src/connections/connection-test/server-steps.ts",
+      "src/systems/mongodb/client/srv.ts",
+    ]);
   });
 
-  it("has no other: no process, no thread but the one that sorts names, no fetch", () => {
-    assert.deepEqual(importing("child_process|cluster|inspector"), []);
-    const names = "src/systems/kit/names";
-    assert.deepEqual(importing("worker_threads"), [`${names}/sort-thread.ts`, `${names}/sort-worker.ts`]);
+  it("is in one file for each kind of server, and the connection test sends nothing", () => {
+    assert.deepEqual(
+      users(/\bdial\(/).filter((file) => file.startsWith("src/systems/")),
+      under(
+        "systems",
+        "cassandra/client/client",
+        "kafka/client/transport/kafkajs",
+        "kafka/login/client-credentials",
+        "kit/http/socket-pool",
+        "kit/http/transport",
+        "memcached/client/client",
+        "mongodb/client/driver",
+        "rabbitmq/client/amqp",
+        "redis/client/dial",
+        "zookeeper/client/connection",
+      ),
+    );
+    assert.deepEqual(
+      users(/\.(?:write|end|send|pipe)\(/).filter((file) =>
+        /connections\/(connection-test\/|dialer\/socket)/.test(file),
+      ),
+      [],
+    );
+  });
+
+  it("has no other: processes only for ssh and secrets, threads only for key stores and sorting, no fetch", () => {
+    assert.deepEqual(
+      importing("child_process|cluster|inspector"),
+      under("connections", "credentials/run-command", "dialer/ssh/command", "dialer/ssh/supervisor"),
+    );
+    assert.deepEqual(importing("worker_threads"), [
+      ...under("connections/tls", "store-thread", "store-worker"),
+      ...under("systems/kit/names", "sort-thread", "sort-worker"),
+    ]);
     assert.deepEqual(users(/\b(?:globalThis\.)?fetch\(["'`]|\bnew (?:WebSocket|EventSource|XMLHttpRequest)\b/), []);
   });
 
@@ -105,9 +113,9 @@ describe("the way to a socket", () => {
       "src/systems/kafka/client/transport/kafkajs.ts",
       "src/systems/kafka/client/transport/link.ts",
     ]);
-    assert.deepEqual(users(/\bhttps?\b[^\n]*\)\.request\(|\bhttps?\.(?:request|get)\(/), [
-      "src/systems/hdfs/client/transport.ts",
-      HTTP_CLIENT,
+    assert.deepEqual(users(/new ClientRequest\(/), [
+      "src/connections/dialer/proxy/handshakes.ts",
+      "src/systems/kit/http/socket-pool.ts",
     ]);
   });
 });
@@ -182,9 +190,8 @@ describe("what is not allowed", () => {
     for (const key of Array.from({ length: 100 }, (_, index) => index - 1).filter((key) => !allowed.has(key))) {
       const reasons: unknown[] = [];
       const wire = openTransport({
-        endpoint: { host: "127.0.0.1", port: broker.port },
-        serverName: "127.0.0.1",
-        security: {},
+        destination: { host: "127.0.0.1", port: broker.port },
+        dial: sessionContext().dial,
         largest: 1_000_000,
         timeout: 2_000,
         onSecured() {},

@@ -1,16 +1,10 @@
 import assert from "node:assert/strict";
-import { inspect } from "node:util";
 import { freePort } from "../../../dev/servers/process";
-import { runConnectionTest } from "../../../src/connections/connection-test/run-test";
-import { SessionPool } from "../../../src/connections/session-pool";
-import { root } from "../../../src/core/address";
-import type { Connection, Session, System, Values } from "../../../src/core/contract/system";
+import type { System } from "../../../src/core/contract/system";
 import { Failure } from "../../../src/core/failure";
 import { verbatim } from "../../../src/core/text";
-import { NEVER } from "../../support/session";
 import { type Fixture, PASSWORD, USER } from "../fixtures/fixture";
-
-const TIMEOUT_MS = 20_000;
+import { connect, leaksIn } from "./leaks";
 
 /** A secret appears in nothing that a user can see, copy or attach to a bug report. */
 export function canarySuite(system: System, fixture: () => Fixture): void {
@@ -18,9 +12,19 @@ export function canarySuite(system: System, fixture: () => Fixture): void {
     const logins = Object.entries(fixture().logins);
     assert.notDeepEqual(logins, []);
     for (const [title, { values, secret = PASSWORD, succeeds }] of logins) {
-      const { outputs, usedSecret } = await connect(system, { ...fixture().values, ...values }, secret);
+      const { outputs, usedSecrets } = await connect(system, { ...fixture().values, ...values }, secret);
       assert.deepEqual({ [title]: leaksIn(outputs, secret) }, { [title]: [] });
-      assert.ok(usedSecret, `${title}: the secret was never read`);
+      assert.ok(usedSecrets.size, `${title}: the secret was never read`);
+      assert.equal(outputs.error.length === 0, succeeds, `${title}: ${outputs.error[0] ?? "accepted"}`);
+    }
+  });
+
+  it("no output has a secret from a command, accepted or not", async () => {
+    const fields = system.fields.filter(({ name }) => /^\w+Command$/.test(name));
+    for (const [title, { values, secret = PASSWORD, succeeds }] of Object.entries(fixture().logins)) {
+      const commands = Object.fromEntries(fields.map(({ name }) => [name, ["echo", secret]]));
+      const { outputs } = await connect(system, { ...fixture().values, ...values, ...commands }, "not-the-stored-one");
+      assert.deepEqual({ [title]: leaksIn(outputs, secret) }, { [title]: [] });
       assert.equal(outputs.error.length === 0, succeeds, `${title}: ${outputs.error[0] ?? "accepted"}`);
     }
   });
@@ -62,59 +66,5 @@ export function canarySuite(system: System, fixture: () => Fixture): void {
       open: async (...args) => Object.assign(await system.open(...args), { describe }),
     };
     assert.deepEqual(leaksIn((await connect(revealing, fixture().values, PASSWORD)).outputs, PASSWORD), ["rows"]);
-  });
-}
-
-/** Browses the root and runs the connection test, with `secret` in every secret field. */
-async function connect(system: System, values: Values, secret: string) {
-  const log: string[] = [];
-  const rows: unknown[] = [];
-  const error: unknown[] = [];
-  const connectionTest: unknown[] = [];
-  let usedSecret = false;
-  const profile = { id: "p", name: "P", access: "edit" } as const;
-  const connection: Connection = { profile, name: system.id, system: system.id, values };
-  const pool = new SessionPool([system], {
-    timeout: () => TIMEOUT_MS,
-    setting: (_system, _name, fallback) => fallback,
-    async secret() {
-      usedSecret = true;
-      return secret;
-    },
-    log: (line) => log.push(line),
-  });
-  pool.configure([connection]);
-  const address = root(profile.id, system.id);
-  const run = <T>(signal: AbortSignal, call: (session: Session, signal: AbortSignal) => Promise<T>) =>
-    pool.run(address, signal, call);
-  try {
-    await run(NEVER, async (session, signal) => {
-      rows.push(await session.children(address, { limit: 10 }, signal));
-      rows.push(await session.describe(address, signal));
-    }).catch((thrown: unknown) => error.push(thrown, JSON.stringify(thrown)));
-    const state = pool.state(connection);
-    const access = () => pool.access(address);
-    for await (const step of runConnectionTest({ system, connection, timeout: TIMEOUT_MS, access, run }, NEVER))
-      connectionTest.push(step);
-    const sent = pool.sent(connection).after(0);
-    return {
-      usedSecret,
-      outputs: { log, rows, error, state, connectionTest, sent, endpoint: system.endpoint(values) },
-    };
-  } finally {
-    await pool.dispose();
-  }
-}
-
-/** The names of the outputs that contain the start of the secret as text, hex or base64. */
-function leaksIn(outputs: Readonly<Record<string, unknown>>, secret: string): readonly string[] {
-  const start = Buffer.from(secret).subarray(0, 12);
-  // Base64 encodes groups of three bytes, and the secret may begin anywhere in a group.
-  const base64 = [0, 1, 2].map((skip) => start.toString("base64", skip, skip + 9));
-  const forms = [start.toString(), start.toString("hex"), ...base64];
-  return Object.keys(outputs).filter((name) => {
-    const dump = inspect(outputs[name], { depth: 20, showHidden: true, maxArrayLength: null, maxStringLength: null });
-    // A Buffer is printed as hex with spaces.
-    return forms.some((form) => dump.replaceAll(" ", "").includes(form));
   });
 }
