@@ -65,7 +65,8 @@ const host = {
   platform: "node",
   format: "cjs",
   target: "node22",
-  external: ["vscode"],
+  // jks-js requires node-rsa only on Node 10 and older.
+  external: ["vscode", "node-rsa"],
   alias,
   plugins: [loadLazily],
   loader: { ".json": "json" },
