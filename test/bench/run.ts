@@ -14,6 +14,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   locks: () => import("./locks"),
   decode: () => import("./decode"),
   search: () => import("./search"),
+  tunnel: () => import("./tunnel"),
   neighbours: () => import("./neighbours"),
   start: () => import("./start"),
   "wide-parquet": () => import("./decode/wide-parquet"),

@@ -13,7 +13,7 @@ import { searchAtBroker } from "./search/broker";
 const BATCH = 50;
 /** different batches, which are repeated */
 const DIFFERENT = 400;
-const NEEDLE = "O-700596";
+export const NEEDLE = "O-700596";
 
 export async function run({ smoke }: { readonly smoke: boolean }): Promise<object> {
   const lines = Array.from({ length: 20_000 }, (_, number) => orderOf(number, false));
@@ -103,7 +103,7 @@ function logOf(records: number, codec: Codec, place: number): MemoryPartition {
 
 const STATES = ["created", "paid", "packed", "sent", "returned"];
 
-const orderOf = (number: number, isWanted: boolean): string =>
+export const orderOf = (number: number, isWanted: boolean): string =>
   JSON.stringify({
     id: isWanted ? NEEDLE : `O-${number * 31}`,
     customer: `C-${(number * 7_919) % 100_000}`,

@@ -51,7 +51,7 @@ export async function searchAtBroker(smoke: boolean, lines: readonly string[], n
   }
 }
 
-async function fill(
+export async function fill(
   { server, topic, records, needle }: Haystack,
   dir: string,
   partitions: number,
