@@ -10,7 +10,8 @@ const production = process.argv.includes("--production");
 
 /**
  * What is loaded when it is first needed: a dynamic import of one of these files is a bundle of its own, dist/<name>.js.
- * Systems with their client libraries, the features with their panels, the table of data files, and the decoders of values.
+ * Systems with their client libraries, the dialer, the set-up of profiles, the features with their panels, the table of data
+ * files, and the decoders of values.
  */
 const lazy = {
   ...Object.fromEntries(
@@ -19,8 +20,8 @@ const lazy = {
       .filter(([, file]) => existsSync(join(top, file))),
   ),
   access: "src/connections/access.ts",
-  "connection-strings": "src/systems/connection-strings.ts",
   "editor-access": "src/vscode/access/editor-access.ts",
+  setup: "src/vscode/profiles/setup.ts",
   "data-view": "src/vscode/data/data-view.ts",
   decode: "src/decoders/decode.ts",
   "open-table": "src/decoders/open-table.ts",

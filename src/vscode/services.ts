@@ -2,7 +2,7 @@ import { type ExtensionContext, env, type LogOutputChannel, window } from "vscod
 import { type SessionHost, SessionPool } from "../connections/session-pool";
 import { shown } from "../core/bytes";
 import { systems } from "../systems/index";
-import { interruptWith } from "./access/interruptions";
+import { Interruptions } from "./access/interruptions";
 import { loadKerberos } from "./access/kerberos-module";
 import { RuledDecoder } from "./decoding/ruled-decoder";
 import { WorkspaceSchemas } from "./decoding/workspace-schemas";
@@ -23,6 +23,7 @@ export interface Services {
   readonly secrets: Secrets;
   readonly consent: Consent;
   readonly host: SessionHost;
+  readonly interruptions: Interruptions;
   readonly pool: SessionPool;
   readonly profiles: Profiles;
   /** the schema files that rules of `decode` name */
@@ -40,13 +41,14 @@ export function createServices(context: ExtensionContext): Services {
   const secrets = new Secrets(context.secrets, context.globalStorageUri.fsPath, env.remoteName !== undefined);
   const consent = new Consent(context.workspaceState);
   const schemas = new WorkspaceSchemas();
+  const interruptions = new Interruptions();
   const host: SessionHost = {
     timeout: () => settings.timeout(),
     setting: (system, name, fallback) => settings.of(system, name, fallback),
     secret: (system, connection, field) => secrets.get(system, connection, field),
     // The log is also a file that may be printed in a terminal: control characters from servers are made visible.
     log: (line) => log.info(line.split("\n").map(shown).join("\n")),
-    askSsh: async (question, signal) => interruptWith((await loadEditorAccess()).askSsh(question, signal)),
+    askSsh: async (question, signal) => interruptions.add((await loadEditorAccess()).askSsh(question, signal)),
     editorProxy: async (url) => (await loadEditorAccess()).editorProxy(url),
     loadKerberos: () => loadKerberos(env.appRoot),
     assertAllowed: (connection) => consent.assertAllowed(connection),
@@ -58,5 +60,18 @@ export function createServices(context: ExtensionContext): Services {
   const decoded = new DecodedDocuments(pool, documents);
   const openingTabs = new OpeningTabs(log, decoded);
   const extension = context.extension.id;
-  return { extension, log, secrets, consent, host, pool, profiles, schemas, documents, decoded, openingTabs };
+  return {
+    extension,
+    log,
+    secrets,
+    consent,
+    host,
+    interruptions,
+    pool,
+    profiles,
+    schemas,
+    documents,
+    decoded,
+    openingTabs,
+  };
 }

@@ -1,20 +1,22 @@
 import type { QuickInput } from "vscode";
 
 /** VS Code shows one quick input at a time, and reports a displaced one as if the user had closed it. */
-const open = new Set<Promise<unknown>>();
+export class Interruptions {
+  private readonly open = new Set<Promise<unknown>>();
 
-/** Registers a question that may displace a quick input. */
-export function interruptWith<T>(question: Promise<T>): Promise<T> {
-  const answered = question.finally(() => open.delete(answered));
-  open.add(answered);
-  return answered;
-}
+  /** Registers a question that may displace a quick input. */
+  add<T>(question: Promise<T>): Promise<T> {
+    const answered = question.finally(() => this.open.delete(answered));
+    this.open.add(answered);
+    return answered;
+  }
 
-/** Like `onDidHide`, but a box that was displaced by such a question is shown again after the answer. */
-export function onDidDismiss(box: QuickInput, listener: () => void): void {
-  box.onDidHide(async () => {
-    if (!open.size) return listener();
-    while (open.size) await Promise.allSettled(open);
-    box.show();
-  });
+  /** Like `onDidHide`, but a box that was displaced by such a question is shown again after the answer. */
+  onDidDismiss(box: QuickInput, listener: () => void): void {
+    box.onDidHide(async () => {
+      if (!this.open.size) return listener();
+      while (this.open.size) await Promise.allSettled(this.open);
+      box.show();
+    });
+  }
 }

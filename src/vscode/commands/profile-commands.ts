@@ -4,17 +4,14 @@ import type { Connection } from "../../core/contract/system";
 import { text, verbatim } from "../../core/text";
 import { systemOf } from "../../systems/index";
 import { isRelevantSecret } from "../../systems/kit/connection/relevant-secrets";
-import { offerTest, testConnection } from "../connection-test/test-connection";
+import { offerTest } from "../connection-test/offer-test";
 import { profileOf } from "../documents/access";
 import { addressOfUri } from "../documents/uris";
 import { confirmEdit } from "../edits/confirm";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirm, inform } from "../notifications";
-import { lookOnLocalhost } from "../profiles/localhost";
-import { addConnection } from "../profiles/wizard/add-connection";
-import { emptyDraft } from "../profiles/wizard/draft";
-import { ProfileWizard, wizardFor } from "../profiles/wizard/profile-wizard";
+import { loadSetup } from "../profiles/load-setup";
 import type { SentView } from "../sent-view";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
@@ -42,16 +39,14 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
     const connection = own ?? (picked && pool.connection(picked));
     if (connection) await run(connection);
   };
+  const setup = () => loadSetup(services);
   return {
-    addProfile: async () => void (await new ProfileWizard(services, emptyDraft()).run()),
-    addConnection: (target?: Target) =>
-      addConnection(services, target?.type === "profile" ? target.profile.id : undefined),
-    importConnections: async () => (await import("../profiles/import/import-connections")).importConnections(services),
-    editProfile: onProfile(async (profile) => void (await wizardFor(services, profile.id)?.run())),
-    fillIn: async (document: Uri, field: string) => {
-      const { profile, connection } = addressOfUri(document);
-      await wizardFor(services, profile)?.change(connection, field);
-    },
+    addProfile: async () => (await setup()).addProfile(),
+    addConnection: async (target?: Target) =>
+      (await setup()).addConnection(target?.type === "profile" ? target.profile.id : undefined),
+    importConnections: async () => (await setup()).importConnections(),
+    editProfile: onProfile(async ({ id }) => (await setup()).editProfile(id)),
+    fillIn: async (document: Uri, field: string) => (await setup()).changeField(addressOfUri(document), field),
     removeProfile: onProfile(async (profile) => {
       const detail = l10n.t("Only the entry in the settings is removed. Nothing changes on the servers.");
       const question = l10n.t("Remove the profile “{0}”?", profile.name);
@@ -63,7 +58,7 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
       const profile = inFront ?? (await pickProfile(services, target));
       if (profile) await allowEditing(services, profile);
     },
-    testConnection: onConnection((connection) => testConnection(services, connection)),
+    testConnection: onConnection(async (connection) => (await setup()).testConnection(connection)),
     connect: onConnection(async (connection) => {
       const { signal } = new AbortController();
       try {
@@ -91,7 +86,7 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
       await pool.close(connection);
     }),
     showSent: onConnection((connection) => sent.show(connection)),
-    lookOnLocalhost: () => lookOnLocalhost(services),
+    lookOnLocalhost: async () => (await setup()).findLocalServers(),
     openProfilesSetting: async (origin?: Origin) => {
       const revealSetting = { key: `${SECTION}.profiles` };
       await commands.executeCommand(SETTINGS_FILES[origin ?? "user"], { revealSetting });

@@ -4,7 +4,7 @@ import { shown } from "../../core/bytes";
 import type { Connection } from "../../core/contract/system";
 import { features } from "../../features/features";
 import { offering, systems } from "../../systems/index";
-import { offerTest } from "../connection-test/test-connection";
+import { offerTest } from "../connection-test/offer-test";
 import { openDocument, uriOf } from "../documents/uris";
 import { linkTo } from "../links/uri-handler";
 import { copy } from "../notifications";

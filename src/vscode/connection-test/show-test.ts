@@ -1,13 +1,13 @@
 import { type Disposable, env, l10n, type QuickPickItem, QuickPickItemKind, window } from "vscode";
 import { prepareTest, runConnectionTest, type TestedConnection } from "../../connections/connection-test/run-test";
 import type { FieldFix, Step } from "../../connections/connection-test/steps";
-import type { SessionHost } from "../../connections/session-pool";
 import type { Connection, System } from "../../core/contract/system";
 import { hasCode, paragraph } from "../../core/failure";
 import { duration } from "../../core/text";
-import { onDidDismiss } from "../access/interruptions";
+import type { Interruptions } from "../access/interruptions";
 import { localize } from "../localize";
 import { copy } from "../notifications";
+import type { Services } from "../services";
 
 interface TestSubject {
   readonly system: System;
@@ -23,11 +23,11 @@ interface TestResult {
 }
 
 /** Runs the connection test and shows its steps, and repeats it on request. It opens a session of its own. */
-export async function showConnectionTest(host: SessionHost, subject: TestSubject): Promise<TestResult> {
+export async function showConnectionTest(services: Services, subject: TestSubject): Promise<TestResult> {
   const { system, connection, secrets } = subject;
   const title = l10n.t("Test Connection: {0}", `${connection.profile.name} › ${connection.name}`);
-  const tested = prepareTest(system, connection, host, secrets);
-  const box = new StepsBox(title);
+  const tested = prepareTest(system, connection, services.host, secrets);
+  const box = new StepsBox(title, services.interruptions);
   let result: TestResult;
   try {
     const next = await box.run(tested);
@@ -37,7 +37,7 @@ export async function showConnectionTest(host: SessionHost, subject: TestSubject
     box.dispose();
     await tested.close();
   }
-  return result.next.do === "again" ? showConnectionTest(host, subject) : result;
+  return result.next.do === "again" ? showConnectionTest(services, subject) : result;
 }
 
 /** Shows the steps of a connection test in a quick pick while they run. Closing it cancels the test. */
@@ -48,7 +48,7 @@ class StepsBox implements Disposable {
   private readonly closing = new AbortController();
   private readonly chosen: Promise<Next>;
 
-  constructor(title: string) {
+  constructor(title: string, interruptions: Interruptions) {
     const { box } = this;
     box.title = title;
     box.placeholder = l10n.t("Testing… Press Escape to stop.");
@@ -60,7 +60,7 @@ class StepsBox implements Disposable {
         const next = box.selectedItems[0]?.next;
         if (next) resolve(next);
       });
-      onDidDismiss(box, () => {
+      interruptions.onDidDismiss(box, () => {
         this.closing.abort();
         resolve({ do: "close" });
       });

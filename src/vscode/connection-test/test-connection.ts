@@ -1,10 +1,6 @@
-import { l10n, window } from "vscode";
 import type { FieldFix, Step } from "../../connections/connection-test/steps";
 import type { Connection } from "../../core/contract/system";
-import { hasCode } from "../../core/failure";
 import { systemOf } from "../../systems/index";
-import { escapeMarkup } from "../escape-markup";
-import { explain } from "../notifications";
 import { wizardFor } from "../profiles/wizard/profile-wizard";
 import type { Services } from "../services";
 import { connectionAddress } from "../tree/rows";
@@ -15,7 +11,7 @@ export async function testConnection(services: Services, connection: Connection)
   const system = systemOf(connection.system);
   if (!system) return [];
   services.consent.assertAllowed(connection);
-  const { steps, next } = await showConnectionTest(services.host, { system, connection });
+  const { steps, next } = await showConnectionTest(services, { system, connection });
   if (next.do === "edit") await wizardFor(services, connection.profile.id)?.run();
   if (next.do === "correct" && (await correctField(services, connection, next.fix))) {
     const corrected = services.pool.connection(connectionAddress(connection));
@@ -42,19 +38,4 @@ function reconnect({ pool }: Services, connection: Connection): void {
   if (pool.state(connection).state !== "failed") return;
   const { signal } = new AbortController();
   pool.run(connectionAddress(connection), signal, (session, inner) => session.check(inner)).catch(() => {});
-}
-
-export async function offerTest(
-  services: Services,
-  connection: Connection,
-  error: unknown,
-  retry?: () => void,
-): Promise<void> {
-  if (hasCode(error, "cancelled")) return;
-  services.log.error(explain(error));
-  const again = l10n.t("Try Again");
-  const test = l10n.t("Test Connection");
-  const chosen = await window.showErrorMessage(escapeMarkup(explain(error)), ...(retry ? [again] : []), test);
-  if (chosen === again) retry?.();
-  if (chosen === test) await testConnection(services, connection);
 }

@@ -16,7 +16,7 @@ import { saveCandidates } from "./save-candidates";
 const HOST: ScanHost = { systems, env: process.env, parseConnectionString, fromClientProperties };
 
 /**
- * "Import Connections…", the entry of a lazy bundle.
+ * "Import Connections…".
  * @param chosen the files to read instead of those of the workspace
  */
 export async function importConnections(services: Services, chosen?: FoundFiles): Promise<void> {

@@ -3,13 +3,8 @@ import type { FoundConnection } from "../../../core/contract/found-connection";
 import type { Field, Value, Values } from "../../../core/contract/system";
 import { joinWords, splitWords } from "../../../core/input/shell-words";
 import { joinSentences, type Text, text } from "../../../core/text";
+import { parseConnectionString, splitUrlLogin } from "../../../systems/connection-strings";
 import { applyFound, type DraftConnection, getValue, setValue } from "./draft";
-
-export const loadParsers = () => import("../../../systems/connection-strings");
-export type Parsers = Pick<
-  Awaited<ReturnType<typeof loadParsers>>,
-  "parseConnectionString" | "loginFields" | "splitUrlLogin"
->;
 
 /** What was entered for a field. Without any member, it means "not set". */
 export interface Answer {
@@ -31,7 +26,7 @@ export function formatValue(field: Field, value: Value | undefined): string {
 }
 
 /** Reads the text of a field's box. The box of the server's address takes any connection string of its system. */
-export function readAnswer(connection: DraftConnection, field: Field, typed: string, parsers: Parsers): Answer {
+export function readAnswer(connection: DraftConnection, field: Field, typed: string): Answer {
   const system = connection.system.id;
   const current = getValue(connection, field.name);
   const input = typed.trim();
@@ -45,13 +40,13 @@ export function readAnswer(connection: DraftConnection, field: Field, typed: str
   if (!input) return current === "" ? { value: "" } : {};
   if (input.includes("${env:")) return readValue(field, input);
   if (field.required) {
-    const [found] = parsers.parseConnectionString(input, system);
+    const [found] = parseConnectionString(input, system);
     if (found) return { found };
     // The check of a list would quote the invalid entry, which may be part of a password.
     if (field.type === "list" && /[@=]|\s-/.test(input))
       return { why: joinSentences(field.label, text("must look like {0}", field.placeholder ?? "")) };
   }
-  const login = /^proxy$|\.url$/.test(field.name) ? parsers.splitUrlLogin(input) : undefined;
+  const login = /^proxy$|\.url$/.test(field.name) ? splitUrlLogin(input) : undefined;
   if (!login) return readValue(field, input);
   const { url, user, password } = login;
   if (field.name === "proxy") {

@@ -1,10 +1,11 @@
 import { l10n } from "vscode";
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import type { System } from "../../../core/contract/system";
+import { parseConnectionString } from "../../../systems/connection-strings";
 import { systemOf, systems } from "../../../systems/index";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
-import { formatValue, loadParsers, type Parsers } from "./answer";
+import { formatValue } from "./answer";
 import { notesOf } from "./draft";
 import type { Ask, Suggested } from "./steps";
 
@@ -17,13 +18,12 @@ export interface ConnectionChoice {
 type Item = Suggested<ConnectionChoice>;
 
 /** The first question about a new connection: one box for a connection string, above the list of systems. */
-export async function askConnection(ask: Ask, title: string): Promise<ConnectionChoice> {
-  const parsers = await loadParsers();
+export function askConnection(ask: Ask, title: string): Promise<ConnectionChoice> {
   const placeholder = l10n.t("Paste a URL, hosts, a command line or Kafka properties, or select a system");
-  return ask.suggest(title, placeholder, (typed) => itemsFor(typed.trim(), parsers));
+  return ask.suggest(title, placeholder, (typed) => itemsFor(typed.trim()));
 }
 
-function itemsFor(typed: string, parsers: Parsers): readonly Item[] {
+function itemsFor(typed: string): readonly Item[] {
   const all = systems.map((system) => ({ label: system.title, value: { system } }));
   const named = all.filter(({ label }) => label.toLowerCase().startsWith(typed.toLowerCase()));
   if (named.length) return named;
@@ -31,7 +31,7 @@ function itemsFor(typed: string, parsers: Parsers): readonly Item[] {
   const input = variable ? process.env[variable] : typed;
   if (input === undefined)
     return [{ label: `$(warning) ${l10n.t("This variable is not set where the extension runs")}` }, ...all];
-  const readings = parsers.parseConnectionString(variable ? `${variable}=${input}` : input);
+  const readings = parseConnectionString(variable ? `${variable}=${input}` : input);
   const items = readings.flatMap((found) => itemOf(found, variable && typed) ?? []);
   // The question is the active item, so that Enter does not choose a system by accident.
   if (items.length > 1) return [{ label: `$(question) ${l10n.t("Which system is this?")}` }, ...items];

@@ -2,7 +2,7 @@ import { l10n, type QuickPickItem } from "vscode";
 import type { Field, Value } from "../../../core/contract/system";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
-import { type Answer, formatValue, isCommand, type Parsers, readAnswer } from "./answer";
+import { type Answer, formatValue, isCommand, readAnswer } from "./answer";
 import { type DraftConnection, getValue, notesOf } from "./draft";
 import { answerProblem } from "./questions";
 import type { Ask } from "./steps";
@@ -21,13 +21,13 @@ interface FieldQuestion {
   readonly suggestion?: Suggestion;
 }
 
-export async function askField(ask: Ask, question: FieldQuestion, parsers: Parsers): Promise<Answer> {
+export async function askField(ask: Ask, question: FieldQuestion): Promise<Answer> {
   const { title, connection, field, suggestion } = question;
   const value = getValue(connection, field.name);
   if (field.type === "boolean")
     return { value: await askChoice(ask, title, field, suggestion ?? value, [true, false]) };
   if (field.options) return { value: await askChoice(ask, title, field, suggestion ?? value, field.options) };
-  const read = (typed: string) => readAnswer(connection, field, typed, parsers);
+  const read = (typed: string) => readAnswer(connection, field, typed);
   const text = await ask.text({
     title,
     prompt: prompt(field),

@@ -4,7 +4,7 @@ import { type Next, showConnectionTest } from "../../connection-test/show-test";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import type { Services } from "../../services";
-import { applyAnswer, loadParsers } from "./answer";
+import { applyAnswer } from "./answer";
 import { askField, type Suggestion } from "./ask-field";
 import { checkConnection, type Draft, type DraftConnection, fingerprint } from "./draft";
 import { fieldItem, isProminent, noteItems, separator } from "./menu-items";
@@ -26,13 +26,13 @@ export class ConnectionSteps {
   ) {}
 
   /** Asks for the required fields and tests the connection. Its menu is shown only if the test found a problem. */
-  async add(): Promise<Step> {
-    const agenda = agendaOfNew(this.connection, await loadParsers());
+  add(): Step {
+    const agenda = agendaOfNew(this.connection);
     return this.follow(agenda, this.test(this.finish, this.menu));
   }
 
   /** Asks for what a connection string left out, and shows the result. Nothing connects before a route can be set. */
-  review(): Promise<Step> {
+  review(): Step {
     return this.follow({ wanted: [], settled: [] }, this.menu);
   }
 
@@ -93,25 +93,23 @@ export class ConnectionSteps {
 
   /** Asks for a field, and then for those that its new value requires. */
   change(field: Field, next: Step, suggestion?: Suggestion): Step {
-    return async (ask) =>
-      this.question(field, agendaAfterChange(this.connection, await loadParsers()), next, suggestion)(ask);
+    return (ask) => this.question(field, agendaAfterChange(this.connection), next, suggestion)(ask);
   }
 
   private question(field: Field, agenda: Agenda, next: Step, suggestion?: Suggestion): Step {
     const { connection } = this;
     const title = `${this.title}: ${connection.system.title} › ${localize(field.label)}`;
     return async (ask) => {
-      const parsers = await loadParsers();
-      const answer = await askField(ask, { title, connection, field, suggestion }, parsers);
+      const answer = await askField(ask, { title, connection, field, suggestion });
       const answered = applyAnswer(connection, field, answer);
-      if (field.options) dropUnusedLogin(connection, agenda, parsers);
+      if (field.options) dropUnusedLogin(connection, agenda);
       return this.follow({ ...agenda, settled: [...agenda.settled, ...answered] }, next);
     };
   }
 
   /** Not a step itself, because “Back” would return to it and be sent forward again. */
-  private async follow(agenda: Agenda, next: Step): Promise<Step> {
-    const field = nextField(this.connection, agenda, await loadParsers());
+  private follow(agenda: Agenda, next: Step): Step {
+    const field = nextField(this.connection, agenda);
     return field ? this.question(field, agenda, next) : next;
   }
 
@@ -132,7 +130,7 @@ export class ConnectionSteps {
   /** Resolves with what the user does next. Connections from untrusted settings need consent first, as everywhere. */
   private async runTest(): Promise<Next | undefined> {
     const { connection, draft } = this;
-    const { consent, host } = this.services;
+    const { services } = this;
     const { checked, problems } = checkConnection(connection, draft.origin, draft.kept);
     if (!checked) {
       const [problem] = problems;
@@ -142,8 +140,8 @@ export class ConnectionSteps {
     }
     const access = checked.foreign ? checked.profile.access : draft.access;
     const candidate = { ...checked, profile: { id: "draft", name: draft.name, access } };
-    if (!(await consent.request(candidate))) return undefined;
+    if (!(await services.consent.request(candidate))) return undefined;
     const secrets = (field: string) => connection.secrets[field];
-    return (await showConnectionTest(host, { system: connection.system, connection: candidate, secrets })).next;
+    return (await showConnectionTest(services, { system: connection.system, connection: candidate, secrets })).next;
   }
 }

@@ -47,12 +47,12 @@ export class ProfileWizard {
   }
 
   /** Continues with a connection that the user has already chosen. A new profile needs only a name. */
-  async continueWith(choice: ConnectionChoice): Promise<Step> {
-    const add = await this.add(choice);
+  continueWith(choice: ConnectionChoice): Step {
+    const add = this.add(choice);
     return this.draft.replaces === undefined ? this.askName(add) : add;
   }
 
-  private add({ system, found }: ConnectionChoice): Promise<Step> {
+  private add({ system, found }: ConnectionChoice): Step {
     const { draft } = this;
     return found ? this.steps(connectionFrom(draft, found)).review() : this.steps(newConnection(draft, system)).add();
   }

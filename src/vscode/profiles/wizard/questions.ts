@@ -1,7 +1,8 @@
 import type { Problem } from "../../../connections/profile";
 import type { Field } from "../../../core/contract/system";
 import { joinSentences, type Text } from "../../../core/text";
-import { type Answer, applyAnswer, type Parsers } from "./answer";
+import { loginFields } from "../../../systems/connection-strings";
+import { type Answer, applyAnswer } from "./answer";
 import { checkConnection, type DraftConnection, isSet } from "./draft";
 
 /** The state of a series of questions. Immutable, so that “Back” restores it. */
@@ -14,23 +15,23 @@ export interface Agenda {
   readonly neededBefore?: readonly string[];
 }
 
-export function agendaOfNew({ system, values }: DraftConnection, parsers: Parsers): Agenda {
+export function agendaOfNew({ system, values }: DraftConnection): Agenda {
   // Where the mechanism decides, a user and a password are asked for only if it needs them.
-  const conditional = parsers.loginFields(system.id, values) ? ["user", "password"] : [];
+  const conditional = loginFields(system.id, values) ? ["user", "password"] : [];
   const basic = system.fields.filter(({ advanced, name }) => !advanced && !conditional.includes(name));
   return { wanted: basic.map(({ name }) => name), settled: [] };
 }
 
-export const agendaAfterChange = (connection: DraftConnection, parsers: Parsers): Agenda => ({
+export const agendaAfterChange = (connection: DraftConnection): Agenda => ({
   wanted: [],
   settled: [],
-  neededBefore: neededFields(connection, parsers),
+  neededBefore: neededFields(connection),
 });
 
 /** The next field to ask for: a wanted one, one that the login needs, or one that makes the connection invalid. */
-export function nextField(connection: DraftConnection, agenda: Agenda, parsers: Parsers): Field | undefined {
+export function nextField(connection: DraftConnection, agenda: Agenda): Field | undefined {
   const { fields } = connection.system;
-  const missing = neededFields(connection, parsers).filter(
+  const missing = neededFields(connection).filter(
     (name) => !isSet(connection, name) && !isSet(connection, `${name}Command`) && !agenda.neededBefore?.includes(name),
   );
   const { checked, problems } = checkConnection(connection, "user");
@@ -40,18 +41,18 @@ export function nextField(connection: DraftConnection, agenda: Agenda, parsers: 
 }
 
 /** The fields of the login, and the passwords of the users and stores that are set. */
-function neededFields({ system, values }: DraftConnection, parsers: Parsers): readonly string[] {
+function neededFields({ system, values }: DraftConnection): readonly string[] {
   const usesPassword = values.user && system.fields.some(({ name, advanced }) => name === "password" && !advanced);
   const passwords = Object.entries(values).flatMap(([name, value]) => {
     if (name.endsWith("Store") || (name === "proxy" && String(value).includes("@"))) return [`${name}Password`];
     return /(\.u|U)ser$/.test(name) ? [name.replace(/user$/, "password").replace(/User$/, "Password")] : [];
   });
-  return [...(parsers.loginFields(system.id, values) ?? (usesPassword ? ["password"] : [])), ...passwords];
+  return [...(loginFields(system.id, values) ?? (usesPassword ? ["password"] : [])), ...passwords];
 }
 
 /** Removes the fields of the previous login mechanism, which the new one would reject. */
-export function dropUnusedLogin(connection: DraftConnection, { neededBefore = [] }: Agenda, parsers: Parsers): void {
-  const needed = neededFields(connection, parsers);
+export function dropUnusedLogin(connection: DraftConnection, { neededBefore = [] }: Agenda): void {
+  const needed = neededFields(connection);
   for (const name of neededBefore.filter((name) => !needed.includes(name))) {
     delete connection.values[name];
     delete connection.secrets[name];

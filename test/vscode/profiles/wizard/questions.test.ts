@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import type { Values } from "../../../../src/core/contract/system";
 import { english, render } from "../../../../src/core/text";
-import * as parsers from "../../../../src/systems/connection-strings";
 import { applyAnswer, readAnswer } from "../../../../src/vscode/profiles/wizard/answer";
 import { connectionFrom, type DraftConnection, emptyDraft } from "../../../../src/vscode/profiles/wizard/draft";
 import {
@@ -18,19 +17,19 @@ const brokers = ["a:9092"];
 function read(connection: DraftConnection, name: string, typed: string) {
   const field = connection.system.fields.find((field) => field.name === name);
   assert.ok(field);
-  const answer = readAnswer(connection, field, typed, parsers);
+  const answer = readAnswer(connection, field, typed);
   return { field, answer, problem: answerProblem(connection, field, answer) };
 }
 
 /** Changes the first field, and expects questions for exactly the others. */
 function change(connection: DraftConnection, answers: Readonly<Record<string, string>>): void {
-  let agenda = agendaAfterChange(connection, parsers);
+  let agenda = agendaAfterChange(connection);
   for (const [index, [name, typed]] of Object.entries(answers).entries()) {
     const { field, answer, problem } = read(connection, name, typed);
     assert.equal(problem, undefined);
     agenda = { ...agenda, settled: [...agenda.settled, ...applyAnswer(connection, field, answer)] };
-    if (field.options) dropUnusedLogin(connection, agenda, parsers);
-    assert.equal(nextField(connection, agenda, parsers)?.name, Object.keys(answers)[index + 1]);
+    if (field.options) dropUnusedLogin(connection, agenda);
+    assert.equal(nextField(connection, agenda)?.name, Object.keys(answers)[index + 1]);
   }
 }
 

@@ -1,0 +1,5 @@
+import type { Services } from "../services";
+import type { Setup } from "./setup";
+
+/** The wizard, the importers and the connection test are one bundle, which is loaded on first use. */
+export const loadSetup = async (services: Services): Promise<Setup> => (await import("./setup")).createSetup(services);
