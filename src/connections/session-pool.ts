@@ -120,9 +120,13 @@ export class SessionPool {
     return this.accessOf(this.allowedEntry(address));
   }
 
-  /** Lets the next call repeat a rejected or canceled login to the route. For actions of the user, never for polls. */
-  async allowRetry(connection: Connection): Promise<void> {
-    (await this.entries.get(keyOf(connection))?.access)?.dialer.allowRetry();
+  /** Lets the next calls repeat rejected or canceled logins to routes. For actions of the user, never for polls. */
+  allowRetry(): void {
+    for (const { access } of this.entries.values())
+      void access?.then(
+        ({ dialer }) => dialer.allowRetry(),
+        () => {},
+      );
   }
 
   /** Closes the session; the next call opens a new one. */

@@ -184,18 +184,14 @@ describe("SessionPool", () => {
   });
 
   it("closes a session that was opened after nobody wanted it any more", async () => {
-    let finish: (open: Session) => void = () => {};
+    let onOpen: (finish: (open: Session) => void) => void = () => {};
+    const opening = new Promise<(open: Session) => void>((resolve) => {
+      onOpen = resolve;
+    });
     let closed = false;
-    const pool = poolOf(
-      system(
-        "a",
-        () =>
-          new Promise((resolve) => {
-            finish = resolve;
-          }),
-      ),
-    );
+    const pool = poolOf(system("a", () => new Promise(onOpen)));
     const waiting = pool.run(at("a"), nothing, async () => {});
+    const finish = await opening;
     pool.configure([]);
     finish(
       session({

@@ -3,6 +3,7 @@ import { CancellationTokenSource, l10n, ProgressLocation, window } from "vscode"
 import type { SshQuestion } from "../../connections/dialer/route";
 import { shown } from "../../core/bytes";
 import { escapeMarkup } from "../escape-markup";
+import { confirm } from "../notifications";
 
 let previous: Promise<unknown> = Promise.resolve();
 
@@ -13,7 +14,7 @@ export function askSsh(question: SshQuestion, signal: AbortSignal): Promise<stri
   return answer;
 }
 
-const PROMPTS = { secret: askSecret, confirmation: confirm, notice: notify };
+const PROMPTS = { secret: askSecret, confirmation: askConfirmation, notice: notify };
 
 const titleOf = ({ destination }: SshQuestion): string => l10n.t("SSH login to {0}", destination);
 
@@ -35,10 +36,9 @@ async function askSecret(question: SshQuestion, signal: AbortSignal): Promise<st
   }
 }
 
-async function confirm(question: SshQuestion): Promise<string | undefined> {
+async function askConfirmation(question: SshQuestion): Promise<string | undefined> {
   const detail = linesOf(question.prompt.replace(/ \(yes\/no[^)]*\)/, "")).join("\n");
-  const choice = await window.showWarningMessage(titleOf(question), { modal: true, detail }, l10n.t("Continue"));
-  return choice && "yes";
+  return (await confirm(titleOf(question), detail, l10n.t("Continue"))) ? "yes" : undefined;
 }
 
 async function notify(question: SshQuestion, signal: AbortSignal): Promise<undefined> {

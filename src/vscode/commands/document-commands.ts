@@ -41,6 +41,7 @@ export function documentCommands(
     openPart: async (uri: Uri, part: string | undefined) => openDocument(partUri(uri, part)),
     refreshDocument: async (uri?: Uri) => {
       const open = clusterUri(uri);
+      services.pool.allowRetry();
       // A table is read by its own editor, and only its visible part.
       if (open && open.toString() === tableUri()?.toString()) services.documents.refresh(open);
       else if (open) await services.documents.reload(open, new AbortController().signal);

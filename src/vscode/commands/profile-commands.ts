@@ -61,6 +61,7 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
     testConnection: onConnection(async (connection) => (await setup()).testConnection(connection)),
     connect: onConnection(async (connection) => {
       const { signal } = new AbortController();
+      pool.allowRetry();
       try {
         await pool.run(connectionAddress(connection), signal, (session, inner) => session.check(inner));
       } catch (error) {

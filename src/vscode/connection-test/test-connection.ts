@@ -37,5 +37,6 @@ async function correctField(
 function reconnect({ pool }: Services, connection: Connection): void {
   if (pool.state(connection).state !== "failed") return;
   const { signal } = new AbortController();
+  pool.allowRetry();
   pool.run(connectionAddress(connection), signal, (session, inner) => session.check(inner)).catch(() => {});
 }

@@ -10,6 +10,8 @@ interface PanelHost {
   readonly title: string;
   readonly intervalMs: number;
   post(message: ToPanel): void;
+  /** See `SessionPool.allowRetry`. */
+  allowRetry(): void;
   reader(timeZone: string | undefined): LocaleContext;
   /** Runs an action that may take a while, and reports its failure to the user. */
   attempt(work: () => Promise<void>): void;
@@ -72,6 +74,7 @@ export class PanelController<S> {
 
   /** Reads at once, at the user's request. */
   refresh(): void {
+    this.host.allowRetry();
     this.subscription?.refresh();
   }
 

@@ -101,7 +101,7 @@ class Panel<S> implements Disposable {
     kind: PanelKind<S>,
     connection: Address,
     { title, intervalMs, kept }: { readonly title: string; readonly intervalMs: number; readonly kept?: Choices },
-    { extension: { extensionUri: extension }, report }: FeatureContext,
+    { extension: { extensionUri: extension }, services, report }: FeatureContext,
   ) {
     const { webview } = webviewPanel;
     const at = (folder: string, file: string) => Uri.joinPath(extension, folder, file);
@@ -116,6 +116,7 @@ class Panel<S> implements Disposable {
         intervalMs,
         // Messages to a hidden webview are lost. It gets everything when it is visible again.
         post: (message) => void webview.postMessage(message),
+        allowRetry: () => services.pool.allowRetry(),
         reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => void work().catch(report),
         deliver: (records, to, format) =>

@@ -79,6 +79,7 @@ class Stage {
         title: "Stage: local",
         intervalMs: 5_000,
         post: (message) => this.sent.push(message),
+        allowRetry: () => {},
         reader: (timeZone) => ({ ...english(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => this.attempts.push(work()),
         deliver: async (records) => {
