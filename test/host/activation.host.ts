@@ -1,7 +1,7 @@
 // @needs nothing @core
 
 import assert from "node:assert/strict";
-import { basename } from "node:path";
+import { join } from "node:path";
 import { extensions } from "vscode";
 import { api, EXTENSION } from "./profiles";
 
@@ -10,12 +10,7 @@ describe("activation", () => {
   it("loads only the main bundle", async () => {
     await api();
     const path = extensions.getExtension(EXTENSION)?.extensionPath ?? "?";
-    const loaded = Object.keys(require.cache)
-      .filter((file) => file.startsWith(path) && !file.includes("node_modules"))
-      .map((file) => basename(file));
-    assert.deepEqual(
-      loaded.filter((file) => file !== "suite.js"),
-      ["extension.js"],
-    );
+    const loaded = Object.keys(require.cache).filter((file) => file.startsWith(join(path, "dist")));
+    assert.deepEqual(loaded, [join(path, "dist", "extension.js")]);
   });
 });

@@ -28,6 +28,12 @@ export async function setProfiles(profiles: unknown): Promise<void> {
   await workspace.getConfiguration("clusterObserver").update("profiles", profiles, ConfigurationTarget.Global);
 }
 
+/** Makes this the only profile, and waits until the extension has read it. */
+export async function useProfile(profile: { readonly name: string; readonly [field: string]: unknown }): Promise<void> {
+  await setProfiles([profile]);
+  await eventually("the profile is read", async () => (await api()).profiles()[0]?.id === profile.name);
+}
+
 export async function textOf(uri: Uri): Promise<string> {
   return new TextDecoder().decode(await workspace.fs.readFile(uri));
 }

@@ -15,6 +15,7 @@ const PASSWORD_HASH =
   "$6$example$fpp58VpqemAIPiVxvvJtLS3Fap7gFI/nDcyLG1xPQquFas17AkwXS/laVb7JG/Qkg3hVK5e9bm13GDNYOQlce/";
 const USER = "tester";
 const NOBODY = 65_534;
+const isRoot = process.getuid?.() === 0;
 
 /**
  * Two SSH servers on 127.0.0.1. Only the jump host resolves the inner one, and only that resolves the far hosts.
@@ -36,7 +37,8 @@ export interface SshServers {
 }
 
 export async function startSshServers(hosts: readonly string[] = FAR_HOSTS): Promise<SshServers> {
-  const dir = mkdtempSync(join(tmpdir(), "sshd-"));
+  // Started by root, sshd runs as nobody, who cannot enter a private TMPDIR such as the extension host's.
+  const dir = mkdtempSync(join(isRoot ? "/tmp" : tmpdir(), "sshd-"));
   chmodSync(dir, 0o755);
   writeKeys(dir);
   const [jumpPort, innerPort] = [await freePort(), await freePort()];
@@ -83,7 +85,6 @@ function writeKeys(dir: string): void {
 
 /** Never as root, where sshd needs a system user and /run/sshd. The account exists only in nss_wrapper's files. */
 async function startSshd(dir: string, name: string, port: number, hosts: readonly string[]): Promise<Daemon> {
-  const isRoot = process.getuid?.() === 0;
   const { uid, gid } = isRoot ? { uid: NOBODY, gid: NOBODY } : userInfo();
   chownSync(join(dir, "id_host"), uid, gid);
   const config = write(dir, `${name}.conf`, [
