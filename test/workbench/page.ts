@@ -98,8 +98,10 @@ export class WorkbenchPage {
         if (choice !== undefined) await this.quickInput.pick(choice, undefined, ATTEMPT);
         return true;
       } catch (error) {
-        if (error instanceof errors.TimeoutError) return false;
-        throw error;
+        if (!(error instanceof errors.TimeoutError)) throw error;
+        // An open palette does not list commands that were registered after it opened, as after a reload.
+        await this.page.keyboard.press("Escape");
+        return false;
       }
     };
     await eventually(`the command ${title}`, palette, (ran) => ran);
