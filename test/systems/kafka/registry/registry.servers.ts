@@ -19,6 +19,7 @@ import { namedSchema } from "../../../../src/decoders/schemas/wire-format";
 import { parseJson } from "../../../../src/decoders/values/json";
 import { canonical } from "../../../decoders/canonical";
 import { NEVER } from "../../../support/session";
+import { eventually } from "../../../workbench/eventually";
 import { CONFLUENT_KAFKA } from "../librdkafka";
 import { at, detail, document, withSession } from "../opened";
 import { Tools } from "../tools";
@@ -168,6 +169,12 @@ describe("a real schema registry", () => {
     for (let time = 0; time < 3; time++) await assert.rejects(registry.schema(99_999, NEVER), missing);
     await Promise.all([registry.schema(1, NEVER), registry.schema(1, NEVER)]);
     await registry.schema(1, NEVER);
+    // A request is logged when its socket is released, which may be after its response was read.
+    await eventually(
+      "four requests in the log",
+      async () => sent.total,
+      (total) => total >= 4,
+    );
     const calls = sent.after(0).map(({ operation, outcome, code }) => [operation, outcome, code]);
     assert.deepEqual(calls.sort(), [
       ["GET /schemas/ids/{id}", "answered", undefined],

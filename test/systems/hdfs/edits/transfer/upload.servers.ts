@@ -10,6 +10,7 @@ import { dfsOf } from "../../../../../dev/servers/toolbox/toolbox";
 import { hasCode } from "../../../../../src/core/failure";
 import { planned, told } from "../../../../support/editor";
 import { NEVER } from "../../../../support/session";
+import { eventually } from "../../../../workbench/eventually";
 import { Files } from "../../files";
 import { at } from "../../opened";
 import { dataPort, Editor, withFolder } from "../editing";
@@ -226,9 +227,14 @@ describe("uploading to a real HDFS", () => {
         "1 of 3 files were not uploaded.",
       ]);
       assert.deepEqual(await names(`/${TOP}/cancelled`), ["one"]);
+      // The proxy first passes on what the client had already sent.
+      await eventually(
+        "the end of the upload",
+        async () => proxy.connections,
+        (open) => open === 0,
+      );
       await sleep(1_000);
       assert.deepEqual(await names(`/${TOP}/cancelled`), ["one"]);
-      assert.equal(proxy.connections, 0);
     }));
 
   it("may take any time as long as it moves, and fails when it stands still", () =>
