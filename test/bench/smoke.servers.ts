@@ -1,4 +1,4 @@
-// @needs own:redis own:kafka own:hdfs python
+// @needs own:redis own:kafka own:hdfs python sshd
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
@@ -9,7 +9,7 @@ describe("npm run bench", function () {
   this.timeout(600_000);
 
   // Not "decode" and "neighbours": installing and starting what they need takes a minute, and their parts have tests of their own.
-  for (const name of ["redis", "hdfs", "kafka", "lag", "locks", "search"]) {
+  for (const name of ["redis", "hdfs", "kafka", "lag", "locks", "search", "tunnel"]) {
     it(`${name} --smoke prints its figures as JSON`, async () => {
       const args = ["scripts/bench.mjs", name, "--smoke"];
       const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 16 * 1024 * 1024 });
@@ -23,7 +23,7 @@ describe("npm run bench", function () {
   it("says what there is when it is asked for something else", async () => {
     const run = promisify(execFile)(process.execPath, ["scripts/bench.mjs", "mongo"]);
     await assert.rejects(run, (error: { stderr: string }) =>
-      /redis\|hdfs\|kafka\|lag\|locks\|decode\|search\|neighbours\|start/.test(error.stderr),
+      /redis\|hdfs\|kafka\|lag\|locks\|decode\|search\|tunnel\|neighbours\|start/.test(error.stderr),
     );
   });
 });
