@@ -4,6 +4,7 @@ import { cassandraSyntax } from "./cassandra/connection-string";
 import { hdfsSyntax } from "./hdfs/connection-string";
 import { kafkaSyntax } from "./kafka/connection-string/syntax";
 import { type LooseUrl, parseLooseUrl } from "./kit/connection-string/loose-url";
+import { withMaskedReferences } from "./kit/connection-string/masked-references";
 import type { ConnectionSyntax } from "./kit/connection-string/syntax";
 import { unquote, unwrap } from "./kit/connection-string/unwrap";
 import { memcachedSyntax } from "./memcached/connection-string";
@@ -33,7 +34,10 @@ const MAX_LENGTH = 16_384;
  * @returns the possible readings: none if the input is not understood, several if it is ambiguous
  */
 export function parseConnectionString(input: string, systemHint?: string): readonly FoundConnection[] {
-  if (input.length > MAX_LENGTH) return [];
+  return input.length > MAX_LENGTH ? [] : withMaskedReferences((mask) => readingsOf(mask(input), systemHint));
+}
+
+function readingsOf(input: string, systemHint: string | undefined): readonly FoundConnection[] {
   const syntaxes = SYNTAXES.filter(({ system }) => systemHint === undefined || system === systemHint);
   const { name, value } = unwrap(input);
   for (const form of new Set([unquote(input), value])) {

@@ -50,6 +50,8 @@ const CASES: Readonly<Record<string, readonly Case[]>> = {
     ['redis-cli -h h -a "$PASSWORD"', { url: "redis://h:6379" }, { note: /placeholder/ }],
     ["redis-sentinel://:pw@a,b:7/1#m", { url: "redis://a:26379/1", master: "m", sentinels: ["b:7"] }, { secrets }],
     ["redis+sentinel://a/m/1", { url: "redis://a:26379/1", master: "m" }],
+    ["x.redis.cache.windows.net", { url: "rediss://x.redis.cache.windows.net:6380" }],
+    ["sentinel://:pw@a:7;sentinel://:pw@b:7#m", { url: "redis://a:7", master: "m", sentinels: ["b:7"] }, { secrets }],
     ["a:6379, b:6379", { url: "redis://a:6379" }, { note: /discovered/ }],
     ["unix://:pw@/run/r.sock?db=1", { url: "unix:///run/r.sock?db=1" }, { secrets }],
   ],
@@ -62,6 +64,8 @@ const CASES: Readonly<Record<string, readonly Case[]>> = {
   cassandra: [
     ["a:9042,::1", { servers: ["a:9042", "[::1]:9042"] }],
     ["cqlsh --ssl h 7 -u u -ppw", { servers: ["h:7"], user: "u", tls: true }, { secrets }],
+    ["Contact Points=a,b;Port=7;Username=u;Password=pw", { servers: ["a:7", "b:7"], user: "u" }, { secrets }],
+    ["cassandra.us-east-1.amazonaws.com:9142", { servers: ["cassandra.us-east-1.amazonaws.com:9142"], tls: true }],
     ["jdbc:cassandra://a--b:7/shop", { servers: ["a:7", "b:7"] }, { note: /keyspaces/ }],
   ],
   mongodb: [

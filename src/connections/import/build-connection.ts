@@ -3,7 +3,7 @@ import type { FoundConnection } from "../../core/contract/found-connection";
 import type { Value, Values } from "../../core/contract/system";
 import { type Text, text } from "../../core/text";
 import { type Parsers, skipped } from "./context";
-import { isReference, withMaskedReferences } from "./references";
+import { isReference } from "./references";
 
 /** The ports that applications use by default. */
 export const PORTS = {
@@ -73,10 +73,21 @@ export function fromAddress(
     rabbitmq: `${tls ? "amqps" : "amqp"}://${first}`,
     mongodb: `mongodb://${hosts}${path}`,
   };
-  const input = hosts.includes("://") ? hosts : (urls[system] ?? hosts);
-  const found = withMaskedReferences((mask) => parsers.parseConnectionString(mask(input), system)[0]);
+  const lacksDatabase = /^(redis|valkey)s?:\/\/[^/?]+$/.test(hosts);
+  const input = hosts.includes("://") ? hosts + (lacksDatabase ? path : "") : (urls[system] ?? hosts);
+  const [found] = parsers.parseConnectionString(input, system);
   if (!found) throw skipped(text("The {0} address is invalid or has an unresolved placeholder.", system));
   return /^(rediss|https):/.test(String(found.values.url)) ? found : withDetails(found, details);
+}
+
+/** @param nodes a list of host:port */
+export function fromSentinels(
+  parsers: Parsers,
+  nodes: string,
+  { master, tls, database }: { readonly master?: string; readonly tls: boolean; readonly database?: string },
+): FoundConnection {
+  const url = `redis${tls ? "s" : ""}-sentinel://${splitList(nodes).join()}${database ? `/${database}` : ""}`;
+  return fromAddress(parsers, "redis", nodes.includes("://") ? nodes : `${url}#${master ?? ""}`);
 }
 
 function addressField(system: SystemId, address: string): Values {

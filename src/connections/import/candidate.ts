@@ -45,7 +45,7 @@ export function candidateOf(found: FoundConnection, system: System, source: Sour
       throw skipped(text("The value of “{0}” is invalid.", name));
     else values[field.name] = field.type === "file" ? absolutePath(dirname(source.file), String(value)) : value;
   }
-  const resolved = resolve(system, values, env, notes.slice(found.notes.length));
+  const resolved = resolve(system, values, env, notes.slice(found.notes.length), found.notes);
   return { system, values, secrets, ignored: unique(ignored), notes: unique(notes), sources: [source], resolved };
 }
 
@@ -56,8 +56,17 @@ const isImportable = ({ name, userOnly }: Field): boolean =>
 const isPartialSecret = ({ type }: Field, value: Value): boolean =>
   type === "secret" && variablesIn(value).length > 0 && !isReference(String(value));
 
-/** @param missing what was dropped, which explains a failed check better than the check does */
-function resolve(system: System, values: Values, env: Environment, missing: readonly Text[]): Values {
+/**
+ * @param missing what was dropped, which explains a failed check better than the check does
+ * @param notes of the parser, which drops placeholders and names their field
+ */
+function resolve(
+  system: System,
+  values: Values,
+  env: Environment,
+  missing: readonly Text[],
+  notes: readonly Text[],
+): Values {
   const value = [{ name: "import", connections: [{ system: system.id, ...nested(values) }] }];
   const { profiles, problems } = checkProfiles([{ origin: "user", value }], [system], env);
   const [problem] = problems;
@@ -65,8 +74,9 @@ function resolve(system: System, values: Values, env: Environment, missing: read
   const field = problem.field.replace("connections[0].", "");
   // The reason may quote the value of a variable.
   const isPrivate = Object.values(values).some((part) => variablesIn(part).length);
+  const dropped = missing[0] ?? notes.find((note) => "args" in note && note.args[0] === field);
   throw skipped(
-    missing[0] ?? (isPrivate ? text("The value of “{0}” is invalid.", field) : text("{0} {1}", field, problem.why)),
+    dropped ?? (isPrivate ? text("The value of “{0}” is invalid.", field) : text("{0} {1}", field, problem.why)),
   );
 }
 

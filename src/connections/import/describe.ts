@@ -36,10 +36,10 @@ export function remarks(candidate: Candidate): readonly Text[] {
   const lacksPassword = system.id !== "hdfs" && !secrets.password && !resolved.password;
   const user = String(values.user ?? "");
   return [
-    ...notes,
     ...(user ? [lacksPassword ? text("User {0}, without a password.", user) : text("User {0}.", user)] : []),
     ...(Object.keys(secrets).length ? [text("Includes a password.")] : []),
     ...(values.verifyHostname === false ? [text("Host names are not verified.")] : []),
+    ...notes,
     ...(others.length ? [text("Also connects to {0}.", others.join(", "))] : []),
     ...(ignored.length ? [text("Ignored options: {0}.", ignored.join(", "))] : []),
   ];

@@ -1,10 +1,8 @@
 import { dirname } from "node:path";
-import type { FoundConnection } from "../../core/contract/found-connection";
-import { text } from "../../core/text";
-import { fromAddress, isTrue, PORTS, type SystemId, withDetails, withPort } from "./build-connection";
-import type { ImportContext, Parsers, Properties } from "./context";
+import type { SystemId } from "./build-connection";
+import type { ImportContext, Properties } from "./context";
+import { fromGroup, type Group } from "./env-group";
 import { loadVariables } from "./env-variables";
-import { BOOTSTRAP, kafkaConnection } from "./kafka-properties";
 import { SPRING_CLIENTS } from "./spring/clients";
 import { SpringConfig } from "./spring/config";
 
@@ -20,7 +18,8 @@ const HINTS: readonly (readonly [SystemId, name: RegExp, scheme: RegExp])[] = [
 ];
 const ADDRESS =
   /(?<=^|_)(UR[LI]|DSN|CONNECTION_STRING|CONNECT|ADDR(ESS)?|HOST(S|NAME)?|(BOOTSTRAP_)?SERVERS?|BROKER(S|_LIST|_URL)?|NODES|CONTACT_POINTS)$/;
-const OTHER_SERVICE = /(^|_)(UI|EXPORTER|COMMANDER|EXPRESS|INSIGHT|REGISTRY|REST|JMX|ADVERTISED|VIRTUAL|SPRING)_/;
+const OTHER_SERVICE =
+  /(^|_)(UI|EXPORTER|COMMANDER|EXPRESS|INSIGHT|REGISTRY|REST|JMX|ADVERTISED|VIRTUAL|SPRING|KAFKA_CONNECT|KSQL)_/;
 
 /** Recognizes URLs by their scheme, and groups such as `CACHE_REDIS_HOST` and `CACHE_REDIS_PORT` by their names. */
 export async function importEnvFile(file: string, context: ImportContext): Promise<void> {
@@ -31,7 +30,10 @@ export async function importEnvFile(file: string, context: ImportContext): Promi
   );
   for (const [name, value] of variables) {
     const system = systemOf(name, value);
-    if (system) await context.section({ file, section: name }, () => [fromGroup(context, system, name, variables)]);
+    if (system)
+      await context.section({ file, section: name }, () => [
+        fromGroup(context, system, groupOf(system, name, variables)),
+      ]);
   }
   const config = new SpringConfig([variables], dirname(file), context.env);
   for (const read of SPRING_CLIENTS) await context.section({ file }, () => read(config, context));
@@ -46,33 +48,13 @@ function systemOf(name: string, value: string): SystemId | undefined {
   return isOtherService || /^(\d+|true|false)$/i.test(value) ? undefined : system;
 }
 
-function fromGroup(parsers: Parsers, system: SystemId, name: string, variables: Properties): FoundConnection {
+function groupOf(system: SystemId, name: string, variables: Properties): Group {
   const prefix = name.replace(ADDRESS, "");
-  const get = (...names: string[]) => names.map((option) => variables.get(prefix + option)).find(Boolean);
-  const value = variables.get(name) ?? "";
-  const tls = isTrue(get("TLS", "SSL", "USE_TLS", "USE_SSL", "TLS_ENABLED", "SSL_ENABLED")) || get("SCHEME") === "tls";
-  const port = get("PORT") ?? (/HOST(NAME)?$/.test(name) ? PORTS[system] : undefined);
-  const address = port && !value.includes("://") ? withPort(value, port) : value;
-  const user = get("USERNAME", "USER", "SASL_USERNAME", "DEFAULT_USER");
-  const password = get("PASSWORD", "PASS", "PWD", "SASL_PASSWORD", "DEFAULT_PASS");
-  if (system !== "kafka") {
-    const found = fromAddress(parsers, system, address, { tls, database: get("DB", "DATABASE") });
-    const authSource = system === "mongodb" ? get("AUTH_SOURCE") : undefined;
-    return withDetails(found, { values: { user, authSource }, secrets: { password } });
-  }
-  const properties = new Map([[BOOTSTRAP, address]]);
-  if (tls) properties.set("security.protocol", "SSL");
-  if (user) {
-    properties.set("security.protocol", tls ? "SASL_SSL" : "SASL_PLAINTEXT").set("sasl.username", user);
-    properties.set("sasl.mechanism", get("SASL_MECHANISMS", "MECHANISM") ?? "PLAIN");
-  }
-  if (password) properties.set("sasl.password", password);
-  for (const [other, setting] of variables) {
-    if (!other.startsWith(prefix) && !other.startsWith("SCHEMA_REGISTRY_")) continue;
-    const option = (other.startsWith(prefix) ? other.slice(prefix.length) : other).toLowerCase().replaceAll("_", ".");
-    if (/^(security|sasl|ssl|schema\.registry|basic\.auth)\./.test(option)) properties.set(option, setting);
-  }
-  const isGuess = user && !get("SASL_MECHANISM", "SASL_MECHANISMS", "MECHANISM");
-  const notes = isGuess ? [text("The SASL mechanism is assumed to be PLAIN.")] : [];
-  return withDetails(kafkaConnection(parsers, properties), { notes });
+  const namesSystem = HINTS.some(([id, pattern]) => id === system && pattern.test(prefix));
+  const isOption = (other: string) =>
+    other.startsWith(prefix) &&
+    !ADDRESS.test(other) &&
+    !OTHER_SERVICE.test(other) &&
+    !systemOf(other, variables.get(other) ?? "");
+  return { name, prefix, variables, options: namesSystem ? [...variables.keys()].filter(isOption) : [] };
 }

@@ -1,8 +1,9 @@
 import { parseLines } from "dot-properties";
 import type { FoundConnection } from "../../core/contract/found-connection";
 import { text } from "../../core/text";
+import { withMaskedReferences } from "../../systems/kit/connection-string/masked-references";
 import { type ImportContext, type Parsers, type Properties, skipped } from "./context";
-import { isReference, withMaskedReferences } from "./references";
+import { isReference } from "./references";
 
 export const BOOTSTRAP = "bootstrap.servers";
 

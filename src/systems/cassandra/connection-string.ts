@@ -1,11 +1,13 @@
 import { text } from "../../core/text";
-import { parseCommandLine } from "../kit/connection-string/command-line";
+import { assignments, parseCommandLine } from "../kit/connection-string/command-line";
 import { ConnectionBuilder } from "../kit/connection-string/connection-builder";
 import { type LooseUrl, parseLooseUrl, withPort } from "../kit/connection-string/loose-url";
 import { Options } from "../kit/connection-string/options";
 import type { ConnectionSyntax } from "../kit/connection-string/syntax";
 
 const PORT = 9042;
+/** Amazon Keyspaces and Azure Cosmos DB */
+const TLS_ONLY = /^cassandra(-fips)?\.[\w-]+\.amazonaws\.com$|\.cassandra\.cosmos\.azure\.com$/;
 const CLI = { name: /^cqlsh$/, switches: /^(-C|--(ssl|debug|tty|(no-)?color))$/, secrets: /^(-p|--password)$/ };
 
 export const cassandraSyntax: ConnectionSyntax = {
@@ -14,7 +16,7 @@ export const cassandraSyntax: ConnectionSyntax = {
   keywords: /cassandra|scylla|contact.?points/i,
   ports: [PORT, 9142],
   fromUrl,
-  fromText: (input) => fromCommandLine(input) ?? fromJdbc(input),
+  fromText: (input) => fromCommandLine(input) ?? fromJdbc(input) ?? fromDotNet(input),
 };
 
 function fromUrl(url: LooseUrl, port = PORT): ConnectionBuilder {
@@ -24,7 +26,8 @@ function fromUrl(url: LooseUrl, port = PORT): ConnectionBuilder {
     url.hosts.map((host) => withPort(host, port)),
   );
   found.login(url).login({ user: options.take("user", "username", "-u"), password: options.take("password", "-p") });
-  if (options.takeBoolean("ssl", "tls", "enablessl")) found.set("tls", true).set("ca", options.take("SSL_CERTFILE"));
+  const isTls = options.takeBoolean("ssl", "tls", "enablessl") ?? TLS_ONLY.test(url.hosts[0].host);
+  if (isTls) found.set("tls", true).set("ca", options.take("SSL_CERTFILE"));
   if (url.path) found.note(text("All keyspaces are shown."));
   return found.ignoreRemaining(options);
 }
@@ -42,4 +45,12 @@ function fromJdbc(input: string): ConnectionBuilder | undefined {
   const [, hosts, rest = ""] = /^jdbc:cassandra:\/\/([^/?@]+)([/?].*)?$/i.exec(input) ?? [];
   const url = hosts === undefined ? undefined : parseLooseUrl(hosts.replaceAll("--", ",") + rest);
   return url && fromUrl(url, url.hosts.at(-1)?.port);
+}
+
+/** The format of the C# driver: `Contact Points=a,b;Port=9042;Username=u;Password=p`. */
+function fromDotNet(input: string): ConnectionBuilder | undefined {
+  const options = new Options(assignments(input.split(";")));
+  const url = parseLooseUrl(options.take("Contact Points") ?? "");
+  const port = options.take("Port") ?? `${PORT}`;
+  return url && /^\d+$/.test(port) ? fromUrl({ ...url, options: options.remaining }, Number(port)) : undefined;
 }

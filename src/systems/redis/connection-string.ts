@@ -13,6 +13,7 @@ import { Options } from "../kit/connection-string/options";
 import type { ConnectionSyntax } from "../kit/connection-string/syntax";
 
 const PORT = 6379;
+const AZURE_TLS_PORT = 6380;
 const SENTINEL_PORT = 26379;
 const SCHEMES = /^(redis|valkey)s?([+-](sentinel|cluster|ssl|tls))?$|^sentinel$/;
 const TLS_SCHEMES = /^(rediss|valkeys)|(ssl|tls)$/;
@@ -27,7 +28,7 @@ export const redisSyntax: ConnectionSyntax = {
   system: "redis",
   schemes: SCHEMES,
   keywords: /redis|valkey|sentinel/i,
-  ports: [PORT, 6380, SENTINEL_PORT],
+  ports: [PORT, AZURE_TLS_PORT, SENTINEL_PORT],
   fromUrl,
   fromText: (input) => fromCommandLine(input) ?? fromSocketUrl(input) ?? fromStackExchange(input),
 };
@@ -44,9 +45,10 @@ function fromUrl(url: LooseUrl, options = new Options(url.options)): ConnectionB
     masterInPath ??
     (hasSentinelScheme ? percentDecoded(url.fragment) : "");
   const isSentinel = hasSentinelScheme || master !== "";
-  const isAzureTls = !url.scheme && first.port === 6380 && first.host.endsWith(".redis.cache.windows.net");
+  const isAzureTls =
+    !url.scheme && (first.port ?? AZURE_TLS_PORT) === AZURE_TLS_PORT && first.host.endsWith(".redis.cache.windows.net");
   const isTls = TLS_SCHEMES.test(url.scheme) || (options.takeBoolean("ssl", "tls") ?? isAzureTls);
-  const address = withPort(first, isSentinel ? SENTINEL_PORT : PORT);
+  const address = withPort(first, isSentinel ? SENTINEL_PORT : isAzureTls && isTls ? AZURE_TLS_PORT : PORT);
   const found = new ConnectionBuilder().set("url", `${isTls ? "rediss" : "redis"}://${address}${db && `/${db}`}`);
   readLogin(found, url, options);
   if (isTls) readTls(found, options);
@@ -119,6 +121,6 @@ function fromStackExchange(input: string): ConnectionBuilder | undefined {
   const options = new Options(assignments(pairs));
   const [first, ...others] = url.hosts;
   // That client has another default port with TLS.
-  const port = first.port ?? (options.takeBoolean("ssl") && !options.peek("serviceName") ? 6380 : undefined);
+  const port = first.port ?? (options.takeBoolean("ssl") && !options.peek("serviceName") ? AZURE_TLS_PORT : undefined);
   return fromUrl({ ...url, hosts: [{ ...first, port }, ...others] }, options);
 }

@@ -20,6 +20,13 @@ KAFKA_BROKERS=a:1\nKAFKA_SASL_USERNAME=app\nKAFKA_SASL_PASSWORD='a$b'\nKAFKA_CON
     assert.deepEqual(secrets, [{ password: "pw" }, {}, { password: "a$b" }, {}]);
   });
 
+  it("reads a quoted mechanism, and names a placeholder that makes a file unusable", async () => {
+    const login = (user: string) => `bootstrap.servers=a:1\nsasl.mechanism="PLAIN"\nsasl.username=${user}`;
+    const { values, skipped } = await importProject({ "a.properties": login("u"), "b.properties": login("{{ KEY }}") });
+    assert.deepEqual(values, [{ brokers: ["a:1"], sasl: "plain", user: "u" }]);
+    assert.deepEqual(skipped, ["b.properties: “user” is only a placeholder. Enter the real value."]);
+  });
+
   it("merges duplicates in any encoding, unless their passwords differ", async () => {
     const { candidates } = await importProject({
       "a.env": "\ufeffREDIS_URL=redis://:one@localhost:6379/0\r\n",

@@ -1,5 +1,5 @@
 import type { FoundConnection } from "../../../core/contract/found-connection";
-import { fromAddress, isTrue, PORTS, splitList, withDetails, withPort } from "../build-connection";
+import { fromAddress, fromSentinels, isTrue, PORTS, splitList, withDetails, withPort } from "../build-connection";
 import type { Parsers } from "../context";
 import type { SpringConfig } from "./config";
 import { springKafka } from "./kafka";
@@ -41,13 +41,13 @@ const client =
   };
 
 const redis = client(["spring.data.redis", "spring.redis"], ({ get, server, tls }, parsers) => {
-  const [sentinel, ...sentinels] = splitList(get("sentinel.nodes"));
-  const address = sentinel ?? get("cluster.nodes") ?? get("url") ?? server(PORTS.redis);
+  const sentinels = get("sentinel.nodes");
+  const address = sentinels ?? get("cluster.nodes") ?? get("url") ?? server(PORTS.redis);
   if (!address) return undefined;
-  const found = fromAddress(parsers, "redis", address, { tls, database: get("database") });
-  if (!sentinel) return found;
-  return withDetails(found, {
-    values: { master: get("sentinel.master"), sentinels, sentinelUser: get("sentinel.username") },
+  const options = { tls, database: get("database") };
+  if (!sentinels) return fromAddress(parsers, "redis", address, options);
+  return withDetails(fromSentinels(parsers, sentinels, { ...options, master: get("sentinel.master") }), {
+    values: { sentinelUser: get("sentinel.username") },
     secrets: { sentinelPassword: get("sentinel.password") },
   });
 });

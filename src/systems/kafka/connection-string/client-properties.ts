@@ -4,22 +4,32 @@ import { ConnectionBuilder } from "../../kit/connection-string/connection-builde
 import { type Option, parseLooseUrl, splitOnce, webOrigin, withPort } from "../../kit/connection-string/loose-url";
 import { Options } from "../../kit/connection-string/options";
 import { unquote } from "../../kit/connection-string/unwrap";
+import { impliedByHost } from "./hosted-services";
 import { readSasl } from "./sasl-properties";
 
 export const PORT = 9092;
+
+const BROKERS = ["bootstrap.servers", "metadata.broker.list"];
+/** The properties in whose values quotes cannot be meant literally. */
+const KEYWORD = /^(bootstrap\.servers|metadata\.broker\.list|security\.protocol|sasl\.mechanisms?)$/;
 
 /** Maps the properties of a Java or librdkafka client. Returns undefined unless they name the brokers. */
 export const fromClientProperties = (properties: Readonly<Record<string, string>>): FoundConnection | undefined =>
   readProperties(Object.entries(properties))?.build("kafka");
 
 export function readProperties(entries: readonly Option[]): ConnectionBuilder | undefined {
-  const properties = new Options(entries.map(([name, value]) => [name, value.trim()]));
-  const brokers = parseLooseUrl(unquote(properties.take("bootstrap.servers", "metadata.broker.list") ?? ""));
+  const written = entries.map(([name, value]): Option => [name, KEYWORD.test(name) ? unquote(value) : value.trim()]);
+  const given = new Options(written);
+  const brokers = parseLooseUrl(given.peek(...BROKERS) ?? "");
   if (!brokers) return undefined;
+  const implied = given.peek("security.protocol") ? [] : impliedByHost(brokers.hosts[0]);
+  const properties = new Options([...implied, ...written]);
+  properties.take(...BROKERS);
   const found = new ConnectionBuilder().set(
     "brokers",
     brokers.hosts.map((host) => withPort(host, PORT)),
   );
+  if (implied.length) found.note(text("TLS and the login mechanism are the usual ones of this service."));
   const stated = properties.take("security.protocol");
   if (stated && !/^(sasl_)?(ssl|plaintext)$/i.test(stated)) found.ignore("security.protocol");
   const protocol = stated || brokers.scheme;

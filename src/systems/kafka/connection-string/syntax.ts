@@ -6,22 +6,13 @@ import { type LooseUrl, type Option, parseLooseUrl, withPort } from "../../kit/c
 import { Options } from "../../kit/connection-string/options";
 import type { ConnectionSyntax } from "../../kit/connection-string/syntax";
 import { PORT, readProperties } from "./client-properties";
+import { MSK_PORTS } from "./hosted-services";
 import { parseProperties } from "./properties-text";
 
 const CLI = { name: /^(kcat|kafkacat|kafka-[a-z-]+)$/ };
 const PROPERTY_FLAG = /^(-X|--((consumer|producer|command)-)?property)$/;
 const FILE_FLAG = /^(-F|--(command-|consumer\.|producer\.)config)$/;
 const BROKERS_FLAG = /^(-b|--bootstrap-server|--broker-list)$/;
-
-/** The login at each TLS port of Amazon MSK, private and public. */
-const MSK_PORTS = new Map([
-  [9094, ""],
-  [9194, ""],
-  [9096, "scram-sha-512"],
-  [9196, "scram-sha-512"],
-  [9098, "aws-msk-iam"],
-  [9198, "aws-msk-iam"],
-]);
 
 export const kafkaSyntax: ConnectionSyntax = {
   system: "kafka",
@@ -53,23 +44,7 @@ function fromUrl(url: LooseUrl): ConnectionBuilder | undefined {
         ["sasl.password", url.password ?? ""],
       ]
     : [];
-  const implied = impliedByHost(url);
-  const found = readProperties([["bootstrap.servers", brokers], ...implied, ...login, ...url.options]);
-  return implied.length ? found?.note(text("TLS and the login mechanism are the usual ones of this service.")) : found;
-}
-
-/** The consoles of hosted services show only the brokers. */
-function impliedByHost({ hosts: [{ host, port = PORT }] }: LooseUrl): readonly Option[] {
-  const usesPlain = /\.(confluent\.cloud|servicebus\.windows\.net)$/.test(host);
-  const isMsk = /\.kafka(-serverless)?\.[\w-]+\.amazonaws\.com$/.test(host);
-  const mechanism = usesPlain ? "plain" : isMsk ? MSK_PORTS.get(port) : undefined;
-  if (mechanism === undefined) return [];
-  return mechanism
-    ? [
-        ["security.protocol", "SASL_SSL"],
-        ["sasl.mechanism", mechanism],
-      ]
-    : [["security.protocol", "SSL"]];
+  return readProperties([["bootstrap.servers", brokers], ...login, ...url.options]);
 }
 
 function fromCommandLine(input: string): ConnectionBuilder | undefined {

@@ -31,7 +31,11 @@ export function parseLooseUrl(input: string): LooseUrl | undefined {
     // Part of another URL or of a command line must not be taken for a login.
     if (/\w:\/\/|^[^:]*\s/.test(login)) return undefined;
     // Lists often repeat the scheme and the login for each host.
-    const entries = rest.slice(start).replace(/, +/g, ",").replaceAll(`,${prefix}${login}`, ",");
+    const entries = rest
+      .slice(start)
+      .replace(/, +/g, ",")
+      .replaceAll(`,${prefix}${login}`, ",")
+      .replaceAll(`;${prefix}${login}`, ";");
     const [, list = "", path = "", query = "", fragment = ""] = AFTER_LOGIN.exec(entries) ?? [];
     const hosts = parseHosts(list);
     if (!hosts || path.includes("://") || (fragment.includes("@") && !/^http/i.test(scheme))) continue;

@@ -6,7 +6,7 @@ import { systemOf, systems } from "../../../systems/index";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { formatValue } from "./answer";
-import { notesOf } from "./draft";
+import { notesOf, withReferences } from "./draft";
 import type { Ask, Suggested } from "./steps";
 
 export interface ConnectionChoice {
@@ -45,7 +45,9 @@ function itemOf(parsed: FoundConnection, reference: string | undefined): Item | 
   const system = systemOf(parsed.system);
   const address = system?.fields.find(({ required }) => required);
   if (!system || !address) return undefined;
-  const found = reference ? { ...parsed, values: { [address.name]: reference }, secrets: {}, notes: [] } : parsed;
+  const found = reference
+    ? { ...parsed, values: { [address.name]: reference }, secrets: {}, notes: [] }
+    : withReferences(parsed);
   const hasSecrets = Object.keys(found.secrets).length > 0;
   const remarks = [
     ...(hasSecrets ? [l10n.t("Passwords go to secret storage")] : []),

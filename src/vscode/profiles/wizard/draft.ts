@@ -1,6 +1,7 @@
 import { type Color, flattened, nested, type Origin, type Problem, type Profile } from "../../../connections/profile";
 import { checkProfiles } from "../../../connections/profile-check";
 import { routeOf, securityOf } from "../../../connections/secret-keys";
+import { isVariable } from "../../../connections/url-login";
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import type { Access, Connection, System, Value, Values } from "../../../core/contract/system";
 import { isRecord } from "../../../core/is-record";
@@ -174,6 +175,18 @@ export function applyFound(connection: DraftConnection, found: FoundConnection):
   }
   const notes = notesOf(found);
   if (notes.length) connection.notes = notes;
+}
+
+/** A secret that is `${env:NAME}` belongs in the settings. One that only contains such a reference cannot be stored. */
+export function withReferences(found: FoundConnection): FoundConnection {
+  const [values, secrets, notes] = [{ ...found.values }, { ...found.secrets }, [...found.notes]];
+  for (const [field, secret] of Object.entries(found.secrets)) {
+    if (!secret.includes("${env:")) continue;
+    delete secrets[field];
+    if (isVariable(secret)) values[field] = secret;
+    else notes.push(text("“{0}” is only a placeholder. Enter the real value.", field));
+  }
+  return { ...found, values, secrets, notes };
 }
 
 export const notesOf = ({ ignored, notes }: FoundConnection): readonly Text[] =>

@@ -2,8 +2,16 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { Origin } from "../../../../src/connections/profile";
 import { checkProfiles } from "../../../../src/connections/profile-check";
+import { parseConnectionString } from "../../../../src/systems/connection-strings";
 import { systems } from "../../../../src/systems/index";
-import { checkConnection, checkDraft, draftOf, rawOf, setValue } from "../../../../src/vscode/profiles/wizard/draft";
+import {
+  checkConnection,
+  checkDraft,
+  draftOf,
+  rawOf,
+  setValue,
+  withReferences,
+} from "../../../../src/vscode/profiles/wizard/draft";
 
 const url = "redis://127.0.0.1:6379";
 
@@ -93,5 +101,19 @@ describe("a profile in the wizard", () => {
         }
       }),
     );
+  });
+});
+
+describe("a pasted URL with references", () => {
+  const paste = (input: string) => withReferences(parseConnectionString(input)[0] ?? assert.fail(input));
+
+  it("keeps them in the settings, also the password's", () => {
+    const { values, secrets } = paste(`redis://:\${env:PW}@\${env:HOST}:7`);
+    assert.deepEqual([values, secrets], [{ url: `redis://\${env:HOST}:7`, password: `\${env:PW}` }, {}]);
+  });
+
+  it("stores no password of which only a part is known", () => {
+    const { values, secrets, notes } = paste(`redis://:a\${env:PW}@h:7`);
+    assert.deepEqual([values, secrets, notes.length], [{ url: "redis://h:7" }, {}, 1]);
   });
 });

@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { importProject } from "./project";
+
+const CONFLUENT = "pkc-1.us-west-2.aws.confluent.cloud:9092";
+const JAAS = String.raw`"org.apache.kafka.common.security.plain.PlainLoginModule required username=\"u\" password=\"pw\";"`;
+const password = "pw";
+
+const CASES = [
+  [
+    "MONGO_URL=mongodb://admin:2024#Secret@db/shop",
+    { url: "mongodb://db:27017/shop", user: "admin" },
+    { password: "2024#Secret" },
+  ],
+  ["REDIS_HOST=h # the cache\nREDIS_PASSWORD= # none", { url: "redis://h:6379" }, {}],
+  ["REDIS_HOST=redis://h\nREDIS_PORT=6380", { url: "redis://h:6380" }, {}],
+  ["REDIS_HOST=tls://h\nREDIS_PORT=6380\nREDIS_AUTH=pw", { url: "rediss://h:6380" }, { password }],
+  ["REDIS_URL=redis://h:6380\nREDIS_DB=4", { url: "redis://h:6380/4" }, {}],
+  ["REDIS_URL=redis://h:6380/1\nREDIS_DB=4", { url: "redis://h:6380/1" }, {}],
+  ["SECRET=pw\nREDIS_URL=redis://:$SECRET@h", { url: "redis://h:6379" }, { password }],
+  ["REDIS_HOST=h\nREDIS_PASSWORD=pa$WORD1", { url: "redis://h:6379" }, { password: "pa$WORD1" }],
+  ["REDIS_HOST=h\nREDIS_PASSWORD=$NOT_SET", { url: "redis://h:6379" }, {}],
+  [
+    "REDIS_SENTINEL_HOSTS=a,b:7\nREDIS_SENTINEL_MASTER=m\nREDIS_SENTINEL_PASSWORD=s\nREDIS_PASSWORD=pw",
+    { url: "redis://a:26379", master: "m", sentinels: ["b:7"] },
+    { password, sentinelPassword: "s" },
+  ],
+  [
+    "MONGO_HOST=h\nMONGO_INITDB_ROOT_USERNAME=u\nMONGO_INITDB_ROOT_PASSWORD=pw",
+    { url: "mongodb://h:27017", user: "u" },
+    { password },
+  ],
+  ["RABBITMQ_HOST=h\nRABBITMQ_MANAGEMENT_PORT=15673", { url: "http://h:15673" }, {}],
+  [
+    `KAFKA_BROKERS=${CONFLUENT}\nKAFKA_API_KEY=u\nKAFKA_API_SECRET=pw`,
+    { brokers: [CONFLUENT], ssl: true, sasl: "plain", user: "u" },
+    { password },
+  ],
+  [
+    `KAFKA_BROKERS=a:1\nKAFKA_SASL_JAAS_CONFIG=${JAAS}\nKAFKA_CONNECT_HOST=connect`,
+    { brokers: ["a:1"], sasl: "plain", user: "u" },
+    { password },
+  ],
+] as const;
+
+describe("importing a .env file", () => {
+  for (const [content, values, secrets] of CASES)
+    it(`reads ${content.replaceAll("\n", " / ")}`, async () => {
+      const found = await importProject({ ".env": content });
+      assert.deepEqual([found.values, found.secrets, found.skipped], [[values], [secrets], []]);
+    });
+
+  it("names the variables of a group that it does not honor", async () => {
+    const { details } = await importProject({
+      ".env": "REDIS_HOST=h\nREDIS_DB=1\nREDIS_CA_FILE=ca.pem\nAPP_NAME=shop",
+    });
+    assert.equal(details, "Ignored options: REDIS_CA_FILE.");
+  });
+
+  it("keeps every character of a quoted password", () =>
+    fc.assert(
+      fc.asyncProperty(fc.stringMatching(/^x[ -#%-z]{0,20}x$/), async (secret) => {
+        const { secrets } = await importProject({
+          ".env": `REDIS_HOST=h\r\nREDIS_PASSWORD=${JSON.stringify(secret)} # ours\r\n`,
+        });
+        assert.deepEqual(secrets, [{ password: secret }]);
+      }),
+      { numRuns: 50 },
+    ));
+});
