@@ -142,6 +142,19 @@ describe("the test of a connection in the workbench", function () {
     await workbench.quickInput.closed();
   });
 
+  it("sets one secret at a time, so that the others are kept", async () => {
+    await (await workbench.view("Profiles")).menu(["staging", "store"], "Set Password…");
+    await workbench.quickInput.says("keyStorePassword");
+    await workbench.screenshot("set-password-light");
+    await workbench.quickInput.pick("Password");
+    await workbench.quickInput.asks("staging › store: Password");
+    await workbench.quickInput.accept();
+    await workbench.quickInput.closed();
+    await test("store");
+    assert.match((await ended()).join("\n"), /Certificate files[\s\S]*Done/);
+    await workbench.quickInput.cancel();
+  });
+
   it("finds TLS where the profile does not speak it", async () => {
     await test("unsaid");
     const labels = (await ended()).join("\n");

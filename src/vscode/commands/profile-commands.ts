@@ -2,14 +2,11 @@ import { commands, l10n, type Uri, window } from "vscode";
 import type { Origin, Profile } from "../../connections/profile";
 import type { Connection } from "../../core/contract/system";
 import { text, verbatim } from "../../core/text";
-import { systemOf } from "../../systems/index";
-import { isRelevantSecret } from "../../systems/kit/connection/relevant-secrets";
 import { offerTest } from "../connection-test/offer-test";
 import { profileOf } from "../documents/access";
 import { addressOfUri } from "../documents/uris";
 import { confirmEdit } from "../edits/confirm";
 import { escapeMarkup } from "../escape-markup";
-import { localize } from "../localize";
 import { confirm, inform } from "../notifications";
 import { loadSetup } from "../profiles/load-setup";
 import type { SentView } from "../sent-view";
@@ -27,7 +24,7 @@ const SETTINGS_FILES: Readonly<Record<Origin, string>> = {
 
 /** The commands of profiles and connections. From the palette, they ask for which one. */
 export function profileCommands(services: Services, sent: SentView): Record<string, Command> {
-  const { profiles, pool, secrets } = services;
+  const { profiles, pool } = services;
   const onProfile = (run: (profile: Profile) => Promise<void>) => async (target?: Target) => {
     const profile = await pickProfile(services, target);
     if (profile) await run(profile);
@@ -69,23 +66,7 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
       }
     }),
     disconnect: onConnection((connection) => pool.close(connection)),
-    setPassword: onConnection(async (connection) => {
-      const system = systemOf(connection.system);
-      for (const field of system?.fields.filter((field) => isRelevantSecret(field, connection.values)) ?? []) {
-        const secret = await window.showInputBox({
-          title: `${connection.profile.name} › ${connection.name}: ${localize(field.label)}`,
-          prompt: l10n.t(
-            "{0} Stored in the editor's secret storage. Leave it empty to delete the stored one.",
-            localize(field.help),
-          ),
-          password: true,
-          ignoreFocusOut: true,
-        });
-        if (secret === undefined || !system) return;
-        await secrets.set(system, connection, field.name, secret);
-      }
-      await pool.close(connection);
-    }),
+    setPassword: onConnection(async (connection) => (await setup()).setPassword(connection)),
     showSent: onConnection((connection) => sent.show(connection)),
     lookOnLocalhost: async () => (await setup()).findLocalServers(),
     openProfilesSetting: async (origin?: Origin) => {

@@ -4,6 +4,7 @@ import { testConnection } from "../connection-test/test-connection";
 import type { Services } from "../services";
 import { importConnections } from "./import/import-connections";
 import { lookOnLocalhost } from "./localhost";
+import { setPassword } from "./set-password";
 import { addConnection } from "./wizard/add-connection";
 import { emptyDraft } from "./wizard/draft";
 import { ProfileWizard, wizardFor } from "./wizard/profile-wizard";
@@ -19,5 +20,6 @@ export const createSetup = (services: Services) => ({
   addConnection: (profileId?: string) => addConnection(services, profileId),
   importConnections: () => importConnections(services),
   findLocalServers: () => lookOnLocalhost(services),
+  setPassword: (connection: Connection) => setPassword(services, connection),
   testConnection: (connection: Connection) => testConnection(services, connection),
 });
