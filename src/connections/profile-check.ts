@@ -71,6 +71,12 @@ interface Entry {
 const INHERITED = ROUTE_FIELDS.map(({ name }) => name);
 const KNOWN = ["name", "access", "color", "production", "decode", "search", ...INHERITED, "connections"];
 
+const lettersOf = (word: string): string => [...new Set(word.toLowerCase())].sort().join("");
+
+/** Another case, or swapped or doubled letters: `Proxy`, `porxy`, `shh`. */
+const isMisspelledRoute = (key: string): boolean =>
+  ["ssh", "proxy"].some((field) => key !== field && lettersOf(key) === lettersOf(field));
+
 class ProfileCheck {
   readonly problems: Problem[] = [];
   private title: Text;
@@ -104,7 +110,8 @@ class ProfileCheck {
     if (!isVisible(name)) return this.problem("name", invisibleName());
     const id = profileId(name);
     if (!/[\p{L}\p{N}]/u.test(id)) return this.problem("name", text("must contain a letter or a digit"));
-    for (const key of Object.keys(entry)) if (!KNOWN.includes(key)) this.problem(key, unknownField(KNOWN));
+    for (const key of Object.keys(entry))
+      if (!KNOWN.includes(key) && !isMisspelledRoute(key)) this.problem(key, unknownField(KNOWN));
     if (!isAccess(access)) {
       return this.problem("access", text('must be "observe" or "edit", not {0}', JSON.stringify(access)));
     }
@@ -168,8 +175,14 @@ class ProfileCheck {
     if (name !== undefined && (typeof name !== "string" || !name.trim()))
       return this.problem(`${at}.name`, text("must be a string"));
     if (name !== undefined && !isVisible(name)) return this.problem(`${at}.name`, invisibleName());
-    // A connection that chooses its own route, or none with "", inherits neither `ssh` nor `proxy`.
-    const inheritable = "ssh" in fields || "proxy" in fields ? ["sshConfig"] : INHERITED;
+    const misspelled = [entry, fields].flatMap(Object.keys).find(isMisspelledRoute);
+    if (misspelled)
+      return this.problem(
+        misspelled in fields ? `${at}.${misspelled}` : misspelled,
+        text("looks like “ssh” or “proxy”: correct it, since the connection would otherwise be direct"),
+      );
+    // A connection with a route of its own inherits neither `ssh` nor `proxy`. With "", it turns off only that field.
+    const inheritable = fields.ssh || fields.proxy ? ["sshConfig"] : INHERITED;
     const inherited = Object.fromEntries(
       Object.entries(entry).filter(([key]) => inheritable.includes(key) && !(key in fields)),
     );

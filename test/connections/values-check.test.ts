@@ -30,7 +30,7 @@ function valid(connection: object, env?: Environment, origin?: Origin) {
 
 describe("the route of a profile", () => {
   it("applies to each connection that has none of its own", () => {
-    const own = [{}, { ssh: "other" }, { proxy: "socks5://p:1080" }, { ssh: "" }];
+    const own = [{}, { ssh: "other" }, { proxy: "socks5://p:1080" }, { ssh: "" }, { proxy: "" }];
     const { connections, problems } = check({
       ssh: "bastion",
       sshConfig: "/c",
@@ -39,12 +39,19 @@ describe("the route of a profile", () => {
     assert.deepEqual(problems, []);
     assert.deepEqual(
       connections.map(({ values }) => [values.ssh, values.sshConfig, values.proxy].join()),
-      ["bastion,/c,", "other,/c,", ",,socks5://p:1080", ",,"],
+      ["bastion,/c,", "other,/c,", ",,socks5://p:1080", ",,", "bastion,/c,"],
     );
   });
 
   it("disables the connections if it is invalid, and is reported once", () => {
-    for (const route of [{ ssh: 22 }, { ssh: variable("UNSET") }, { proxy: variable("EMPTY") }, { proxy: "ftp://p" }]) {
+    for (const route of [
+      { ssh: 22 },
+      { ssh: variable("UNSET") },
+      { proxy: variable("EMPTY") },
+      { proxy: "ftp://p" },
+      { shh: "a" },
+      { Proxy: "http://p" },
+    ]) {
       const { connections, problems } = check({ ...route, connections: [REDIS, KAFKA] }, { EMPTY: "" });
       assert.deepEqual(connections, []);
       assert.deepEqual(
