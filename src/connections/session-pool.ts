@@ -9,6 +9,7 @@ import { remembered, withoutSecrets } from "../core/known-secrets";
 import { Listeners } from "../core/listeners";
 import { type Text, text, type Verbatim, verbatim } from "../core/text";
 import type { ConnectionAccess } from "./access";
+import { blamePasswordCommand } from "./credentials/blame-command";
 import type { RouteHost } from "./dialer/route";
 
 export type ConnectionState =
@@ -310,7 +311,7 @@ export class SessionPool {
 
   /** Anything but a `Failure` is a bug of this extension, so the log gets its stack. */
   private asFailure(error: unknown, connection: Connection): Failure {
-    if (isFailure(error)) return error;
+    if (isFailure(error)) return blamePasswordCommand(error, connection.values);
     this.log(`${keyOf(connection)}: unexpected: ${error instanceof Error ? error.stack : String(error)}`);
     return unexpected(error, text("{0}: an unexpected error occurred.", title(connection)));
   }

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { homedir } from "node:os";
+import { join } from "node:path";
 import { inspect } from "node:util";
 import { Credentials } from "../../src/connections/credentials/credentials";
 import { NEVER } from "../support/session";
@@ -19,6 +21,13 @@ describe("a secret from a command", function () {
     assert.equal(await secret("token"), "stored");
   });
 
+  it("may be followed by blank lines, and by an agent that keeps the output open", async () => {
+    const agent =
+      "child_process.spawn(process.execPath, ['-e', 'setTimeout(() => {}, 9000)'], { stdio: 'inherit' }).unref()";
+    const { secret } = credentials(node(`${agent}; console.log(process.argv[1] + "\\n")`, "~/key"), { timeout: 8_000 });
+    assert.equal(await secret("password"), join(homedir(), "key"));
+  });
+
   it("is fetched again for each login, but once for simultaneous ones", async () => {
     const { secret } = credentials(node("console.log(crypto.randomUUID())"));
     const [first, second] = await Promise.all([secret("password"), secret("password")]);
@@ -30,6 +39,7 @@ describe("a secret from a command", function () {
     [["no-such-program", "canary"], /not found/],
     [["no-such-program --key canary"], /separate entry/],
     [[""], /full path/],
+    [[__filename], /not executable/],
     [node("console.log('canary'); console.error('canary'); process.exit(3)"), /status 3/],
     [node("0"), /printed nothing/],
     [node("console.log('canary\\nmore')"), /more than one line/],

@@ -6,10 +6,17 @@ import { codeOf, serverWords } from "../../systems/kit/network-failure";
 import { expandHome } from "../expand-home";
 
 const MAX_OUTPUT_BYTES = 64 * 1024;
+/** A program may leave an agent running, which keeps the output open. */
+const LAST_OUTPUT_MS = 500;
 const HAS_PROCESS_GROUPS = process.platform !== "win32";
 
+const START_PROBLEMS: Readonly<Record<string, Text>> = {
+  ENOENT: text("The program was not found."),
+  EACCES: text("The file is not executable."),
+};
+
 /**
- * Runs a program that prints a secret, and returns its output without the final line break. Errors repeat neither its
+ * Runs a program that prints a secret, and returns its output without the final line breaks. Errors repeat neither its
  * arguments nor anything that it prints: even its error output may contain a secret that is not known here.
  */
 export function runCommand(field: string, command: readonly string[], signal: AbortSignal): Promise<string> {
@@ -26,7 +33,7 @@ export function runCommand(field: string, command: readonly string[], signal: Ab
     });
   const notStarted = (error: unknown) =>
     failure(
-      codeOf(error) === "ENOENT" ? text("The program was not found.") : serverWords(codeOf(error)),
+      START_PROBLEMS[codeOf(error)] ?? serverWords(codeOf(error)),
       text("Give the full path of an executable program, and each argument as a separate entry. No shell is used."),
     );
   return new Promise((resolve, reject) => {
@@ -39,7 +46,7 @@ export function runCommand(field: string, command: readonly string[], signal: Ab
     let child: ChildProcess;
     try {
       // In the home directory, a relative path cannot lead to a program of the workspace.
-      child = spawn(expandHome(program), args, {
+      child = spawn(expandHome(program), args.map(expandHome), {
         cwd: homedir(),
         stdio: ["ignore", "pipe", "ignore"],
         detached: HAS_PROCESS_GROUPS,
@@ -60,9 +67,10 @@ export function runCommand(field: string, command: readonly string[], signal: Ab
       if (output.length > MAX_OUTPUT_BYTES) stop(failure(text("It printed more than {0}.", size(MAX_OUTPUT_BYTES))));
     });
     child.on("error", (error) => reject(notStarted(error)));
+    child.on("exit", () => setTimeout(() => setImmediate(() => child.stdout?.destroy()), LAST_OUTPUT_MS).unref());
     child.on("close", (status, killedBy) => {
       signal.removeEventListener("abort", onAbort);
-      const secret = output.toString().replace(/\r?\n$/, "");
+      const secret = output.toString().replace(/(?<![\r\n])[\r\n]+$/, "");
       if (status !== 0) reject(failure(text("It exited with status {0}.", String(status ?? killedBy))));
       else if (secret.trim() === "") reject(failure(text("It printed nothing.")));
       else resolve(secret);

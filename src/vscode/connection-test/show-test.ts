@@ -205,7 +205,8 @@ function twoLines(text: string, locale: string): { readonly label: string; reado
     columns += width(segment);
     // Punctuation stays with the word before it.
     if (columns > COLUMNS && !/^[\p{P}\s]+$/u.test(segment)) {
-      end = index;
+      // An opening quote or bracket belongs to the word after it.
+      end = /[\p{Ps}\p{Pi}]/u.test(flat.charAt(index - 1)) ? index - 1 : index;
       break;
     }
   }

@@ -5,6 +5,7 @@ import { type RunningProxy, startProxy } from "../../../dev/servers/access/proxy
 import { freePort } from "../../../dev/servers/process";
 import { Dialer } from "../../../src/connections/dialer/dialer";
 import type { EditorProxy } from "../../../src/connections/dialer/route";
+import { HttpTransport } from "../../../src/systems/kit/http/transport";
 import { NEVER } from "../../support/session";
 import { exchange, type FarServer, startFarServer } from "./far-server";
 
@@ -74,6 +75,16 @@ for (const protocol of ["http", "socks5"] as const)
       assert.equal(await exchange(await dialer.open(https, NEVER)), "hello world");
       await assert.rejects(dialer.open({ ...https, port: await freePort() }, NEVER), /VS Code's proxy.*http\.noProxy/);
     });
+
+    if (protocol === "http")
+      it("is named if it rejects the editor's login for a forwarded request", async () => {
+        const { dial } = dialerFor("", undefined, { url: proxy.url.replace("@", ":wrong@") });
+        const request = { destination: far, method: "GET", target: "/", operation: "GET" };
+        await assert.rejects(
+          new HttpTransport({ dial }).send(request, NEVER, async () => {}),
+          /VS Code's proxy/,
+        );
+      });
 
     if (protocol === "http")
       it("lets the editor answer a challenge", async () => {

@@ -186,11 +186,11 @@ describe("SSH routes", function () {
 
   it("repeats a canceled or rejected login only at the user's request", async () => {
     const user = answering(undefined, "wrong", SSH_PASSWORD);
-    const { call, pool, connection } = connect("password", sshd.configWith("NumberOfPasswordPrompts 1"), user);
+    const { call, pool } = connect("password", sshd.configWith("NumberOfPasswordPrompts 1"), user);
     for (const [index, message] of [/was canceled/, /Permission denied/].entries()) {
       for (let poll = 0; poll < 3; poll++) await assert.rejects(call(), { code: "authentication", message });
       assert.equal(user.asked.length, index + 1);
-      await pool.allowRetry(connection);
+      pool.allowRetry();
     }
     assert.equal(await call(), "hello world");
     assert.equal(readFileSync(join(sshd.dir, "inner.log"), "utf8").match(/Failed (password|none)/g)?.length, 1);
@@ -199,10 +199,10 @@ describe("SSH routes", function () {
   it("stores an unknown host key only after a confirmation", async () => {
     const file = join(sshd.dir, "new_hosts");
     const user = answering(undefined, "yes");
-    const { call, pool, connection } = connect("onehop", sshd.configWith(`UserKnownHostsFile ${file}`), user);
+    const { call, pool } = connect("onehop", sshd.configWith(`UserKnownHostsFile ${file}`), user);
     await assert.rejects(call(), /was canceled/);
     assert.ok(!existsSync(file));
-    await pool.allowRetry(connection);
+    pool.allowRetry();
     await call();
     assert.ok(existsSync(file));
     assert.equal(user.asked[1]?.kind, "confirmation");

@@ -125,15 +125,21 @@ export class ProxyRoute implements Route {
   private loginRejected(password: string | undefined, reason: string): Failure {
     const { address, editor } = this.options;
     const failure = new Failure({
-      code: "authentication",
+      // As for forwarded requests: no field of the connection can correct the editor's login.
+      code: editor ? "denied" : "authentication",
       what: text("The login to {0} failed.", this.name),
       why: serverWords(reason),
-      fix: editor
-        ? this.fix
-        : text("Set the user in the field “proxy” (user@host:port), and the password in “proxyPassword”."),
+      fix: editor ? this.fix : loginAdvice(address.user, password),
       field: this.field && (address.user ? "proxyPassword" : "proxy"),
     });
     if (password) this.rejected = { password, failure };
     return failure;
   }
+}
+
+function loginAdvice(user: string | undefined, password: string | undefined): Text {
+  if (!user) return text("Add your user to the field “proxy” (user@host:port).");
+  return password
+    ? text("Check the user in the field “proxy”, and enter the proxy password again with “Set Password…”.")
+    : text("Enter the proxy password with “Set Password…”.");
 }

@@ -1,6 +1,8 @@
 import { Failure, type FailureCode, isFailure, messageOf } from "../../../core/failure";
+import { joinWords } from "../../../core/input/shell-words";
 import { joinSentences, type Text, text } from "../../../core/text";
 import { codeOf, serverWords } from "../../../systems/kit/network-failure";
+import { expandHome } from "../../expand-home";
 import { networkCodeOf, retryAdvice } from "../route-failures";
 import type { SshTarget } from "./command";
 
@@ -10,7 +12,10 @@ const failure = (code: FailureCode, what: Text, output: string | undefined, fix:
   new Failure({ code, what, why: output ? serverWords(output) : undefined, fix, field });
 
 const tryInTerminal = ({ destination, config }: SshTarget): Text =>
-  text("Check that “{0}” works in a terminal.", `ssh ${config ? `-F ${config} ` : ""}${destination}`);
+  text(
+    "Check that “{0}” works in a terminal.",
+    `ssh ${joinWords([...(config ? ["-F", expandHome(config)] : []), destination])}`,
+  );
 
 /** ssh ended before the tunnel was ready. */
 export function exited(target: SshTarget, output: string): Failure {

@@ -15,7 +15,9 @@ export function proxyFailure(response: IncomingMessage, proxy: ForwardProxy, ser
   const type = headers["content-type"] ?? "";
   const isGatewayError = [502, 503, 504].includes(status) && !/json/i.test(type);
   const isErrorPage = [403, 500].includes(status) && /html/i.test(type);
-  if (status !== 407 && !isGatewayError && !isErrorPage) return undefined;
+  // tinyproxy answers a wrong password with 401.
+  const rejectsLogin = status === 407 || (status === 401 && /^tinyproxy/i.test(String(headers.server)));
+  if (!rejectsLogin && !isGatewayError && !isErrorPage) return undefined;
   return new Failure({
     code: status < 500 ? "denied" : "unavailable",
     what: text("The request to {0} through {1} failed.", server, proxy.name),

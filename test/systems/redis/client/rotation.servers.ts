@@ -6,6 +6,7 @@ import type { Redis } from "ioredis";
 import type { Dial } from "../../../../src/core/contract/server";
 import { openDeployment } from "../../../../src/systems/redis/client/connect";
 import { redis } from "../../../../src/systems/redis/system";
+import { fieldsOf, said, tested } from "../../../connections/connection-test/tested";
 import { NEVER, sessionContext } from "../../../support/session";
 import { assertSurvivesRotation } from "../../kit/rotation";
 import { database } from "../opened";
@@ -43,6 +44,12 @@ describe("a Redis whose password changes", () => {
         assert.equal(await admin.get(answers.name), "v");
       },
     });
+  });
+
+  it("has Test Connection blame the command for a wrong password", async () => {
+    const login = (await tested(redis, { url: server.url, passwordCommand: ["echo", "outdated"] })).at(-1);
+    assert.match(said(login), /rejected.*comes from “passwordCommand”/);
+    assert.equal(fieldsOf(login)[0], "passwordCommand");
   });
 
   /** Connects, then changes the password and ends the login, while the socket stays open. */
