@@ -35,9 +35,13 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   openProfilesSetting: "settings-gear",
   showView: undefined,
   goToAddress: undefined,
+  goToFavorite: undefined,
+  addSearchFavorite: "star-empty",
   showLog: undefined,
   showSent: "list-ordered",
   refreshDocument: "refresh",
+  follow: "pulse",
+  stopFollowing: "debug-pause",
   openAsHex: undefined,
   openSchema: undefined,
   decodeAs: undefined,
@@ -58,6 +62,9 @@ const ROW_COMMANDS: Readonly<Record<string, string | undefined>> = {
   copyName: undefined,
   copyAddress: undefined,
   copyLink: undefined,
+  addFavorite: undefined,
+  removeFavorite: "close",
+  openFavorite: undefined,
   loadMore: undefined,
   resume: "debug-continue",
   pause: "debug-pause",
@@ -144,6 +151,9 @@ function menus(): Entry {
   const hexable = `${document} && (${ID}.hasBytes || ${asTable})`;
   const readable = "resourceScheme =~ /^cluster(-decoded)?$/";
   const anyDocument = "resourceScheme =~ /^cluster(-hex|-decoded)?$/";
+  const inSearch = `activeWebviewPanelId == ${ID}.search`;
+  const followable = `${anyDocument} && !activeCustomEditorId && !${ID}.isFollowing`;
+  const followed = `${anyDocument} && ${ID}.isFollowing`;
   const dataFile = `resourceExtname =~ /^\\.(${DATA_FILES.join("|")})$/i`;
   // Hive and Flink write files without an extension.
   const textTable =
@@ -158,6 +168,9 @@ function menus(): Entry {
       { command: `${ID}.decodeAs`, when: hasBytes },
       { command: `${ID}.openAsTable`, when: tabular },
       { command: `${ID}.copyValue`, when: `${anyDocument} && !activeCustomEditorId` },
+      { command: `${ID}.addSearchFavorite`, when: inSearch },
+      { command: `${ID}.follow`, when: followable },
+      { command: `${ID}.stopFollowing`, when: followed },
       ...["refreshDocument", "revealInView"].map((id) => ({ command: `${ID}.${id}`, when: anyDocument })),
       ...["selectForCompare", "compareWithSelected"].map((id) => ({
         command: `${ID}.${id}`,
@@ -220,6 +233,9 @@ function menus(): Entry {
       item("copyValue", row("^node .*copyable"), "2_copy@0"),
       item("copyAddress", row("^(node|connection)"), "2_copy@2"),
       item("copyLink", row("^(node|connection)"), "2_copy@3"),
+      item("addFavorite", row("^(node|connection)"), "2_copy@4"),
+      item("removeFavorite", `view == ${ID}.favoritesView`, "inline@1"),
+      item("removeFavorite", `view == ${ID}.favoritesView`, "9_remove@1"),
       item("selectForCompare", row("^node .*readable"), "3_compare@1"),
       item("compareWithSelected", `${row("^node .*readable")} && ${ID}.compareFrom`, "3_compare@2"),
       item("refreshNode", row("^(node .*expandable|connection)"), "inline@9"),
@@ -246,6 +262,9 @@ function menus(): Entry {
     ],
     "editor/title": [
       item("refreshDocument", readable, "navigation@1"),
+      item("addSearchFavorite", inSearch, "navigation@1"),
+      item("follow", followable, "navigation@2"),
+      item("stopFollowing", followed, "navigation@2"),
       item("revealInView", readable, "1_cluster@1"),
       item("openAsHex", hexable, "1_cluster@2"),
       item("openSchema", `${document} && ${ID}.hasSchema`, "1_cluster@3"),
@@ -310,6 +329,13 @@ export function contributes(): Entry {
     viewsContainers: { activitybar: [{ id: ID, title: "Cluster Observer", icon: "media/activity-bar.svg" }] },
     views: {
       [ID]: [
+        {
+          id: `${ID}.favoritesView`,
+          name: "%view.favorites%",
+          icon: "media/activity-bar.svg",
+          size: 1,
+          when: `${ID}.hasFavorites`,
+        },
         { id: `${ID}.profilesView`, name: "%view.profiles%", icon: "media/activity-bar.svg", size: 2 },
         ...systems.map((system) => ({
           id: viewId(system),

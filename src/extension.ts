@@ -15,6 +15,9 @@ import { registerDocuments } from "./vscode/documents/register";
 import { EditRunner } from "./vscode/edits/edit-runner";
 import { Reports } from "./vscode/edits/reports";
 import { createExports } from "./vscode/extension-api";
+import { favoriteCommands } from "./vscode/favorites/favorite-commands";
+import { Favorites } from "./vscode/favorites/favorites";
+import { FavoritesView } from "./vscode/favorites/favorites-view";
 import { linkCommands, registerLinks } from "./vscode/links/links";
 import { ClusterUriHandler } from "./vscode/links/uri-handler";
 import { report } from "./vscode/notifications";
@@ -50,6 +53,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     const drop = system.edits?.some((edit) => edit.drop) && new FileDrop(system, dropped);
     return new ClusterView(system, services, features.overlaysOf(system), drop || undefined);
   });
+  const favorites = new Favorites(context.globalState);
   const sent = new SentView(pool);
   context.subscriptions.push(
     log,
@@ -62,6 +66,8 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     ...views,
     ...features.start(),
     new ProfilesView(services),
+    favorites,
+    new FavoritesView(favorites, profiles),
     ...registerDocuments(services, editor, reports),
     ...registerLinks(),
     window.registerUriHandler(new ClusterUriHandler(services, showAddress, search)),
@@ -71,6 +77,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
       ...rowCommands(views, services),
       ...documentCommands(views, services, reports),
       ...decodeCommands(services),
+      ...favoriteCommands({ services, favorites, features, reveal }),
       ...goToCommands(views, services),
       ...linkCommands(services, showAddress),
       ...editCommands(views, services, editor),

@@ -32,6 +32,21 @@ export interface StoredWatch {
 export const upgradeWatchId = (key: string, id: string): string =>
   key === watchesKey("locks") ? id.replaceAll("](", "]~28") : id;
 
+/** In `globalState`: a `StoredFavorite[]`. */
+export const FAVORITES_KEY = "favorites";
+
+export interface StoredFavorite {
+  /** of a row, or of the place that a search starts at */
+  readonly address: string;
+  readonly label: string;
+  /** a codicon's name */
+  readonly icon: string;
+  /** true: a click opens its document; absent: reveals its row */
+  readonly isDocument?: boolean;
+  /** for a search: `SearchChoices` of the panel protocol */
+  readonly search?: unknown;
+}
+
 /** In the global storage folder: a UUID, which is part of each secret key. */
 export const MACHINE_ID_FILE = "machine-id";
 

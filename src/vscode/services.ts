@@ -8,7 +8,9 @@ import { RuledDecoder } from "./decoding/ruled-decoder";
 import { WorkspaceSchemas } from "./decoding/workspace-schemas";
 import { DecodedDocuments } from "./documents/decoded-documents";
 import { DocumentCache } from "./documents/document-cache";
+import { Following } from "./documents/following";
 import { OpeningTabs } from "./documents/opening-tabs";
+import { report } from "./notifications";
 import { Consent } from "./profiles/consent";
 import { Profiles } from "./profiles/profiles";
 import { Secrets } from "./profiles/secrets";
@@ -31,6 +33,7 @@ export interface Services {
   readonly documents: DocumentCache;
   /** the documents with decoded values */
   readonly decoded: DecodedDocuments;
+  readonly following: Following;
   readonly openingTabs: OpeningTabs;
 }
 
@@ -58,6 +61,7 @@ export function createServices(context: ExtensionContext): Services {
   const profiles = new Profiles(pool);
   const documents = new DocumentCache(pool);
   const decoded = new DecodedDocuments(pool, documents);
+  const following = new Following(documents, (error) => void report(error, log));
   const openingTabs = new OpeningTabs(log, decoded);
   const extension = context.extension.id;
   return {
@@ -72,6 +76,7 @@ export function createServices(context: ExtensionContext): Services {
     schemas,
     documents,
     decoded,
+    following,
     openingTabs,
   };
 }

@@ -11,11 +11,10 @@ import { schemaTitle } from "../documents/lenses";
 import {
   addressOfUri,
   DECODED_SCHEME,
-  decodedTarget,
-  HEX_SCHEME,
   hexUri,
   openDocument,
   partUri,
+  sourceUri,
   TABLE_EDITOR,
   uriOf,
 } from "../documents/uris";
@@ -46,6 +45,9 @@ export function documentCommands(
       if (open && open.toString() === tableUri()?.toString()) services.documents.refresh(open);
       else if (open) await services.documents.reload(open, new AbortController().signal);
     },
+    follow: (uri: Uri | undefined = window.activeTextEditor?.document.uri) => uri && services.following.start(uri),
+    stopFollowing: (uri: Uri | undefined = window.activeTextEditor?.document.uri) =>
+      uri && services.following.stop(uri),
     openAsHex: async (target?: Uri | Row) => {
       const uri = targetUri(target);
       if (uri) await window.showTextDocument(hexUri(uri), { preview: true });
@@ -99,9 +101,7 @@ const comparedUri = (target: Uri | Row | undefined): Uri | undefined =>
 /** The `cluster://` address of the given document, or of the active one. */
 function clusterUri(uri: Uri | undefined): Uri | undefined {
   const found = uri ?? tableUri() ?? window.activeTextEditor?.document.uri;
-  if (found?.scheme === HEX_SCHEME) return found.with({ scheme: SCHEME });
-  if (found?.scheme === DECODED_SCHEME) return decodedTarget(found).source;
-  return found?.scheme === SCHEME ? found : undefined;
+  return found && sourceUri(found);
 }
 
 /** The file or directory whose table is the active editor. */

@@ -23,7 +23,7 @@ export function titleCommands(view: ClusterView): Record<string, Command> {
   );
   return {
     ...Object.fromEntries(toggles),
-    [`${id}.refresh`]: () => view.tree.refresh(),
+    [`${id}.refresh`]: () => view.refresh(),
     [`${id}.filter`]: () => view.askFilter(),
     [`${id}.clearFilter`]: () => view.setFilter(undefined),
   };
@@ -39,8 +39,8 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
   const onRow: Record<string, (row: Row) => Promise<void> | void> = {
     open: async (row: Row) => openDocument(uriOf(addressOfRow(row))),
     openToSide: async (row: Row) => openDocument(uriOf(addressOfRow(row)), { preview: false, viewColumn: -2 }),
-    refreshNode: (row: Row) => viewOf(row).tree.refresh(row),
-    retry: (row: Row) => viewOf(row).tree.refresh(row),
+    refreshNode: (row: Row) => viewOf(row).refresh(row),
+    retry: (row: Row) => viewOf(row).refresh(row),
     loadMore: (row: Row) => viewOf(row).tree.branch(row).loadMore(),
     resume: (row: Row) => viewOf(row).tree.branch(row).resume(),
     pause: (row: Row) => viewOf(row).tree.branch(row).pause(),
@@ -52,7 +52,7 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
     copyLink: async (row: Row) => copyName(linkTo(addressOfRow(row), services.extension).toString()),
     explain: async (row: Row) => {
       if (row.type !== "note" || row.note.kind !== "failure") return;
-      await offerTest(services, connectionOf(row), row.note.failure, () => viewOf(row).tree.refresh(row));
+      await offerTest(services, connectionOf(row), row.note.failure, () => viewOf(row).refresh(row));
     },
   };
   return {
@@ -63,7 +63,7 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
 }
 
 /** VS Code passes no row to a menu command while it redraws the row's parent. */
-function requireRow(row: Row | undefined): Row {
+export function requireRow(row: Row | undefined): Row {
   if (!row) throw new Error(l10n.t("The row was being refreshed. Choose the command from its menu again."));
   return row;
 }

@@ -2,8 +2,10 @@ import type { SessionPool } from "../../connections/session-pool";
 import { type Address, uriPath } from "../../core/address";
 import type { Decoding, ValueDecoder } from "../../core/contract/decoding";
 import type { Preview, Range } from "../../core/contract/system";
+import { layOutJson } from "../../core/json-layout";
 import { size, text } from "../../core/text";
 import { compressionOf, headOf } from "../../decoders/file-kind";
+import { isAsWritten } from "../../systems/kit/decoded-value";
 import { partOfBytes } from "../../systems/kit/document-part";
 import { localize } from "../localize";
 import { openClusterFile } from "./cluster-files";
@@ -49,7 +51,11 @@ export async function decodeValue(
     decoder && thing && isWhole && as !== AS_BYTES
       ? await (as ? decoder.decodeAs(bytes, as, thing, signal) : decoder.decode(bytes, thing, signal))
       : undecoded(bytes, as, isWhole);
-  const { bytes: written, language } = decodedText(decoding, localize);
+  // From the bytes, so that numbers, escapes and repeated names stay as they are stored.
+  const isJson = decoding.format.join() === "json" && isAsWritten(decoding);
+  const { bytes: written, language } = isJson
+    ? { bytes: layOutJson(bytes), language: "json" }
+    : decodedText(decoding, localize);
   const shown = language ? { bytes: written } : partOfBytes(written, address.part, range);
   return { ...shown, language, thing, decoding, schemas: decoding.schema && [decoding.schema], isInRecord };
 }

@@ -17,6 +17,7 @@ import { type DecodedDocument, decodeValue, MAX_VALUE_BYTES, type ReadValue } fr
 import { localize } from "../localize";
 import { settings } from "../settings";
 import type { DocumentCache } from "./document-cache";
+import { isCompactJson } from "./json-value";
 import { addressOfUri, DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri } from "./uris";
 
 /** milliseconds for which a prepared document can be used by its editor */
@@ -81,9 +82,11 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
   /**
    * Decodes a document that is being opened, and keeps the result for its editor. Returns the uri to open instead, or
    * undefined if decoding changes nothing. Rejects with a `Failure` if the value cannot be read.
+   * @param isFile a file's JSON is shown as it is written
    */
-  async prepare(exact: Uri, preview: Preview): Promise<Uri | undefined> {
-    if (!(await this.mayBeEncoded(exact, preview))) return undefined;
+  async prepare(exact: Uri, preview: Preview, isFile = false): Promise<Uri | undefined> {
+    const needsLayout = !isFile && isCompactJson(preview);
+    if (!needsLayout && !(await this.mayBeEncoded(exact, preview))) return undefined;
     const uri = decodedUri({ source: exact, part: exact.query });
     const document = await this.decode(decodedTarget(uri), NEVER);
     const key = uri.toString();
@@ -91,7 +94,7 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
     // An editor that is already open still shows the old content.
     if (workspace.textDocuments.some((open) => open.uri.toString() === key)) this.changed.fire(uri);
     const { decoding } = document;
-    return !decoding || decoding.problems?.length || !isAsWritten(decoding) ? uri : undefined;
+    return needsLayout || !decoding || decoding.problems?.length || !isAsWritten(decoding) ? uri : undefined;
   }
 
   private async mayBeEncoded(uri: Uri, { bytes, begin, thing, language, decodable }: Preview): Promise<boolean> {

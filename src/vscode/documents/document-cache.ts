@@ -1,8 +1,9 @@
-import { EventEmitter, type FileChangeEvent, FileChangeType, Uri, workspace } from "vscode";
+import { EventEmitter, type FileChangeEvent, FileChangeType, TabInputCustom, Uri, window, workspace } from "vscode";
 import type { SessionPool } from "../../connections/session-pool";
+import { type Address, addressOf, SCHEME } from "../../core/address";
 import type { Preview } from "../../core/contract/system";
 import { settings } from "../settings";
-import { addressOfUri } from "./uris";
+import { addressOfUri, sourceUri } from "./uris";
 
 /** milliseconds; editors ask for the size and then for the content, which must come from one read */
 const REMEMBERED = 3_000;
@@ -11,6 +12,8 @@ interface CachedPreview {
   readonly preview: Preview;
   /** milliseconds since 1970 */
   readonly takenAt: number;
+  /** true: the next read goes to the server */
+  readonly isExpired?: boolean;
   /** when these bytes were first read: the modification time for VS Code */
   readonly since: number;
 }
@@ -19,12 +22,19 @@ interface CachedPreview {
 export class DocumentCache {
   private readonly changed = new EventEmitter<FileChangeEvent[]>();
   readonly onDidChangeFile = this.changed.event;
+  private readonly wasRead = new EventEmitter<void>();
+  readonly onDidRead = this.wasRead.event;
   private readonly known = new Map<string, CachedPreview>();
 
   constructor(private readonly pool: SessionPool) {}
 
   preview(uri: Uri): Preview | undefined {
     return this.known.get(uri.toString())?.preview;
+  }
+
+  /** When the server last returned the document, in milliseconds since 1970. */
+  readAt(uri: Uri): number | undefined {
+    return this.known.get(uri.toString())?.takenAt;
   }
 
   /** Makes open editors reload the document. */
@@ -45,6 +55,30 @@ export class DocumentCache {
     }
   }
 
+  /** Like `reload`, for polls: editors are disturbed only if the content may have changed. */
+  async poll(uri: Uri, signal: AbortSignal): Promise<Preview> {
+    const before = this.known.get(uri.toString());
+    this.expire(uri);
+    const { preview, since } = await this.read(uri, signal);
+    // A decoded document also shows the parts after the first.
+    if (since !== before?.since || preview.next !== undefined)
+      this.changed.fire([{ type: FileChangeType.Changed, uri }]);
+    return preview;
+  }
+
+  /** Makes open editors reload the documents of these connections or addresses, except those with unsaved text. */
+  refreshOpen(isMeant: (address: Address) => boolean): void {
+    const dirty = new Set(workspace.textDocuments.flatMap(({ uri, isDirty }) => (isDirty ? uri.toString() : [])));
+    const tables = window.tabGroups.all.flatMap(({ tabs }) =>
+      tabs.flatMap(({ input }) => (input instanceof TabInputCustom && input.uri.scheme === SCHEME ? input.uri : [])),
+    );
+    const open = new Map([...openSources(), ...tables].map((uri) => [uri.toString(), uri]));
+    for (const [key, uri] of open) {
+      const address = addressOf(uri);
+      if (address && isMeant(address) && !dirty.has(key)) this.refresh(uri);
+    }
+  }
+
   /** Makes open editors reload all documents. */
   refreshAll(): void {
     for (const uri of this.known.keys()) this.refresh(Uri.parse(uri, true));
@@ -53,7 +87,7 @@ export class DocumentCache {
   /** Makes the next read go to the server. */
   expire(uri: Uri): void {
     const reading = this.known.get(uri.toString());
-    if (reading) this.known.set(uri.toString(), { ...reading, takenAt: 0 });
+    if (reading) this.known.set(uri.toString(), { ...reading, isExpired: true });
   }
 
   /** Stores what an editor has saved, until the document is read again. */
@@ -63,15 +97,17 @@ export class DocumentCache {
     if (before) this.known.set(uri.toString(), { preview: { ...before.preview, bytes }, takenAt: now, since: now });
   }
 
+  /** Called for a closed document, which a decoded one may have replaced. */
   forget(uri: Uri): void {
-    this.known.delete(uri.toString());
+    if (openSources().map(String).includes(uri.toString())) this.expire(uri);
+    else this.known.delete(uri.toString());
   }
 
   async read(uri: Uri, signal: AbortSignal): Promise<CachedPreview> {
     const key = uri.toString();
     const before = this.known.get(key);
     const now = Date.now();
-    if (before && now - before.takenAt < REMEMBERED) return before;
+    if (before && !before.isExpired && now - before.takenAt < REMEMBERED) return before;
     const address = addressOfUri(uri);
     const range = { offset: 0, length: settings.previewSize(), lines: true };
     const preview = await this.pool.run(address, signal, (session, inner) => session.read(address, range, inner));
@@ -79,12 +115,13 @@ export class DocumentCache {
     const reading = { preview, takenAt: now, since: same ? before.since : Math.max(now, (before?.since ?? 0) + 1) };
     this.known.set(key, reading);
     this.forgetOthers(now);
+    this.wasRead.fire();
     return reading;
   }
 
-  /** Drops what was read for hex dumps and tables, since no editor for it will be closed. */
+  /** Drops what no open document shows, such as the beginning of a table. */
   private forgetOthers(now: number): void {
-    const open = new Set(workspace.textDocuments.map(({ uri }) => uri.toString()));
+    const open = new Set(openSources().map(String));
     for (const [key, { takenAt }] of this.known)
       if (now - takenAt >= REMEMBERED && !open.has(key)) this.known.delete(key);
   }
@@ -92,5 +129,8 @@ export class DocumentCache {
   dispose(): void {
     this.known.clear();
     this.changed.dispose();
+    this.wasRead.dispose();
   }
 }
+
+const openSources = (): Uri[] => workspace.textDocuments.flatMap(({ uri }) => sourceUri(uri) ?? []);

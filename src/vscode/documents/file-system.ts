@@ -77,7 +77,7 @@ export class ClusterFileSystem implements FileSystemProvider {
   }
 
   watch(): Disposable {
-    // Nothing is polled: documents change when the user refreshes them.
+    // Nothing is polled unless the user follows a document.
     return new Disposable(() => {});
   }
 

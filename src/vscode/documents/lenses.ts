@@ -14,11 +14,13 @@ import type { SchemaText } from "../../core/contract/decoding";
 import type { Preview } from "../../core/contract/system";
 import { decodingText, problemText } from "../../decoders/decoding-text";
 import { systemOf } from "../../systems/index";
+import { isAsWritten } from "../../systems/kit/decoded-value";
 import { AS_BYTES } from "../decoding/decode-value";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import type { DecodedDocuments } from "./decoded-documents";
 import type { DocumentCache } from "./document-cache";
+import { isCompactJson } from "./json-value";
 import { openPart, otherParts } from "./part-links";
 import { addressOfUri, DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri, HEX_SCHEME } from "./uris";
 
@@ -94,7 +96,13 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
       ...otherParts(document).map(({ title, part }) => open(title, { source, part, as })),
       ...(schema ? [command(l10n.t("Open Schema"), "openSchema", uri, schemaTitle(schema))] : []),
       ...(as && isRead ? [command(l10n.t("Remember…"), "rememberFormat", uri)] : []),
-      command(l10n.t("Show Bytes"), "showBytes", uri),
+      command(
+        isRead && decoding && isAsWritten(decoding) && !document.isInRecord
+          ? l10n.t("Show Exact Text")
+          : l10n.t("Show Bytes"),
+        "showBytes",
+        uri,
+      ),
       ...(decoding ? [decodeAs(uri)] : []),
     ];
   }
@@ -104,7 +112,9 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
   }
 }
 
-function otherFormats(uri: Uri, { decodable, hasBinaryValue }: Preview): readonly Command[] {
+function otherFormats(uri: Uri, preview: Preview): readonly Command[] {
+  const { decodable, hasBinaryValue } = preview;
+  if (isCompactJson(preview)) return [open(l10n.t("Show Formatted"), { source: uri })];
   if (hasBinaryValue) return [open(l10n.t("Show Bytes"), { source: uri, as: AS_BYTES }), decodeAs(uri)];
   return decodable ? [open(l10n.t("Show Decoded"), { source: uri, part: uri.query })] : [];
 }

@@ -39,7 +39,7 @@ export class OpeningTabs {
     this.replaced.add(key);
     try {
       const isTable = tabular && preview.begin === undefined && binaryTable(headOf(preview.bytes)) !== undefined;
-      const better = isTable ? uri : ((await this.decoded.prepare(uri, preview)) ?? hexIfBinary(uri, preview));
+      const better = isTable ? uri : ((await this.decoded.prepare(uri, preview, tabular)) ?? hexIfBinary(uri, preview));
       // The user may have closed the tab meanwhile.
       if (!better || !tabOf(uri)) return;
       const options = { viewColumn: tab.group.viewColumn, preview: tab.isPreview, preserveFocus: tab.isPreview };

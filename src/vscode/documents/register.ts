@@ -4,6 +4,7 @@ import type { EditRunner } from "../edits/edit-runner";
 import { REPORT_SCHEME, type Reports } from "../edits/reports";
 import type { Services } from "../services";
 import { DocumentAccess } from "./access";
+import { AgeStatus } from "./age-status";
 import { ClusterFileSystem } from "./file-system";
 import { HexView } from "./hex-view";
 import { DocumentLenses } from "./lenses";
@@ -13,13 +14,15 @@ import { DECODED_SCHEME, HEX_SCHEME } from "./uris";
 
 /** Makes every `cluster://` address a file of VS Code: reading, saving, parts, hex dumps, languages and access. */
 export function registerDocuments(services: Services, editor: EditRunner, reports: Reports): Disposable[] {
-  const { documents, decoded, openingTabs, pool, profiles, schemas } = services;
+  const { documents, decoded, following, openingTabs, pool, profiles, schemas } = services;
   const documentLanguages = new DocumentLanguages(documents);
   const saving = new Saving(documents, (...document) => editor.write(...document));
   const files = new ClusterFileSystem(pool, documents, saving, openingTabs);
   const partStatus = new PartStatus(documents);
   const lenses = new DocumentLenses(pool, documents, decoded);
   return [
+    following,
+    new AgeStatus(documents, following),
     partStatus,
     lenses,
     documentLanguages,

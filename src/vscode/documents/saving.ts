@@ -18,6 +18,7 @@ import { text } from "../../core/text";
 import { localize } from "../localize";
 import { inform } from "../notifications";
 import type { DocumentCache } from "./document-cache";
+import { isJsonValue } from "./json-value";
 import { addressOfUri } from "./uris";
 
 /** Asks for confirmation and writes. Resolves with false if it was not confirmed; rejects with a `Failure`. */
@@ -154,7 +155,7 @@ export class DocumentLanguages implements Disposable {
   async set(document: TextDocument): Promise<void> {
     if (document.uri.scheme !== SCHEME || isSavedByHand(document)) return;
     const preview = this.documents.preview(document.uri);
-    const own = preview?.language ?? document.languageId;
+    const own = preview?.language ?? (preview && isJsonValue(preview) ? "json" : document.languageId);
     // Restored unsaved changes belong to a value that could be saved.
     const savable = preview ? canBeSaved(preview) : document.isDirty;
     const held = savable && workspace.getConfiguration("files", document).get("autoSave") !== "off";

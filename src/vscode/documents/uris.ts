@@ -47,6 +47,12 @@ export function decodedTarget({ authority, path, query }: Uri): DecodedTarget {
   return { source: Uri.from({ scheme: SCHEME, authority, path }), part, as };
 }
 
+/** The `cluster://` document whose bytes an exact, decoded or hex document shows; undefined for any other. */
+export function sourceUri(uri: Uri): Uri | undefined {
+  if (uri.scheme === DECODED_SCHEME) return decodedTarget(uri).source;
+  return uri.scheme === SCHEME || uri.scheme === HEX_SCHEME ? uri.with({ scheme: SCHEME }) : undefined;
+}
+
 /** Opens an address as VS Code opens a file. `OpeningTabs` handles what the text editor cannot show. */
 export async function openDocument(uri: Uri, options: TextDocumentShowOptions = { preview: true }): Promise<void> {
   await commands.executeCommand("vscode.open", uri, options);

@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { same } from "../../core/same";
 import { duration, type LocaleContext, render, translateAll } from "../../core/text";
-import type { Choices, Frame, FromPanel, Row, ToPanel } from "../../webview/panel/protocol";
+import type { Choices, Frame, FromPanel, Row, SearchChoices, ToPanel } from "../../webview/panel/protocol";
 import { WORDS, type Words } from "../../webview/panel/words";
 
 const MIN_INTERVAL_MS = 1_000;
@@ -53,6 +53,8 @@ const bound = v.variant("kind", [
   v.object({ kind: v.literal("group"), group: string }),
 ]);
 
+const searchChoices = v.object({ ...searchFields, from: bound, to: bound, fields: strings });
+
 /** VS Code stores these across upgrades, so a new field must be optional. */
 const choices = compactObject({
   filter: string,
@@ -69,7 +71,7 @@ const choices = compactObject({
   open: v.optional(string),
   panel: v.optional(string),
   view: v.optional(string),
-  search: lenient(v.object({ ...searchFields, from: bound, to: bound, fields: strings })),
+  search: lenient(searchChoices),
 });
 
 const savedState = v.object({ choices });
@@ -99,6 +101,9 @@ export const readMessage = (value: unknown): FromPanel | undefined => parse(mess
 
 /** The choices in the saved state of a webview, which VS Code returns after a reload of the window. */
 export const keptChoices = (state: unknown): Choices | undefined => parse(savedState, state)?.choices;
+
+/** A search that was stored as a favorite. */
+export const keptSearch = (stored: unknown): SearchChoices | undefined => parse(searchChoices, stored);
 
 function parse<T>(schema: v.GenericSchema<unknown, T>, value: unknown): T | undefined {
   const result = v.safeParse(schema, value, { abortEarly: true });

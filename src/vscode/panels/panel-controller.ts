@@ -53,6 +53,10 @@ export class PanelController<S> {
     this.stopListening = kind.onDidChange?.(() => this.rewriteTable());
   }
 
+  get chosen(): Choices {
+    return this.choices;
+  }
+
   /** A hidden webview no longer exists. */
   visible(visible: boolean): void {
     if (visible) return;

@@ -112,12 +112,6 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     this.changed.fire(top);
   }
 
-  /** Reloads at the user's request, which also repeats a rejected or canceled login to a route. */
-  refresh(row?: Row): void {
-    this.pool.allowRetry();
-    this.reload(row);
-  }
-
   /** Reloads the rows of these addresses and their siblings. */
   reloadAt(addresses: readonly Address[]): void {
     const wanted = new Set(addresses.flatMap((address) => [address, parentOf(address) ?? address]).map(formatAddress));

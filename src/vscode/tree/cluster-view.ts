@@ -1,12 +1,12 @@
 import { commands, type Disposable, l10n, type TreeDragAndDropController, type TreeView, window } from "vscode";
-import type { SessionPool } from "../../connections/session-pool";
-import type { Address } from "../../core/address";
+import { connectionKey, type SessionPool } from "../../connections/session-pool";
+import { type Address, formatAddress } from "../../core/address";
 import type { System } from "../../core/contract/system";
 import { localize } from "../localize";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
 import { ClusterTree } from "./cluster-tree";
-import type { Overlay, Row } from "./rows";
+import { addressOfRow, type Overlay, type Row } from "./rows";
 
 export const viewAt = (views: readonly ClusterView[], address: Address, pool: SessionPool): ClusterView | undefined =>
   views.find(({ system }) => system.id === pool.connection(address)?.system);
@@ -18,10 +18,11 @@ export class ClusterView implements Disposable {
 
   constructor(
     readonly system: System,
-    { pool, profiles }: Services,
+    private readonly services: Services,
     overlay: Overlay,
     drop?: TreeDragAndDropController<Row>,
   ) {
+    const { pool, profiles } = services;
     this.tree = new ClusterTree(system, pool, profiles, overlay);
     this.view = window.createTreeView(`${SECTION}.${system.id}`, {
       treeDataProvider: this.tree,
@@ -35,6 +36,7 @@ export class ClusterView implements Disposable {
       this.view.onDidChangeVisibility(({ visible }) => this.tree.setVisible(visible)),
       this.view.onDidExpandElement(({ element }) => this.tree.expanded(element)),
       this.view.onDidCollapseElement(({ element }) => this.tree.collapsed(element)),
+      this.view.onDidChangeSelection(({ selection }) => this.readAgain(selection)),
       profiles.onDidChange(() => this.tree.reload()),
       { dispose: overlay.onDidChange(() => this.setBadge(overlay.badge())) },
     ];
@@ -42,6 +44,24 @@ export class ClusterView implements Disposable {
 
   get selected(): readonly Row[] {
     return this.view.selection;
+  }
+
+  /** Reloads rows and open documents at the user's request, which also repeats a rejected or canceled login to a route. */
+  refresh(row?: Row): void {
+    const { pool, documents } = this.services;
+    pool.allowRetry();
+    this.tree.reload(row);
+    const own = row && connectionKey(addressOfRow(row));
+    documents.refreshOpen((address) =>
+      own ? connectionKey(address) === own : pool.connection(address)?.system === this.system.id,
+    );
+  }
+
+  /** VS Code does not read a document again when it is opened a second time. */
+  private readAgain([row, ...others]: readonly Row[]): void {
+    if (row?.type !== "node" || others.length || !row.node.readable || row.node.expandable) return;
+    const clicked = formatAddress(row.node.address);
+    this.services.documents.refreshOpen((address) => formatAddress(address) === clicked);
   }
 
   /** Asks for the filter; an empty one shows everything again. */

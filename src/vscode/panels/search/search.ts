@@ -1,6 +1,7 @@
 import { l10n, type Uri, window, workspace } from "vscode";
 import type { SearchOptions } from "../../../api";
-import { type Address, formatAddress, parseAddress, root } from "../../../core/address";
+import { type Address, formatAddress, parseAddress, root, shownPath } from "../../../core/address";
+import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { search as feature } from "../../../features/features";
 import { parseExpression } from "../../../features/search/expression";
@@ -17,6 +18,7 @@ import type { FeatureContext } from "../context";
 import { chosenBy } from "../exported-rows";
 import { addPanel } from "../feature";
 import type { InitialChoices, PanelKind } from "../kind";
+import { keptSearch } from "../messages";
 import { compare } from "./compare";
 import { hitDetails } from "./hit-details";
 import { exportCoverage, exportedHits } from "./hit-export";
@@ -66,7 +68,26 @@ export function activateSearch(context: FeatureContext) {
   }
 
   context.addCommands({ [feature.showProfile]: findEverywhere });
-  return { open, api: (uri: Uri, options: SearchOptions) => search(services, uri, options) };
+  /** The search of the active panel, with a name to suggest for it. */
+  function active() {
+    const { panel: address, search = EVERYTHING } = panels.active?.chosen ?? {};
+    if (address === undefined) return undefined;
+    const place = shownPath(parseAddress(address)?.path.filter(Boolean).slice(-1) ?? []);
+    const query = [search.text, search.key, ...search.conditions].filter(Boolean).join(", ");
+    return { address, search, name: [place, query].filter(Boolean).join(": ") || l10n.t("Search") };
+  }
+
+  function restore(address: Address, stored: unknown): void {
+    const search = keptSearch(stored);
+    if (!search)
+      throw new Failure({
+        code: "invalid",
+        what: text("This search was saved by another version, and cannot be read."),
+      });
+    panels.show(address, { search });
+  }
+
+  return { open, active, restore, api: (uri: Uri, options: SearchOptions) => search(services, uri, options) };
 }
 
 function initialChoices({ path: [kind, group] }: Address, wanted?: string): InitialChoices {

@@ -1,0 +1,18 @@
+import { utf8 } from "../../core/bytes";
+import type { Preview } from "../../core/contract/system";
+
+/** Whether a document is the exact and complete text of a JSON object or array. */
+export function isJsonValue({ bytes, language, begin, next }: Preview): boolean {
+  if (language !== undefined || begin !== undefined || next !== undefined) return false;
+  if (!/^\s*[{[]/.test(Buffer.from(bytes.subarray(0, 64)).toString("latin1"))) return false;
+  try {
+    JSON.parse(utf8(bytes) ?? "");
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Whether it is such JSON in one line, as programs store it. Other JSON already has the layout that its author chose. */
+export const isCompactJson = (preview: Preview): boolean =>
+  !preview.bytes.subarray(0, -1).includes(0x0a) && isJsonValue(preview);

@@ -1,0 +1,84 @@
+import { l10n, window } from "vscode";
+import type { StoredFavorite } from "../../connections/stored";
+import { type Address, formatAddress, parseAddress } from "../../core/address";
+import { shown } from "../../core/bytes";
+import { Failure } from "../../core/failure";
+import { text } from "../../core/text";
+import { systemOf } from "../../systems/index";
+import { type Command, pickOne } from "../commands/command";
+import { requireRow } from "../commands/view-commands";
+import { openDocument, uriOf } from "../documents/uris";
+import { escapeMarkup } from "../escape-markup";
+import { localize } from "../localize";
+import { confirmDone } from "../notifications";
+import type { FeatureLoader } from "../panels/feature-loader";
+import type { Services } from "../services";
+import { addressOfRow, connectionOf, type Row } from "../tree/rows";
+import type { Favorites } from "./favorites";
+import { locationOf } from "./favorites-view";
+
+interface FavoriteHost {
+  readonly services: Services;
+  readonly favorites: Favorites;
+  readonly features: FeatureLoader;
+  reveal(address: Address): Promise<void>;
+}
+
+export function favoriteCommands(host: FavoriteHost): Record<string, Command> {
+  const { services, favorites, features } = host;
+  const add = async (favorite: StoredFavorite) => {
+    await favorites.add(favorite);
+    confirmDone(l10n.t("Added to Favorites: {0}", shown(favorite.label)));
+  };
+  return {
+    addFavorite: (row?: Row) => add(favoriteOf(requireRow(row))),
+    addSearchFavorite: async () => {
+      const active = (await features.load()).search.active();
+      if (!active) return;
+      const { address, search, name } = active;
+      const prompt = l10n.t("A name for this search");
+      const label = (await window.showInputBox({ title: l10n.t("Add to Favorites"), prompt, value: name }))?.trim();
+      if (label) await add({ address, label, icon: "search", search });
+    },
+    removeFavorite: (favorite: StoredFavorite) => favorites.remove(favorite),
+    openFavorite: (favorite: StoredFavorite) => open(host, favorite),
+    goToFavorite: async () => {
+      const items = favorites.all.map((favorite) => ({
+        label: `$(${favorite.icon}) ${escapeMarkup(shown(favorite.label))}`,
+        description: escapeMarkup(locationOf(favorite, services.profiles)),
+        favorite,
+      }));
+      const none = l10n.t("There are no favorites yet. Use “Add to Favorites” on a row or a search.");
+      const picked = await pickOne(items, { none, title: l10n.t("Go to Favorite"), matchOnDescription: true });
+      if (picked) await open(host, picked.favorite);
+    },
+  };
+}
+
+function favoriteOf(row: Row): StoredFavorite {
+  const address = formatAddress(addressOfRow(row));
+  if (row.type !== "node") {
+    const { system } = connectionOf(row);
+    return { address, label: systemOf(system)?.title ?? system, icon: "server" };
+  }
+  const { name, title, label, icon, readable, expandable } = row.node;
+  return { address, label: name ?? (title ? localize(title) : label), icon, isDocument: readable && !expandable };
+}
+
+async function open({ services, features, reveal }: FavoriteHost, favorite: StoredFavorite): Promise<void> {
+  const address = parseAddress(favorite.address);
+  // The address of Find Everywhere is that of a profile.
+  const isKnown =
+    address && (address.connection ? services.pool.connection(address) : services.profiles.byId(address.profile));
+  if (!address || !isKnown)
+    throw new Failure({
+      code: "notFound",
+      what: text("No profile has a connection for {0}.", favorite.address),
+      fix: text("Add a profile with this name, or remove the favorite."),
+    });
+  if (favorite.search !== undefined) (await features.load()).search.restore(address, favorite.search);
+  else if (favorite.isDocument) {
+    services.documents.refreshOpen((other) => formatAddress(other) === favorite.address);
+    await openDocument(uriOf(address));
+  } else await reveal(address);
+}

@@ -1,0 +1,206 @@
+// @needs redis hdfs
+
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { servers } from "../../dev/servers/shared";
+import { dfsOf } from "../../dev/servers/toolbox/toolbox";
+import { Files } from "../systems/hdfs/files";
+import { writer } from "../systems/redis/own-server";
+import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
+import { eventually } from "../workbench/eventually";
+import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import type { TreeView } from "../workbench/tree-view";
+import { SearchPanel } from "./search-panel";
+
+const DB = 9;
+const TOP = "daily-work.ui";
+const ORDER = '{"id":9007199254740993,"total":1.50,"note":"caf\\u00e9","items":[{"sku":"tea","count":2}]}';
+const lines = (from: number, to: number) =>
+  Array.from({ length: to - from + 1 }, (_, index) => `line ${from + index} ${"·".repeat(20)}\n`).join("");
+
+describe("everyday jobs in the workbench", function () {
+  this.timeout(300_000);
+  const { redis, hdfs } = servers();
+  const client = writer(redis, DB);
+  const files = new Files(hdfs);
+  let workbench: OpenedWorkbench;
+  let view: TreeView;
+
+  before(async () => {
+    await client.flushdb();
+    await client.mset({ counter: "1", note: "stored", order: ORDER });
+    await files.mkdir(TOP);
+    await files.write([TOP, "app.log"], Buffer.from(lines(1, 100)));
+    const connections = [
+      { system: "redis", url: `redis://127.0.0.1:${redis.port}/${DB}` },
+      { system: "hdfs", url: hdfs.url, user: "hadoop" },
+    ];
+    const settings = {
+      "clusterObserver.profiles": [{ name: "shop", access: "edit", connections }],
+      "clusterObserver.previewSize": 16,
+      "workbench.hover.delay": 600_000,
+    };
+    workbench = await openWorkbench({ settings });
+    view = await workbench.view("Redis", { alone: true });
+    await view.expand("shop", `db${DB}`);
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    await client.flushdb();
+    client.disconnect();
+    await files.remove(TOP);
+  });
+
+  const at = (key: string) => ["shop", `db${DB}`, key];
+  const lens = (title: string) => workbench.page.locator(".codelens-decoration").getByText(title).first();
+  const press = (title: string) =>
+    workbench.page
+      .locator(`.editor-group-container.active .editor-actions .action-label[aria-label^="${title}"]`)
+      .click();
+  const statusSays = (text: RegExp) =>
+    eventually(
+      `${text} in the status bar`,
+      () => workbench.statusBar(),
+      (items) => items.some((item) => text.test(item)),
+    );
+
+  async function append(content: string): Promise<void> {
+    const folder = mkdtempSync(join(tmpdir(), "append-"));
+    writeFileSync(join(folder, "more"), content);
+    await dfsOf(hdfs, ["-appendToFile", join(folder, "more"), `/${TOP}/app.log`]);
+    rmSync(folder, { recursive: true });
+  }
+
+  async function screenshots(name: string): Promise<void> {
+    for (const theme of ["light", "dark"]) {
+      await workbench.screenshot(`${name}-${theme}`);
+      await workbench.runCommand("Preferences: Toggle between Light/Dark Themes");
+      await workbench.page.locator(`.monaco-workbench.${theme === "light" ? "vs-dark" : "vs"}`).waitFor();
+    }
+  }
+
+  it("shows a key's age, and reads it again on the view's Refresh", async () => {
+    await workbench.openDocument(view, at("counter"));
+    await statusSays(/Read \d+ s ago/);
+    await client.incrby("counter", 41);
+    await view.press("Refresh");
+    await workbench.editorText("42");
+  });
+
+  it("follows a key, says when it is gone, and stops reading while it is hidden", async () => {
+    await press("Follow");
+    await client.incr("counter");
+    await workbench.editorText("43");
+    await client.del("counter");
+    await statusSays(/Following failed/);
+    await screenshots("following-failed");
+    await client.set("counter", "100");
+    await workbench.editorText("100");
+
+    await workbench.openDocument(view, at("note"));
+    await eventually(
+      "an idle key",
+      () => client.object("IDLETIME", "counter"),
+      (seconds) => Number(seconds) >= 5,
+    );
+  });
+
+  it("never replaces unsaved text", async () => {
+    await workbench.page.locator(".editor-instance .view-lines").click();
+    await workbench.page.keyboard.type(" and typed");
+    await press("Follow");
+    await client.set("note", "changed elsewhere");
+    await view.press("Refresh");
+    await workbench.openDocument(view, at("counter"));
+    await workbench.openDocument(view, at("note"));
+    assert.equal(await workbench.editorText("typed"), "stored and typed");
+    await workbench.runCommand("File: Revert File");
+    await workbench.editorText("changed elsewhere");
+  });
+
+  it("formats JSON without touching its tokens, reads it again on a click, and saves the exact text", async () => {
+    await workbench.openDocument(view, at("order"));
+    assert.match(
+      await workbench.editorText('"id": 9007199254740993,'),
+      /\n {2}"total": 1\.50,\n {2}"note": "caf\\u00e9"/,
+    );
+    await lens("Show Exact Text").waitFor();
+    await screenshots("json");
+    await workbench.runCommand("View: Keep Editor");
+    await workbench.openDocument(view, at("note"));
+    await client.set("order", ORDER.replace("tea", "rice"));
+    await workbench.openDocument(view, at("order"));
+    await workbench.editorText('"sku": "rice"');
+
+    // A link that is being redrawn after the read ignores clicks.
+    const showExact = async () => {
+      if (await lens("Show Exact Text").isVisible()) await lens("Show Exact Text").click({ timeout: 2_000 });
+      await lens("Show Formatted").waitFor({ timeout: 3_000 });
+    };
+    await eventually("the exact text", showExact, () => true);
+    await statusSays(/^JSON$/);
+    await workbench.page.locator(".editor-instance .view-lines").click();
+    for (const key of ["ControlOrMeta+Home", "ArrowRight", "Space", "ControlOrMeta+S"])
+      await workbench.page.keyboard.press(key);
+    await workbench.dialog("Save");
+    const saved = ORDER.replace("tea", "rice").replace("{", "{ ");
+    await eventually(
+      "the saved value",
+      () => client.get("order"),
+      (value) => value === saved,
+    );
+  });
+
+  it("tails a file, also into its next part", async () => {
+    const tree = await workbench.view("HDFS", { alone: true });
+    await tree.expand("shop", TOP);
+    await workbench.openDocument(tree, ["shop", TOP, "app.log"]);
+    await press("Follow");
+    await workbench.editorText("line 100 ");
+    await append(lines(101, 200));
+    await workbench.editorText("line 200 ");
+    await append(lines(201, 900));
+    await workbench.editorText("line 900 ");
+    await statusSays(/Following/);
+    await screenshots("tail");
+    await press("Stop Following");
+    await statusSays(/Read /);
+    await tree.menu(["shop", TOP], "Add to Favorites");
+  });
+
+  it("keeps rows and searches as favorites across a reload", async () => {
+    view = await workbench.view("Redis", { alone: true });
+    for (let time = 0; time < 2; time++) await view.menu(at("counter"), "Add to Favorites");
+    await view.menu(["shop", `db${DB}`], "Search…");
+    const panel = new SearchPanel(workbench);
+    await panel.search("order");
+    await panel.has("the hit", (rows) => rows.length === 1);
+    await press("Add Search to Favorites…");
+    await workbench.quickInput.answer("Orders");
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.reload();
+
+    const favorites = await workbench.view("Favorites");
+    await favorites.find(["Orders"]);
+    assert.deepEqual(
+      (await favorites.rows()).map(({ label }) => label),
+      [TOP, "counter", "Orders"],
+    );
+    await workbench.openDocument(favorites, "counter");
+    await workbench.editorText("100");
+    await workbench.runCommand("Cluster Observer: Go to Favorite…", "Orders");
+    await panel.has("the hit again", (rows) => rows.length === 1 && rows.join().includes("order"));
+    await screenshots("favorites");
+    await favorites.action("counter", "Remove from Favorites");
+    await eventually(
+      "two favorites",
+      () => favorites.rows(),
+      (rows) => rows.length === 2,
+    );
+  });
+});

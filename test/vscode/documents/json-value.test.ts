@@ -1,0 +1,20 @@
+import assert from "node:assert/strict";
+import { bytesOf } from "../../../src/core/bytes";
+import { isCompactJson, isJsonValue } from "../../../src/vscode/documents/json-value";
+
+describe("JSON in a value", () => {
+  for (const [content, isJson, isCompact, more] of [
+    ['{"a":1}', true, true],
+    [" [1,2]\n", true, true],
+    ['{\n  "a": 1\n}', true, false],
+    ['{"a":1}\n{"a":2}', false, false],
+    ["[INFO] started", false, false],
+    ["42", false, false],
+    ['{"a":1}', false, false, { next: "7" }],
+    ['{"a":1}', false, false, { language: "json" }],
+  ] as const)
+    it(`${JSON.stringify({ content, ...more })} is ${isCompact ? "formatted" : isJson ? "only colored" : "left alone"}`, () => {
+      const preview = { bytes: bytesOf(content), ...more };
+      assert.deepEqual([isJsonValue(preview), isCompactJson(preview)], [isJson, isCompact]);
+    });
+});
