@@ -173,6 +173,20 @@ describe("everyday jobs in the workbench", function () {
     await tree.menu(["shop", TOP], "Add to Favorites");
   });
 
+  it("opens a hit in the part that has the match, and selects it", async () => {
+    await files.write([TOP, "big.log"], Buffer.from(lines(1, 30_000)));
+    await (await workbench.view("HDFS", { alone: true })).menu(["shop", TOP], "Search…");
+    const panel = new SearchPanel(workbench);
+    await panel.search("LINE 22000");
+    await panel.frame.getByText("Items with a match: 1").first().waitFor();
+    await panel.has("the hit", (rows) => rows.length === 1 && rows.join().includes("line 22000"));
+    await panel.frame.locator("main .list tbody tr").first().hover();
+    await panel.button("Open Document").click();
+    await workbench.editorText("line 22000 ");
+    await statusSays(/\(10 selected\)/);
+    await screenshots("match");
+  });
+
   it("keeps rows and searches as favorites across a reload", async () => {
     view = await workbench.view("Redis", { alone: true });
     for (let time = 0; time < 2; time++) await view.menu(at("counter"), "Add to Favorites");

@@ -108,6 +108,8 @@ export interface SearchHit {
   readonly time?: number;
   /** the matching text with a few words of context, in one line */
   readonly found: string;
+  /** the `part` of its document in which the match was found; absent: the first, or unknown */
+  readonly part?: string;
   readonly item: SearchedItem;
   /** part of an aborted transaction, or of one that is still open: consumers may never get it */
   readonly outcome?: "aborted" | "unstable";

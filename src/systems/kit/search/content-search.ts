@@ -40,7 +40,7 @@ export class ContentSearch {
       this.part = await (this.readNext?.(signal) ?? this.readFirst(filter, signal));
       this.bytes += this.part.bytes;
     }
-    const { contents, gaps = [], next, nextSize } = this.part;
+    const { contents, at, gaps = [], next, nextSize } = this.part;
     const undecided: Gap[] = [];
     const slice = new TimeSlice();
     for (const content of contents) {
@@ -49,7 +49,8 @@ export class ContentSearch {
       if (typeof result === "string") {
         this.isDone = true;
         this.gaps = [];
-        return hitAt(this.node, result, namedItem(this.name, keptPart(content, filter), signal));
+        const hit = hitAt(this.node, result, namedItem(this.name, keptPart(content, filter), signal));
+        return at === undefined ? hit : { ...hit, part: at };
       }
       if (result) undecided.push(gap(result.why));
     }

@@ -19,18 +19,21 @@ const UNKNOWN_ENCODING = gap(
 
 export interface Chunk {
   readonly bytes: Uint8Array;
+  /** see `Part.at` */
+  readonly at?: string;
   /** absent at the end */
   readonly next?: (signal: AbortSignal) => Promise<Chunk>;
 }
 
 /** A document from this preview on. */
-export function documentChunk(reading: Reading, { bytes, next: part }: Preview): Chunk {
-  if (part === undefined) return { bytes };
+export function documentChunk(reading: Reading, { bytes, next: part }: Preview, at?: string): Chunk {
+  if (part === undefined) return { bytes, at };
   const { session, node } = reading;
   const range = { offset: 0, length: PART_BYTES, decoded: true };
   return {
     bytes,
-    next: async (signal) => documentChunk(reading, await session.read({ ...node.address, part }, range, signal)),
+    at,
+    next: async (signal) => documentChunk(reading, await session.read({ ...node.address, part }, range, signal), part),
   };
 }
 
@@ -43,7 +46,7 @@ export function readText(first: Chunk, encoding?: string): Part {
   const streams = [new TextStream(encoding ?? "utf-8")];
   /** the end of the chunk before, if it may be the beginning of a character */
   let rest: Uint8Array = new Uint8Array();
-  const read = ({ bytes, next }: Chunk): Part => {
+  const read = ({ bytes, at, next }: Chunk): Part => {
     const all = rest.length ? Buffer.concat([rest, bytes]) : bytes;
     const whole = next ? all.subarray(0, withoutCutCharacter(all)) : all;
     const isOther = encoding === undefined && streams.length === 1 && !isUtf8(whole);
@@ -53,6 +56,7 @@ export function readText(first: Chunk, encoding?: string): Part {
     return {
       contents: streams.map((stream) => textContent(stream.push(whole))),
       bytes: bytes.length,
+      at,
       gaps: isOther && !detected ? [UNKNOWN_ENCODING] : [],
       next: next && (async (signal) => read(await next(signal))),
     };

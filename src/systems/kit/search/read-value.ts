@@ -81,8 +81,10 @@ function readSeparately(reading: Reading, preview: Preview, problem?: Text): Par
   const why = problem ?? (isCut(preview) ? TOO_LARGE : undefined);
   const { contents, bytes, gaps = [] } = partOf(reading, preview);
   const length = preview.language ? MAX_VALUE_BYTES : PART_BYTES;
-  const next: ReadPart = async (signal) =>
-    readSeparately(reading, await readAt(reading, preview.next, length, signal), why);
+  const next: ReadPart = async (signal) => ({
+    ...readSeparately(reading, await readAt(reading, preview.next, length, signal), why),
+    at: preview.next,
+  });
   return {
     contents: why ? contents.map((content) => withProblem(content, why)) : contents,
     bytes,

@@ -22,6 +22,8 @@ export interface Part {
   readonly contents: readonly Content[];
   /** bytes that were read */
   readonly bytes: number;
+  /** its address in the document, if it is a later part of it */
+  readonly at?: string;
   readonly gaps?: readonly Gap[];
   /** absent at the end */
   readonly next?: ReadPart;

@@ -31,7 +31,7 @@ export function hitDetails(hit: SearchHit, reader: LocaleContext): Details {
         [text("Time"), at === undefined ? undefined : time(at)],
         [text("Partition"), fact("partition")],
         [text("Offset"), fact("offset")],
-        [text("Size"), item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
+        [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
         [text("Found"), isRecord ? undefined : verbatim(found)],
         [
           text("Transaction"),

@@ -1,5 +1,5 @@
 import { formatAddress, shownPath } from "../../../core/address";
-import { shown } from "../../../core/bytes";
+import { clip, shown } from "../../../core/bytes";
 import type { SearchedItem, SearchHit, SearchRequest } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
@@ -61,7 +61,10 @@ export async function searchTable(snapshot: PlacesSnapshot, { reader, choices }:
     rows.push(await rowOf(hit, write, fields));
     if (slice.isOver) await slice.next(new AbortController().signal);
   }
-  const found = text("Found: {0}", count(hits.length));
+  // A key or a file is one hit, however often it matches.
+  const found = hits.every(({ item }) => item.facts.has("offset"))
+    ? text("Found: {0}", count(hits.length))
+    : text("Items with a match: {0}", count(hits.length));
   const dropped = places.reduce((sum, place) => sum + place.dropped, 0);
   return {
     rows,
@@ -100,7 +103,7 @@ export async function searchTable(snapshot: PlacesSnapshot, { reader, choices }:
       const { values: all } = await fieldOf(field).read(item);
       // A list is followed by its items.
       const values = all.filter((one, at) => !(Array.isArray(one) && one.length > 0 && all[at + 1] === one[0]));
-      cells[FIELD + field] = values.length ? values.map(cellOf).join(", ").slice(0, CELL_MOST) : write.muted();
+      cells[FIELD + field] = values.length ? clip(values.map(cellOf).join(", "), CELL_MOST) : write.muted();
     }
     if (outcome === "aborted") {
       const title = write.say(text("Part of an aborted transaction"));
@@ -153,10 +156,12 @@ async function readParts(item: SearchedItem): Promise<HitParts> {
 /** A value in one line. */
 const cellOf = (value: Decoded): string =>
   shown(
-    (typeof value === "string" ? value.slice(0, CELL_MOST * 2) : decodedLine(value, CELL_MOST))
-      .replace(/\s*\n\s*/g, " ")
-      .trim()
-      .slice(0, CELL_MOST),
+    clip(
+      (typeof value === "string" ? clip(value, CELL_MOST * 2) : decodedLine(value, CELL_MOST))
+        .replace(/\s*\n\s*/g, " ")
+        .trim(),
+      CELL_MOST,
+    ),
   );
 
 /** Only records are searched in time order; keys and files arrive in the order of their listing. */

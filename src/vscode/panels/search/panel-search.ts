@@ -20,6 +20,7 @@ export interface PlacesSnapshot {
   /** of all places, newest or oldest first */
   readonly hits: readonly SearchHit[];
   readonly order?: Query["order"];
+  readonly wanted?: Pick<Query, "text" | "matchCase">;
   readonly places: readonly (SearchSnapshot & { readonly address: Address })[];
   /** records that match, but that the rules in the settings hide */
   readonly hidden: number;
@@ -111,7 +112,14 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       places.flatMap((place) => place.hits),
       this.query?.order,
     );
-    const snapshot = { takenAt: Date.now(), hits, order: this.query?.order, places, hidden: this.hidden() };
+    const snapshot = {
+      takenAt: Date.now(),
+      hits,
+      order: this.query?.order,
+      wanted: this.query,
+      places,
+      hidden: this.hidden(),
+    };
     const isAny = (...states: readonly SearchSnapshot["state"][]) => places.some(({ state }) => states.includes(state));
     const isLive = places.some(({ live }) => live);
     const atRest = places.some(({ canContinue, failure }) => canContinue && !failure) ? "paused" : "done";

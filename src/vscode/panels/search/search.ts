@@ -1,6 +1,7 @@
 import { l10n, type Uri, window, workspace } from "vscode";
 import type { SearchOptions } from "../../../api";
 import { type Address, formatAddress, parseAddress, root, shownPath } from "../../../core/address";
+import type { SearchHit } from "../../../core/contract/search";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { search as feature } from "../../../features/features";
@@ -9,7 +10,7 @@ import { hitId } from "../../../features/search/running-search";
 import { offering } from "../../../systems/index";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Command, pickOne, type Target } from "../../commands/command";
-import { openDocument, uriOf } from "../../documents/uris";
+import { uriOf } from "../../documents/uris";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { copy } from "../../notifications";
@@ -23,6 +24,7 @@ import { compare } from "./compare";
 import { hitDetails } from "./hit-details";
 import { exportCoverage, exportedHits } from "./hit-export";
 import { searchFrame, searchTable } from "./hit-rows";
+import { openMatch } from "./open-match";
 import { PanelSearch, type PlacesSnapshot } from "./panel-search";
 import { choosePlaces } from "./places";
 import { search } from "./search-api";
@@ -125,7 +127,7 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
     async act(action, id, _, snapshot) {
       const hit = snapshot && find(snapshot, id);
       if (!hit) return;
-      if (action === "open") await open(hit.address);
+      if (action === "open") await open(hit, snapshot);
       else if (action === "copyAddress") await copy(uriOf(hit.address).toString(), localize(text("Address copied")));
       else if (action === "compare") await compare(services.pool, hit, snapshot.hits);
       else if (action === "send") await sendAgain(context, [hit]);
@@ -134,11 +136,12 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
     actOnAll: (_, ids, { hits }) => sendAgain(context, chosenBy(ids, hits, hitId)),
   };
 
-  async function open(address: Address): Promise<void> {
+  async function open(hit: SearchHit, { wanted }: PlacesSnapshot): Promise<void> {
+    const { address } = hit;
     const { signal } = new AbortController();
     const node = await services.pool.run(address, signal, (session, inner) => session.find(address, inner));
     if (node && !node.readable) await reveal(address);
-    else await openDocument(uriOf(address));
+    else await openMatch(services.documents, hit, wanted);
   }
 }
 
