@@ -16,11 +16,12 @@ const DEPTH_MOST = 50;
  * Reads `value.amount > 100 and (key = "a" or not headers.test)`: paths of fields, `=`, `!=`, `<`, `<=`, `>`, `>=`,
  * `contains`, `and`, `or`, `not` and brackets. It is interpreted, never run as a program; what it costs is bounded by its
  * length. Throws a `Failure` that names the place where it cannot be read.
+ * @param resolve finds the fields of items that are not records, such as the columns of a table
  */
-export function parseExpression(input: string, zone?: TimeZone): Condition {
+export function parseExpression(input: string, zone?: TimeZone, resolve = fieldOf): Condition {
   if (input.length > LENGTH_MOST)
     throw syntaxError(input, LENGTH_MOST, text("it is longer than {0} characters", count(LENGTH_MOST)));
-  return new Parser(tokenize(input), input, zone).whole();
+  return new Parser(tokenize(input), input, zone, resolve).whole();
 }
 
 /** Syntax of other query languages, which would silently match nothing if it were taken for a name or a text. */
@@ -38,6 +39,7 @@ class Parser {
     private readonly tokens: readonly Token[],
     private readonly input: string,
     private readonly zone: TimeZone,
+    private readonly resolve: typeof fieldOf,
   ) {}
 
   whole(): Condition {
@@ -88,16 +90,16 @@ class Parser {
       )
         throw this.failure(text("the field must come before the value"), name);
       this.checkOperand(name.text, sign, operand);
-      return compare(fieldOf(name.text), operand, this.zone);
+      return compare(this.resolve(name.text), operand, this.zone);
     }
-    const isPresent = exists(fieldOf(name.text));
+    const isPresent = exists(this.resolve(name.text));
     const colon = name.is === "word" ? name.text.indexOf(":") : -1;
     if (colon < 1) return isPresent;
     // `status:paid` is Lucene's equality, but `dc:title` is a name.
     const path = name.text.slice(0, colon);
     const operand: Token = { is: "word", text: name.text.slice(colon + 1), at: name.at + colon + 1 };
     this.checkOperand(path, "=", operand);
-    return anyOf([isPresent, equals(fieldOf(path), operand, this.zone)]);
+    return anyOf([isPresent, equals(this.resolve(path), operand, this.zone)]);
   }
 
   private checkOperand(path: string, sign: string, operand: Token): void {
@@ -111,7 +113,8 @@ class Parser {
     if (sign === "contains") return;
     if ((isOrder || isWord) && GROUPED_NUMBER.test(halfWidth(operand.text)))
       throw this.failure(text("a comma in a number is ambiguous. Write 1000 or 1.5"), operand);
-    const isTime = path === "time" ? !/^null$/i.test(operand.text) : isOrder && readTypedTime(operand.text);
+    const isRecordTime = path === "time" && this.resolve === fieldOf;
+    const isTime = isRecordTime ? !/^null$/i.test(operand.text) : isOrder && readTypedTime(operand.text);
     const time = isTime && parseTime(isOrder ? completeTime(operand.text) : operand.text, this.zone);
     if (typeof time === "object") throw this.failure(text("“{0}” {1}", operand.text, time), operand);
   }
