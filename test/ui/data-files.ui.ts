@@ -88,6 +88,25 @@ describe("data files as tables", function () {
     await workbench.screenshot("data-search");
   });
 
+  it("filters by a condition, and sorts by clicks on a header", async () => {
+    const header = frame().getByRole("columnheader", { name: "sku" });
+    await frame().getByPlaceholder("Search All Rows").fill("id > 12 and id <= 15");
+    await frame().getByText("Condition · Found: 3 in rows 1 to 150,000").waitFor();
+    await header.click();
+    await frame().getByText("Sorted by sku, ascending").waitFor();
+    assert.deepEqual(await numbers(), [16, 14, 15]);
+    await header.click();
+    await frame().getByText("Sorted by sku, descending").waitFor();
+    assert.deepEqual(await numbers(), [15, 14, 16]);
+    await frame().getByRole("button", { name: "More Actions" }).click();
+    await frame().getByText("Export as CSV (Unfiltered, Unsorted)…").waitFor();
+    await workbench.screenshot("data-sort");
+    await workbench.page.keyboard.press("Escape");
+    await header.click();
+    await frame().getByText("Found: 3 in rows 1 to 150,000").waitFor();
+    assert.deepEqual(await numbers(), [14, 15, 16]);
+  });
+
   it("opens a folder of the Explorer as the current snapshot of its table", async () => {
     await saveLakeTable("iceberg-deletes", folder);
     await workbench.page

@@ -1,21 +1,21 @@
 import { decodedJson } from "../../core/decoded-json";
 import { Failure, isFailure, messageOf, paragraph } from "../../core/failure";
-import { matcher } from "../../core/matcher";
 import { type LocaleContext, render, type Text, text, translateAll, verbatim } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { TABLE_FORMATS } from "../../decoders/file-kind";
 import type { Table } from "../../decoders/table";
 import { OPTION_NAMES, type OptionName, type OptionValues } from "../../decoders/text-options";
-import type { DataFrame, DataRow, Fact, FromData, ToData } from "../../webview/data/protocol";
+import type { DataFrame, Fact, FromData, ToData } from "../../webview/data/protocol";
 import { DATA_WORDS } from "../../webview/data/words";
-import { cellOf, rowOf, rowsAtOnce, textOf } from "./cells";
+import { rowOf, textOf } from "./cells";
 import { readMessage } from "./messages";
-import { damaged, readPage } from "./read-page";
+import { readPage } from "./read-page";
+import { rowFilter } from "./row-filter";
+import { RowSearch } from "./row-search";
 import { SeenGaps } from "./seen-gaps";
 import { chainWith, OPTION_TITLES, shownOptions } from "./text-choices";
 
 type Message<T extends FromData["type"]> = Extract<FromData, { type: T }>;
-type Found = Extract<ToData, { type: "found" }>;
 
 /** What the conversation needs from the window. */
 export interface DataHost {
@@ -41,9 +41,6 @@ export interface DataHost {
   report(error: unknown): void;
 }
 
-/** matches after which a search pauses until the user continues it */
-const FOUND_AT_ONCE = 200;
-
 /** characters of a row that are shown, since a value may have many megabytes */
 const ROW_MOST = 500_000;
 
@@ -53,6 +50,8 @@ export class DataConversation {
   /** aborted when the view is closed or the file is read again */
   private current = new AbortController();
   private search = new AbortController();
+  /** the search that “Continue Search” continues */
+  private lastSearch: RowSearch | undefined;
   /** aborted when the webview asks for other rows */
   private reading = new AbortController();
   /** number of columns that the webview knows */
@@ -83,6 +82,7 @@ export class DataConversation {
     this.dispose();
     this.current = new AbortController();
     this.table = undefined;
+    this.lastSearch = undefined;
     this.gaps = new SeenGaps();
   }
 
@@ -205,44 +205,36 @@ export class DataConversation {
     return warning ? { problem: render(warning, this.host.reader()) } : {};
   }
 
-  /** Searches until there are enough matches, the table ends, or another search starts. */
-  private async find(table: Table, { text: sought, from }: Message<"search">, current: AbortSignal): Promise<void> {
+  /** Filters and sorts until there are enough matches, the table ends, or another search starts. */
+  private async find(table: Table, message: Message<"search">, current: AbortSignal): Promise<void> {
+    const { text: sought, sort, from } = message;
     this.search.abort();
-    if (sought.trim() === "") return;
+    if (sought.trim() === "" && !sort) return;
     this.search = new AbortController();
     const signal = AbortSignal.any([this.search.signal, current]);
-    const matches = matcher(sought);
-    const tell = (searched: number, state: Found["state"], rows: readonly DataRow[]) =>
-      this.host.post({ type: "found", text: sought, rows, searched, state, ...this.warning() });
-    if (from === 0) this.gaps.startSearch();
-    let found = 0;
-    for (let first = from; !signal.aborted; ) {
-      const read = await table.rows(first, rowsAtOnce(table), signal).catch((error: unknown) => {
-        if (signal.aborted) return undefined;
-        // “Try Again” continues from here.
-        if (!(error instanceof DecodeError)) tell(first, "paused", []);
-        return damaged(error);
-      });
-      if (!read || signal.aborted) return;
-      const { rows, end, coverage } = read;
-      const hits: DataRow[] = [];
-      let looked = 0;
-      for (const row of rows) {
-        if (found >= FOUND_AT_ONCE) break;
-        if (row.some((value) => matches(textOf(value)))) {
-          hits.push({ index: first + looked, cells: row.map(cellOf) });
-          found++;
-        }
-        looked++;
-      }
-      first += looked;
-      const isDone = (end || rows.length === 0) && looked === rows.length;
-      const state = isDone ? "done" : found >= FOUND_AT_ONCE ? "paused" : "searching";
-      this.gaps.addSearched(coverage.gaps, looked === rows.length);
-      this.sendNewColumns(table);
-      tell(first, state, hits);
-      if (state !== "searching") return;
+    const said = (sentence: Text) => render(sentence, this.host.reader());
+    const found = { type: "found", text: sought, sort } as const;
+    try {
+      if (from === 0 || !this.lastSearch)
+        this.lastSearch = new RowSearch(table, rowFilter(sought, table), this.gaps, sort);
+    } catch (error) {
+      if (!isFailure(error)) throw error;
+      return this.host.post({ ...found, rows: [], searched: 0, state: "done", invalid: paragraph(error, said) });
     }
+    const search = this.lastSearch;
+    const { kind, hint } = search.filter;
+    await search.run(from, signal, (progress) => {
+      const { warning } = search;
+      if (progress.searched > from) this.sendNewColumns(table);
+      this.host.post({
+        ...found,
+        ...progress,
+        kind,
+        hint: hint && said(text("Searched as text. {0}", hint)),
+        undecided: warning && said(warning),
+        ...this.warning(),
+      });
+    });
   }
 
   private fail(error: unknown, message: FromData): void {

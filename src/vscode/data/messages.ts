@@ -1,4 +1,4 @@
-import type { FromData } from "../../webview/data/protocol";
+import type { DataSort, FromData } from "../../webview/data/protocol";
 
 /** Checks a message from the webview; undefined if it is not valid. */
 export function readMessage(value: unknown): FromData | undefined {
@@ -12,6 +12,7 @@ export function readMessage(value: unknown): FromData | undefined {
     format,
     name,
     chosen,
+    sort,
     text: written,
   }: Readonly<Record<string, unknown>> = { ...value };
   switch (type) {
@@ -26,7 +27,9 @@ export function readMessage(value: unknown): FromData | undefined {
     case "rows":
       return isIndex(first) && isIndex(from) ? { type, first, from } : undefined;
     case "search":
-      return typeof written === "string" && isIndex(from) ? { type, text: written.slice(0, 1_000), from } : undefined;
+      if (typeof written !== "string" || !isIndex(from)) return undefined;
+      // A sort always reads the whole table.
+      return { type, text: written.slice(0, 1_000), ...(isSort(sort) ? { sort, from: 0 } : { from }) };
     case "row":
       return isIndex(index) ? { type, index } : undefined;
     case "copy":
@@ -38,6 +41,11 @@ export function readMessage(value: unknown): FromData | undefined {
     default:
       return undefined;
   }
+}
+
+function isSort(value: unknown): value is DataSort {
+  if (typeof value !== "object" || value === null) return false;
+  return "column" in value && isIndex(value.column) && "descending" in value && typeof value.descending === "boolean";
 }
 
 const isIndex = (value: unknown): value is number => Number.isSafeInteger(value) && Number(value) >= 0;

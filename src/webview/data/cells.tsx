@@ -1,7 +1,8 @@
 import { useRef } from "preact/hooks";
+import { Icon } from "../shared/controls";
 import { visibleText } from "../shared/text";
 import { cellText } from "./layout";
-import type { DataCell, DataColumn } from "./protocol";
+import type { DataCell, DataColumn, DataSort } from "./protocol";
 
 interface HeadProps {
   readonly column: DataColumn;
@@ -9,24 +10,29 @@ interface HeadProps {
   readonly box: { readonly left: string; readonly width: string };
   /** the label of the draggable edge */
   readonly label: string;
+  /** undefined unless the table is sorted by this column */
+  readonly sort: DataSort | undefined;
+  readonly sortHint: string;
   readonly onResize: (width: number) => void;
 }
 
-export function Head({ column, index, box, label, onResize }: HeadProps) {
+export function Head({ column, index, box, label, sort, sortHint, onResize }: HeadProps) {
   const from = useRef<number | undefined>(undefined);
   const { name, type, numeric, facts } = column;
   const about = [`${name}: ${type}`, ...facts.map((fact) => `${fact.label}: ${fact.value}`)];
-  const title = about.map(visibleText).join("\n");
+  const title = [...about.map(visibleText), sortHint].join("\n");
   return (
     <th
       class={`data-cell ${numeric ? "align-end" : ""}`}
       scope="col"
       aria-colindex={index + 2}
+      aria-sort={sort && (sort.descending ? "descending" : "ascending")}
       data-column={index}
       style={box}
       title={title}
     >
       <span class="text">{visibleText(name)}</span>
+      {sort ? <Icon name={sort.descending ? "arrow-down" : "arrow-up"} /> : null}
       <span
         class="data-edge"
         title={label}

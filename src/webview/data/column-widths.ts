@@ -6,8 +6,11 @@ import { COLUMNS_AT_ONCE, type DataColumn } from "./protocol";
 /** largest width in pixels of a column that was fitted to its values */
 const CONTENT_WIDEST = 1_200;
 
+/** pixels of the arrow in the header of the sorted column */
+const ARROW = 18;
+
 /** The widths of the columns: set by the user, or fitted to the values seen so far. */
-export function useColumns(model: DataModel, columns: readonly DataColumn[]) {
+export function useColumns(model: DataModel, columns: readonly DataColumn[], sorted: number | undefined) {
   const fitted = useRef(new Map<number, { readonly longest: string | undefined; readonly width: number }>());
   const [sizes, setSizes] = useState<ReadonlyMap<number, number>>(new Map());
   const measure = useMemo(textMeasure, []);
@@ -29,8 +32,10 @@ export function useColumns(model: DataModel, columns: readonly DataColumn[]) {
       fitted.current.set(index, fit);
       return fit.width;
     };
-    return columnStarts(columns.map(width));
-  }, [columns, seen, sizes, measure]);
+    const least = (column: DataColumn, index: number): number =>
+      index === sorted && !sizes.has(index) ? columnWidth(column, [], measure) + ARROW : 0;
+    return columnStarts(columns.map((column, index) => Math.max(width(column, index), least(column, index))));
+  }, [columns, seen, sizes, measure, sorted]);
   const resize = (index: number, width: number) => setSizes(new Map(sizes).set(index, Math.max(24, width)));
   const fitContent = (index: number) => {
     const column = columns[index];

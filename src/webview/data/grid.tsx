@@ -11,6 +11,8 @@ import type { DataState, TableProps } from "./model";
 /** least width in pixels of the column with the row numbers */
 const NUMBERS = 44;
 
+const isOnEdge = ({ target }: MouseEvent): boolean => target instanceof Element && target.matches(".data-edge");
+
 interface GridProps extends TableProps {
   readonly onMove: (row: number, column: number) => void;
 }
@@ -26,9 +28,10 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
   const menu = useMenu();
   const { words, columns } = frame;
   const { search } = state;
+  const sort = search?.sort;
   const count = search ? search.rows.length : state.count;
   const { view, drawn: rows, page, reveal, scrollToRow } = useScroller({ scroller, count, header: ROW_HEIGHT });
-  const { starts, resize, fitContent } = useColumns(model, columns);
+  const { starts, resize, fitContent } = useColumns(model, columns, sort?.column);
   const numbers = Math.max(NUMBERS, 20 + String(Math.max(state.known, count)).length * 8);
   const { from, to } = visibleColumns(starts, view.left, view.width - numbers);
   const whole = numbers + (starts.at(-1) ?? 0);
@@ -83,14 +86,14 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
 
   // Search results start at the top. After the search, the table returns to its old position.
   const before = useRef<{ readonly cell: Cell; readonly goTo: DataState["goTo"] }>(undefined);
-  const sought = search?.text;
+  const sought = search && JSON.stringify([search.text, sort]);
   useLayoutEffect(() => {
     if (sought !== undefined) {
       before.current ??= { cell: active, goTo };
       setActive({ row: 0, column: active.column });
       scrollToRow(0);
     } else if (before.current) {
-      if (goTo === before.current.goTo) select(before.current.cell);
+      if (goTo === before.current.goTo) select({ ...before.current.cell, column: active.column });
       before.current = undefined;
     }
   }, [sought]);
@@ -104,8 +107,11 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
     const target = cellTarget(event, active, { rows: count, columns: columns.length, page });
     const isCommand = event.ctrlKey || event.metaKey;
     const index = model.indexAt(active.row);
-    if (event.altKey || index === undefined) return;
-    if (target) select(target);
+    if (event.altKey) return;
+    // Also without rows, as while they are being sorted.
+    if (!isCommand && event.key.toLowerCase() === "s") model.cycleSort(active.column);
+    else if (index === undefined) return;
+    else if (target) select(target);
     else if (isCommand && event.key === "c") model.send({ type: "copy", index, column: active.column });
     else if (!isCommand && (event.key === "Enter" || event.key === " ")) open(active);
     else return;
@@ -125,9 +131,16 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
     const { row, column } = pressed ?? active;
     const index = model.indexAt(row);
     const name = columns[column]?.name ?? "";
+    const sortBy = (descending: boolean) => {
+      setActive({ row: active.row, column });
+      model.sort({ column, descending });
+    };
     const items: MenuItem[] = [
       { id: "name", label: words.copyName, onPick: () => model.send({ type: "copyText", text: name }) },
       { id: "fit", label: words.fitColumn, onPick: () => fitContent(column) },
+      { id: "up", label: words.sortAscending, icon: "arrow-up", onPick: () => sortBy(false) },
+      { id: "down", label: words.sortDescending, icon: "arrow-down", onPick: () => sortBy(true) },
+      ...(sort ? [{ id: "unsort", label: words.clearSort, onPick: () => model.sort(undefined) }] : []),
     ];
     if (index !== undefined) {
       setActive({ row, column });
@@ -176,11 +189,14 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
           onClick={(event) => {
             const cell = cellAt(event);
             if (cell && cell.row >= 0) select(cell);
+            else if (cell && !isOnEdge(event)) {
+              setActive({ row: active.row, column: cell.column });
+              model.cycleSort(cell.column);
+            }
           }}
           onDblClick={(event) => {
             const cell = cellAt(event);
-            const isEdge = event.target instanceof Element && event.target.matches(".data-edge");
-            if (cell && isEdge) fitContent(cell.column);
+            if (cell && isOnEdge(event)) fitContent(cell.column);
             else if (cell) open(cell);
           }}
           onContextMenu={onMenu}
@@ -197,6 +213,8 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
                   index={index}
                   box={box(index)}
                   label={fill(words.resizeColumn, column.name)}
+                  sort={sort?.column === index ? sort : undefined}
+                  sortHint={words.sortHint}
                   onResize={(width) => resize(index, width)}
                 />
               ))}

@@ -1,8 +1,9 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { FilterBox, Icon, MoreButton } from "../shared/controls";
 import { figure, fill } from "../shared/text";
-import type { DataState, TableProps } from "./model";
+import type { TableProps } from "./model";
 import type { DataFrame } from "./protocol";
+import { SearchLine } from "./search-status";
 import { TextOptions } from "./text-options";
 
 /** The facts about the table, the search box, and the actions for the whole table. */
@@ -11,10 +12,15 @@ export function Header({ model, state, frame }: TableProps) {
   const { known, isComplete, search, side } = state;
   const rows = fill(isComplete ? words.rows : words.rowsSoFar, figure(known, locale));
   const items = [
-    { id: "csv", label: words.exportCsv, icon: "export", onPick: () => model.send({ type: "export", format: "csv" }) },
+    {
+      id: "csv",
+      label: search ? words.exportAllCsv : words.exportCsv,
+      icon: "export",
+      onPick: () => model.send({ type: "export", format: "csv" }),
+    },
     {
       id: "json",
-      label: words.exportJson,
+      label: search ? words.exportAllJson : words.exportJson,
       icon: "json",
       onPick: () => model.send({ type: "export", format: "jsonl" }),
     },
@@ -30,10 +36,10 @@ export function Header({ model, state, frame }: TableProps) {
           {fill(words.columns, figure(columns.length, locale))}
           <span class="muted"> · {facts[0]?.value}</span>
         </h1>
-        {search ? <SearchLine model={model} search={search} frame={frame} /> : null}
+        {search ? <SearchLine model={model} state={state} search={search} frame={frame} /> : null}
       </div>
       <div class="tools" role="toolbar" aria-label={frame.title}>
-        <SearchBox model={model} sought={search?.text} words={words} />
+        <SearchBox model={model} sought={search?.text || undefined} words={words} />
         <input
           class="go-to-row"
           type="text"
@@ -83,7 +89,7 @@ function SearchBox({ model, sought, words }: SearchBoxProps) {
     setText(now);
     clearTimeout(timer.current);
     if (isTyping) timer.current = setTimeout(() => model.search(now), TYPING_PAUSE);
-    else if (now !== sought) model.search(now);
+    else if (now !== (sought ?? "")) model.search(now);
   };
   return (
     <FilterBox
@@ -98,24 +104,5 @@ function SearchBox({ model, sought, words }: SearchBoxProps) {
         event.stopPropagation();
       }}
     />
-  );
-}
-
-interface SearchLineProps extends Pick<TableProps, "model" | "frame"> {
-  readonly search: NonNullable<DataState["search"]>;
-}
-
-/** How many rows were searched, so that the matches are not taken for all there are. */
-function SearchLine({ model, search, frame: { words, locale } }: SearchLineProps) {
-  const found = fill(words.found, figure(search.rows.length, locale), figure(search.searched, locale));
-  return (
-    <span class="muted" role="status">
-      {found} {search.state === "searching" ? words.searching : null}{" "}
-      {search.state === "paused" ? (
-        <button type="button" class="link" onClick={() => model.searchOn()}>
-          {words.searchOn}
-        </button>
-      ) : null}
-    </span>
   );
 }

@@ -7,6 +7,7 @@ import { Grid } from "./grid";
 import { Header } from "./header";
 import { DataModel, type TableProps } from "./model";
 import type { FromData, Problem, ToData } from "./protocol";
+import { SearchNotes } from "./search-status";
 import { Side } from "./side";
 import "../../../media/panel.css";
 import "../../../media/data.css";
@@ -75,6 +76,7 @@ function Table({ model, state, frame }: TableProps) {
             <p>{problem}</p>
           </div>
         ) : null}
+        {state.search ? <SearchNotes search={state.search} frame={frame} /> : null}
         <div class="panes">
           <div class="list">
             <Grid
@@ -104,6 +106,7 @@ function Table({ model, state, frame }: TableProps) {
 }
 
 function Empty({ state: { search, known, isComplete }, frame: { words } }: Omit<TableProps, "model">) {
+  if (search?.invalid) return null;
   if (search) return search.rows.length || search.state !== "done" ? null : <p class="empty">{words.noMatch}</p>;
   return isComplete && known === 0 ? <p class="empty">{words.empty}</p> : null;
 }

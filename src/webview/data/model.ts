@@ -3,7 +3,7 @@ import {
   COLUMNS_AT_ONCE,
   type DataCell,
   type DataFrame,
-  type DataRow,
+  type DataSort,
   type FromData,
   type Problem,
   ROWS_AT_ONCE,
@@ -13,12 +13,8 @@ import {
 type Found = Extract<ToData, { type: "found" }>;
 type Rows = Extract<ToData, { type: "rows" }>;
 
-export interface Search {
-  readonly text: string;
-  readonly rows: readonly DataRow[];
-  readonly searched: number;
-  readonly state: Found["state"];
-}
+/** The rows that are shown instead of the table while it is filtered or sorted. */
+export type Search = Omit<Found, "type" | "total" | "problem">;
 
 /** Rows and columns; both ends are exclusive. */
 export interface Area {
@@ -101,7 +97,7 @@ export class DataModel {
   /** The row number at a position: of the table, or of the search results. */
   indexAt(row: number): number | undefined {
     const { search, count } = this.state;
-    return search ? search.rows[row]?.index : row < count ? row : undefined;
+    return search ? search.rows[row]?.index : row >= 0 && row < count ? row : undefined;
   }
 
   /** Undefined if the row has no such field, or has not arrived yet. */
@@ -151,16 +147,33 @@ export class DataModel {
   }
 
   search(text: string): void {
-    this.send({ type: "search", text, from: 0 });
-    const search = text.trim() === "" ? undefined : { text, rows: [], searched: 0, state: "searching" as const };
-    this.set({ search });
+    this.query(text, this.state.search?.sort);
+  }
+
+  sort(sort: DataSort | undefined): void {
+    this.query(this.state.search?.text ?? "", sort);
+  }
+
+  /** Ascending, descending, off. */
+  cycleSort(column: number): void {
+    const sort = this.state.search?.sort;
+    if (sort?.column !== column) this.sort({ column, descending: false });
+    else this.sort(sort.descending ? undefined : { column, descending: true });
   }
 
   searchOn(): void {
     const { search } = this.state;
-    if (!search) return;
-    this.send({ type: "search", text: search.text, from: search.searched });
-    this.set({ search: { ...search, state: "searching" } });
+    if (search?.sort) this.sort(search.sort);
+    else if (search) {
+      this.send({ type: "search", text: search.text, from: search.searched });
+      this.set({ search: { ...search, state: "searching" } });
+    }
+  }
+
+  private query(typed: string, sort: DataSort | undefined): void {
+    const text = typed.trim() === "" ? "" : typed;
+    this.send({ type: "search", text, from: 0, ...(sort && { sort }) });
+    this.set({ search: text || sort ? { text, sort, rows: [], searched: 0, state: "searching" } : undefined });
   }
 
   private begin(frame: DataFrame): void {
@@ -170,12 +183,14 @@ export class DataModel {
     this.longest.clear();
     this.asked = "";
     const known = total ?? 0;
-    const { search, side } = this.state;
+    const { search, side, frame: before } = this.state;
     // A view that is restored or read again keeps its position, even before the number of rows is known.
     const count = total ?? this.state.count;
     this.set({ frame, known, count, isComplete: total !== undefined, failed: undefined, problem: undefined });
     // Search results and the open row belong to the old content of the file.
-    if (search) this.search(search.text);
+    const column = search?.sort?.column ?? 0;
+    const isSameColumn = frame.columns[column]?.name === before?.columns[column]?.name;
+    if (search) this.query(search.text, isSameColumn ? search.sort : undefined);
     if (side?.kind === "row") this.send({ type: "row", index: side.index });
   }
 
@@ -204,11 +219,23 @@ export class DataModel {
     });
   }
 
-  private takeFound({ text, rows, searched, state, problem = this.state.problem }: Found): void {
+  private takeFound({ type: _, total, problem = this.state.problem, ...found }: Found): void {
     const { search } = this.state;
-    if (search?.text !== text) return;
+    const { text, sort, rows, searched } = found;
+    if (search?.text !== text || search.sort?.column !== sort?.column || search.sort?.descending !== sort?.descending)
+      return;
     for (const { cells } of rows) this.measure(cells, 0);
-    this.set({ search: { text, rows: [...search.rows, ...rows], searched, state }, problem });
+    // A search also tells how many rows the table has.
+    const known = total ?? Math.max(this.state.known, searched);
+    const isComplete = this.state.isComplete || total !== undefined;
+    const count = isComplete ? known : known > this.state.known ? known + 1 : this.state.count;
+    this.set({
+      search: { ...found, rows: sort ? rows : [...search.rows, ...rows] },
+      known,
+      isComplete,
+      count,
+      problem,
+    });
   }
 
   private measure(cells: readonly DataCell[], from: number): void {

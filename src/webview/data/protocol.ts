@@ -32,6 +32,11 @@ export interface DataRow {
   readonly cells: readonly DataCell[];
 }
 
+export interface DataSort {
+  readonly column: number;
+  readonly descending: boolean;
+}
+
 /** An option with which a text table was read. */
 export interface DataOption extends Fact {
   readonly name: string;
@@ -79,11 +84,24 @@ export type ToData =
       /** the coverage warning of everything that the view has read */
       readonly problem?: string;
     }
-  /** rows that a search has found since the last message of this type */
+  /** rows that a search has found since the last message of this type; sorted rows come all at once, when it is done */
   | {
       readonly type: "found";
       readonly text: string;
+      readonly sort?: DataSort;
+      /** how the text was read */
+      readonly kind?: "text" | "condition";
+      /** why the text is not a valid condition; nothing was searched */
+      readonly invalid?: string;
+      /** why the text was not read as a condition */
+      readonly hint?: string;
+      /** for how many rows so far the condition cannot be decided, and why */
+      readonly undecided?: string;
       readonly rows: readonly DataRow[];
+      /** number of rows that were sorted, of which `rows` may be only the first */
+      readonly matched?: number;
+      /** as in "rows" */
+      readonly total?: number;
       /** number of rows that were searched so far */
       readonly searched: number;
       /**
@@ -108,8 +126,8 @@ export type FromData =
    * request
    */
   | { readonly type: "rows"; readonly first: number; readonly from: number }
-  /** @param from the row at which the search starts; an empty text ends the search */
-  | { readonly type: "search"; readonly text: string; readonly from: number }
+  /** @param from the row at which the search starts; an empty text without `sort` ends the search */
+  | { readonly type: "search"; readonly text: string; readonly from: number; readonly sort?: DataSort }
   | { readonly type: "row"; readonly index: number }
   | { readonly type: "copy"; readonly index: number; readonly column?: number }
   | { readonly type: "copyText"; readonly text: string }

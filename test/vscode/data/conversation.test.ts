@@ -98,6 +98,36 @@ describe("the conversation with a Data view", () => {
     assert.ok(on.type === "found" && on.rows[0]?.index === 200);
   });
 
+  it("counts the rows that a condition cannot decide, also across a pause", async () => {
+    const lines = Array.from({ length: 600 }, (_, n) => `{"total":${n % 2 ? n : '"1,5"'}}\n`);
+    const { ask } = start(() => openJsonLines(bytesSource(Buffer.from(lines.join(""))), signal));
+    await ask({ type: "search", text: "total > 0", from: 0 }, (answer) => isFound(answer, "paused"));
+    const rest = await ask({ type: "search", text: "total > 0", from: 400 }, (answer) => isFound(answer, "done"));
+    assert.ok(rest.type === "found" && rest.kind === "condition" && rest.rows.length === 100 && rest.total === 600);
+    assert.match(rest.undecided ?? "", /cannot be decided: 300\. A value cannot be compared with “0”/);
+  });
+
+  it("stops reading when a sort is cancelled", async () => {
+    const table = damagedAt(Number.POSITIVE_INFINITY);
+    const { ask, said } = start(async () => table);
+    await ask({ type: "search", text: "", from: 0, sort: { column: 0, descending: false } });
+    const last = await ask({ type: "search", text: "a >", from: 0 }, (answer) => isFound(answer, "done"));
+    await ask({ type: "row", index: 0 });
+    assert.ok(last.type === "found" && last.invalid?.includes("a value is missing"));
+    assert.equal(said.at(-2), last);
+  });
+
+  it("sorts the rows before a damage, and does not take them for all", async () => {
+    const { ask } = start(async () => damagedAt(300));
+    const sort = { column: 0, descending: true };
+    const found = await ask({ type: "search", text: "a < 250", from: 0, sort }, (answer) => isFound(answer, "done"));
+    assert.ok(found.type === "found");
+    assert.deepEqual(
+      [found.rows[0]?.index, found.matched, found.searched, found.total, found.problem],
+      [249, 250, 300, undefined, "The data is corrupt."],
+    );
+  });
+
   it("copies a value as it is", async () => {
     const { ask, done, conversation } = start();
     await ask({ type: "ready" });

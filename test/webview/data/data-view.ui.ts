@@ -144,6 +144,42 @@ describe("the Data view", function () {
     assert.equal(await panel.page.getByPlaceholder("Search All Rows").inputValue(), "");
   });
 
+  it("sorts with the keyboard, copies what it shows, and says what it leaves out", async () => {
+    await open(tableOf(12_000, columnsOf(6)));
+    await sees("r0 c1");
+    await press("s", "s");
+    await active("119990");
+    await panel.page.getByText("Showing the first 10,000 of 12,000 sorted rows.").waitFor();
+    await press("Control+c");
+    await eventually(
+      "the copy",
+      async () => copied.join(),
+      (value) => value === "119990",
+    );
+    await panel.page.getByPlaceholder("Search All Rows").fill("c0 > 100 or c1 > 2026-01-01");
+    await panel.page.getByText("cannot be decided: 11.").waitFor();
+    await panel.page.getByText("Condition · Found: 11,989 in rows 1 to 12,000 · Sorted by c0, descending").waitFor();
+    for (const theme of ["light", "dark"] as const) {
+      await panel.theme(theme);
+      assert.deepEqual(await panel.accessibility(), [], theme);
+      await panel.screenshot(`data-sorted-${theme}`);
+    }
+    await panel.page.getByPlaceholder("Search All Rows").fill("c0 >");
+    await panel.page.getByRole("alert").getByText("a value is missing").waitFor();
+    await panel.screenshot("data-invalid-condition");
+  });
+
+  it("shows the progress of a sort and cancels it, and does not sort when a column is resized", async () => {
+    await open(tableOf(100_000_000, columnsOf(5)));
+    await panel.page.locator(".data-edge").first().click();
+    await panel.page.getByRole("columnheader", { name: "c0" }).click();
+    await panel.page.getByText(/Sorting: [1-9][\d,]+ of 100,000,000 rows read/).waitFor();
+    assert.equal(await panel.page.locator("[aria-sort]").getAttribute("aria-sort"), "ascending");
+    await panel.page.getByRole("button", { name: "Cancel" }).click();
+    await sees("r0 c1");
+    assert.equal(await panel.page.locator("[aria-sort]").count(), 0);
+  });
+
   it("keeps the active cell in sight when the details open beside it", async () => {
     await open(tableOf(1_000, columnsOf(12)));
     await sees("r0 c1");

@@ -71,6 +71,27 @@ describe("the model of a Data view", () => {
     assert.deepEqual([model.state.search?.rows, model.state.count, model.cell(0, 0)], [[], 401, undefined]);
   });
 
+  it("knows at least as many rows as were searched", () => {
+    const { model, rows } = start();
+    rows(0, 200);
+    model.search("x");
+    model.receive({ type: "found", text: "x", rows: [], searched: 1_000, state: "searching" });
+    assert.deepEqual([model.state.known, model.state.isComplete], [1_000, false]);
+    model.receive({ type: "found", text: "x", rows: [], searched: 1_200, total: 1_200, state: "done" });
+    assert.deepEqual([model.state.known, model.state.count, model.state.isComplete], [1_200, 1_200, true]);
+  });
+
+  it("ignores the rows of an earlier sort order, and drops the order if its column is gone", () => {
+    const { model } = start(10);
+    model.cycleSort(0);
+    model.cycleSort(0);
+    const [sort, rows] = [{ column: 0, descending: false }, [{ index: 3, cells: ["x"] }]];
+    model.receive({ type: "found", text: "", sort, rows, searched: 10, state: "done" });
+    assert.deepEqual(model.state.search?.rows, []);
+    model.receive({ type: "frame", frame: { columns: [{ name: "other" }] } as unknown as DataFrame });
+    assert.equal(model.state.search, undefined);
+  });
+
   it("ends a search that nobody waits for any more", () => {
     const { model, sent } = start(1_000);
     model.search("x");

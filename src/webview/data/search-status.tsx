@@ -1,0 +1,65 @@
+import { Icon } from "../shared/controls";
+import { figure, fill, visibleText } from "../shared/text";
+import type { Search, TableProps } from "./model";
+
+interface SearchProps extends TableProps {
+  readonly search: Search;
+}
+
+/** How the input was read and how many rows were searched, so that the matches are not taken for all there are. */
+export function SearchLine({ model, state: { known, isComplete }, search, frame }: SearchProps) {
+  const { words, locale, columns } = frame;
+  const { text, sort, state, kind, rows, matched = rows.length } = search;
+  if (search.invalid) return null;
+  const [searched, total] = [figure(search.searched, locale), figure(known, locale)];
+  const parts = text && kind ? [kind === "text" ? words.asText : words.asCondition] : [];
+  if (sort && state !== "done") parts.push(fill(isComplete ? words.sortingOf : words.sorting, searched, total));
+  else if (text || !isComplete || search.searched < known)
+    parts.push(fill(words.found, figure(matched, locale), searched));
+  if (sort && state === "done")
+    parts.push(
+      fill(sort.descending ? words.descending : words.ascending, visibleText(columns[sort.column]?.name ?? "")),
+    );
+  return (
+    <span class="muted" role="status" aria-busy={state === "searching"}>
+      {parts.join(" · ")} {state === "searching" && !sort ? words.searching : null}{" "}
+      {state === "paused" ? (
+        <button type="button" class="link" onClick={() => model.searchOn()}>
+          {sort ? words.retry : words.searchOn}
+        </button>
+      ) : null}{" "}
+      {sort ? (
+        <button type="button" class="link" onClick={() => model.sort(undefined)}>
+          {state === "done" ? words.clearSort : words.cancel}
+        </button>
+      ) : null}
+    </span>
+  );
+}
+
+/** Why there are no results, or which rows they lack. */
+export function SearchNotes({ search, frame: { words, locale } }: Pick<SearchProps, "search" | "frame">) {
+  const { invalid, hint, undecided, rows, matched = 0 } = search;
+  const isCut = matched > rows.length;
+  return (
+    <>
+      <Note icon="error" content={invalid} />
+      <Note icon="info" content={hint} />
+      <Note icon="warning" content={undecided} />
+      <Note
+        icon="info"
+        content={isCut ? fill(words.sortCut, figure(rows.length, locale), figure(matched, locale)) : undefined}
+      />
+    </>
+  );
+}
+
+function Note({ icon, content }: { readonly icon: "error" | "warning" | "info"; readonly content?: string }) {
+  if (!content) return null;
+  return (
+    <div class={icon === "info" ? "strip" : `strip strip-${icon}`} role={icon === "error" ? "alert" : "status"}>
+      <Icon name={icon} />
+      <p>{content}</p>
+    </div>
+  );
+}
