@@ -25,8 +25,15 @@ export function compareKeys(one: SortKey, other: SortKey, descending: boolean): 
   const sign = descending ? -1 : 1;
   if (one.rough !== other.rough) return one.rough < other.rough ? -sign : sign;
   if (one.exact === other.exact) return 0;
-  return sign * (one.rank <= RANK.time ? compareNumbers : compareTexts)(one.exact, other.exact);
+  const isText = one.rank > RANK.time || areAligned(one.exact, other.exact);
+  return sign * (isText ? compareTexts : compareNumbers)(one.exact, other.exact);
 }
+
+const UNSIGNED = /^[\d.]+$/;
+
+/** Such numbers compare as text, which is much faster. Neighbouring 64-bit ids often share a double. */
+const areAligned = (one: string, other: string): boolean =>
+  one.length === other.length && one.indexOf(".") === other.indexOf(".") && UNSIGNED.test(one) && UNSIGNED.test(other);
 
 /** Makes the keys of one column. */
 export function sortKeys(
