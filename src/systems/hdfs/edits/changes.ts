@@ -6,6 +6,7 @@ import { count, type Text, text, verbatim } from "../../../core/text";
 import { type EditKind, invalid, Tally, unusable } from "../../kit/edits";
 import { type Call, startCall } from "../client/call";
 import type { Client, Params } from "../client/client";
+import { contentSummary } from "../client/content-summary";
 import { type FileStatus, integer, type Json, joinPath, member, own, type Path, showPath } from "../client/path";
 import { parseTarget } from "../tree/target";
 import { asFailure, changeFailure } from "./problems";
@@ -76,7 +77,7 @@ export interface Content {
 }
 
 export async function contentOf({ client, call }: HdfsEditContext, path: Path): Promise<Content> {
-  const summary = member(await client.json("GETCONTENTSUMMARY", path, {}, call()), "ContentSummary");
+  const summary = await contentSummary(client, path, call());
   const figure = (name: string) => integer(own(summary, name)) ?? 0n;
   return { files: figure("fileCount"), directories: figure("directoryCount"), bytes: figure("length") };
 }

@@ -5,6 +5,7 @@ import { Failure, hasCode, isFailure, orUnknown } from "../../../core/failure";
 import { age, count, duration, size, type Text, text, time, verbatim } from "../../../core/text";
 import { atMost, type Call } from "../client/call";
 import type { Client } from "../client/client";
+import { contentSummary } from "../client/content-summary";
 import type { Lister } from "../client/listing";
 import {
   type FileStatus,
@@ -125,8 +126,7 @@ async function contentFacts(client: Client, path: Path, call: Call): Promise<rea
       const [all, space] = [integer(own(usage, "fileAndDirectoryCount")), integer(own(usage, "spaceConsumed"))];
       return [...some(text("Files and directories"), all, count), ...some(text("Space used"), space, exactSize)];
     }
-    const json = await client.json("GETCONTENTSUMMARY", path, {}, atMost(call, COUNTING));
-    const summary = member(json, "ContentSummary");
+    const summary = await contentSummary(client, path, atMost(call, COUNTING));
     const of = (name: string) => integer(own(summary, name));
     return [
       ...some(text("Directories below"), decrement(of("directoryCount")), count),
