@@ -65,6 +65,17 @@ describe("the Keys panel", function () {
     await panel.frame.getByRole("textbox", { name: "Filter", exact: true }).fill("");
   });
 
+  it("leads from the keys that never expire to their list", async () => {
+    await panel.frame.getByRole("combobox", { name: "View" }).selectOption("expiry");
+    await panel.has("the buckets by time", (rows) => rows[0]?.[0] === "within 1 min" && rows[5]?.[0] === "never");
+    await panel.frame.locator("main tbody tr").last().locator("td").first().click();
+    await workbench.screenshot("keys-expiry-light");
+    await panel.frame.locator("section.details").getByRole("button", { name: "Show Keys" }).click();
+    await panel.frame.getByText("Rows: 301", { exact: true }).waitFor();
+    await workbench.screenshot("keys-never-light");
+    await panel.button("Close").click();
+  });
+
   it("sums them up by pattern, and leads to the keys of one", async () => {
     await panel.frame.getByRole("combobox", { name: "View" }).selectOption("patterns");
     await panel.has(

@@ -29,6 +29,16 @@ const emptySum = (): UsageSum => ({ count: 0, bytes: 0, withSize: 0, withTtl: 0,
 /** How soon something expires, in milliseconds. */
 export const EXPIRY = [60_000, 3_600_000, 86_400_000, 604_800_000, Number.POSITIVE_INFINITY] as const;
 
+/** The index in `UsageTable.expiry` of a TTL. */
+export const expiryOf = (ttl: number | undefined): number | undefined =>
+  ttl === undefined ? undefined : ttl < 0 ? EXPIRY.length : EXPIRY.findIndex((most) => ttl < most);
+
+/** The sort key of a key that never expires: longer than any TTL, and unlike Infinity valid in JSON. */
+export const LONGEST_TTL = Number.MAX_VALUE;
+
+/** The pattern of all keys whose own patterns were too many to count. */
+export const OTHER_PATTERNS = "…";
+
 /**
  * Everything that was measured, in columns: a million entries take about 60 MB, and can be sorted by any measure in some
  * milliseconds.
@@ -58,7 +68,7 @@ export class UsageTable {
   add(entry: UsageEntry): void {
     const { name, type = "", bytes, ttl, idle } = entry;
     const pattern = this.patternOf(Buffer.from(name).toString());
-    const expiry = ttl === undefined ? undefined : ttl < 0 ? EXPIRY.length : EXPIRY.findIndex((most) => ttl < most);
+    const expiry = expiryOf(ttl);
     for (const sum of [
       this.total,
       sumOf(this.types, type),
@@ -96,7 +106,7 @@ export class UsageTable {
     const alike = parts.map((part, at) => (at > 0 && (at === parts.length - 1 || /\d/.test(part)) ? "*" : part));
     if (parts.length === 1 && /\d/.test(name)) alike[0] = name.replace(/\d.*/s, "*");
     const pattern = alike.join(delimiter);
-    return this.patterns.has(pattern) || this.patterns.size < PATTERNS_MOST ? pattern : "…";
+    return this.patterns.has(pattern) || this.patterns.size < PATTERNS_MOST ? pattern : OTHER_PATTERNS;
   }
 
   private keep({ name, ...entry }: UsageEntry, type: string): void {

@@ -30,9 +30,9 @@ describe("what was measured", () => {
   it("is in the order of any measure, what is unknown last", async () => {
     assert.deepEqual(await namesOf(table), ["user:2:cart", "user:1", "user:ada", "session7"]);
     assert.deepEqual(await namesOf(table, { sort: "ttl", descending: false }), [
-      "user:1",
       "session7",
       "user:2:cart",
+      "user:1",
       "user:ada",
     ]);
     assert.deepEqual(await namesOf(table, { sort: "idle" }), ["user:2:cart", "user:1", "user:ada", "session7"]);

@@ -5,8 +5,10 @@ import { coverageOf, coverageWarning, gap, IN_PROGRESS } from "../../../src/core
 import { english, verbatim } from "../../../src/core/text";
 import { UsageTable } from "../../../src/features/usage/usage-table";
 import { exportedUsage } from "../../../src/vscode/panels/usage/usage-details";
-import { usageTable } from "../../../src/vscode/panels/usage/usage-rows";
+import { keysOfSum, usageFrame, usageTable } from "../../../src/vscode/panels/usage/usage-rows";
 import type { UsageSnapshot } from "../../../src/vscode/panels/usage/usage-scan";
+import { cellText, filterRows, sortRows } from "../../../src/webview/panel/lines";
+import type { Choices, Row } from "../../../src/webview/panel/protocol";
 import { say } from "../../support/session";
 
 const top = root("p", "redis");
@@ -36,5 +38,49 @@ describe("an incomplete key analysis", () => {
     assert.deepEqual(missing, [{ text: "Keys skipped: 3. Denied.", tone: "warning" }]);
     const { coverage } = exportedUsage(snapshot, []);
     assert.equal(say(coverage && coverageWarning(coverage)), "Keys skipped: 3. Denied. The analysis has not finished.");
+  });
+});
+
+describe("the Keys panel's times to live", () => {
+  const table = new UsageTable(":");
+  // More keys than the table shows, so that the host must select the right ones.
+  for (let n = 0; n < 2_100; n++) table.add({ name: Buffer.from(`s:${n}`), type: "string", bytes: 9, ttl: 70_000 + n });
+  table.add({ name: Buffer.from("config"), type: "hash", bytes: 1, ttl: -1, idle: 0 });
+  table.add({ name: Buffer.from("nevermore"), type: "string", bytes: 2, ttl: 5 });
+  const snapshot = { takenAt: 0, top, table, coverage: coverageOf(table.size) };
+
+  /** The rows after the host and the webview have both filtered and sorted them. */
+  async function shownRows(wanted: Partial<Choices> = {}): Promise<readonly Row[]> {
+    const all: Choices = { ...choices, ...wanted };
+    const { rows } = await usageTable(snapshot, { reader: english(), connection: top, choices: all }, []);
+    return sortRows(filterRows(rows, all), all.sort ?? usageFrame(english(), []).sort, "en");
+  }
+  const names = async (wanted?: Partial<Choices>) => (await shownRows(wanted)).map(({ cells }) => cellText(cells.name));
+
+  it("sort never as the longest, and find it with the filter", async () => {
+    assert.deepEqual((await names({ sort: { column: "ttl", descending: true } })).slice(0, 2), ["config", "s:2099"]);
+    assert.deepEqual(await names({ filter: "Never" }), ["nevermore", "config"]);
+  });
+
+  it("lead from each sum to its keys", async () => {
+    assert.deepEqual(await names(keysOfSum(table, "expiry 5")), ["config"]);
+    assert.deepEqual(await names(keysOfSum(table, "expiry 0")), ["nevermore"]);
+    assert.deepEqual(await names(keysOfSum(table, "type hash")), ["config"]);
+    assert.deepEqual(keysOfSum(table, "pattern s:*"), { view: "keys", filter: "s:*", facets: { type: [], ttl: [] } });
+  });
+
+  it("are summed up in the order of time, whatever facets were chosen for the keys", async () => {
+    const rows = await shownRows({ view: "expiry", facets: { ttl: ["5"], type: ["hash"] } });
+    assert.deepEqual(
+      rows.map(({ cells, actions }) => [cellText(cells.name), cellText(cells.idle), ...(actions ?? [])]),
+      [
+        ["within 1 min", "–", "keysOf"],
+        ["within 1 h", "–", "keysOf"],
+        ["within 1 d", "–"],
+        ["within 7 d", "–"],
+        ["in more than 7 d", "–"],
+        ["never", "up to 0 ms", "keysOf"],
+      ],
+    );
   });
 });

@@ -5,7 +5,7 @@ import { count, duration, size, text, verbatim } from "../../../core/text";
 import { MEASURES } from "../../../features/usage/usage-table";
 import type { Details, ExportedRows, RowView } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
-import { keyActions, keyAt, sizeText, sumAt } from "./usage-rows";
+import { keyActions, keyAt, sizeText, sumActions, sumAt } from "./usage-rows";
 import type { UsageSnapshot } from "./usage-scan";
 
 export function usageDetails(
@@ -24,7 +24,7 @@ export function usageDetails(
       [text("Never expire"), sum.withTtl || !sum.count ? count(sum.lasting) : NONE],
       [text("Idle For"), sum.idle === undefined ? NONE : text("up to {0}", duration(sum.idle))],
     ]);
-    return { title: name, sections: [facts], actions: id.startsWith("pattern") ? ["keysOf"] : [] };
+    return { title: name, sections: [facts], actions: sumActions(table, id) };
   }
   const index = keyAt(table, id);
   if (index === undefined) return undefined;

@@ -14,9 +14,17 @@ import {
   verbatim,
 } from "../../../core/text";
 import { select } from "../../../features/usage/select";
-import { EXPIRY, MEASURES, type UsageSum, type UsageTable } from "../../../features/usage/usage-table";
-import type { Row, Sentence } from "../../../webview/panel/protocol";
-import type { FrameParts, RowView, Table } from "../kind";
+import {
+  EXPIRY,
+  expiryOf,
+  LONGEST_TTL,
+  MEASURES,
+  OTHER_PATTERNS,
+  type UsageSum,
+  type UsageTable,
+} from "../../../features/usage/usage-table";
+import type { Facet, Row, Sentence } from "../../../webview/panel/protocol";
+import type { FrameParts, InitialChoices, RowView, Table } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
 import type { UsageSnapshot } from "./usage-scan";
 
@@ -34,9 +42,14 @@ const VIEWS = {
 
 const [, ...SUMS] = Object.keys(VIEWS);
 const KEYS = ["keys"];
+const SIZE = text("Memory used on the server.");
+/** The expiry view has a size column of its own, so that the default order by size leaves its rows in the order of time. */
+const EXPIRY_BYTES = "expiryBytes";
 const LENGTH = text(
   "Elements in a collection, or bytes in a string. Unknown if reading it would reset the key's idle time.",
 );
+
+const SUM_ID = /^(pattern|type|expiry) (.*)$/s;
 
 const KEY_ACTIONS = ["open", "reveal", "copyName"];
 /** begins the id of an action that is an edit */
@@ -58,7 +71,8 @@ export function usageFrame(reader: LocaleContext, edits: readonly Edit[]): Frame
       write.column("name", text("Name"), { grow: 6, minWidth: 200 }),
       write.column("type", text("Type"), { minWidth: 70, views: KEYS }),
       { ...write.figures("count", text("Keys"), 80), views: SUMS },
-      write.figures("bytes", text("Size"), 90, text("Memory used on the server.")),
+      { ...write.figures("bytes", text("Size"), 90, SIZE), views: ["keys", "patterns", "types"] },
+      { ...write.figures(EXPIRY_BYTES, text("Size"), 90, SIZE), views: ["expiry"] },
       { ...write.figures("length", text("Length"), 90, LENGTH), views: KEYS },
       write.figures("ttl", text("Expires In"), 110),
       write.figures("idle", text("Idle For"), 110, text("Time since it was last read or written.")),
@@ -72,7 +86,7 @@ export function usageFrame(reader: LocaleContext, edits: readonly Edit[]): Frame
       ...edits.map(actionOf),
     ],
     allActions: edits.filter(({ many }) => many).map(actionOf),
-    noRows: write.say(text("No keys were measured.")),
+    noRows: write.say(text("No keys were found.")),
   };
 }
 
@@ -88,12 +102,9 @@ export async function usageTable(snapshot: UsageSnapshot, view: RowView, edits: 
       ? sum
       : text("{0} of about {1} keys, {2}", seen, count(of), sizeText(total));
   const { rows, note } = await rowsOf(table, view, write, keyActions(edits));
-  const typeOptions = [...table.types].map(([value, { count: keys }]) => ({ value, label: value || "–", count: keys }));
   return {
     rows,
-    facets: KEYS.includes(view.choices.view ?? "keys")
-      ? [{ id: "type", label: write.say(text("Type")), options: typeOptions }]
-      : [],
+    facets: KEYS.includes(view.choices.view ?? "keys") ? keyFacets(table, write) : [],
     takenAt,
     summary: write.say(summary),
     missing: [
@@ -111,29 +122,55 @@ export async function usageTable(snapshot: UsageSnapshot, view: RowView, edits: 
   };
 }
 
+function keyFacets({ types, expiry }: UsageTable, write: TableWriter): readonly Facet[] {
+  const typeOptions = [...types].map(([value, { count: keys }]) => ({ value, label: value || "–", count: keys }));
+  const ttlOptions = expiry.flatMap(({ count: keys }, at) =>
+    keys ? [{ value: `${at}`, label: write.say(expiryText(at)), count: keys }] : [],
+  );
+  return [
+    { id: "type", label: write.say(text("Type")), options: typeOptions },
+    { id: "ttl", label: write.say(text("TTL")), options: ttlOptions },
+  ];
+}
+
 async function rowsOf(
   table: UsageTable,
   { choices }: RowView,
   write: TableWriter,
   actions: readonly string[],
 ): Promise<{ rows: Row[]; note?: Text }> {
-  const sums = (of: string, all: Iterable<readonly [string, Text, UsageSum]>, own?: readonly string[]) => ({
-    rows: [...all].map(([id, name, sum]) => sumRow(`${of} ${id}`, name, sum, write, own)),
+  const sums = (of: string, all: Iterable<readonly [string, Text, UsageSum]>) => ({
+    rows: [...all].map(([id, name, sum]) => ({
+      ...sumRow(`${of} ${id}`, name, sum, write),
+      actions: sumActions(table, `${of} ${id}`),
+      // The facets of the keys view stay selected here, and must not hide any sum.
+      facets: choices.facets,
+    })),
   });
   switch (choices.view) {
     case "patterns":
-      return sums("pattern", named(table.patterns), ["keysOf"]);
+      return sums("pattern", named(table.patterns));
     case "types":
       return sums("type", named(table.types));
-    case "expiry":
-      return sums(
+    case "expiry": {
+      const { rows } = sums(
         "expiry",
         table.expiry.map((sum, at) => [`${at}`, expiryText(at), sum]),
       );
+      return {
+        rows: rows.map(({ cells: { bytes = "", ...cells }, ...row }, at) => ({
+          ...row,
+          cells: { ...cells, name: write.figure(expiryText(at), at), [EXPIRY_BYTES]: bytes },
+        })),
+      };
+    }
     default: {
       const { column = "bytes", descending = true } = choices.sort ?? {};
       const sort = SORTS.find((one) => one === column) ?? "bytes";
-      const wanted = { filter: choices.filter, types: choices.facets.type ?? [], sort, descending, limit: ROWS_MOST };
+      const { filter, facets } = choices;
+      const matchesLasting = filter.trim().toLowerCase() === write.say(text("never")).toLowerCase();
+      const [types, expiry] = [facets.type ?? [], facets.ttl?.map(Number)];
+      const wanted = { filter, types, expiry, matchesLasting, sort, descending, limit: ROWS_MOST };
       const { indexes, count: matching } = await select(table, wanted, new AbortController().signal);
       const rows = indexes.map((index) => ({ ...keyRow(table, index, write), actions }));
       const note = matching > rows.length ? text("Showing {0} of {1}", count(rows.length), count(matching)) : undefined;
@@ -150,7 +187,8 @@ function keyRow(table: UsageTable, index: number, write: TableWriter): Row {
   const type = table.typeAt(index);
   const [bytes, length, ttl, idle] = MEASURES.map((measure) => table.at(measure, index));
   const figure = (value: number | undefined, said: (value: number) => Text) =>
-    write.figure(value === undefined ? NONE : said(value), value);
+    // The empty sort key puts an unknown value last in either direction.
+    value === undefined ? { ...write.muted(), sort: "" } : write.figure(said(value), value);
   return {
     id: rowId(name, index),
     cells: {
@@ -158,14 +196,14 @@ function keyRow(table: UsageTable, index: number, write: TableWriter): Row {
       type: shown(type),
       bytes: figure(bytes, size),
       length: figure(length, count),
-      ttl: ttl === -1 ? write.muted(text("never")) : figure(ttl, duration),
+      ttl: ttl === -1 ? write.cell(text("never"), { tone: "muted", sort: LONGEST_TTL }) : figure(ttl, duration),
       idle: figure(idle, duration),
     },
-    facets: { type: [type] },
+    facets: { type: [type], ttl: ttl === undefined ? [] : [`${expiryOf(ttl)}`] },
   };
 }
 
-function sumRow(id: string, name: Text, sum: UsageSum, write: TableWriter, actions: readonly string[] = []): Row {
+function sumRow(id: string, name: Text, sum: UsageSum, write: TableWriter): Row {
   const { count: keys, bytes, lasting, idle } = sum;
   return {
     id,
@@ -176,9 +214,19 @@ function sumRow(id: string, name: Text, sum: UsageSum, write: TableWriter, actio
       ttl: lasting ? write.figure(text("never: {0}", count(lasting)), lasting) : write.muted(),
       idle: write.figure(idle === undefined ? NONE : text("up to {0}", duration(idle)), idle),
     },
-    actions,
   };
 }
+
+/** The choices that list the keys of a sum; undefined if it has none, or no filter describes them. */
+export function keysOfSum(table: UsageTable, id: string): InitialChoices | undefined {
+  const [, of, name = ""] = SUM_ID.exec(id) ?? [];
+  if (!sumAt(table, id)?.sum.count || (of === "pattern" && name === OTHER_PATTERNS)) return undefined;
+  const facets = { type: of === "type" ? [name] : [], ttl: of === "expiry" ? [name] : [] };
+  return { view: "keys", filter: of === "pattern" ? name : "", facets };
+}
+
+export const sumActions = (table: UsageTable, id: string): readonly string[] =>
+  keysOfSum(table, id) ? ["keysOf"] : [];
 
 /** An unknown size never counts as zero. */
 export function sizeText({ count: keys, withSize, bytes }: UsageSum): Text {
@@ -204,7 +252,7 @@ export function keyAt(table: UsageTable, id: string): number | undefined {
 
 /** The sum that a row shows, with its name. */
 export function sumAt(table: UsageTable, id: string): { readonly name: string; readonly sum: UsageSum } | undefined {
-  const [, of, name = ""] = /^(pattern|type|expiry) (.*)$/s.exec(id) ?? [];
+  const [, of, name = ""] = SUM_ID.exec(id) ?? [];
   const sum = { pattern: table.patterns.get(name), type: table.types.get(name), expiry: table.expiry[Number(name)] }[
     of ?? ""
   ];

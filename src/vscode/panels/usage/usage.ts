@@ -8,15 +8,15 @@ import { localize } from "../../localize";
 import { copy } from "../../notifications";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
-import type { PanelKind } from "../kind";
+import type { InitialChoices, PanelKind } from "../kind";
 import { exportedUsage, usageDetails } from "./usage-details";
-import { EDIT, keyAt, sumAt, usageFrame, usageTable } from "./usage-rows";
+import { EDIT, keyAt, keysOfSum, usageFrame, usageTable } from "./usage-rows";
 import { UsageScan, type UsageSnapshot } from "./usage-scan";
 
 /** The Keys panel: what takes the memory of a server, what never expires, and what nobody uses. */
 export function activateUsage(context: FeatureContext): void {
   const panels = addPanel(context, feature, {
-    kind: usagePanel(context, (address, filter): void => panels.show(address, { filter, view: "keys" })),
+    kind: usagePanel(context, (address, choices): void => panels.show(address, choices)),
     pickTitle: text("Analyze Keys"),
     noConnection: text("No profile has a connection whose keys can be analyzed."),
   });
@@ -24,7 +24,7 @@ export function activateUsage(context: FeatureContext): void {
 
 function usagePanel(
   { services: { pool }, reveal, editor }: FeatureContext,
-  showKeys: (address: Address, filter: string) => void,
+  showKeys: (address: Address, choices: InitialChoices) => void,
 ): PanelKind<UsageSnapshot> {
   const keyOf = ({ table, top }: UsageSnapshot, id: string): Address | undefined => {
     const index = keyAt(table, id);
@@ -50,8 +50,8 @@ function usagePanel(
     exported: exportedUsage,
     async act(action, id, address, snapshot) {
       if (!snapshot) return;
-      const pattern = sumAt(snapshot.table, id);
-      if (action === "keysOf" && pattern) return showKeys(address, pattern.name);
+      const choices = keysOfSum(snapshot.table, id);
+      if (action === "keysOf" && choices) return showKeys(address, choices);
       const key = keyOf(snapshot, id);
       if (!key) return;
       const edit = editOf(action, key);
