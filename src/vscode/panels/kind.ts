@@ -64,6 +64,7 @@ export interface PanelSubscription<S> extends Subscription<S> {
 export interface FrameParts
   extends Pick<Frame, "columns" | "actions" | "allActions" | "sort" | "searches" | "views" | "selects" | "readsOnce"> {
   readonly noRows: string;
+  readonly toolbar?: Frame["toolbar"];
 }
 
 export interface RowView {

@@ -37,6 +37,18 @@ export class Panels<S> implements Disposable {
     this.take(webview, root).show(wanted);
   }
 
+  /** Shows another address in the tab of `from`. Returns false if `to` has a tab of its own, which is shown instead. */
+  navigate(from: Address, to: Address): boolean {
+    const panel = this.open.get(formatAddress(from));
+    if (!panel || this.open.has(formatAddress(to))) {
+      this.show(to);
+      return false;
+    }
+    this.open.delete(formatAddress(from));
+    this.take(panel.detach(), to).show({ filter: "", open: undefined });
+    return true;
+  }
+
   get active(): PanelController<S> | undefined {
     return [...this.open.values()].find((panel) => panel.active)?.conversation;
   }
@@ -144,10 +156,15 @@ class Panel<S> implements Disposable {
     this.subscriptions.push(this.webviewPanel.onDidDispose(listener));
   }
 
-  dispose(): void {
+  /** Ends this panel, but leaves its tab open. */
+  detach(): WebviewPanel {
     for (const subscription of this.subscriptions.splice(0)) subscription.dispose();
     this.conversation.dispose();
-    this.webviewPanel.dispose();
+    return this.webviewPanel;
+  }
+
+  dispose(): void {
+    this.detach().dispose();
   }
 }
 

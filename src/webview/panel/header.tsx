@@ -67,6 +67,17 @@ export function Header({ model, state, frame, lines }: HeaderProps) {
       ) : null}
       {frame.searches && !facets.length ? null : (
         <div class="tools" role="toolbar" aria-label={frame.title}>
+          {frame.toolbar?.map(({ id, icon, label }) => (
+            <button
+              key={id}
+              type="button"
+              class="text-button"
+              onClick={() => model.post({ type: "action", action: id, row: "" })}
+            >
+              {icon ? <Icon name={icon} /> : null}
+              {label}
+            </button>
+          ))}
           {frame.searches ? null : (
             <FilterBox
               value={filter}

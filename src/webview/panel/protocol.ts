@@ -268,6 +268,8 @@ export interface Frame {
   readonly actions: readonly Action[];
   /** what can be done with all rows of the table together */
   readonly allActions?: readonly Action[];
+  /** buttons before the filter, which send "action" with an empty row id */
+  readonly toolbar?: readonly Action[];
   readonly intervals: readonly { readonly ms: number; readonly label: string }[];
   /** the webview's own words, by the keys of `WORDS` */
   readonly words: Words;
