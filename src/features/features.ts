@@ -78,7 +78,9 @@ export const search = {
 
 export const usage = { id: "usage", icon: "graph", show: "analyse", menuOrder: 3 } satisfies Feature;
 
-export const features: readonly Feature[] = [lag, locks, search, usage];
+export const diskUsage = { id: "diskUsage", icon: "pie-chart", show: "showDiskUsage", menuOrder: 3 } satisfies Feature;
+
+export const features: readonly Feature[] = [lag, locks, search, usage, diskUsage];
 
 interface FeatureCommand {
   readonly id: string;

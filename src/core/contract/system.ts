@@ -3,6 +3,7 @@ import type { Text } from "../text";
 import type { Coverage } from "./coverage";
 import type { MachineCredentials } from "./credentials";
 import type { DecodedThing, SchemaRegistry, SchemaText, ValueDecoder } from "./decoding";
+import type { DiskUsageSource } from "./disk-usage";
 import type { Edit, EditSource } from "./edit";
 import type { LagSource, LagTarget } from "./lag";
 import type { LockSource, LockTarget } from "./locks";
@@ -194,6 +195,8 @@ export interface Session {
   readonly search?: SearchSource;
   /** measures how much memory what it holds takes, where the system tells */
   readonly usage?: UsageSource;
+  /** measures directories, where the system has them */
+  readonly diskUsage?: DiskUsageSource;
   /** what its values are decoded with, also those of `readValue` */
   readonly decoder?: ValueDecoder;
   /** edits; in an observe-only profile, all but those that only read are refused */
@@ -335,6 +338,7 @@ export interface Offers {
   readonly locks?: FeatureRows<LockTarget>;
   readonly search?: Offer;
   readonly usage?: UsageOffer;
+  readonly diskUsage?: Offer;
 }
 
 export type FeatureId = keyof Offers;

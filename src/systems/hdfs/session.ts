@@ -14,6 +14,7 @@ import { NameNodes } from "./client/namenodes";
 import { joinPath, type Path } from "./client/path";
 import { dataNodes } from "./client/servers";
 import { Transport } from "./client/transport";
+import { hdfsDiskUsage } from "./disk-usage";
 import { OpenedFiles, readDocument } from "./documents/document";
 import { hdfsEdits } from "./edits/source";
 import { searchFiles } from "./search";
@@ -41,6 +42,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const session = {
     decoder: context.decoder?.(),
     edits: hdfsEdits({ client, access: profile.access, timeout: context.timeout, transport, forget }),
+    diskUsage: hdfsDiskUsage(client, lister, call),
     children: async (parent, request, signal) => directory.page(parent, requireTarget(parent), request, call(signal)),
     async find(address, signal) {
       const path = parseTarget(address);

@@ -1,5 +1,6 @@
 import type { FeatureId } from "../../core/contract/system";
 import type { FeatureContext } from "./context";
+import { activateDiskUsage } from "./disk-usage/disk-usage";
 import { activateLag } from "./lag/lag";
 import { activateLocks } from "./locks/locks";
 import { activateSearch } from "./search/search";
@@ -13,6 +14,7 @@ export function activateFeatures(context: FeatureContext) {
     locks: activateLocks(context),
     search,
     usage: activateUsage(context),
+    diskUsage: activateDiskUsage(context),
   } satisfies Record<FeatureId, unknown>;
 }
 

@@ -1,0 +1,131 @@
+import { type Address, parentOf } from "../../../core/address";
+import { shown } from "../../../core/bytes";
+import { isComplete, warningLines } from "../../../core/coverage";
+import { count, type LocaleContext, size, type Text, text } from "../../../core/text";
+import { type DiskRow, type Measurement, pathOf, TOTALS } from "../../../features/disk-usage/measurement";
+import { selectRows } from "../../../features/disk-usage/select-rows";
+import type { Cell, Row, Sentence } from "../../../webview/panel/protocol";
+import type { FrameParts, RowView, Table } from "../kind";
+import { NONE, TableWriter, writeRows } from "../table-writer";
+import type { DiskSnapshot } from "./disk-scan";
+
+const MAX_SHOWN_ROWS = 2_000;
+
+/** The empty sort key puts it last in either direction. */
+const UNKNOWN: Cell = { text: NONE.verbatim, tone: "muted", sort: "" };
+
+export const LABELS = {
+  bytes: text("Size"),
+  consumed: text("With Replicas"),
+  files: text("Files"),
+  directories: text("Directories"),
+} as const;
+
+const CALCULATED = text(
+  "In a directory this large, the space of a file is calculated as size × replication. A file that is being written consumes more.",
+);
+
+export const rowActions = ({ isDirectory }: DiskRow): readonly string[] =>
+  isDirectory ? ["enter", "reveal", "copyPath"] : ["reveal", "copyPath"];
+
+export function diskFrame(reader: LocaleContext, directory: Address): FrameParts {
+  const write = new TableWriter(reader);
+  return {
+    selects: true,
+    readsOnce: true,
+    columns: [
+      write.column("name", text("Name"), { grow: 4, minWidth: 150 }),
+      write.figures("bytes", LABELS.bytes, 90, text("Total length of the files, including those in snapshots.")),
+      write.figures("consumed", LABELS.consumed, 110, text("Disk space consumed with all replicas or parity blocks.")),
+      write.figures("files", LABELS.files, 70),
+      write.figures("directories", LABELS.directories, 95, text("Includes the directory itself.")),
+      write.figures("share", text("Share"), 70, text("Share of the size that was measured in this directory.")),
+      write.column("note", text("Note"), { grow: 6, minWidth: 90, sortable: false }),
+    ],
+    sort: { column: "bytes", descending: true },
+    actions: [
+      { id: "enter", label: write.say(text("Open Directory")), icon: "chevron-right" },
+      { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
+      { id: "copyPath", label: write.say(text("Copy Path")), icon: "copy" },
+    ],
+    toolbar: parentOf(directory) ? [{ id: "up", label: write.say(text("Go Up")), icon: "arrow-up" }] : [],
+    noRows: write.say(text("No files or directories were found.")),
+  };
+}
+
+export async function diskTable({ measurement, takenAt }: DiskSnapshot, { reader, choices }: RowView): Promise<Table> {
+  const write = new TableWriter(reader);
+  const { column = "bytes", descending = true } = choices.sort ?? {};
+  const sort = column === "name" ? column : (TOTALS.find((one) => one === column) ?? "bytes");
+  const wanted = { filter: choices.filter, sort, descending, limit: MAX_SHOWN_ROWS } as const;
+  // The measurement continues while the table is written in slices, so totals and rows are taken first.
+  const { totals, coverage, isDone, directory } = measurement;
+  const selected = await selectRows([...measurement.rows.values()], wanted);
+  const percent = new Intl.NumberFormat(reader.locale, { style: "percent", minimumFractionDigits: 1 });
+  const rows = await writeRows(selected.rows, (row) => tableRow(row, measurement.totals.bytes, percent, write));
+  const bound = (figure: Text): Text => (isComplete(coverage) ? figure : text("≥ {0}", figure));
+  const summary = text(
+    "{0}: {1} · With replicas: {2} · Files: {3}",
+    pathOf(directory),
+    bound(size(totals.bytes)),
+    bound(size(totals.consumed)),
+    bound(count(totals.files)),
+  );
+  const notes = [
+    ...(isDone ? [] : [progressText(coverage.read, coverage.of)]),
+    ...(selected.count > rows.length ? [text("Showing {0} of {1}", count(rows.length), count(selected.count))] : []),
+  ];
+  return {
+    rows,
+    facets: [],
+    takenAt,
+    summary: write.say(summary),
+    missing: [
+      ...warningLines(coverage).map((line): Sentence => ({ text: write.say(line), tone: "warning" })),
+      ...limits(measurement).map((line): Sentence => ({ text: write.say(line), tone: "info" })),
+    ],
+    ...(notes.length ? { scan: { text: notes.map((note) => write.say(note)).join(" · ") } } : {}),
+  };
+}
+
+const progressText = (read: number, of: number | undefined): Text =>
+  of === undefined ? text("Measured: {0}", count(read)) : text("Measured {0} of {1}", count(read), count(of));
+
+export const limits = ({ hasCalculatedFiles, dropped }: Measurement): readonly Text[] => [
+  ...(hasCalculatedFiles ? [CALCULATED] : []),
+  ...(dropped ? [text("{0} small entries are not listed; totals include them.", count(dropped))] : []),
+];
+
+/** False if nothing below a directory was counted, so that "≥ 0 B" would only look like a size. */
+export const isMeasured = ({ isPartial, totals }: DiskRow): boolean =>
+  !isPartial || totals.files > 0n || totals.directories > 1n;
+
+export const rowFigure = (row: DiskRow, figure: Text): Text =>
+  !isMeasured(row) ? NONE : row.isPartial ? text("≥ {0}", figure) : figure;
+
+export function rowNote({ reason, skipped, pending, isPartial }: DiskRow): Text | undefined {
+  if (!reason) return pending && isPartial ? text("Not measured yet") : undefined;
+  return skipped > 1 ? text("{0} Other paths skipped: {1}.", reason, count(skipped - 1)) : reason;
+}
+
+function tableRow(row: DiskRow, allBytes: bigint, percent: Intl.NumberFormat, write: TableWriter): Row {
+  const { name, isDirectory, totals, reason } = row;
+  const figure = (value: bigint, format: (value: bigint) => Text) =>
+    isMeasured(row) ? write.figure(rowFigure(row, format(value)), `${value}`) : UNKNOWN;
+  const share = isMeasured(row) && allBytes > 0n ? Number(totals.bytes) / Number(allBytes) : undefined;
+  const note = rowNote(row);
+  return {
+    id: name,
+    cells: {
+      name: shown(name) + (isDirectory ? "/" : ""),
+      bytes: figure(totals.bytes, size),
+      consumed: figure(totals.consumed, size),
+      files: isDirectory ? figure(totals.files, count) : "",
+      directories: isDirectory ? figure(totals.directories, count) : "",
+      share: share === undefined ? UNKNOWN : { text: percent.format(share), sort: share },
+      note: note ? write.cell(note, { tone: reason ? "warning" : "muted" }) : "",
+    },
+    search: name,
+    actions: rowActions(row),
+  };
+}

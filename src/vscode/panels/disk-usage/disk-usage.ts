@@ -1,0 +1,76 @@
+import type { SessionPool } from "../../../connections/session-pool";
+import { type Address, child, formatAddress, parentOf, segmentText } from "../../../core/address";
+import type { DiskUsageSource } from "../../../core/contract/disk-usage";
+import type { Session } from "../../../core/contract/system";
+import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import { Measurement } from "../../../features/disk-usage/measurement";
+import { diskUsage as feature } from "../../../features/features";
+import { localize } from "../../localize";
+import { copy } from "../../notifications";
+import type { FeatureContext } from "../context";
+import { addPanel } from "../feature";
+import type { PanelKind } from "../kind";
+import { diskDetails, exportedDiskUsage } from "./disk-details";
+import { diskFrame, diskTable } from "./disk-rows";
+import { DiskScan, type DiskSnapshot, type DiskStart } from "./disk-scan";
+
+/** The Disk Usage panel: which children of a directory take the most space. */
+export function activateDiskUsage(context: FeatureContext): void {
+  const panels = addPanel(context, feature, {
+    kind: diskUsagePanel(context, (from, to): boolean => panels.navigate(from, to)),
+    noConnection: text("No profile has an HDFS connection."),
+  });
+}
+
+function diskUsagePanel(
+  { services: { pool }, reveal }: FeatureContext,
+  navigate: (from: Address, to: Address) => boolean,
+): PanelKind<DiskSnapshot> {
+  const source = pooledSource(pool);
+  /** passes measurements from a directory's scan to that of the next directory, by its address */
+  const starts = new Map<string, DiskStart>();
+  const goTo = (from: Address, to: Address, start: DiskStart = {}): void => {
+    if (navigate(from, to)) starts.set(formatAddress(to), start);
+  };
+  return {
+    id: feature.id,
+    title: text("Disk Usage"),
+    perAddress: true,
+    gone: text("This entry is no longer in the list."),
+    frame: diskFrame,
+    subscribe(directory, { listener }) {
+      const key = formatAddress(directory);
+      const start = starts.get(key);
+      starts.delete(key);
+      return new DiskScan(() => new Measurement(source, directory), listener, start);
+    },
+    table: diskTable,
+    details: diskDetails,
+    exported: exportedDiskUsage,
+    async act(action, name, directory, snapshot) {
+      const parent = parentOf(directory);
+      if (action === "up" && parent) return goTo(directory, parent, snapshot?.parent);
+      if (!snapshot?.measurement.rows.has(name)) return;
+      const address = child(directory, name);
+      if (action === "enter") goTo(directory, address, { parent: snapshot });
+      else if (action === "reveal") await reveal(address);
+      else if (action === "copyPath")
+        await copy(`/${address.path.map(segmentText).join("/")}`, localize(text("Path copied")));
+    },
+  };
+}
+
+/** Each request goes through the pool, which gives it a deadline and reconnects if needed. */
+function pooledSource(pool: SessionPool): DiskUsageSource {
+  const sourceOf = ({ diskUsage }: Session): DiskUsageSource => {
+    if (diskUsage) return diskUsage;
+    throw new Failure({ code: "unsupported", what: text("This connection does not report disk usage.") });
+  };
+  return {
+    list: (directory, cursor, signal) =>
+      pool.run(directory, signal, (session, inner) => sourceOf(session).list(directory, cursor, inner)),
+    measure: (address, signal) =>
+      pool.run(address, signal, (session, inner) => sourceOf(session).measure(address, inner)),
+  };
+}

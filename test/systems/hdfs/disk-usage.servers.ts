@@ -1,0 +1,106 @@
+// @needs hdfs
+
+import assert from "node:assert/strict";
+import { servers } from "../../../dev/servers/shared";
+import { dfsOf } from "../../../dev/servers/toolbox/toolbox";
+import type { Address } from "../../../src/core/address";
+import { coverageWarning } from "../../../src/core/coverage";
+import { english } from "../../../src/core/text";
+import { Measurement } from "../../../src/features/disk-usage/measurement";
+import { exportedDiskUsage } from "../../../src/vscode/panels/disk-usage/disk-details";
+import { diskTable } from "../../../src/vscode/panels/disk-usage/disk-rows";
+import { cellText } from "../../../src/webview/panel/lines";
+import { NEVER, say } from "../../support/session";
+import { Files, forEach } from "./files";
+import { at, withSession } from "./opened";
+
+const TOP = "disk-usage.servers";
+const DATA = [TOP, "data"];
+const { hdfs } = servers();
+const files = new Files(hdfs);
+
+const measure = (directory: Address, user = "hdfs"): Promise<Measurement> =>
+  withSession({ url: hdfs.url, user }, {}, async ({ diskUsage }) => {
+    assert.ok(diskUsage);
+    const measurement = new Measurement(diskUsage, directory);
+    await measurement.run(NEVER);
+    return measurement;
+  });
+
+/** name → [size, space consumed] */
+async function du(path: readonly string[]): Promise<Map<string, bigint[]>> {
+  const lines = (await dfsOf(hdfs, ["-du", `/${path.join("/")}`])).matchAll(/^(\d+) +(\d+) +.*\/(.+)$/gm);
+  return new Map([...lines].map(([, bytes = "", consumed = "", name = ""]) => [name, [bytes, consumed].map(BigInt)]));
+}
+
+const sizesOf = ({ rows }: Measurement): Map<string, bigint[]> =>
+  new Map([...rows].map(([name, { totals }]) => [name, [totals.bytes, totals.consumed]]));
+
+describe("the disk usage of a real HDFS", () => {
+  before(async () => {
+    await files.write([...DATA, "logs", "a"], Buffer.alloc(700), { replication: "3" });
+    await files.write([...DATA, "logs", "old", "b"], Buffer.alloc(50));
+    await files.write([...DATA, "100% 中文+#"], Buffer.alloc(250), { replication: "2" });
+    await files.write([...DATA, "shop", "readme"], Buffer.alloc(100), { replication: "2" });
+    await files.write([...DATA, "shop", "hr", "public", "c"], Buffer.alloc(900));
+    await files.write([...DATA, "shop", "hr", "payroll", "d"], Buffer.alloc(5_000));
+    await files.write([...DATA, "private", "e"], Buffer.alloc(9));
+    await files.mkdir(...DATA, "empty");
+    for (const closed of [["shop", "hr", "payroll"], ["private"]])
+      await files.set("SETPERMISSION", [...DATA, ...closed], { permission: "700" });
+  });
+
+  after(() => files.remove(TOP));
+
+  it("equals hdfs dfs -du and -count", async () => {
+    const measurement = await measure(at(...DATA));
+    assert.equal(measurement.rows.size, 5);
+    assert.deepEqual(sizesOf(measurement), await du(DATA));
+    assert.deepEqual(measurement.coverage, { read: 5, of: 5, gaps: [] });
+    const counted = await dfsOf(hdfs, ["-count", `/${TOP}/data/shop`]);
+    const { directories, files: fileCount, bytes } = measurement.rows.get("shop")?.totals ?? {};
+    assert.deepEqual([directories, fileCount, bytes], counted.trim().split(/ +/, 3).map(BigInt));
+  });
+
+  it("equals it in a directory of several pages", async () => {
+    const names = Array.from({ length: 1_010 }, (_, index) => `d${index}`);
+    await forEach(names, 16, (name) => files.mkdir(TOP, "many", name));
+    await files.write([TOP, "many", "last"], Buffer.alloc(30), { replication: "2" });
+    const measurement = await measure(at(TOP, "many"));
+    assert.equal(measurement.rows.size, 1_011);
+    assert.deepEqual(sizesOf(measurement), await du([TOP, "many"]));
+  });
+
+  it("shows what a restricted user can read as a lower bound, and names the closed directories", async () => {
+    const snapshot = { takenAt: 0, measurement: await measure(at(...DATA), "stranger") };
+    const choices = { filter: "", facets: {}, intervalMs: 0, paused: false, utc: false };
+    const { rows, summary } = await diskTable(snapshot, { reader: english(), connection: at(...DATA), choices });
+    const denied = (path: string) => `Permission denied to read /${TOP}/data/${path}.`;
+    assert.deepEqual(
+      rows.map(({ cells }) => Object.values(cells).map(cellText)),
+      [
+        ["shop/", "≥ 1,000 B", "≥ 1.1 KB", "≥ 2", "≥ 4", "50.0%", denied("shop/hr/payroll")],
+        ["logs/", "750 B", "2.1 KB", "2", "2", "37.5%", ""],
+        ["100% 中文+#", "250 B", "500 B", "", "", "12.5%", ""],
+        ["empty/", "0 B", "0 B", "0", "1", "0.0%", ""],
+        ["private/", "–", "–", "–", "–", "–", denied("private")],
+      ],
+    );
+    assert.equal(summary, `/${TOP}/data: ≥ 2 KB · With replicas: ≥ 3.7 KB · Files: ≥ 5`);
+    const { lines, coverage } = exportedDiskUsage(snapshot, ["shop", "private"]);
+    assert.deepEqual(lines, [
+      ["shop", "directory", 1_000n, 1_100n, 2n, 4n, true, denied("shop/hr/payroll")],
+      ["private", "directory", undefined, undefined, undefined, undefined, true, denied("private")],
+    ]);
+    assert.ok(say(coverage && coverageWarning(coverage)).includes(denied("shop/hr/payroll")));
+  });
+
+  it("fails for a directory that is closed itself", () =>
+    assert.rejects(measure(at(...DATA, "private"), "stranger"), { code: "denied" }));
+
+  it("names the closed directory in the tooltip of one above it", () =>
+    withSession({ url: hdfs.url, user: "stranger" }, {}, async (session) => {
+      const [content] = await session.describe(at(...DATA, "shop"), NEVER);
+      assert.equal(say(content?.value), `unknown: Permission denied to read /${TOP}/data/shop/hr/payroll.`);
+    }));
+});
