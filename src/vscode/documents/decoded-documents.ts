@@ -1,7 +1,6 @@
 import {
   type Disposable,
   EventEmitter,
-  extensions,
   languages,
   type TextDocument,
   type TextDocumentContentProvider,
@@ -18,6 +17,7 @@ import { localize } from "../localize";
 import { settings } from "../settings";
 import type { DocumentCache } from "./document-cache";
 import { isCompactJson } from "./json-value";
+import { languageOf } from "./language-of";
 import { addressOfUri, DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri } from "./uris";
 
 /** milliseconds for which a prepared document can be used by its editor */
@@ -146,15 +146,4 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
   dispose(): void {
     for (const one of [...this.subscriptions, this.changed, this.wasRead]) one.dispose();
   }
-}
-
-/** The language of a file by its name, without the endings of compressions: `orders.csv.gz`. */
-function languageOf(path: string): string {
-  const [, ending = ""] = /(\.\w+)(?:\.(?:gz|gzip|zst|zstd|bz2|lz4|snappy|sz|br|deflate|zlib))?$/i.exec(path) ?? [];
-  for (const { packageJSON } of extensions.all) {
-    const known: readonly { id: string; extensions?: readonly string[] }[] = packageJSON.contributes?.languages ?? [];
-    const found = known.find((language) => language.extensions?.includes(ending.toLowerCase()));
-    if (found) return found.id;
-  }
-  return "plaintext";
 }

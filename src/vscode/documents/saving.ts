@@ -19,6 +19,7 @@ import { localize } from "../localize";
 import { inform } from "../notifications";
 import type { DocumentCache } from "./document-cache";
 import { isJsonValue } from "./json-value";
+import { languageOf } from "./language-of";
 import { addressOfUri } from "./uris";
 
 /** Asks for confirmation and writes. Resolves with false if it was not confirmed; rejects with a `Failure`. */
@@ -155,7 +156,7 @@ export class DocumentLanguages implements Disposable {
   async set(document: TextDocument): Promise<void> {
     if (document.uri.scheme !== SCHEME || isSavedByHand(document)) return;
     const preview = this.documents.preview(document.uri);
-    const own = preview?.language ?? (preview && isJsonValue(preview) ? "json" : document.languageId);
+    const own = (preview && contentLanguage(preview)) ?? document.languageId;
     // Restored unsaved changes belong to a value that could be saved.
     const savable = preview ? canBeSaved(preview) : document.isDirty;
     const held = savable && workspace.getConfiguration("files", document).get("autoSave") !== "off";
@@ -172,6 +173,12 @@ export class DocumentLanguages implements Disposable {
   dispose(): void {
     for (const subscription of this.subscriptions) subscription.dispose();
   }
+}
+
+function contentLanguage(preview: Preview): string | undefined {
+  // Protobuf is not built in, and each extension has its own ID for it.
+  if (preview.language === "proto") return languageOf(".proto");
+  return preview.language ?? (isJsonValue(preview) ? "json" : undefined);
 }
 
 const isSavedByHand = ({ languageId }: TextDocument): boolean =>
