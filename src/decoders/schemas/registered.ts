@@ -1,18 +1,17 @@
 import { clip } from "../../core/bytes";
 import type { DecodedThing, DecodingProblem, RegisteredSchema, SchemaText } from "../../core/contract/decoding";
 import type { Decoded } from "../../core/decoded";
-import { decodedJson } from "../../core/decoded-json";
 import { getOrCreate } from "../../core/group-by";
 import { size, text } from "../../core/text";
 import type { Budget } from "../budget";
 import { Reader } from "../reader";
-import { decodeJson, parseJson } from "../values/json";
+import { decodeJson } from "../values/json";
 import { type AvroNames, compileAvro } from "./avro";
 import { avroFingerprint } from "./avro-fingerprint";
-import { isDescriptor, readProto } from "./proto-descriptor";
-import { writeProto } from "./proto-writer";
+import { readProto } from "./proto-descriptor";
 import { type ExternalTypes, ProtoSchema } from "./protobuf";
 import { parseSchemaJson } from "./schema-json";
+import { laidOut } from "./schema-layout";
 import { subjectOf, withoutContext } from "./subjects";
 import { type NamedSchema, namedMessage, unpacked } from "./wire-format";
 
@@ -73,15 +72,6 @@ const texts = new WeakMap<RegisteredSchema, string>();
 /** Laid out once: each record of a topic names the same schema. */
 function legible(schema: RegisteredSchema): string {
   return getOrCreate(texts, schema, () => laidOut(schema));
-}
-
-function laidOut({ type, text }: RegisteredSchema): string {
-  if (type === "PROTOBUF") return isDescriptor(text) ? writeProto(readProto(text)) : text;
-  try {
-    return `${decodedJson(parseJson(text))}\n`;
-  } catch {
-    return text;
-  }
 }
 
 const READINGS: Readonly<Record<RegisteredSchema["type"], (schema: RegisteredSchema) => ReadRegistered>> = {
