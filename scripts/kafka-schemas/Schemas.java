@@ -42,11 +42,15 @@ public class Schemas {
     WANTED.put("DESCRIBE_QUORUM", null);
     WANTED.put("DESCRIBE_LOG_DIRS", null);
     WANTED.put("DESCRIBE_CONFIGS", null);
-    // These change something: see src/systems/kafka/edits/list.ts. Later versions of the first and the last name topics by their id.
+    // These change something: see src/systems/kafka/edits/list.ts. Later versions of those with a number name topics by their id.
     WANTED.put("PRODUCE", 12);
     WANTED.put("CREATE_TOPICS", null);
     WANTED.put("DELETE_TOPICS", 5);
     WANTED.put("OFFSET_COMMIT", 9);
+    WANTED.put("DELETE_GROUPS", null);
+    WANTED.put("DELETE_RECORDS", null);
+    WANTED.put("INCREMENTAL_ALTER_CONFIGS", null);
+    WANTED.put("CREATE_PARTITIONS", null);
   }
 
   /** A field, in one shape; `versions` are those that have it in this shape. */

@@ -229,6 +229,50 @@ describe("a secured cluster", () => {
     assert.deepEqual(await tools.offsets("allowed", -1), { "allowed:0": "1" });
   });
 
+  it("names the ACL that housekeeping needs, and what the user cannot see", async () => {
+    const editor = await Editor.open(login("plain"), { secrets: { password: PASSWORD } });
+    const topic = at("topics", "allowed");
+    const needs = (acl: string) => ({ code: "denied", message: new RegExp(`AUTHORIZATION_FAILED.* the ${acl}\\.$`) });
+    try {
+      const group = await editor.plan("deleteGroup", at("groups", "mine"));
+      assert.match(planned(group), /to delete: 2, .* may not describe are not listed/);
+      assert.match(told(await apply(group)).join(), needs("Delete permission on the group mine").message);
+      const records = await editor.plan("deleteRecords", topic, { before: "end" });
+      assert.match(planned(records), /read them all: mine\..* Some groups could not be checked/);
+      assert.match(told(await apply(records)).join(), needs("Delete permission on the topic allowed").message);
+      const adding = editor.plan("addPartitions", topic, { total: "2" });
+      await assert.rejects(adding, needs("Alter permission on the topic allowed"));
+      await assert.rejects(editor.form("changeConfig", topic), needs("AlterConfigs permission on the topic allowed"));
+      await allow("described", AclOperationTypes.DESCRIBE_CONFIGS);
+      const described = at("topics", "described");
+      await eventually(async () => void (await editor.form("changeConfig", described)));
+      const changing = editor.plan("changeConfig", described, { setting: "retention.ms", "retention.ms": "1 d" });
+      await assert.rejects(changing, needs("AlterConfigs permission on the topic described"));
+      const configEntries = [
+        { name: "retention.ms", value: "-1" },
+        { name: "cleanup.policy", value: "compact" },
+      ];
+      await tools.createTopics({ topic: "owned", numPartitions: 1, configEntries });
+      await tools.produce("owned", [{ key: "k", value: "v" }]);
+      const owned = at("topics", "owned");
+      await allow("owned", AclOperationTypes.DELETE);
+      await eventually(async () =>
+        assert.match(
+          told(await editor.do("deleteRecords", owned, { before: "end" })).join(),
+          /POLICY_VIOLATION.*tombstones/,
+        ),
+      );
+      await allow("owned", AclOperationTypes.ALTER_CONFIGS);
+      const reset = { setting: "retention.ms", "retention.ms": "default" };
+      await eventually(async () =>
+        assert.match(planned(await editor.plan("changeConfig", owned, reset)), /may delete records.* Default: unknown/),
+      );
+    } finally {
+      await editor.close();
+    }
+    assert.deepEqual(await tools.offsets("allowed", -2), { "allowed:0": "0" });
+  });
+
   it("sends again as a user with a quota who may only write, and says what it could not check", async () => {
     await tools.createTopics({ topic: "inbox", numPartitions: 1 });
     await allow("inbox", AclOperationTypes.WRITE);

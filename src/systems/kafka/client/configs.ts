@@ -1,3 +1,4 @@
+import { isFailure, orFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { brokerName, type Cluster } from "./cluster";
 import { answerFailure } from "./protocol/errors";
@@ -14,7 +15,7 @@ export interface ConfigEntry {
 export type ConfigSource = "topic" | "broker" | "cluster" | "file" | "default" | "other";
 
 const SOURCES: readonly ConfigSource[] = ["other", "topic", "broker", "cluster", "file", "default"];
-const TOPIC = 2;
+export const TOPIC = 2;
 const BROKER = 4;
 
 /**
@@ -28,6 +29,60 @@ export async function fetchTopicConfig(
 ): Promise<readonly ConfigEntry[]> {
   const answer = await cluster.ask("DescribeConfigs", fieldsOf(TOPIC, topic, keys));
   return readConfig(answer, text("The configuration of the topic {0}", topic));
+}
+
+export interface TopicSetting extends ConfigEntry {
+  /** the value without a setting of the topic; absent if the broker does not report it */
+  readonly inherited?: string;
+}
+
+/** The settings of a topic, by name, with the values that a reset would restore. */
+export async function fetchTopicSettings(cluster: Cluster, topic: string): Promise<readonly TopicSetting[]> {
+  const answer = await cluster.ask("DescribeConfigs", { ...fieldsOf(TOPIC, topic, null), includeSynonyms: true });
+  const entries = readConfig(answer, text("The configuration of the topic {0}", topic));
+  const configs = answer.list("results").flatMap((result) => result.list("configs"));
+  const inherited = new Map(configs.map((config) => [config.string("name"), inheritedValue(config)]));
+  const needsBroker = entries.some(({ name, source }) => source === "topic" && COARSE_DEFAULTS.has(name));
+  const coarse = needsBroker ? await coarseDefaults(cluster) : undefined;
+  return entries.map((entry) => ({
+    ...entry,
+    inherited: entry.source === "topic" ? (inherited.get(entry.name) ?? coarse?.get(entry.name)) : entry.value,
+  }));
+}
+
+const MS_PER_UNIT: Readonly<Record<string, bigint>> = { hours: 3_600_000n, minutes: 60_000n };
+
+/** The value of a broker setting in the unit of the topic setting. */
+function inTopicUnit(name: string, value: string | undefined): string | undefined {
+  const factor = MS_PER_UNIT[/\.(hours|minutes)$/.exec(name)?.[1] ?? ""];
+  if (value === undefined || !factor || !/^-?\d+$/.test(value)) return value;
+  return value.startsWith("-") ? "-1" : String(BigInt(value) * factor);
+}
+
+/** Synonyms come in the order of precedence. */
+const inheritedValue = (config: Fields): string | undefined =>
+  config
+    .list("synonyms")
+    .filter((synonym) => SOURCES[synonym.number("source")] !== "topic")
+    .map((synonym) => inTopicUnit(synonym.string("name"), synonym.optionalString("value")))
+    .find((value) => value !== undefined);
+
+/** The broker settings behind a topic setting, in the order of precedence. Kafka 4.3 omits these from the synonyms. */
+const COARSE_DEFAULTS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["retention.ms", ["log.retention.minutes", "log.retention.hours"]],
+  ["segment.ms", ["log.roll.hours"]],
+  ["segment.jitter.ms", ["log.roll.jitter.hours"]],
+]);
+
+/** Undefined if the user may not read the settings of brokers. */
+async function coarseDefaults(cluster: Cluster): Promise<ReadonlyMap<string, string | undefined> | undefined> {
+  const [broker] = cluster.brokers;
+  if (broker === undefined) return undefined;
+  const keys = [...COARSE_DEFAULTS.values()].flat();
+  const config = await fetchBrokerConfig(cluster, broker, keys).catch(orFailure(cluster.signal));
+  if (isFailure(config)) return undefined;
+  const valueOfKey = (key: string) => inTopicUnit(key, config.find(({ name }) => name === key)?.value);
+  return new Map([...COARSE_DEFAULTS].map(([name, own]) => [name, own.map(valueOfKey).find(Boolean)]));
 }
 
 /** Some settings of many topics in one request, by topic. Topics whose settings may not be read are missing. */

@@ -53,7 +53,7 @@ async function partitionsOf(cluster: Cluster, topic: Topic): Promise<readonly Js
 }
 
 /** The size of each replica, as reported by its broker, by `broker/partition`. */
-async function replicaSizes(cluster: Cluster, topic: Topic): Promise<ReadonlyMap<string, bigint>> {
+export async function replicaSizes(cluster: Cluster, topic: Topic): Promise<ReadonlyMap<string, bigint>> {
   const ids = new Set(topic.partitions.flatMap(({ replicas }) => replicas));
   const { answers } = await cluster.each(ids, (id, inner) => {
     const own = topic.partitions.filter(({ replicas }) => replicas.includes(id)).map(({ index }) => index);

@@ -131,6 +131,14 @@ export function refusal(errorCode: number, what: Text, message?: string): Failur
   });
 }
 
+/** Names the missing ACL if the failure is a denial. @param operation as `kafka-acls --operation` takes it */
+export function namingAcl<T>(error: T, operation: string, resource: Text): T | Failure {
+  if (!isFailure(error) || error.code !== "denied") return error;
+  const { code, what, why } = error;
+  const fix = text("Ask the cluster's administrator for the {0} permission on {1}.", operation, resource);
+  return new Failure({ code, what, why, fix, cause: error });
+}
+
 /** For an error code that leaves open whether the change was made. */
 export const uncertainResponse = (errorCode: number, message?: string): UncertainFailure =>
   new UncertainFailure(refusal(errorCode, text("Kafka did not confirm the request."), message));
@@ -205,7 +213,7 @@ const MAY_BE_DONE: readonly number[] = [-1, 7, 41];
  */
 export async function askController<T extends Verdict>(
   context: KafkaEditContext,
-  api: "CreateTopics" | "DeleteTopics",
+  api: "CreatePartitions" | "CreateTopics" | "DeleteTopics" | "IncrementalAlterConfigs",
   fields: Struct,
   read: (answer: Fields) => T,
   refused: Text,
@@ -229,16 +237,23 @@ export async function askController<T extends Verdict>(
 const PAUSES = [50, 100, 200, 400, 800];
 
 /** Waits briefly until the brokers' metadata shows the change, so that refreshed rows are correct. */
-export async function waitUntilVisible(
+export const waitUntilVisible = (
   context: KafkaEditContext,
   names: readonly string[],
   asItShould: (topic: Topic | undefined) => boolean,
+): Promise<void> =>
+  waitUntil(context, async (cluster) =>
+    (await Promise.all(names.map((name) => findTopic(cluster, name)))).every(asItShould),
+  );
+
+export async function waitUntil(
+  context: KafkaEditContext,
+  isVisible: (cluster: Cluster) => Promise<boolean>,
 ): Promise<void> {
   try {
     await context.look(async (cluster) => {
       for (const pause of PAUSES) {
-        const found = await Promise.all(names.map((name) => findTopic(cluster, name)));
-        if (found.every(asItShould)) return;
+        if (await isVisible(cluster)) return;
         await sleep(pause, undefined, { signal: cluster.signal });
       }
     });

@@ -1,15 +1,11 @@
-import { shown } from "../../../core/bytes";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edit-plan";
-import { Failure, isFailure, orFailure } from "../../../core/failure";
+import { Failure, isFailure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { endsAll, invalid, Tally } from "../../kit/edits";
-import type { Cluster } from "../client/cluster";
-import { listGroups } from "../client/groups";
 import { findTopic, needTopic, type Topic } from "../client/metadata";
 import { type Extents, fetchExtents, mostRecords } from "../client/offsets";
 import { type Fields, MalformedError } from "../client/protocol/schema";
-import { readGroups } from "../lag/groups";
 import { isInternal } from "../tree/topic-nodes";
 import { addressIn } from "../tree/view";
 import {
@@ -23,7 +19,7 @@ import {
   type Verdict,
   waitUntilVisible,
 } from "./context";
-import { isIdle } from "./offsets/commit-offsets";
+import { fewOf, MOST_NAMES, type TopicGroups, topicGroups } from "./topic-groups";
 
 export const topicDeletion: KafkaEditKind = {
   async form() {
@@ -37,11 +33,12 @@ export const topicDeletion: KafkaEditKind = {
       if (isInternal(topic)) throw invalid(text("{0} is an internal topic and cannot be deleted here.", topic.name));
     const [extents, commits] = await Promise.all([
       context.look((cluster) => fetchExtents(cluster, topics)),
-      commitsOrUnknown(context, names),
+      topicGroups(context, names),
     ]);
     const partitions = topics.reduce((sum, topic) => sum + topic.partitions.length, 0);
     const most = mostRecords(topics.flatMap((topic) => extentsOf(topic, extents)));
-    const groups = [...new Set([...commits.groups.values()].flat())].sort();
+    const groups = [...new Set(commits.groups.map(({ name }) => name))].sort();
+    const active = [...new Set(commits.groups.filter(({ isActive }) => isActive).map(({ name }) => name))].sort();
     const [first, other] = topics;
     return {
       question:
@@ -52,7 +49,7 @@ export const topicDeletion: KafkaEditKind = {
           : knownLoss(text("Partitions: {0}. Records: up to {1}.", count(partitions), count(most)), ALL_DELETED),
       sideEffects: [],
       writes: [],
-      detail: [groupsText(groups, commits.partial), ...activeText([...commits.active].sort())],
+      detail: [groupsText(groups, commits.partial), ...activeText(active)],
       button: text("Delete"),
       ...(other ? { review: { title: text("Items to delete"), text: listOf(topics, extents, commits) } } : {}),
       run: (now, progress) => deleteAll(now, topics, progress),
@@ -63,9 +60,6 @@ export const topicDeletion: KafkaEditKind = {
 const ALL_DELETED = text(
   "Deletes all records, including those written from now on, the settings and the committed offsets. They cannot be recovered.",
 );
-
-/** number of groups that are named */
-const MOST_NAMES = 5;
 
 function groupsText(groups: readonly string[], partial: boolean): Text {
   const names = groups.slice(0, MOST_NAMES).join(", ");
@@ -80,30 +74,17 @@ function groupsText(groups: readonly string[], partial: boolean): Text {
     : text("Groups with committed offsets: {0}.", names);
 }
 
-/** The first names, and the number of the others. */
-function fewOf(names: readonly string[]): string {
-  const more = names.length - MOST_NAMES;
-  return [...names.slice(0, MOST_NAMES), ...(more > 0 ? [`+${more}`] : [])].join(", ");
-}
-
 const activeText = (groups: readonly string[]): readonly Text[] =>
   groups.length ? [text("Active groups: {0}. Their clients may recreate the topic.", fewOf(groups))] : [];
-
-/** A user who may delete a topic may lack the permission to list groups. */
-async function commitsOrUnknown(context: KafkaEditContext, names: readonly string[]): Promise<CommitsOfTopics> {
-  const commits = await context
-    .look((cluster) => commitsOfTopics(cluster, new Set(names)))
-    .catch(orFailure(context.signal));
-  return isFailure(commits) ? { groups: new Map(), active: new Set(), partial: true } : commits;
-}
 
 const extentsOf = ({ name, partitions }: Topic, { extent }: Extents) =>
   partitions.map(({ index }) => extent(name, index));
 
-function listOf(topics: readonly Topic[], extents: Extents, { groups, partial }: CommitsOfTopics): string {
+function listOf(topics: readonly Topic[], extents: Extents, { groups, partial }: TopicGroups): string {
   const lines = topics.map((topic) => {
     const most = mostRecords(extentsOf(topic, extents));
-    const names = [...(groups.get(topic.name) ?? []), ...(partial ? ["?"] : [])].join(", ");
+    const own = groups.filter((group) => group.topic === topic.name).map(({ name }) => name);
+    const names = [...own, ...(partial ? ["?"] : [])].join(", ");
     return [topic.name, String(topic.partitions.length), most === undefined ? "?" : `≤ ${most}`, names || "–"];
   });
   return table([["TOPIC", "PARTITIONS", "RECORDS", "GROUPS"], ...lines]);
@@ -173,40 +154,4 @@ function readDeleted(answer: Fields, name: string): Verdict {
   const topic = answer.list("responses").find((found) => found.string("name") === name);
   if (!topic) throw new MalformedError("no topic in the answer to DeleteTopics");
   return { error: topic.number("errorCode"), message: topic.optionalString("errorMessage") };
-}
-
-/** The groups with commits in each topic. */
-interface CommitsOfTopics {
-  /** names of the groups by topic, sorted and as shown to the user */
-  readonly groups: ReadonlyMap<string, readonly string[]>;
-  /** the groups that have members at the moment */
-  readonly active: ReadonlySet<string>;
-  /** true if there may be more groups: a broker did not answer, or a group may not be seen */
-  readonly partial: boolean;
-}
-
-async function commitsOfTopics(cluster: Cluster, topics: ReadonlySet<string>): Promise<CommitsOfTopics> {
-  const { groups, failures } = await listGroups(cluster);
-  const options = {
-    describe: new Set<string>(),
-    patience: cluster.nodeTimeout * 0.5,
-    most: () => cluster.nodeTimeout * 0.6,
-  };
-  const readings = await readGroups(cluster, groups, options);
-  const found = new Map<string, string[]>();
-  const active = new Set<string>();
-  let partial = failures.size > 0;
-  for (const { listing, commits } of readings) {
-    if (!commits || !("commits" in commits)) {
-      partial = true;
-      continue;
-    }
-    for (const { topic, offsets } of commits.commits) {
-      if (!topics.has(topic) || !offsets.some((offset) => offset >= 0n)) continue;
-      const names = found.get(topic) ?? [];
-      found.set(topic, [...names, shown(listing.id)]);
-      if (listing.state && !isIdle(listing.state)) active.add(shown(listing.id));
-    }
-  }
-  return { groups: found, active, partial };
 }

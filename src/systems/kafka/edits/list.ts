@@ -22,6 +22,38 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
     goTo: "goToGroup",
   },
   {
+    id: "changeConfig",
+    title: text("Change Configuration…"),
+    subject: text("Topic"),
+    on: ["kafka.topic", "kafka.configuration"],
+    group: "change",
+    goTo: "goToTopic",
+  },
+  {
+    id: "addPartitions",
+    title: text("Add Partitions…"),
+    subject: text("Topic"),
+    on: ["kafka.topic"],
+    group: "change",
+    goTo: "goToTopic",
+  },
+  {
+    id: "deleteRecords",
+    title: text("Delete Records…"),
+    on: ["kafka.topic", "kafka.partition"],
+    group: "remove",
+    goTo: "goToTopic",
+  },
+  {
+    id: "deleteGroup",
+    title: text("Delete…"),
+    subject: text("Group"),
+    on: ["kafka.group"],
+    many: true,
+    group: "remove",
+    goTo: "goToGroup",
+  },
+  {
     id: "deleteTopic",
     title: text("Delete…"),
     subject: text("Topic"),
@@ -35,7 +67,16 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
 /**
  * All requests that edits may send. Group coordinators are found by ListGroups, so FindCoordinator is not among them.
  */
-export const EDITS = ["CreateTopics", "DeleteTopics", "OffsetCommit", "Produce"] as const satisfies readonly ApiName[];
+export const EDITS = [
+  "CreatePartitions",
+  "CreateTopics",
+  "DeleteGroups",
+  "DeleteRecords",
+  "DeleteTopics",
+  "IncrementalAlterConfigs",
+  "OffsetCommit",
+  "Produce",
+] as const satisfies readonly ApiName[];
 
 export type EditApi = (typeof EDITS)[number];
 

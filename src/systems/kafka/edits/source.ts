@@ -1,17 +1,25 @@
 import type { EditSource } from "../../../core/contract/edit";
 import { editSource } from "../../kit/edits";
+import { partitionAddition } from "./add-partitions";
+import { configChange } from "./config/change-config";
 import { type KafkaEditKind, type KafkaEditOptions, withEditContext } from "./context";
 import { topicCreation } from "./create-topic";
+import { groupDeletion } from "./delete-group";
 import { topicDeletion } from "./delete-topic";
 import { EDITS_OF_KAFKA } from "./list";
 import { offsetReset } from "./offsets/reset-offsets";
 import { producing } from "./produce/produce";
 import { sendAgain } from "./produce/send-again";
+import { recordDeletion } from "./records/delete-records";
 
 const KINDS: Readonly<Record<string, KafkaEditKind>> = {
   createTopic: topicCreation,
   produce: producing,
   resetOffsets: offsetReset,
+  changeConfig: configChange,
+  addPartitions: partitionAddition,
+  deleteRecords: recordDeletion,
+  deleteGroup: groupDeletion,
   deleteTopic: topicDeletion,
 };
 

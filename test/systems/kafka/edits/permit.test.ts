@@ -4,7 +4,16 @@ import { api } from "../../../../src/systems/kafka/client/protocol/schema";
 import { RequestGuard } from "../../../../src/systems/kafka/client/transport/request-guard";
 import { NOTHING, type Permit, permitFor } from "../../../../src/systems/kafka/edits/list";
 
-const APIS = ["CreateTopics", "DeleteTopics", "OffsetCommit", "Produce"] as const;
+const APIS = [
+  "CreatePartitions",
+  "CreateTopics",
+  "DeleteGroups",
+  "DeleteRecords",
+  "DeleteTopics",
+  "IncrementalAlterConfigs",
+  "OffsetCommit",
+  "Produce",
+] as const;
 
 function frame(name: (typeof APIS)[number]): Buffer {
   const bytes = Buffer.alloc(12);

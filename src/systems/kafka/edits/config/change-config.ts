@@ -1,0 +1,203 @@
+import type { EditInput } from "../../../../core/contract/edit";
+import { joinSentences, type Text, text, verbatim } from "../../../../core/text";
+import { allDone, invalid, required, typed, unusable } from "../../../kit/edits";
+import { fetchTopicConfig, fetchTopicSettings, TOPIC, type TopicSetting } from "../../client/configs";
+import { type Fields, MalformedError } from "../../client/protocol/schema";
+import { CONFIGURATION } from "../../tree/target";
+import { addressIn } from "../../tree/view";
+import {
+  askController,
+  type KafkaEditContext,
+  type KafkaEditKind,
+  namingAcl,
+  notDone,
+  singleTarget,
+  type Verdict,
+  waitUntil,
+} from "../context";
+import {
+  editableTopic,
+  outdatedPlan,
+  sameTopic,
+  topicResource,
+  unconfirmedOutcome,
+  validationFailed,
+} from "../planned-topic";
+import { CLEANUP_SETTINGS, type Config, configLoss, policyOf } from "./config-loss";
+import { DEFAULT, describeSetting, formatSetting, parseSetting, settingExamples } from "./setting-values";
+
+/** Sets or resets one setting of a topic. The value is the answer that has the setting's name. */
+export const configChange: KafkaEditKind = {
+  async form(context, addresses) {
+    const { name } = await editableTopic(context, singleTarget(addresses, "topic", "configuration").topic);
+    const settings = (await readSettings(context, name)).toSorted((one, other) => rankOf(one) - rankOf(other));
+    const options = settings.map((setting) => ({
+      value: setting.name,
+      label: verbatim(setting.name),
+      detail: currentText(setting),
+    }));
+    return [{ name: "setting", type: "choice", label: text("Setting"), options }, ...settings.map(valueInput)];
+  },
+
+  async draft(context, addresses, answers) {
+    const topic = await editableTopic(context, singleTarget(addresses, "topic", "configuration").topic);
+    const name = required(answers, "setting");
+    const settings = await readSettings(context, topic.name);
+    const setting = settings.find((candidate) => candidate.name === name);
+    if (!setting) throw invalid(text("The topic {0} has no setting {1}.", topic.name, name));
+    const value = requestedValue(name, typed(answers, name));
+    if (value === ownValue(setting)) throw invalid(text("{0} is already {1}.", name, currentText(setting)));
+    await alterConfig(context, topic.name, name, value, true).catch(validationFailed);
+    const before = configOf(settings);
+    const after = new Map(before).set(name, value ?? setting.inherited);
+    const shownValue = describeSetting(name, after.get(name));
+    return {
+      question:
+        value === null
+          ? text("Reset {0} of {1} to the default?", name, topic.name)
+          : text("Set {0} of {1} to {2}?", name, topic.name, shownValue),
+      destroys: await configLoss(context, topic, name, before, after),
+      sideEffects: sideEffectsOf(name, before, after),
+      writes: [],
+      detail: [
+        text("Now: {0}.", currentText(setting)),
+        ...(value === null ? [text("Default: {0}.", shownValue)] : []),
+        text("The other settings do not change."),
+      ],
+      button: text("Change Configuration"),
+      async run(now) {
+        const refused = notChanged(topic.name);
+        await sameTopic(now, topic, refused);
+        const current = configOf(await readSettings(now, topic.name));
+        const outdated = [name, ...CLEANUP_SETTINGS].find((one) => current.get(one) !== before.get(one));
+        if (outdated) throw outdatedPlan(refused, text("{0} has changed in the meantime.", outdated));
+        const changed = [addressIn(now, "topics", topic.name), addressIn(now, "topics", topic.name, CONFIGURATION)];
+        try {
+          await alterConfig(now, topic.name, name, value, false);
+        } catch (error) {
+          const what = text("It is not known whether {0} of {1} was changed.", name, topic.name);
+          return unconfirmedOutcome(error, what, changed);
+        }
+        await waitUntil(now, async (cluster) =>
+          (await fetchTopicConfig(cluster, topic.name, [name])).some((entry) => ownValue(entry) !== ownValue(setting)),
+        );
+        const done =
+          value === null
+            ? text("{0} of {1} was reset to the default.", name, topic.name)
+            : text("{0} of {1} is now {2}.", name, topic.name, shownValue);
+        return allDone(done, changed);
+      },
+    };
+  },
+};
+
+const COMMON = ["retention.ms", "retention.bytes", "cleanup.policy", "max.message.bytes", "min.insync.replicas"];
+
+/** The common settings come first, then those that the topic sets. */
+const rankOf = ({ name, source }: TopicSetting): number =>
+  COMMON.includes(name) ? COMMON.indexOf(name) : COMMON.length + Number(source !== "topic");
+
+const CHOICES: ReadonlyMap<string, readonly string[]> = new Map([
+  ["cleanup.policy", ["delete", "compact", "compact,delete"]],
+  ["compression.type", ["producer", "uncompressed", "gzip", "lz4", "snappy", "zstd"]],
+  ["message.timestamp.type", ["CreateTime", "LogAppendTime"]],
+]);
+const BOOLEANS = ["true", "false"];
+
+function valueInput(setting: TopicSetting): EditInput {
+  const { name, value = "", inherited } = setting;
+  const common = {
+    name,
+    label: verbatim(name),
+    onlyIf: (answers) => answers.setting === name,
+  } satisfies Partial<EditInput>;
+  const isSet = setting.source === "topic";
+  const choices = CHOICES.get(name) ?? (BOOLEANS.includes(value) ? BOOLEANS : undefined);
+  if (choices) {
+    const options = choices.map((choice) => ({
+      value: choice,
+      label: verbatim(choice),
+      ...(choice === value && { detail: text("Current value") }),
+    }));
+    const reset = { value: DEFAULT, label: text("Reset to Default"), detail: describeSetting(name, inherited) };
+    return { ...common, type: "choice", options: isSet ? [...options, reset] : options };
+  }
+  const examples = settingExamples(name);
+  const help = [
+    text("Now: {0}.", currentText(setting)),
+    ...(examples ? [text("Examples: {0}.", examples)] : []),
+    ...(isSet
+      ? [text("Enter “{0}” to reset it.", DEFAULT), text("Default: {0}.", describeSetting(name, inherited))]
+      : []),
+  ];
+  return {
+    ...common,
+    type: "text",
+    help: help.reduce(joinSentences),
+    fallback: formatSetting(name, value),
+    check(input) {
+      const parsed = isReset(input) ? "" : parseSetting(name, input);
+      return typeof parsed === "string" ? undefined : parsed;
+    },
+  };
+}
+
+const isReset = (input: string): boolean => input.trim().toLowerCase() === DEFAULT;
+
+/** null: reset to the default */
+function requestedValue(name: string, input: string): string | null {
+  if (isReset(input)) return null;
+  const parsed = parseSetting(name, input);
+  if (typeof parsed === "string") return parsed;
+  throw unusable(input, parsed);
+}
+
+/** null: the topic inherits the value */
+const ownValue = ({ source, value }: TopicSetting): string | null | undefined => (source === "topic" ? value : null);
+
+const currentText = ({ name, value, source }: TopicSetting): Text =>
+  source === "topic" ? describeSetting(name, value) : text("{0}, the default", describeSetting(name, value));
+
+const configOf = (settings: readonly TopicSetting[]): Config =>
+  new Map(settings.map(({ name, value }) => [name, value]));
+
+function sideEffectsOf(name: string, before: Config, after: Config): readonly Text[] {
+  const policy = policyOf(after);
+  if (policy.compacts && !policyOf(before).compacts) return [text("New records without a key will be rejected.")];
+  if (name.startsWith("retention.") && !policy.deletes)
+    return [text("Retention has no effect until cleanup.policy includes “delete”.")];
+  if (name === "unclean.leader.election.enable" && after.get(name)?.toLowerCase() === "true")
+    return [text("A replica that is out of sync can become the leader, which loses the records that it lacks.")];
+  return [];
+}
+
+const notChanged = (topic: string): Text => text("The configuration of {0} was not changed.", topic);
+
+/** AlterConfigs includes the permission to read the settings. */
+const readSettings = (context: KafkaEditContext, topic: string): Promise<readonly TopicSetting[]> =>
+  context
+    .look((cluster) => fetchTopicSettings(cluster, topic))
+    .catch((error: unknown) => {
+      throw namingAcl(notDone(error, notChanged(topic)), "AlterConfigs", topicResource(topic));
+    });
+
+const Operation = { set: 0, delete: 1 } as const;
+
+async function alterConfig(
+  context: KafkaEditContext,
+  topic: string,
+  name: string,
+  value: string | null,
+  validateOnly: boolean,
+): Promise<void> {
+  const configs = [{ name, configOperation: value === null ? Operation.delete : Operation.set, value }];
+  const fields = { resources: [{ resourceType: TOPIC, resourceName: topic, configs }], validateOnly };
+  const read = (answer: Fields): Verdict => {
+    const result = answer.list("responses").find((found) => found.string("resourceName") === topic);
+    if (!result) throw new MalformedError("no topic in the response to IncrementalAlterConfigs");
+    return { error: result.number("errorCode"), message: result.optionalString("errorMessage") };
+  };
+  await askController(context, "IncrementalAlterConfigs", fields, read, notChanged(topic)).catch((error: unknown) => {
+    throw namingAcl(error, "AlterConfigs", topicResource(topic));
+  });
+}

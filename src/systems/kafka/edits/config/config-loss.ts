@@ -1,0 +1,124 @@
+import type { Loss } from "../../../../core/contract/edit";
+import { knownLoss, unknownLoss } from "../../../../core/edit-plan";
+import { isFailure, orFailure } from "../../../../core/failure";
+import { count, joinSentences, size, type Text, text } from "../../../../core/text";
+import type { Topic } from "../../client/metadata";
+import { fetchExtents, greater, mostRecords } from "../../client/offsets";
+import { replicaSizes } from "../../documents/descriptions";
+import type { KafkaEditContext } from "../context";
+import { fetchCuts, recordsIn, unreadTexts } from "../records/cuts";
+import { topicGroups } from "../topic-groups";
+import { parsePolicy } from "./cleanup-policy";
+import { formatSetting } from "./setting-values";
+
+/** The values in effect by name; undefined if unknown. */
+export type Config = ReadonlyMap<string, string | undefined>;
+
+/** The settings that decide what another change deletes. */
+export const CLEANUP_SETTINGS = ["cleanup.policy", "retention.ms", "retention.bytes", "remote.storage.enable"];
+
+/** Lowering one of these lets compaction delete sooner. */
+const COMPACTION_SETTINGS = [
+  "delete.retention.ms",
+  "max.compaction.lag.ms",
+  "min.cleanable.dirty.ratio",
+  "min.compaction.lag.ms",
+  "segment.bytes",
+  "segment.ms",
+];
+
+interface Effect {
+  readonly what: readonly Text[];
+  /** why the amount is unknown */
+  readonly unknown?: Text;
+}
+
+/** What Kafka deletes after the setting `name` has changed, and would have kept before. */
+export async function configLoss(
+  context: KafkaEditContext,
+  topic: Topic,
+  name: string,
+  before: Config,
+  after: Config,
+): Promise<Loss> {
+  if (after.get(name) === undefined && [...CLEANUP_SETTINGS, ...COMPACTION_SETTINGS].includes(name))
+    return unknownLoss(text("The default may delete records."), text("The broker does not report the default."));
+  const [was, is] = [policyOf(before), policyOf(after)];
+  const lowered = (setting: string): bigint | undefined => {
+    const [old, limit] = [limitOf(before, setting), limitOf(after, setting)];
+    return limit !== undefined && (old === undefined || limit < old) ? limit : undefined;
+  };
+  const [maxAge, maxBytes] = [lowered("retention.ms"), lowered("retention.bytes")];
+  const effects: Effect[] = [];
+  if (maxAge !== undefined) effects.push(await byAge(context, topic, maxAge));
+  if (maxBytes !== undefined) effects.push(await bySize(context, topic, maxBytes, isTiered(after)));
+  if (is.compacts && !was.compacts) effects.push(await byCompaction(context, topic));
+  if (is.compacts && COMPACTION_SETTINGS.includes(name) && Number(after.get(name)) < Number(before.get(name)))
+    effects.push({
+      what: [text("Compaction deletes replaced records or tombstones sooner.")],
+      unknown: DEPENDS_ON_KEYS,
+    });
+  if (isTiered(before) && !isTiered(after))
+    effects.push({
+      what: [text("Kafka deletes the records in remote storage.")],
+      unknown: text("Brokers report only the size of local data."),
+    });
+  const what = effects.flatMap((effect) => effect.what);
+  const why = effects.flatMap(({ unknown }) => unknown ?? []);
+  return why.length ? unknownLoss(what.reduce(joinSentences), why.reduce(joinSentences)) : knownLoss(...what);
+}
+
+const DEPENDS_ON_KEYS = text("It depends on how often keys repeat.");
+
+export const policyOf = (config: Config) => parsePolicy(config.get("cleanup.policy") ?? "delete");
+
+const isTiered = (config: Config): boolean => config.get("remote.storage.enable")?.toLowerCase() === "true";
+
+/** A retention limit that is in effect; undefined if there is none. */
+function limitOf(config: Config, setting: string): bigint | undefined {
+  const value = config.get(setting) ?? "";
+  return policyOf(config).deletes && /^\d+$/.test(value) ? BigInt(value) : undefined;
+}
+
+async function byAge(context: KafkaEditContext, topic: Topic, maxAge: bigint): Promise<Effect> {
+  const rule = text("Kafka will delete records older than {0}.", formatSetting("retention.ms", String(maxAge)));
+  const at = greater(BigInt(Date.now()) - maxAge, 0n);
+  const cuts = await context
+    .look((cluster) => fetchCuts(cluster, topic, { before: "time", at }))
+    .catch(orFailure(context.signal));
+  if (isFailure(cuts)) return { what: [rule], unknown: cuts.what };
+  const { deleted, stored } = recordsIn(cuts);
+  if (!deleted) return { what: [rule, text("No records are due for deletion now.")] };
+  const amount = text("Records that are already older: up to {0} of {1}.", count(deleted), count(stored));
+  return { what: [rule, amount, ...unreadTexts(cuts, await topicGroups(context, [topic.name]))] };
+}
+
+async function bySize(context: KafkaEditContext, topic: Topic, maxBytes: bigint, isRemote: boolean): Promise<Effect> {
+  const limit = formatSetting("retention.bytes", String(maxBytes));
+  const rule = text("Kafka will delete the oldest records of each partition that exceeds {0}.", limit);
+  if (isRemote) return { what: [rule], unknown: text("Brokers report only the size of local data.") };
+  const sizes = await context.look((cluster) => replicaSizes(cluster, topic));
+  let [excess, stored] = [0n, 0n];
+  for (const { index, leader } of topic.partitions) {
+    const bytes = sizes.get(`${leader}/${index}`);
+    if (bytes === undefined) return { what: [rule], unknown: text("The size of some partitions could not be read.") };
+    excess += greater(bytes - maxBytes, 0n);
+    stored += bytes;
+  }
+  const amount = excess
+    ? text("Already over the limit: {0} of {1}.", size(excess), size(stored))
+    : text("No partition exceeds it now.");
+  return { what: [rule, amount] };
+}
+
+async function byCompaction(context: KafkaEditContext, topic: Topic): Promise<Effect> {
+  const { extent } = await context.look((cluster) => fetchExtents(cluster, [topic]));
+  const most = mostRecords(topic.partitions.map(({ index }) => extent(topic.name, index)));
+  return {
+    what: [
+      text("Compaction will delete all but the newest record of each key, and all records without a key."),
+      ...(most === undefined ? [] : [text("Records in the topic: up to {0}.", count(most))]),
+    ],
+    unknown: DEPENDS_ON_KEYS,
+  };
+}

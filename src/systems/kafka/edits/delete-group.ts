@@ -1,0 +1,235 @@
+import { isDeepStrictEqual } from "node:util";
+import { shown } from "../../../core/bytes";
+import type { EditOutcome, EditStep, Loss } from "../../../core/contract/edit";
+import { knownLoss, unknownLoss } from "../../../core/edit-plan";
+import { Failure, isFailure, orFailure } from "../../../core/failure";
+import { count, joinSentences, type Text, text } from "../../../core/text";
+import { Tally } from "../../kit/edits";
+import type { Cluster } from "../client/cluster";
+import { type GroupListing, listGroups } from "../client/groups";
+import { fetchMetadata } from "../client/metadata";
+import { type Extents, fetchExtents, greater } from "../client/offsets";
+import { answerFailure, ErrorCode } from "../client/protocol/errors";
+import { type Fields, MalformedError } from "../client/protocol/schema";
+import type { GroupAnswers } from "../lag/groups";
+import { noGroup } from "../tree/cluster-nodes";
+import { addressIn } from "../tree/view";
+import {
+  type KafkaEditContext,
+  type KafkaEditKind,
+  namingAcl,
+  notDone,
+  refusal,
+  table,
+  targetsOf,
+  UncertainFailure,
+  uncertainResponse,
+  type Verdict,
+} from "./context";
+import { isIdle } from "./offsets/commit-offsets";
+import { committedOf } from "./offsets/reset-plan";
+import { outdatedPlan } from "./planned-topic";
+import { fewOf, isRestricted, readCommits } from "./topic-groups";
+
+/** Deletes groups without members, with their committed offsets. */
+export const groupDeletion: KafkaEditKind = {
+  async form() {
+    return [];
+  },
+
+  async draft(context, addresses) {
+    const ids = [...new Set(targetsOf(addresses, "group").map(({ group }) => group))];
+    const [groups, mayHaveMore] = await Promise.all([
+      context.look((cluster) => emptyGroups(cluster, ids, "invalid")),
+      context.look(isRestricted),
+    ]);
+    const topics = [...new Set(groups.flatMap(({ commits }) => [...commits.keys()]))].sort();
+    const extents = await context
+      .look(async (cluster) => fetchExtents(cluster, (await fetchMetadata(cluster, topics)).topics))
+      .catch(orFailure(context.signal));
+    const commits = groups.flatMap((group) => commitsOf(group, isFailure(extents) ? undefined : extents));
+    const [first = "", other] = ids;
+    return {
+      question:
+        other === undefined
+          ? text("Delete the group {0}?", shown(first))
+          : text("Delete {0} groups?", count(ids.length)),
+      destroys: lossOf(commits, topics, mayHaveMore),
+      sideEffects: commits.length
+        ? [
+            text(
+              "A consumer that uses the group ID again starts at its auto.offset.reset: it skips or rereads records.",
+            ),
+          ]
+        : [],
+      writes: [],
+      detail: [text("Topics and their records are not deleted.")],
+      button: text("Delete"),
+      ...((commits.length > 0 || other !== undefined) && {
+        review: { title: text("Committed offsets to delete"), text: reviewOf(groups, commits) },
+      }),
+      run: (now, progress) => deleteAll(now, groups, progress),
+    };
+  },
+};
+
+interface EmptyGroup {
+  readonly listing: GroupListing;
+  readonly commits: ReturnType<typeof committedOf>;
+}
+
+/** @param code of the failure if a group has members */
+async function emptyGroups(
+  cluster: Cluster,
+  ids: readonly string[],
+  code: "invalid" | "changed",
+): Promise<readonly EmptyGroup[]> {
+  const { groups, failures } = await listGroups(cluster);
+  const byId = new Map(groups.map((group) => [group.id, group]));
+  const listings = ids.map((id) => {
+    const listing = byId.get(id);
+    if (listing) return listing;
+    throw [...failures.values()][0] ?? noGroup(id);
+  });
+  return (await readCommits(cluster, listings, "all")).map((reading) => emptyGroup(reading, code));
+}
+
+function emptyGroup({ listing, described, commits }: GroupAnswers, code: "invalid" | "changed"): EmptyGroup {
+  const { id } = listing;
+  if (!described || !("details" in described)) throw unreadable(id, described);
+  const { state, members } = described.details;
+  if (members.length > 0 || !isIdle(state)) {
+    const clients = fewOf([...new Set(members.map(({ clientId, host }) => `${clientId}@${host}`))]);
+    const why = text("State: {0}, members: {1}.", state, count(members.length));
+    throw hasMembers(id, code, clients ? joinSentences(why, text("Clients: {0}.", clients)) : why);
+  }
+  if (!commits || !("commits" in commits)) throw unreadable(id, commits);
+  const [error] = commits.commits.flatMap(({ errors }) => [...(errors?.values() ?? [])]);
+  if (error) throw unreadable(id, { error });
+  return { listing, commits: committedOf(commits.commits) };
+}
+
+function unreadable(id: string, answer: Verdict | { readonly failure: Failure } | undefined): Failure {
+  if (answer && "failure" in answer) return answer.failure;
+  if (!answer || answer.error === ErrorCode.groupNotFound) return noGroup(id);
+  return namingAcl(
+    answerFailure(answer.error, text("The group {0}", shown(id)), answer.message),
+    "Delete",
+    groupResource(id),
+  );
+}
+
+const hasMembers = (id: string, code: "invalid" | "changed", why: Text | undefined): Failure =>
+  new Failure({
+    code,
+    what: text("The group {0} was not deleted: it has members.", shown(id)),
+    why,
+    fix: text("Stop its consumers first. One that was killed remains a member until its session times out."),
+  });
+
+const groupResource = (id: string): Text => text("the group {0}", shown(id));
+
+interface Commit {
+  readonly group: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: bigint;
+  readonly end?: bigint;
+}
+
+const commitsOf = ({ listing, commits }: EmptyGroup, extents: Extents | undefined): readonly Commit[] =>
+  [...commits].flatMap(([topic, offsets]) =>
+    [...offsets]
+      .sort(([one], [other]) => one - other)
+      .map(([partition, offset]) => ({
+        group: listing.id,
+        topic,
+        partition,
+        offset,
+        end: extents?.extent(topic, partition).end,
+      })),
+  );
+
+const lagOf = ({ offset, end }: Commit): bigint | undefined =>
+  end === undefined ? undefined : greater(end - offset, 0n);
+
+function lossOf(commits: readonly Commit[], topics: readonly string[], mayHaveMore: boolean): Loss {
+  const lags = commits.map(lagOf).filter((lag) => lag !== undefined);
+  const lag = lags.length === commits.length ? count(lags.reduce((sum, one) => sum + one, 0n)) : text("unknown");
+  const what = commits.length
+    ? text("Committed offsets to delete: {0}, in {1}. Total lag: {2}.", count(commits.length), fewOf(topics), lag)
+    : text("Committed offsets to delete: {0}.", count(0));
+  return mayHaveMore
+    ? unknownLoss(what, text("Offsets in topics that your user may not describe are not listed, but also deleted."))
+    : knownLoss(what);
+}
+
+function reviewOf(groups: readonly EmptyGroup[], commits: readonly Commit[]): string {
+  const rows = commits.map((commit) => {
+    const { group, topic, partition, offset, end } = commit;
+    return [shown(group), topic, ...[partition, offset, end ?? "?", lagOf(commit) ?? "?"].map(String)];
+  });
+  const others = groups.filter((group) => !group.commits.size).map(({ listing }) => [shown(listing.id), "–"]);
+  return table([["GROUP", "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG"], ...rows, ...others]);
+}
+
+async function deleteAll(
+  context: KafkaEditContext,
+  groups: readonly EmptyGroup[],
+  progress: (step: EditStep) => void,
+): Promise<EditOutcome> {
+  const tally = new Tally();
+  const deleted: string[] = [];
+  await tally.each(
+    groups,
+    context.signal,
+    async (group, index) => {
+      progress({ text: text("Deleting {0}", shown(group.listing.id)), fraction: index / groups.length });
+      await deleteOne(context, group);
+      deleted.push(shown(group.listing.id));
+    },
+    (error, { listing: { id } }) => {
+      if (error instanceof UncertainFailure)
+        return error.about(text("It is not known whether the group {0} was deleted.", shown(id)));
+      if (isFailure(error)) return error;
+      throw error;
+    },
+    (rest) => {
+      const names = rest.map(({ listing }) => shown(listing.id)).join(", ");
+      return text("{0} of {1} groups were not deleted: {2}.", count(rest.length), count(groups.length), names);
+    },
+  );
+  tally.change(addressIn(context, "groups"));
+  const names = deleted.join(", ");
+  const summary =
+    groups.length === 1
+      ? text("The group {0} was deleted.", names)
+      : text("{0} of {1} groups were deleted: {2}.", count(deleted.length), count(groups.length), names);
+  return tally.outcome(deleted.length ? [summary] : []);
+}
+
+const NON_EMPTY_GROUP = 68;
+/** UNKNOWN_SERVER_ERROR, REQUEST_TIMED_OUT, and those of a coordinator that could not wait for its replicas. */
+const MAY_BE_DONE: readonly number[] = [-1, 7, ErrorCode.coordinatorNotAvailable, ErrorCode.notCoordinator];
+
+async function deleteOne(context: KafkaEditContext, planned: EmptyGroup): Promise<void> {
+  const { id } = planned.listing;
+  const refused = text("The group {0} was not deleted.", shown(id));
+  const read = (answer: Fields): Verdict => {
+    const result = answer.list("results").find((found) => found.string("groupId") === id);
+    if (!result) throw new MalformedError("no group in the response to DeleteGroups");
+    return { error: result.number("errorCode"), message: result.optionalString("errorMessage") };
+  };
+  try {
+    const [now] = await context.look((cluster) => emptyGroups(cluster, [id], "changed"));
+    if (!now || !isDeepStrictEqual(now.commits, planned.commits))
+      throw outdatedPlan(refused, text("Its committed offsets have changed in the meantime."));
+    const { error, message } = await context.send(now.listing.coordinator, "DeleteGroups", { groupsNames: [id] }, read);
+    if (!error) return;
+    if (MAY_BE_DONE.includes(error)) throw uncertainResponse(error, message);
+    const failure = refusal(error, refused, message);
+    throw error === NON_EMPTY_GROUP ? hasMembers(id, "changed", failure.why) : failure;
+  } catch (error) {
+    throw namingAcl(notDone(error, refused), "Delete", groupResource(id));
+  }
+}

@@ -1,0 +1,103 @@
+import type { EditOutcome, EditStep } from "../../../../core/contract/edit";
+import { Failure, isFailure } from "../../../../core/failure";
+import { groupBy } from "../../../../core/group-by";
+import { count, type Text, text } from "../../../../core/text";
+import { Tally } from "../../../kit/edits";
+import { leaderOf, type Topic } from "../../client/metadata";
+import type { Fields } from "../../client/protocol/schema";
+import { addressIn } from "../../tree/view";
+import { type KafkaEditContext, namingAcl, notDone, refusal, UncertainFailure, uncertainResponse } from "../context";
+import { sameTopic, topicResource } from "../planned-topic";
+import { type Cut, recordsIn } from "./cuts";
+
+/** the partition is missing in the response */
+const NOT_ANSWERED = -1;
+
+/**
+ * The leader deletes first and then waits for its followers, so these errors can follow a deletion:
+ * UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT, KAFKA_STORAGE_ERROR.
+ */
+const MAY_BE_DONE: readonly number[] = [NOT_ANSWERED, 3, 6, 7, 56];
+
+/** Sends exactly the planned offsets, with one request to each leader. */
+export async function sendCuts(
+  context: KafkaEditContext,
+  planned: Topic,
+  cuts: readonly Cut[],
+  progress: (step: EditStep) => void,
+): Promise<EditOutcome> {
+  const { name } = planned;
+  const topic = await sameTopic(context, planned, notDeleted(name, cuts));
+  const byLeader = [...groupBy(cuts, ({ partition }) => leaderOf(topic, partition))];
+  const tally = new Tally();
+  const done: Cut[] = [];
+  await tally.each(
+    byLeader,
+    context.signal,
+    async ([leader, own], index) => {
+      progress({ text: text("Deleting records of {0}", name), fraction: index / byLeader.length });
+      const partitions = own.map(({ partition, newStart }) => ({ partitionIndex: partition, offset: newStart }));
+      const fields = { topics: [{ name, partitions }], timeoutMs: context.brokerTimeout };
+      const errors = await context.send(leader, "DeleteRecords", fields, (answer) => readErrors(answer, name));
+      for (const [code, some] of groupBy(own, ({ partition }) => errors.get(partition) ?? NOT_ANSWERED)) {
+        if (code === 0) for (const cut of some) done.push(cut);
+        else tally.fail(partitionFailure(code, name, some));
+      }
+    },
+    (error, [, own]) => failureOf(error, name, own),
+    (rest) =>
+      notDeleted(
+        name,
+        rest.flatMap(([, own]) => own),
+      ),
+  );
+  tally.change(addressIn(context, "topics", name));
+  for (const { partition } of cuts) tally.change(addressIn(context, "topics", name, String(partition)));
+  const summary = text(
+    "Deleted up to {0} records of {1}, in {2} of {3} partitions.",
+    count(recordsIn(done).deleted),
+    name,
+    count(done.length),
+    count(topic.partitions.length),
+  );
+  return tally.outcome(done.length ? [summary] : []);
+}
+
+function readErrors(answer: Fields, name: string): ReadonlyMap<number, number> {
+  const partitions =
+    answer
+      .list("topics")
+      .find((topic) => topic.string("name") === name)
+      ?.list("partitions") ?? [];
+  return new Map(partitions.map((partition) => [partition.number("partitionIndex"), partition.number("errorCode")]));
+}
+
+const POLICY_VIOLATION = 44;
+
+function partitionFailure(errorCode: number, name: string, cuts: readonly Cut[]): Failure {
+  if (MAY_BE_DONE.includes(errorCode)) return failureOf(uncertainResponse(errorCode), name, cuts);
+  const failure = refusal(errorCode, notDeleted(name, cuts));
+  if (errorCode === POLICY_VIOLATION) return onlyCompacted(name, failure.why);
+  return namingAcl(failure, "Delete", topicResource(name));
+}
+
+export const onlyCompacted = (name: string, why?: Text): Failure =>
+  new Failure({
+    code: "invalid",
+    what: text("Kafka does not delete records of {0}: its cleanup.policy does not include “delete”.", name),
+    why,
+    fix: text("Produce tombstones, or set cleanup.policy to “compact,delete” with Change Configuration."),
+  });
+
+function failureOf(error: unknown, name: string, cuts: readonly Cut[]): Failure {
+  if (error instanceof UncertainFailure)
+    return error.about(text("It is not known whether records were deleted in {0}: partition {1}.", name, listOf(cuts)));
+  const failure = notDone(error, notDeleted(name, cuts));
+  if (isFailure(failure)) return failure;
+  throw failure;
+}
+
+const notDeleted = (name: string, cuts: readonly Cut[]): Text =>
+  text("No records were deleted in {0}: partition {1}.", name, listOf(cuts));
+
+const listOf = (cuts: readonly Cut[]): string => cuts.map(({ partition }) => partition).join(", ");
