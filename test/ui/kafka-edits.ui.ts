@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";
-import { ANY_JSON, type FixedRegistry, fixedRegistry } from "../systems/kafka/registry/fixed-registry";
+import { ANY_JSON, avroRecord, type FixedRegistry, fixedRegistry } from "../systems/kafka/registry/fixed-registry";
 import { Tools } from "../systems/kafka/tools";
 import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { eventually } from "../workbench/eventually";
@@ -10,6 +10,7 @@ import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import type { TreeView } from "../workbench/tree-view";
 
 const [ORDERS, NEW, GROUP] = ["edits.ui-orders", "edits.ui-new", "edits.ui-group"];
+const SUBJECT = `${ORDERS}-value`;
 const FRAMED = Buffer.concat([Buffer.of(0, 0, 0, 0, 2), Buffer.from('{"id":1}')]);
 
 // Changes topics, records and offsets from the tree and from the palette. Each change is confirmed with the profile's
@@ -28,7 +29,15 @@ describe("edits of Kafka in the workbench", function () {
     await tools.produce(ORDERS, [{ value: FRAMED }, { value: FRAMED }], 1);
     await admin.connect();
     await admin.setOffsets({ groupId: GROUP, topic: ORDERS, partitions: [{ partition: 1, offset: "2" }] });
-    registry = await fixedRegistry({ 2: ANY_JSON });
+    registry = await fixedRegistry({
+      2: ANY_JSON,
+      "/subjects": [SUBJECT, "price.proto"],
+      [`/subjects/${SUBJECT}/versions`]: [1, 2],
+      [`/subjects/${SUBJECT}/versions/1`]: { version: 1, ...avroRecord("Order", { id: "long" }) },
+      [`/subjects/${SUBJECT}/versions/2`]: { version: 2, ...avroRecord("Order", { id: "long", coupon: "string" }) },
+      "/subjects/price.proto/versions": [1],
+      "/subjects/price.proto/versions/1": { version: 1, schemaType: "PROTOBUF", schema: "message Price {}\n" },
+    });
     const connections = [{ system: "kafka", brokers: kafka.brokers, registry: { url: registry.url } }];
     const profiles = [
       { name: "looks", connections },
@@ -55,7 +64,7 @@ describe("edits of Kafka in the workbench", function () {
     const entries = await view.entries("looks", "Topics", ORDERS);
     assert.ok(entries.includes("Copy Address"), entries.join());
     assert.deepEqual(
-      entries.filter((entry) => /New|Produce|Reset|Delete/.test(entry)),
+      entries.filter((entry) => /New|Produce|Reset|Delete|Change|Add Part/.test(entry)),
       [],
     );
     await view.collapse("looks");
@@ -143,6 +152,64 @@ describe("edits of Kafka in the workbench", function () {
       async () => (await admin.fetchOffsets({ groupId: GROUP, topics: [ORDERS] }))[0]?.partitions,
       (partitions) => partitions?.some(({ partition, offset }) => partition === 1 && offset === "0") ?? false,
     );
+  });
+
+  it("changes the retention, and adds a partition", async () => {
+    await view.menu(["shop", "Topics", ORDERS], "Change Configuration…");
+    await workbench.quickInput.says("retention.bytes");
+    await workbench.screenshot("kafka-edits-settings");
+    await workbench.quickInput.pick("retention.ms");
+    await workbench.quickInput.asks("Change Configuration: retention.ms");
+    await workbench.quickInput.answer("1 d");
+    assert.match(await workbench.dialog("Change Configuration"), /to 1 d \(86400000\)\?[\s\S]*older than 1 d/);
+    await workbench.quickInput.answer("shop");
+    await view.menu(["shop", "Topics", ORDERS], "Add Partitions…");
+    await workbench.quickInput.asks("Add Partitions: Total Partitions");
+    await workbench.quickInput.answer("3");
+    assert.match(await workbench.dialog("Add Partitions"), /from 2 to 3\?[\s\S]*67% of the keys/);
+    await workbench.quickInput.answer("shop");
+    await view.find(["shop", "Topics", ORDERS, "2"]);
+    assert.match(await tools.tool("TopicCommand", ["--describe", "--topic", ORDERS]), /retention\.ms=86400000/);
+  });
+
+  it("deletes the records of a partition and a group, and takes their rows away", async () => {
+    const isGone = (label: string) =>
+      eventually(
+        `${label} to be gone`,
+        () => view.rows(),
+        (rows) => rows.every((row) => row.label !== label),
+      );
+    await view.find(["shop", "Topics", ORDERS, "1", "@2"]);
+    await view.menu(["shop", "Topics", ORDERS, "1"], "Delete Records…");
+    await workbench.quickInput.pick("All records");
+    await workbench.page.locator(".monaco-dialog-box").waitFor();
+    await workbench.screenshot("kafka-edits-delete-records");
+    assert.match(await workbench.dialog("Delete Records"), /up to 3 of 3[\s\S]*read them all: edits\.ui-group/);
+    await workbench.quickInput.answer("shop");
+    await isGone("@2");
+    await view.collapse("shop", "Topics");
+    await view.expand("shop", "Consumer Groups");
+    await view.menu(["shop", "Consumer Groups", GROUP], "Delete…");
+    assert.match(await workbench.editorText("LOG-END-OFFSET"), /edits\.ui-orders\s+1\s+0\s+3\s+3/);
+    await workbench.quickInput.pick("Continue…");
+    assert.match(await workbench.dialog("Delete"), /Committed offsets to delete: 1,/);
+    await workbench.quickInput.answer("shop");
+    await isGone(GROUP);
+    await view.collapse("shop", "Consumer Groups");
+  });
+
+  it("opens a schema, and compares two versions of a topic's subject", async () => {
+    await view.expand("shop", "Schemas", "price.proto");
+    await workbench.openDocument(view, ["shop", "Schemas", "price.proto", "v1"], "v1");
+    await workbench.editorText("Price");
+    const subject = ["shop", "Topics", ORDERS, "Schemas", SUBJECT];
+    await view.expand(...subject);
+    await view.menu([...subject, "v1"], "Select for Compare");
+    await view.menu([...subject, "v2"], "Compare with Selected");
+    const diff = workbench.page.locator(".monaco-diff-editor");
+    await diff.locator(".line-insert").first().waitFor();
+    assert.match((await diff.textContent()) ?? "", /"name":\s"coupon"/);
+    await workbench.screenshot("kafka-schema-diff");
   });
 
   it("deletes a topic, and takes its row away", async () => {

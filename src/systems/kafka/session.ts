@@ -36,7 +36,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const registry = registryOf(values, context);
   const decoder = new RecordDecoder(context.decoder?.(registry));
   const documents = new Documents();
-  const base = { connection, context, caches: new Caches(), decoder };
+  const base = { connection, context, caches: new Caches(), decoder, subjects: registry?.subjects };
   const run = runCalls(cluster, text("Kafka at {0}", brokers.endpoint(values)), base);
   const origin: RecordOrigin = {
     registry,

@@ -7,6 +7,7 @@ import { partOfBytes } from "../../kit/document-part";
 import { RecentCache } from "../../kit/recent-cache";
 import { registryAddress } from "../registry/address";
 import { findEntry } from "../tree/record-nodes";
+import { readVersion } from "../tree/schema-nodes";
 import type { KafkaTarget } from "../tree/target";
 import type { View } from "../tree/view";
 import {
@@ -20,6 +21,7 @@ import {
 import { type JsonObject, writeJson } from "./json";
 import { valueThing } from "./record-decoder";
 import { markDocument, newestRecords, rawParts, recordDocument, schemasOf, wantsRegistry } from "./records";
+import { schemaDocument } from "./schema";
 
 /** The default length of the API's `read`. Callers parse one result as JSON, so extra fields must not truncate it. */
 const MAX_EXTENDED_BYTES = 1024 * 1024;
@@ -40,19 +42,21 @@ interface Content {
 
 interface Written extends Omit<Content, "document" | "extra"> {
   readonly bytes: Uint8Array;
+  /** default: JSON */
+  readonly language?: string;
 }
 
 /** The documents of a session. One that is read in several parts is generated only once. */
 export class Documents {
   private readonly written = new RecentCache<Written>(60_000);
 
-  /** Reads a part of the JSON document for an address. */
+  /** Reads a part of the document for an address. */
   async read(view: View, target: KafkaTarget, part: string | undefined, range: Range): Promise<Preview> {
     const key = JSON.stringify(target, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
     const isFirst = !part && range.offset === 0;
     const known = isFirst ? undefined : this.written.get(key);
     const written = known ?? (await write(view, target));
-    const { bytes, modified, missing, schemas, wantsRegistry, hasBinaryValue } = written;
+    const { bytes, language = "json", modified, missing, schemas, wantsRegistry, hasBinaryValue } = written;
     const preview = partOfBytes(bytes, part, range);
     // Only documents with several parts are cached.
     if (preview.bytes.length < bytes.length) this.written.set(key, written);
@@ -61,7 +65,7 @@ export class Documents {
     return {
       ...preview,
       ...(notice ? { notice } : {}),
-      language: "json",
+      language,
       ...(modified === undefined ? {} : { modified }),
       ...(schemas?.length ? { schemas } : {}),
       ...(hasBinaryValue ? { hasBinaryValue } : {}),
@@ -80,6 +84,7 @@ export async function readValue(view: View, target: KafkaTarget, range: Range): 
 }
 
 async function write(view: View, target: KafkaTarget): Promise<Written> {
+  if (target.is === "subject" || target.is === "version") return schemaDocument(await readVersion(view, target));
   const { document, extra, ...rest } = await contentOf(view, target);
   const serialize = (json: JsonObject) => Buffer.from(`${writeJson(json)}\n`);
   const bytes = serialize(document);

@@ -81,6 +81,8 @@ export const REGISTRY_REQUESTS = [
   "GET /schemas/ids/{id}",
   "GET /schemas/ids/{id}/versions",
   "GET /schemas/guids/{guid}",
+  "GET /subjects",
+  "GET /subjects/{subject}/versions",
   "GET /subjects/{subject}/versions/{version}",
   "GET /apis/registry/v2/ids/globalIds/{id}",
   "GET /apis/registry/v2/ids/globalIds/{id}/references",

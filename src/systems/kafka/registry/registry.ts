@@ -8,6 +8,7 @@ import { HttpClient } from "../../kit/http/client";
 import { RecentCache, SharedTask } from "../../kit/recent-cache";
 import { REGISTRY_REQUESTS, registryAddress, registryServer } from "./address";
 import { type RegistryClient, SchemaReader } from "./schema-reader";
+import { Subjects } from "./subjects";
 
 /** number of cached schemas; they never change */
 const KEPT = 1_000;
@@ -60,11 +61,14 @@ export class Registry implements SchemaRegistry {
   private readonly busy = new RecentCache<Failure>(BUSY_TTL_MS, KEPT);
   private readonly unknownGuids = new RecentCache<number>(FAILURE_KEPT, KEPT);
   private readonly loads = new SharedTask<RegisteredSchema>();
+  readonly subjects: Subjects;
 
   constructor(
     private readonly client: RegistryClient,
     private readonly timeout: () => number,
-  ) {}
+  ) {
+    this.subjects = new Subjects(client);
+  }
 
   schema(id: number | string, signal: AbortSignal, subject?: string): Promise<RegisteredSchema> {
     if (typeof id === "number")

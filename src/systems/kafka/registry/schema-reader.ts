@@ -124,7 +124,7 @@ export class SchemaReader {
   ): Promise<RegisteredSchema> {
     const fields = fieldsOf(response);
     const { schema, id } = fields;
-    const type = TYPES.find((known) => known === (fields.schemaType ?? "AVRO"));
+    const type = schemaTypeOf(fields);
     if (typeof schema !== "string" || !type) throw this.client.unexpected(JSON.stringify(response));
     const followed = new Map<string, RegisteredSchema>();
     const subjects = versionIn(fields);
@@ -185,6 +185,10 @@ export class SchemaReader {
 }
 
 const TYPES = ["AVRO", "PROTOBUF", "JSON"] as const;
+
+/** Undefined for a type that is not supported. */
+export const schemaTypeOf = ({ schemaType }: Fields) => TYPES.find((known) => known === (schemaType ?? "AVRO"));
+
 const JSON_SCHEMA_KEYWORDS = ["$schema", "$id", "$ref", "properties", "oneOf", "anyOf", "allOf"];
 
 function languageOf(schema: string): "AVRO" | "JSON" {

@@ -15,7 +15,7 @@ import { count, type Text, text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
 import { fetchMetadata } from "../client/metadata";
 import { LATEST, listOffsets, partitionText } from "../client/offsets";
-import { type KafkaTarget, requireTarget } from "../tree/target";
+import { isSchemaTarget, type KafkaTarget, requireTarget } from "../tree/target";
 import { addressIn, type RunCall, type View } from "../tree/view";
 import { searchCoverage, totalAmount } from "./coverage";
 import type { Hit } from "./hits";
@@ -41,7 +41,7 @@ export class KafkaSearch implements SearchSource {
   private async step(view: View, address: Address, request: SearchRequest): Promise<SearchStep> {
     const { cluster } = view;
     const target = requireTarget(address);
-    if (target.is === "brokers" || target.is === "broker" || target.is === "groups")
+    if (target.is === "brokers" || target.is === "broker" || target.is === "groups" || isSchemaTarget(target))
       throw new Failure({ code: "unsupported", what: text("Only topics can be searched.") });
     const state =
       request.cursor === undefined ? await planSearch(cluster, target, request) : readCursor(request.cursor);

@@ -17,7 +17,8 @@ import {
   memberPage,
 } from "./cluster-nodes";
 import { entryNode, findEntry, meaningsOf, recordFacts, recordPage } from "./record-nodes";
-import type { KafkaTarget } from "./target";
+import { findSchemaNode, schemaFacts, schemaPage, schemasNode } from "./schema-nodes";
+import { isSchemaTarget, type KafkaTarget } from "./target";
 import {
   configurationNode,
   findPartition,
@@ -31,6 +32,7 @@ import {
 import { addressIn, type View } from "./view";
 
 export async function childrenOf(view: View, target: KafkaTarget, request: PageRequest): Promise<Page> {
+  if (isSchemaTarget(target)) return schemaPage(view, target, request);
   switch (target.is) {
     case "root":
       return fixedPage(await rootNodes(view), request);
@@ -52,6 +54,7 @@ export async function childrenOf(view: View, target: KafkaTarget, request: PageR
 }
 
 export async function findNode(view: View, target: KafkaTarget | undefined): Promise<Node | undefined> {
+  if (target && isSchemaTarget(target)) return findSchemaNode(view, target);
   switch (target?.is) {
     case undefined:
     case "root":
@@ -100,6 +103,7 @@ async function findInTopic(
 }
 
 export async function factsOf(view: View, target: KafkaTarget): Promise<readonly Fact[]> {
+  if (isSchemaTarget(target)) return schemaFacts(view, target);
   switch (target.is) {
     case "root":
       return clusterFacts(view.cluster);
@@ -154,7 +158,7 @@ const LISTS = {
   },
 } as const;
 
-/** The three lists of a cluster, with their sizes. */
+/** The lists of a cluster, with their sizes. */
 async function rootNodes(view: View): Promise<readonly Node[]> {
   const { topics, brokers } = await fetchMetadata(view.cluster, "all");
   const groups = await listGroups(view.cluster).catch(orFailure(view.cluster.signal));
@@ -169,6 +173,7 @@ async function rootNodes(view: View): Promise<readonly Node[]> {
       ...(isPartial ? { tone: "warning" } : {}),
     },
     listNode(view, "brokers", count(brokers.length)),
+    ...(view.subjects ? [schemasNode(view)] : []),
   ];
 }
 

@@ -15,7 +15,20 @@ export type KafkaTarget =
   | { readonly is: "group"; readonly group: string }
   | { readonly is: "member"; readonly group: string; readonly member: string }
   | { readonly is: "brokers" }
-  | { readonly is: "broker"; readonly id: number };
+  | { readonly is: "broker"; readonly id: number }
+  | SchemaTarget;
+
+/** `ofTopic` is set in the rows below a topic. */
+export type SchemaTarget = { readonly ofTopic: string | undefined } & (
+  | { readonly is: "schemas" }
+  | { readonly is: "subject"; readonly subject: string }
+  | { readonly is: "version"; readonly subject: string; readonly version: number }
+);
+
+export const isSchemaTarget = (target: KafkaTarget): target is SchemaTarget => "ofTopic" in target;
+
+/** the segment of the list of subjects, below the connection and below a topic */
+export const SCHEMAS = "schemas";
 
 /** the segment of a topic's configuration, beside the numbers of its partitions */
 export const CONFIGURATION = "configuration";
@@ -26,6 +39,9 @@ export function parseTarget({ path }: Address): KafkaTarget | undefined {
   if (!names.every((name) => name !== undefined) || path.includes("")) return undefined;
   const [kind, first, second, third] = names;
   if (kind === undefined) return { is: "root" };
+  if (kind === SCHEMAS) return schemaTarget(undefined, names.slice(1));
+  if (kind === "topics" && second === SCHEMAS && TOPIC_NAME.test(first ?? ""))
+    return schemaTarget(first, names.slice(3));
   if (names.length === 1)
     return kind === "topics" || kind === "groups" || kind === "brokers" ? { is: kind } : undefined;
   if (first === undefined || names.length > 4) return undefined;
@@ -68,9 +84,22 @@ export function lagTargetOf({ path: [list, name] }: Address): LagTarget {
   return list === "groups" ? { group: known } : list === "topics" ? { topic: known } : {};
 }
 
+function schemaTarget(
+  ofTopic: string | undefined,
+  [subject, segment, extra]: readonly string[],
+): SchemaTarget | undefined {
+  if (subject === undefined) return { is: "schemas", ofTopic };
+  if (segment === undefined) return { is: "subject", ofTopic, subject };
+  const version = segment.startsWith("v") ? wholeNumber(segment.slice(1), 2n ** 31n - 1n) : undefined;
+  if (version === undefined || extra !== undefined) return undefined;
+  return { is: "version", ofTopic, subject, version: Number(version) };
+}
+
+/** Anything else is not a valid topic name, and some brokers fail on a request with one. */
+const TOPIC_NAME = /^[A-Za-z0-9._-]{1,249}$/;
+
 function targetInTopic(topic: string, second: string | undefined, third: string | undefined): KafkaTarget | undefined {
-  // Anything else is not a valid topic name, and some brokers fail on a request with one.
-  if (!/^[A-Za-z0-9._-]{1,249}$/.test(topic)) return undefined;
+  if (!TOPIC_NAME.test(topic)) return undefined;
   if (second === undefined) return { is: "topic", topic };
   if (second === CONFIGURATION) return third === undefined ? { is: "configuration", topic } : undefined;
   const partition = wholeNumber(second, 2n ** 31n - 1n);

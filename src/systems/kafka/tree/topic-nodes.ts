@@ -14,6 +14,7 @@ import {
 } from "../client/metadata";
 import { type Extent, type Extents, fetchExtents, LATEST, listOffsets, mostRecords } from "../client/offsets";
 import { answerFailure } from "../client/protocol/errors";
+import { schemasNode } from "./schema-nodes";
 import { CONFIGURATION } from "./target";
 import { addressIn, type View } from "./view";
 
@@ -131,21 +132,23 @@ export const configurationNode = (view: View, topic: string): Node => ({
   role: text("configuration"),
 });
 
+const AFTER_PARTITIONS = 2 ** 31;
+
 export async function partitionPage(view: View, name: string, request: PageRequest): Promise<Page> {
   const topic = await needTopic(view.cluster, name);
-  const piece = pieceOf(topic.partitions, request, ({ index }) => String(index), compareNumbers);
-  const { extent } = await fetchExtents(view.cluster, [{ ...topic, partitions: piece.items }]);
-  const nodes = piece.items.map((partition) => partitionNode(view, name, partition, extent(name, partition.index)));
+  const others = [configurationNode(view, name), ...(view.subjects ? [schemasNode(view, name)] : [])];
+  // The other rows come last, and count towards the limit.
+  const keyOf = (row: Partition | Node) => String("index" in row ? row.index : AFTER_PARTITIONS + others.indexOf(row));
+  const piece = pieceOf([...topic.partitions, ...others], request, keyOf, compareNumbers);
+  const partitions = piece.items.filter((row) => "index" in row);
+  const { extent } = await fetchExtents(view.cluster, [{ ...topic, partitions }]);
+  const nodes = piece.items.map((row) =>
+    "index" in row ? partitionNode(view, name, row, extent(name, row.index)) : row,
+  );
   // If all partitions are shown, the number of messages is that of the topic, from the same offsets.
-  const whole = piece.items.length === topic.partitions.length;
-  const last = piece.items.at(-1);
-  // The configuration is the last row, and counts towards the limit.
-  const page =
-    last && nodes.length >= request.limit
-      ? pageOf(nodes, { next: String(last.index), left: (piece.left ?? 0) + 1 })
-      : pageOf([...nodes, configurationNode(view, name)]);
+  const whole = partitions.length === topic.partitions.length;
   return {
-    ...page,
+    ...pageOf(nodes, piece),
     ...(whole ? { parent: topicNode(view, topic, extent) } : {}),
   };
 }

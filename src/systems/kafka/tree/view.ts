@@ -11,6 +11,7 @@ import type { ClusterMetadata } from "../client/metadata";
 import { MalformedError } from "../client/protocol/schema";
 import type { Entry } from "../client/records/log";
 import type { RecordDecoder } from "../documents/record-decoder";
+import type { Subjects } from "../registry/subjects";
 
 /** What one call of a session needs. */
 export interface View {
@@ -20,6 +21,8 @@ export interface View {
   readonly context: SessionContext;
   readonly caches: Caches;
   readonly decoder: RecordDecoder;
+  /** absent if the connection has no schema registry */
+  readonly subjects?: Subjects;
 }
 
 /**

@@ -12,17 +12,23 @@ import { freePort } from "../../../../dev/servers/process";
 import { python } from "../../../../dev/servers/python";
 import { type RegistryServer, startRegistry, stopRegistry } from "../../../../dev/servers/registry";
 import { servers } from "../../../../dev/servers/shared";
+import { type Address, child } from "../../../../src/core/address";
 import { SentLog } from "../../../../src/core/contract/sent";
+import type { Session } from "../../../../src/core/contract/system";
 import { Budget } from "../../../../src/decoders/budget";
 import { decodeRegistered, schemaText } from "../../../../src/decoders/schemas/registered";
 import { namedSchema } from "../../../../src/decoders/schemas/wire-format";
 import { parseJson } from "../../../../src/decoders/values/json";
+import { filterOf } from "../../../../src/features/search/filter";
 import { canonical } from "../../../decoders/canonical";
+import { pagedLabels } from "../../../support/pages";
 import { NEVER } from "../../../support/session";
 import { eventually } from "../../../workbench/eventually";
 import { CONFLUENT_KAFKA } from "../librdkafka";
-import { at, detail, document, withSession } from "../opened";
+import { allNodes, at, detail, document, withSession } from "../opened";
+import { searchAll } from "../search/search-all";
 import { Tools } from "../tools";
+import { avroRecord, fixedRegistry } from "./fixed-registry";
 import { withGuids } from "./guids";
 import { openedRegistry } from "./opened";
 
@@ -149,6 +155,66 @@ describe("a real schema registry", () => {
       );
     });
     await tools.cleanUp();
+  });
+
+  it("lists its subjects and versions, also below a topic, and opens each as its schema", async () => {
+    const tools = new Tools(servers().kafka);
+    const topic = await tools.topicFactory("registry")("browsed");
+    const headers = { "content-type": "application/vnd.schemaregistry.v1+json" };
+    for (const types of [{ id: "long" }, { id: "long", note: "string" }] as Record<string, string>[]) {
+      const body = JSON.stringify(avroRecord("Browsed", types));
+      assert.ok((await fetch(`${server.url}/subjects/${topic}-value/versions`, { method: "POST", headers, body })).ok);
+    }
+    const subjects = ((await (await fetch(`${server.url}/subjects`)).json()) as string[]).sort();
+    await withSession({ brokers: tools.server.brokers, "registry.url": server.url }, {}, async (session) => {
+      const read = async (address: Address) => {
+        const { bytes, language } = await session.read(address, { offset: 0, length: 100_000 }, NEVER);
+        return `${language}: ${Buffer.from(bytes)}`;
+      };
+      assert.deepEqual(await pagedLabels(session, at("schemas"), 3), subjects);
+      assert.equal((await allNodes(session, at("schemas"), 3, "BROWSED")).length, 1);
+      assert.deepEqual(await pagedLabels(session, at("topics", topic), 1), ["0", "Configuration", "Schemas"]);
+      assert.deepEqual(await pagedLabels(session, at("topics", topic, "schemas"), 1), [`${topic}-value`]);
+      const subject = at("topics", topic, "schemas", `${topic}-value`);
+      const [second, first] = await allNodes(session, subject, 1, "no version has this name");
+      assert.ok(first && second);
+      assert.deepEqual([second.label, detail(second), first.label, detail(first)], ["v2", "latest", "v1", ""]);
+      assert.deepEqual(await session.find(first.address, NEVER), first);
+      assert.equal(await session.find(child(subject, "v3"), NEVER), undefined);
+      assert.doesNotMatch(await read(first.address), /note/);
+      assert.match(await read(second.address), /^ +.*"name": "note"/m);
+      assert.equal(await read(subject), await read(second.address));
+      const texts = await Promise.all(subjects.map((name) => read(at("schemas", name))));
+      for (const text of texts) assert.match(text, /^(proto: syntax = |json: [{"])/);
+      assert.ok(texts.some((text) => text.startsWith("proto")));
+    });
+    await tools.cleanUp();
+  });
+
+  it("is not asked for rows that are no schemas, and reports lists that are truncated or wrong", async () => {
+    const { brokers } = servers().kafka;
+    const subjects = Array.from({ length: 1_000 }, (_, index) => `a/${index}`);
+    const fixed = await fixedRegistry({ "/subjects": subjects, "/subjects/a%2F0/versions": { not: "a list" } });
+    const sent = new SentLog();
+    const page = (session: Session, ...path: string[]) => session.children(at(...path), { limit: 10 }, NEVER);
+    await withSession({ brokers, "registry.url": fixed.url }, { sent }, async (session) => {
+      assert.equal((await page(session)).nodes.at(-1)?.label, "Schemas");
+      const searching = searchAll(session.search, ["schemas"], { filter: filterOf({}), limit: 1 });
+      await assert.rejects(searching, { code: "unsupported" });
+      assert.ok(sent.after(0).every(({ operation }) => !operation.startsWith("GET")));
+      assert.deepEqual((await page(session, "topics", "any", "schemas")).nodes, []);
+      const { left, coverage } = await page(session, "schemas");
+      assert.deepEqual([left, coverage.gaps.length], [990, 1]);
+      await assert.rejects(page(session, "schemas", "a/0"), { code: "protocol" });
+      await assert.rejects(page(session, "schemas", "a/1"), { message: /no subject a\/1/ });
+    }).finally(() => fixed.close());
+    await withSession({ brokers, "registry.url": new URL(server.url).origin }, {}, async (session) => {
+      for (const path of [["schemas"], ["topics", "any", "schemas"]])
+        await assert.rejects(page(session, ...path), { field: "registry.url", message: /ccompat/ });
+    });
+    await withSession({ brokers }, {}, (session) =>
+      assert.rejects(page(session, "schemas"), { message: /no schema registry/ }),
+    );
   });
 
   it("gives the schema of Apicurio's own number", async () => {

@@ -1,0 +1,79 @@
+import type { RegisteredSchema } from "../../../core/contract/decoding";
+import { Failure, hasCode } from "../../../core/failure";
+import { isRecord } from "../../../core/is-record";
+import { text } from "../../../core/text";
+import { compareNames } from "../../kit/paging";
+import { RecentCache } from "../../kit/recent-cache";
+import { type RegistryClient, schemaTypeOf } from "./schema-reader";
+
+export interface SubjectVersion extends Pick<RegisteredSchema, "type" | "text"> {
+  readonly version: number;
+  readonly id?: number;
+  readonly references: readonly { readonly subject: string; readonly version: string }[];
+}
+
+/**
+ * The subjects of a registry, for browsing. Unlike decoding, it follows no references, so that a schema with a broken
+ * one opens, and caches no versions, whose numbers are reused after a subject is deleted.
+ */
+export class Subjects {
+  /** for paging, so that all pages come from the same list */
+  private readonly lists = new RecentCache<readonly string[]>(60_000);
+
+  constructor(private readonly client: RegistryClient) {}
+
+  /** Sorted names. @param again true: not from the cache */
+  names(signal: AbortSignal, again: boolean): Promise<readonly string[]> {
+    return this.lists.load("", signal, () => this.fetchNames(signal), again);
+  }
+
+  /** The newest first; empty if there is no such subject. */
+  async versions(subject: string, signal: AbortSignal): Promise<readonly number[]> {
+    try {
+      const response = await this.client.json("GET /subjects/{subject}/versions", [subject], signal);
+      if (!Array.isArray(response) || !response.every(Number.isSafeInteger)) throw this.unexpected(response);
+      return [...new Set<number>(response)].sort((one, other) => other - one);
+    } catch (error) {
+      if (hasCode(error, "notFound")) return [];
+      throw error;
+    }
+  }
+
+  async version(subject: string, wanted: number | "latest", signal: AbortSignal): Promise<SubjectVersion> {
+    const params = [subject, String(wanted)];
+    const response = await this.client.json("GET /subjects/{subject}/versions/{version}", params, signal);
+    const fields = isRecord(response) ? response : {};
+    const { schema, version, id, references } = fields;
+    const type = schemaTypeOf(fields);
+    if (typeof schema !== "string" || typeof version !== "number" || !type) throw this.unexpected(response);
+    return {
+      type,
+      text: schema,
+      version,
+      ...(typeof id === "number" && { id }),
+      references: (Array.isArray(references) ? references : [])
+        .filter(isRecord)
+        .map((reference) => ({ subject: String(reference.subject), version: String(reference.version) })),
+    };
+  }
+
+  private async fetchNames(signal: AbortSignal): Promise<readonly string[]> {
+    const response = await this.client.json("GET /subjects", [], signal).catch((error: unknown) => {
+      if (!hasCode(error, "notFound")) throw error;
+      throw new Failure({
+        code: "notFound",
+        what: text("{0} has no list of subjects.", this.client.service.name),
+        fix: text("Check the path in “registry.url”. For Apicurio, it ends with /apis/ccompat/v6 or /apis/ccompat/v7."),
+        field: "registry.url",
+        cause: error,
+      });
+    });
+    if (!Array.isArray(response) || !response.every((name) => typeof name === "string" && name !== ""))
+      throw this.unexpected(response);
+    return [...new Set<string>(response)].sort(compareNames);
+  }
+
+  private unexpected(response: unknown): Failure {
+    return this.client.unexpected(JSON.stringify(response));
+  }
+}

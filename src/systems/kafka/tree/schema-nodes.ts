@@ -1,0 +1,144 @@
+import type { Address } from "../../../core/address";
+import { shown } from "../../../core/bytes";
+import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
+import { coverageOf, gap } from "../../../core/coverage";
+import { Failure, hasCode, orFailure } from "../../../core/failure";
+import { count, text, verbatim } from "../../../core/text";
+import { compareNumbers, filtered, pageOf, pieceOf } from "../../kit/paging";
+import type { Subjects, SubjectVersion } from "../registry/subjects";
+import { SCHEMAS, type SchemaTarget } from "./target";
+import { addressIn, type View } from "./view";
+
+type SubjectTarget = Exclude<SchemaTarget, { is: "schemas" }>;
+
+/** Costs no request, so that a slow registry delays no other row. @param topic absent: the list of all subjects */
+export const schemasNode = (view: View, topic?: string): Node => ({
+  address: addressOf(view, topic),
+  kind: "kafka.schemas",
+  label: "Schemas",
+  title: text("Schemas"),
+  icon: "symbol-structure",
+  ...(topic !== undefined && { tone: "muted" }),
+  expandable: true,
+  readable: false,
+  role: text("list of subjects"),
+});
+
+export async function schemaPage(view: View, target: SchemaTarget, request: PageRequest): Promise<Page> {
+  if (target.is === "version") return pageOf([]);
+  if (target.is === "subject") return versionPage(view, target, request);
+  const { ofTopic } = target;
+  const isFresh = request.cursor === undefined || request.refresh === true;
+  const names =
+    ofTopic === undefined
+      ? await subjectsOf(view).names(view.cluster.signal, isFresh)
+      : await topicSubjects(view, ofTopic);
+  // Like its partitions, the subjects of a topic are not filtered.
+  const wanted = filtered(names, ofTopic === undefined ? request.filter : undefined, (name) => name);
+  const piece = pieceOf(wanted, request, (name) => name);
+  const page = pageOf(
+    piece.items.map((subject) => subjectNode(view, { is: "subject", subject, ofTopic })),
+    piece,
+  );
+  // Registries truncate the list without saying so: Apicurio at 1,000 subjects by default.
+  if (names.length === 0 || names.length % 1_000 !== 0) return page;
+  const why = text("The registry listed exactly {0} subjects, which may be its limit.", count(names.length));
+  return { ...page, coverage: coverageOf(page.nodes.length, gap(why)) };
+}
+
+const subjectNames = (topic: string): readonly string[] => [`${topic}-key`, `${topic}-value`];
+
+/** Asks for both names, since the list of all subjects may be large, truncated or denied. */
+async function topicSubjects(view: View, topic: string): Promise<readonly string[]> {
+  const names = subjectNames(topic);
+  const versions = await Promise.all(names.map((name) => subjectsOf(view).versions(name, view.cluster.signal)));
+  const found = names.filter((_, index) => versions[index]?.length);
+  if (found.length) return found;
+  // A wrong URL also gives 404, which must not look like a topic without schemas.
+  const all = await subjectsOf(view).names(view.cluster.signal, false).catch(orFailure(view.cluster.signal));
+  if (hasCode(all, "notFound")) throw all;
+  return [];
+}
+
+async function versionPage(view: View, target: SubjectTarget, request: PageRequest): Promise<Page> {
+  const versions = await subjectsOf(view).versions(target.subject, view.cluster.signal);
+  if (!versions.length)
+    throw new Failure({
+      code: "notFound",
+      what: text("There is no subject {0}.", target.subject),
+      fix: text("Refresh to see the current state."),
+    });
+  const piece = pieceOf(versions, request, String, (one, other) => compareNumbers(other, one));
+  return pageOf(
+    piece.items.map((version) => versionNode(view, target, version, version === versions[0])),
+    piece,
+  );
+}
+
+export async function findSchemaNode(view: View, target: SchemaTarget): Promise<Node | undefined> {
+  const { ofTopic } = target;
+  if (!view.subjects) return undefined;
+  if (target.is === "schemas") return schemasNode(view, ofTopic);
+  if (ofTopic !== undefined && !subjectNames(ofTopic).includes(target.subject)) return undefined;
+  const versions = await view.subjects.versions(target.subject, view.cluster.signal);
+  if (target.is === "subject") return versions.length ? subjectNode(view, target) : undefined;
+  const { version } = target;
+  return versions.includes(version) ? versionNode(view, target, version, version === versions[0]) : undefined;
+}
+
+const subjectNode = (view: View, { subject, ofTopic }: SubjectTarget): Node => ({
+  address: addressOf(view, ofTopic, subject),
+  kind: "kafka.subject",
+  label: shown(subject),
+  ...(shown(subject) !== subject && { name: subject }),
+  icon: "symbol-structure",
+  expandable: true,
+  readable: true,
+  role: text("subject"),
+});
+
+const versionNode = (view: View, { subject, ofTopic }: SubjectTarget, version: number, isLatest: boolean): Node => ({
+  address: addressOf(view, ofTopic, subject, `v${version}`),
+  kind: "kafka.version",
+  label: `v${version}`,
+  ...(isLatest && { detail: [text("latest")] }),
+  icon: "versions",
+  expandable: false,
+  readable: true,
+  role: text("schema version"),
+});
+
+export async function schemaFacts(view: View, target: SchemaTarget): Promise<readonly Fact[]> {
+  if (target.is === "schemas") {
+    const value = target.ofTopic
+      ? verbatim(subjectNames(target.ofTopic).join(", "))
+      : text("all in the schema registry");
+    return [{ label: text("Subjects"), value }];
+  }
+  const { type, version, id, references } = await readVersion(view, target);
+  const referenced = references.map((reference) => `${reference.subject} v${reference.version}`).join(", ");
+  return [
+    { label: text("Subject"), value: verbatim(target.subject) },
+    { label: target.is === "subject" ? text("Latest version") : text("Version"), value: verbatim(String(version)) },
+    ...(id === undefined ? [] : [{ label: text("Schema ID"), value: verbatim(String(id)) }]),
+    { label: text("Type"), value: verbatim(type) },
+    ...(referenced ? [{ label: text("References"), value: verbatim(referenced) }] : []),
+  ];
+}
+
+/** A subject stands for its latest version. */
+export const readVersion = (view: View, target: SubjectTarget): Promise<SubjectVersion> =>
+  subjectsOf(view).version(target.subject, target.is === "version" ? target.version : "latest", view.cluster.signal);
+
+function subjectsOf({ subjects }: View): Subjects {
+  if (subjects) return subjects;
+  throw new Failure({
+    code: "notFound",
+    what: text("This connection has no schema registry."),
+    fix: text("Add “registry.url” to the connection."),
+    field: "registry.url",
+  });
+}
+
+const addressOf = (view: View, topic: string | undefined, ...names: readonly string[]): Address =>
+  addressIn(view, ...(topic === undefined ? [] : ["topics", topic]), SCHEMAS, ...names);
