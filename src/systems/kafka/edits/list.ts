@@ -40,6 +40,7 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   {
     id: "deleteRecords",
     title: text("Delete Records…"),
+    subject: text("Topic"),
     on: ["kafka.topic", "kafka.partition"],
     group: "remove",
     goTo: "goToTopic",
