@@ -18,6 +18,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   neighbours: () => import("./neighbours"),
   start: () => import("./start"),
   "wide-parquet": () => import("./decode/wide-parquet"),
+  "sort-parquet": () => import("./decode/sort-parquet"),
 };
 
 async function main(args: readonly string[]): Promise<void> {
