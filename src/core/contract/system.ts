@@ -268,6 +268,8 @@ export interface Node {
   readonly copyable?: boolean;
   /** true where its value was decoded with a schema, which its document names */
   readonly hasSchema?: boolean;
+  /** features that this row offers although others of its kind do not; see `Offer.onMarkedRows` */
+  readonly offers?: readonly FeatureId[];
   /** for screen readers, where label and detail do not say what the row is: "directory", "hash" */
   readonly role?: Text;
 }
@@ -334,7 +336,7 @@ export interface Preview {
  * and the exports are derived from it. An open session has the source of the same name: `session.lag`, `session.locks`.
  */
 export interface Offers {
-  readonly lag?: LagRows;
+  readonly lag?: LagOffer | (LagOffer & FeatureRows<LagTarget>);
   readonly locks?: FeatureRows<LockTarget>;
   readonly search?: Offer;
   readonly usage?: UsageOffer;
@@ -346,6 +348,8 @@ export type FeatureId = keyof Offers;
 export interface Offer {
   /** the kinds of rows (`Node.kind`) whose menu opens the panel; the menu of the connection always does */
   readonly menu: readonly string[];
+  /** true: so does the menu of each row that names the feature in `Node.offers` */
+  readonly onMarkedRows?: boolean;
 }
 
 interface UsageOffer extends Offer {
@@ -353,9 +357,11 @@ interface UsageOffer extends Offer {
   readonly keyKind: string;
 }
 
-interface LagRows extends FeatureRows<LagTarget> {
+interface LagOffer extends Offer, Pick<FeatureRows<LagTarget>, "target"> {
   /** true: the rows are queues, of which only the backlog is known; absent: they are consumer groups with offsets */
   readonly areQueues?: boolean;
+  /** true: they are the consumer groups of streams, and a stream is their topic */
+  readonly areStreams?: boolean;
 }
 
 /** The offer of a feature whose items are also rows of the tree. `row` and `list` need not be repeated in `menu`. */

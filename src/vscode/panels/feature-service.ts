@@ -9,7 +9,7 @@ import type { SubscribeOptions, Subscription } from "../../features/subscription
 import { offering, systemOf } from "../../systems/index";
 
 type Source<K extends FeatureId> = NonNullable<Session[K]>;
-type Target<K extends FeatureId> = NonNullable<Offers[K]> extends FeatureRows<infer T> ? T : never;
+type Target<K extends FeatureId> = NonNullable<Offers[K]> extends Pick<FeatureRows<infer T>, "target"> ? T : never;
 
 /** Runs one call on the feature's source. Opens the session if necessary. */
 type RunOnSource<K extends FeatureId> = <T>(

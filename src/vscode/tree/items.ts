@@ -87,9 +87,19 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
 }
 
 /** For the `when` of menus: `node redis.key readable bytes expandable`. */
-const contextOf = ({ kind, readable, hasBytes, expandable, copyable, hasSchema, tabular }: Node): string => {
+const contextOf = ({
+  kind,
+  readable,
+  hasBytes,
+  expandable,
+  copyable,
+  hasSchema,
+  tabular,
+  offers = [],
+}: Node): string => {
   const can = [readable && "readable", hasBytes && "bytes", expandable && "expandable", copyable && "copyable"];
-  return ["node", kind, ...can, hasSchema && "schema", tabular && "tabular"].filter(Boolean).join(" ");
+  const marks = offers.map((feature) => `${feature}:offered`);
+  return ["node", kind, ...can, hasSchema && "schema", tabular && "tabular", ...marks].filter(Boolean).join(" ");
 };
 
 function noteItem(row: NoteRow): TreeItem {
