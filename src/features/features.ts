@@ -110,6 +110,12 @@ export function commandsOf({
   ].flatMap(({ id, ...rest }) => (id === undefined ? [] : { id, ...rest }));
 }
 
+/** The icon in the title of a view has a command for each system, since VS Code does not say which view was clicked. */
+export function viewCommandsOf({ id, show, polling }: Feature, systems: readonly System[]) {
+  const offering = polling ? systems.filter(({ offers }) => offers?.[id]) : [];
+  return offering.map((system) => ({ id: `${system.id}.${show}`, system }));
+}
+
 /** The rows of a system's tree that show the state of a feature, if there are any. */
 export function treeRowsOf({ id }: Feature, { offers }: System): FeatureRows<unknown> | undefined {
   const offer = offers?.[id];
