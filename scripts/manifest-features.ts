@@ -1,6 +1,6 @@
 // The commands and menus of features, on the rows of the systems that offer them.
 import type { System } from "../src/core/contract/system";
-import { commandsOf, type Feature, features, treeRowsOf } from "../src/features/features";
+import { commandsOf, type Feature, features, treeRowsOf, viewCommandsOf } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { type Entry, ID, item, rowPattern, viewId } from "./manifest-entry";
 
@@ -17,8 +17,13 @@ const icons = (onRows: boolean): Readonly<Record<string, string | undefined>> =>
 /** Commands of the palette: id → icon. */
 export const FEATURE_COMMANDS = icons(false);
 
-/** Commands that only make sense on a row. */
-export const FEATURE_ROW_COMMANDS = icons(true);
+/** Commands that only make sense on a row or in the title of a view. */
+export const FEATURE_ROW_COMMANDS = {
+  ...icons(true),
+  ...Object.fromEntries(
+    features.flatMap((feature) => viewCommandsOf(feature, systems).map(({ id }) => [id, feature.icon])),
+  ),
+};
 
 /** A feature's commands stand under the system that offers it, as long as that is only one. */
 export function featureCategory(id: string): string | undefined {
@@ -39,7 +44,7 @@ export const featurePaletteItems = (): Entry[] =>
 export const featureTitleItems = (): Entry[] =>
   features.flatMap((feature) =>
     offering(feature).flatMap((system) => [
-      ...(feature.polling ? [item(feature.show, `view == ${viewId(system)}`, "navigation@0")] : []),
+      ...viewCommandsOf(feature, [system]).map(({ id }) => item(id, `view == ${viewId(system)}`, "navigation@0")),
       ...(feature.watches ? [item(feature.watches.stop, `view == ${viewId(system)}`, "4_show@9")] : []),
     ]),
   );
@@ -63,6 +68,9 @@ export function rowItems(feature: Feature, system: System): Entry[] {
   return [
     ...(row && list ? [item(showRow, on(`node ${rowPattern([row, list])}\\b`), "inline@2")] : []),
     item(showRow, opening, `1_panel@${menuOrder}`),
+    ...(system.offers?.[id]?.onMarkedRows
+      ? ["inline@2", `1_panel@${menuOrder}`].map((group) => item(showRow, on(`node .*\\b${id}:offered\\b`), group))
+      : []),
     ...(inline ? [item(showRow, opening, "inline@1")] : []),
     ...(polling ? [item(showRow, profileConnection, `2_panel@${menuOrder}`)] : []),
     ...marked(watches?.watch, "unwatched", "1_panel@2"),

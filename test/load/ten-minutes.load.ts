@@ -71,7 +71,7 @@ describe(`${MINUTES} minutes with ${ROWS} rows, three connections that refresh, 
         await commands.executeCommand("list.focusDown");
       }
     }
-    await commands.executeCommand("clusterObserver.showLag");
+    await commands.executeCommand("clusterObserver.kafka.showLag");
     await commands.executeCommand("clusterObserver.showLocks");
     await commands.executeCommand("workbench.action.moveEditorToNextGroup");
     await eventually("both panels side by side", () => {

@@ -4,7 +4,7 @@ import { watchesKey } from "../../connections/stored";
 import type { Address } from "../../core/address";
 import type { FeatureId } from "../../core/contract/system";
 import { type Text, verbatim } from "../../core/text";
-import { type Feature, type FeatureWith, treeRowsOf } from "../../features/features";
+import { type Feature, type FeatureWith, treeRowsOf, viewCommandsOf } from "../../features/features";
 import type { Monitor } from "../../features/monitor";
 import { offering, systems } from "../../systems/index";
 import { addressOfTarget, pickConnection, stopWatching, type Target, type WatchWords } from "../commands/command";
@@ -41,13 +41,20 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
   const panels = new Panels(kind, context, () =>
     polling ? settings.interval({ ...feature, polling }) : PROGRESS_INTERVAL_MS,
   );
-  const open = (wanted?: PanelOptions<S>["wanted"]) => async (target?: Target) => {
-    const connections = offering(id, context.services.pool.connections());
+  const open = (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target) => {
+    const connections = offering(id, context.services.pool.connections()).filter(
+      (connection) => system === undefined || connection.system === system,
+    );
     const question = { title: localize(pickTitle), none: localize(noConnection) };
     const address = addressOfTarget(target) ?? (await pickConnection(connections, question));
     if (address) panels.show(address, await wanted?.(address));
   };
   context.addCommands({ [show]: open(), [showRow]: open(options.wanted) });
+  for (const { id: command, system } of viewCommandsOf(feature, systems)) {
+    // The icon gets the selected row, which may be one that does not offer the feature.
+    const usesRow = showRow === show && !system.offers?.[id]?.onMarkedRows;
+    context.addCommands({ [command]: open(usesRow ? options.wanted : undefined, system.id) });
+  }
   context.addRestorer(id, (panel, state) => panels.restore(panel, state));
   context.extension.subscriptions.push(panels);
   return panels;
