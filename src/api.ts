@@ -37,7 +37,8 @@ export interface ClusterObserverApi {
    * How far consumer groups are behind, and what is thought of it, as the Consumer Lag panel sees it: one reading,
    * together with the history that the panel has collected. `uri` is that of a connection to Kafka, or of one of its
    * groups; `groups` are ids, all if absent. Members and the exact times of records are read of the groups that are
-   * named, and of all where they are at most 100. Nothing joins, commits or creates.
+   * named, and of all where they are at most 100. Nothing joins, commits or creates. For Redis, `uri` is that of a
+   * connection or a stream, and an id is `<database>/<stream>/<group>`.
    */
   lag(uri: Uri, options?: LagOptions): Promise<ApiLag>;
 
@@ -197,7 +198,7 @@ export interface ApiLag {
 
 export interface ApiGroupLag {
   readonly group: string;
-  /** `classic`, `consumer`, `share`, `streams` */
+  /** `classic`, `consumer`, `share`, `streams`; `stream` for Redis */
   readonly type: string | null;
   /** as Kafka writes it: `Stable`, `Empty` */
   readonly state: string | null;
@@ -213,7 +214,22 @@ export interface ApiGroupLag {
   /** false: the lag of some partitions is not known, so `lag` is the least that it can be */
   readonly complete: boolean;
   readonly partitions: readonly ApiPartitionLag[];
+  /** only for the group of a Redis stream, whose one partition has no offsets */
+  readonly stream?: ApiStreamGroup;
   readonly problem?: ApiLagProblem;
+}
+
+/** Counts in decimal digits; null: unknown. */
+export interface ApiStreamGroup {
+  readonly undelivered: string | null;
+  /** false: `undelivered` is unknown, or is the server's unverified figure */
+  readonly exact: boolean;
+  readonly pending: string;
+  /** entries that were trimmed or deleted before they were delivered */
+  readonly lost: string | null;
+  readonly lastDeliveredId: string;
+  /** null if they were not read */
+  readonly consumers: readonly { readonly name: string; readonly pending: string; readonly idleMs: number }[] | null;
 }
 
 /** Offsets in decimal digits; null: there is none, or `problem` says why it is not known. */

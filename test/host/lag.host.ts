@@ -116,9 +116,17 @@ describe("consumer lag", () => {
     );
   });
 
+  it("reports the groups of a Redis stream", async () => {
+    const { groups } = await observer.lag(Uri.parse("cluster://local/redis/0/shop:events", true));
+    assert.deepEqual(
+      groups.map(({ group, lag, stream }) => [group, lag, stream?.undelivered, stream?.pending, stream?.lost]),
+      [["0/shop:events/dashboard", "200", "200", "0", "0"]],
+    );
+  });
+
   it("says why there is no answer", async () => {
     await assert.rejects(observer.lag(Uri.parse("cluster://nobody/kafka", true)), /No profile has the ID “nobody”/);
-    await assert.rejects(observer.lag(Uri.parse("cluster://local/redis", true)), /./);
+    await assert.rejects(observer.lag(Uri.parse("cluster://local/hdfs", true)), /does not report consumer lag/);
     const controller = new AbortController();
     controller.abort();
     await assert.rejects(observer.lag(connection, { signal: controller.signal }), /canceled/);
@@ -130,10 +138,10 @@ describe("consumer lag", () => {
       .filter((tab) => tab.input instanceof TabInputWebview && /clusterObserver\.lag$/.test(tab.input.viewType));
 
   it("opens as one panel for a connection, titled by its profile", async () => {
-    await commands.executeCommand("clusterObserver.showLag");
+    await commands.executeCommand("clusterObserver.kafka.showLag");
     await eventually("the panel", () => panels().length === 1);
     assert.equal(panels()[0]?.label, "Consumer Lag: local");
-    await commands.executeCommand("clusterObserver.showLag");
+    await commands.executeCommand("clusterObserver.kafka.showLag");
     await commands.executeCommand("clusterObserver.refreshLag");
     assert.equal(panels().length, 1);
   });

@@ -32,8 +32,14 @@ describe("consumer lag in the workbench", function () {
   const own = (rows: readonly { group: string }[]) =>
     rows.map(({ group }) => group).filter((group) => group.startsWith("lag-ui-"));
 
-  it("opens from the palette, worst first, with verdicts", async () => {
+  async function openFromPalette(): Promise<void> {
     await workbench.runCommand("Cluster Observer: Consumer Lag");
+    await workbench.quickInput.asks("Consumer Lag");
+    await workbench.page.locator(".quick-input-list .monaco-list-row", { hasText: "kafka ·" }).click();
+  }
+
+  it("opens from the palette, worst first, with verdicts", async () => {
+    await openFromPalette();
     await panel.has("lag-ui-audit", "DATA LOSS");
     await panel.has("lag-ui-archive", "STOPPED");
     await panel.has("lag-ui-import", "NO COMMIT");
@@ -161,7 +167,7 @@ describe("consumer lag in the workbench", function () {
 
   it("survives a reload also if nothing was chosen", async () => {
     await workbench.runCommand("View: Close All Editors");
-    await workbench.runCommand("Cluster Observer: Consumer Lag");
+    await openFromPalette();
     await panel.has("lag-ui-archive", "STOPPED");
     await workbench.reload();
     await panel.has("lag-ui-archive", "STOPPED");

@@ -2,7 +2,7 @@ import type { Address } from "../address";
 import type { Text } from "../text";
 
 /**
- * How far the readers of a system are behind its writers: Kafka's consumer groups; queues of other systems later. A
+ * How far the readers of a system are behind its writers: the consumer groups of Kafka and Redis, and queues. A
  * session that has groups or queues offers this as `session.lag`. Everything here looks only: nothing joins, commits or
  * creates.
  */
@@ -29,6 +29,8 @@ export interface LagTarget {
 export interface LagRequest {
   /** only these groups; absent: every group */
   readonly groups?: readonly string[];
+  /** topics to include even if the source has not found them, where it has to scan for them */
+  readonly topics?: readonly string[];
   /** the groups whose members and their assignment are wanted: one request more for each coordinator */
   readonly describe: "all" | ReadonlySet<string>;
 }
@@ -72,6 +74,9 @@ export interface MemberSample {
   readonly host: string;
   /** absent if the group's protocol does not report it */
   readonly assigned?: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+  /** of a stream's consumer: its unacknowledged entries, and the milliseconds since it was last active */
+  readonly pending?: bigint;
+  readonly idle?: number;
 }
 
 /** Offsets count records from the first ever written; each is absent where it is not known or there is none. */
@@ -104,6 +109,23 @@ export interface QueueFigures {
   readonly out?: number;
   /** milliseconds since 1970 at which the oldest waiting message was written */
   readonly oldestAt?: number;
+  /** only for a consumer group of a Redis stream, whose rates come from the history */
+  readonly stream?: StreamFigures;
+}
+
+export interface StreamFigures {
+  /** the two parts of the lag; `undelivered` is absent where it is unknown */
+  readonly undelivered?: bigint;
+  readonly pending: bigint;
+  /** false: `undelivered` is the server's figure, which can be too high after entries were removed */
+  readonly isExact: boolean;
+  /** entries removed before they were delivered. "some": at least one · "unknown": possibly some · absent: none */
+  readonly lost?: bigint | "some" | "unknown";
+  readonly lastDelivered: string;
+  readonly consumers: number;
+  /** entries in the stream, and all that were ever added (Redis 7 and later) */
+  readonly length: bigint;
+  readonly added?: bigint;
 }
 
 /** Why something of a group or partition is not known. Never shown as 0. */

@@ -54,7 +54,7 @@ export function* judgeGroup(
   const summary = new Summary(history.rows);
   let row = 0;
   for (const sample of group.sample.partitions) {
-    const rates = sample.queue ?? (sample.lag === undefined ? {} : ratesOf(history, row, oldest));
+    const rates = partitionRates(sample, history, row, oldest);
     const judged = judgePartition(group, history, row, sample, rates, retentions);
     partitions.push(judged);
     summary.add(judged, row);
@@ -66,6 +66,13 @@ export function* judgeGroup(
   const { total } = summary;
   const lag = { ...(total === undefined ? {} : { total }), complete: summary.complete && partitions.length > 0 };
   return new JudgedGroup(group, history, verdict, partitions, lag, summary.rates(), summary.timeLag);
+}
+
+function partitionRates({ queue, lag }: PartitionSample, history: GroupHistory, row: number, oldest: number): Rates {
+  if (queue && !queue.stream) return queue;
+  const rates = lag === undefined ? {} : ratesOf(history, row, oldest);
+  // Entries that were trimmed would count as consumed.
+  return queue?.stream?.lost === undefined ? rates : { in: rates.in };
 }
 
 /** For the types only: a group without partitions has a verdict of its own. */

@@ -29,10 +29,13 @@ interface LagMonitorParts extends Omit<MonitorParts<LagSnapshot>, "read"> {
 /** milliseconds that the closer look may take: lag and verdicts must not wait long for the times of records */
 const CLOSER_LOOK = 5_000;
 
+const MAX_INCLUDED = 1_000;
+
 /** Watches the groups of one connection. Keep it for as long as the connection lives: it holds the history. */
 export class LagMonitor extends Monitor<LagSnapshot> {
   /** groups that a program has asked for: they count as visible for one read */
   private readonly requested = new Set<readonly string[]>();
+  private readonly topics = new Set<string>();
   private judge: LagJudge;
   /** groups whose members the next read must include, because their verdict depends on them */
   private silent: ReadonlySet<string> = new Set();
@@ -46,6 +49,14 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     this.judge = new LagJudge(this.source.limits);
     this.silent = new Set();
     super.reset();
+  }
+
+  /** Reads the groups of this topic from now on, even if the source's scan does not find it. */
+  include(topic: string): void {
+    this.topics.delete(topic);
+    this.topics.add(topic);
+    const [oldest] = this.topics;
+    if (oldest !== undefined && this.topics.size > MAX_INCLUDED) this.topics.delete(oldest);
   }
 
   /** One read that begins after this call. @param groups are looked at closely */
@@ -64,7 +75,8 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     const { judge } = this;
     const visible = new Set([...this.requested, ...this.readers().map(({ visibleRows }) => visibleRows)].flat());
     const describe = new Set([...visible, ...this.silent]);
-    const sample = await this.source.run(signal, (source, inner) => source.sample({ describe }, inner));
+    const request = { describe, ...(this.topics.size ? { topics: [...this.topics] } : {}) };
+    const sample = await this.source.run(signal, (source, inner) => source.sample(request, inner));
     const wants = await judge.take(sample, visible, signal);
     this.silent = wants.members;
     const positions = wants.positions();

@@ -83,12 +83,19 @@ function observeQueue(history: GroupHistory, cell: number, row: number, sample: 
   const { lag, problem, queue } = sample;
   const { takenAt } = moment;
   const isKnown = lag !== undefined && !problem;
-  history.ends[cell] = Number.NaN;
+  const [stream, earlier] = [queue?.stream, history.known[row]?.queue?.stream];
+  // The stream was deleted and created again.
+  if ((stream?.added ?? 0n) < (earlier?.added ?? 0n)) history.forgetRow(row);
+  history.ends[cell] = Number(stream?.added ?? Number.NaN);
   history.lags[cell] = isKnown ? Number(lag) : Number.NaN;
   if (!isKnown) return;
   const before = history.known[row]?.lag;
   if (before === undefined) history.watchedSince[row] = takenAt;
-  const isRead = (queue?.out ?? 0) > 0 || (before !== undefined && lag < before);
+  // Trimming also lowers the lag of a stream's group.
+  const isRead =
+    stream && earlier
+      ? stream.lastDelivered !== earlier.lastDelivered || stream.pending < earlier.pending
+      : (queue?.out ?? 0) > 0 || (before !== undefined && lag < before);
   if (lag === 0n) history.zeroAt[row] = takenAt;
   if (lag === 0n) history.waitingSince[row] = Number.NaN;
   else if (isRead || Number.isNaN(at(history.waitingSince, row))) history.waitingSince[row] = takenAt;

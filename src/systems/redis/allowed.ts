@@ -18,6 +18,7 @@ const LOOKS = {
   hashes: ["HEXISTS", "HKEYS", "HLEN", "HMGET", "HPTTL", "HSCAN", "HSTRLEN"],
   lists: ["LLEN", "LRANGE"],
   sets: ["SCARD", "SISMEMBER", "SSCAN", "ZCARD", "ZRANGE", "ZSCORE"],
+  streamGroups: ["XINFO CONSUMERS", "XINFO GROUPS", "XINFO STREAM", "XPENDING"],
   others: ["JSON.GET", "XLEN", "XRANGE", "XREVRANGE"],
 };
 export const ALLOWED: ReadonlySet<string> = new Set(Object.values(LOOKS).flat().sort());
@@ -26,7 +27,7 @@ export const ALLOWED: ReadonlySet<string> = new Set(Object.values(LOOKS).flat().
 export const HANDSHAKE: ReadonlySet<string> = new Set(["AUTH"]);
 
 /** Commands with subcommands. */
-const FAMILIES: ReadonlySet<string> = new Set(["CLIENT", "CLUSTER", "MEMORY", "OBJECT", "PUBSUB", "SENTINEL"]);
+const FAMILIES: ReadonlySet<string> = new Set(["CLIENT", "CLUSTER", "MEMORY", "OBJECT", "PUBSUB", "SENTINEL", "XINFO"]);
 
 /** Checks commands that are about to be sent together. Throws a failure "forbidden" if one of them is not allowed. */
 export type Permit = (commands: readonly Command[]) => void;

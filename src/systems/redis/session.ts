@@ -1,3 +1,4 @@
+import { root } from "../../core/address";
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { count, text } from "../../core/text";
@@ -9,6 +10,7 @@ import { clusterServers } from "./client/servers";
 import { readKey } from "./documents/document";
 import { KeyReader } from "./documents/key-reader";
 import { redisEdits } from "./edits/source";
+import { StreamLag } from "./lag/source";
 import { RedisLocks } from "./locks/source";
 import { keySource } from "./search/key-source";
 import { RedisTree } from "./tree/redis-tree";
@@ -17,12 +19,14 @@ import { RedisUsage } from "./usage/source";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const opened = await openDeployment(connection.values, context, opening);
-  const tree = new RedisTree(opened, connection, context);
+  const lag = new StreamLag(opened, root(connection.profile.id, connection.name));
+  const tree = new RedisTree(opened, connection, context, (stream) => lag.knownGroups(stream));
   const locks = new RedisLocks(connection, context, opened.home);
   const decoder = context.decoder?.();
 
   const session = {
     decoder,
+    lag,
     locks,
     edits: redisEdits(tree, decoder),
     usage: new RedisUsage(opened, () => tree.delimiter()),

@@ -4,6 +4,7 @@ import { declareKeys } from "../kit/names/name-address";
 import { EDITS_OF_REDIS } from "./edits/list";
 import { allowed } from "./edits/permit";
 import { connectionSchema } from "./fields";
+import { lagOffer } from "./lag/names";
 import { lockRows } from "./locks/offer";
 import { parseTyped } from "./tree/target";
 
@@ -13,6 +14,7 @@ export const redis: System = {
   ...connectionSchema,
   allowed,
   offers: {
+    lag: lagOffer,
     locks: lockRows,
     search: { menu: ["redis.database", "redis.namespace"] },
     usage: { menu: ["redis.database", "redis.namespace"], keyKind: "redis.key" },

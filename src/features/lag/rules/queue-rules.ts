@@ -11,16 +11,20 @@ const backlog = ({ sample }: Facts): readonly [queue: string, messages: Text] =>
 const watched = ({ group, seen }: Facts): number => group.takenAt - (seen?.watchedSince ?? group.takenAt);
 
 const inputs = ({ sample: { queue }, seen }: Facts) => ({
-  ready: queue?.ready ?? null,
-  unacknowledged: queue?.unacknowledged ?? null,
-  inPerSecond: queue?.in ?? null,
-  outPerSecond: queue?.out ?? null,
+  ...(queue?.stream
+    ? {}
+    : {
+        ready: queue?.ready ?? null,
+        unacknowledged: queue?.unacknowledged ?? null,
+        inPerSecond: queue?.in ?? null,
+        outPerSecond: queue?.out ?? null,
+      }),
   oldestAt: iso(queue?.oldestAt),
   lagChange: seen?.course ? rounded(seen.course.change) : null,
   spanMs: seen?.course?.span ?? null,
 });
 
-const EMPTY: Rule = {
+export const EMPTY: Rule = {
   state: "OK",
   holds: ({ sample }) => sample.lag === 0n,
   rule: () => text("No messages are waiting in the queue."),
@@ -28,7 +32,7 @@ const EMPTY: Rule = {
   text: ({ sample }) => text("{0}: no messages are waiting.", sample.topic),
 };
 
-const NO_CONSUMERS: Rule = {
+export const NO_CONSUMERS: Rule = {
   state: "STOPPED",
   holds: ({ group }) => group.owners === "none",
   rule: () => text("Messages are waiting, and the queue has no consumer."),
@@ -40,7 +44,7 @@ const NO_CONSUMERS: Rule = {
 const tellsReading = ({ group, sample }: Facts): boolean =>
   group.sample.phase !== "unknown" || sample.queue?.out !== undefined;
 
-const STALLED: Rule = {
+export const STALLED: Rule = {
   state: "STALLED",
   holds: (facts) => tellsReading(facts) && waited(facts) >= patience(facts),
   rule: (facts) => text("Messages are waiting, and none has been consumed for {0} or more.", duration(patience(facts))),
@@ -67,7 +71,10 @@ const change = ({ seen }: Facts): number => Math.round(seen?.course?.change ?? 0
 const COUNTED = 5;
 
 /** Messages that the backlog may go up and down by without any meaning: as many as come or go from one count to the next. */
-const step = ({ sample: { queue } }: Facts): number => COUNTED * Math.max(queue?.in ?? 0, queue?.out ?? 0);
+function step({ sample: { queue }, seen }: Facts): number {
+  const rates = queue?.stream ? seen?.course : queue;
+  return COUNTED * Math.max(rates?.in ?? 0, rates?.out ?? 0);
+}
 
 const GROWING: Rule = {
   state: "FALLING_BEHIND",
@@ -107,4 +114,6 @@ const STEADY: Rule = {
   text: (facts) => text("{0}: waiting messages: {1}, about as many as before.", ...backlog(facts)),
 };
 
-export const QUEUE_RULES: readonly Rule[] = [EMPTY, NO_CONSUMERS, STALLED, INCOMPLETE, GROWING, FALLING, STEADY];
+export const TREND_RULES: readonly Rule[] = [INCOMPLETE, GROWING, FALLING, STEADY];
+
+export const QUEUE_RULES: readonly Rule[] = [EMPTY, NO_CONSUMERS, STALLED, ...TREND_RULES];

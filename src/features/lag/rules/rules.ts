@@ -4,6 +4,7 @@ import type { Verdict, VerdictState } from "../snapshot";
 import * as moving from "./moving-rules";
 import { QUEUE_RULES } from "./queue-rules";
 import * as standing from "./standing-rules";
+import { STREAM_RULES, TRIMMED } from "./stream-rules";
 
 /** Rules that need only one sample. */
 
@@ -154,8 +155,13 @@ export const RULES: readonly Rule[] = [
 /** Of a queue without offsets, for which commits and ends say nothing. */
 const RULES_OF_QUEUES: readonly Rule[] = [PROBLEM, ...QUEUE_RULES];
 
-export const ruleFor = (facts: Facts): Rule =>
-  (facts.sample.queue ? RULES_OF_QUEUES : RULES).find((rule) => rule.holds(facts)) ?? moving.NOT_FALLING;
+const RULES_OF_STREAMS: readonly Rule[] = [TRIMMED, PROBLEM, ...STREAM_RULES];
+
+export function ruleFor(facts: Facts): Rule {
+  const { queue } = facts.sample;
+  const rules = queue?.stream ? RULES_OF_STREAMS : queue ? RULES_OF_QUEUES : RULES;
+  return rules.find((rule) => rule.holds(facts)) ?? moving.NOT_FALLING;
+}
 
 /** A group that has read nearly everything gets no warning of a loss. */
 const HEALTHY: ReadonlySet<VerdictState> = new Set(["OK", "TXN_TAIL"]);
@@ -230,6 +236,8 @@ export class PartitionVerdict implements Verdict {
 
 /** What every rule is given. */
 function sampleInputs({ group, sample }: Facts): Inputs {
+  if (sample.queue?.stream)
+    return { group: group.sample.id, stream: sample.topic, takenAt: iso(group.takenAt), lag: offset(sample.lag) };
   return {
     group: group.sample.id,
     topic: sample.topic,

@@ -116,6 +116,7 @@ export function keyNode(database: Address, key: Uint8Array, above: number, look:
     expandable: false,
     readable: !gone,
     hasBytes: look.type === "string",
+    ...(look.type === "stream" ? { offers: ["lag" as const] } : {}),
     ...(gone ? {} : { copyable: true }),
     role: look.type === undefined || gone ? text("key") : verbatim(shown(look.type)),
   };

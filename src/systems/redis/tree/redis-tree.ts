@@ -22,12 +22,16 @@ import type { Opened } from "../client/connect";
 import { isRefusal, refusalText } from "../client/refusals";
 import { bigIn, infoIn, numberIn, textIn } from "../client/replies";
 import { mayBrowse } from "../client/rights";
+import { type StreamKey, streamKey } from "../lag/names";
+import { groupsFact } from "../lag/tooltip";
 import { countKeys, findDatabase, listDatabases, readDatabases, unlessRefused } from "./databases";
 import { KeySummaries, keyNode, longNamesNode, longNamesText, TYPES, whyUnknown } from "./keys";
 import { Scan } from "./scanner";
 import { type KeyTarget, parseTarget, requireTarget, splitTyped } from "./target";
 
 const SCAN_LIMIT = 200_000;
+
+type KnownGroups = (stream: StreamKey) => readonly Buffer[] | undefined;
 
 /** The tree of a connection: databases, and the names of keys below each of them. */
 export class RedisTree {
@@ -39,6 +43,7 @@ export class RedisTree {
     readonly opened: Opened,
     readonly connection: Connection,
     readonly context: SessionContext,
+    private readonly knownGroups: KnownGroups = () => undefined,
   ) {
     this.root = root(connection.profile.id, connection.name);
     this.summaries = new KeySummaries(opened.deployment);
@@ -79,7 +84,7 @@ export class RedisTree {
         return this.names(target.db).describeNamespace(target.prefix, signal);
       case "key":
         if (target.key.length === LONG_NAME) return [{ label: text("Name"), value: longNamesText() }];
-        return describeKey(this.opened, this.summaries, target, signal);
+        return describeKey(this.opened, this.summaries, target, this.knownGroups, signal);
     }
   }
 
@@ -184,6 +189,7 @@ async function describeKey(
   opened: Opened,
   summaries: KeySummaries,
   target: Pick<KeyTarget, "db" | "key">,
+  knownGroups: KnownGroups,
   signal: AbortSignal,
 ): Promise<readonly Fact[]> {
   const { db, key } = target;
@@ -196,12 +202,18 @@ async function describeKey(
     throw new Failure({ code: "notFound", what: text("The key {0} no longer exists.", shown(key)), fix });
   }
   const length = type === undefined ? undefined : await lengthFact(opened, target, type, signal);
+  const stream = streamKey(db, key);
+  // XINFO resets the idle time, which changes nothing while that is 0.
+  const mayRead = opened.noTouch || idle === 0;
+  const groups =
+    type === "stream" && (await groupsFact(opened.deployment, stream, mayRead, knownGroups(stream), signal));
   return [
     ...(ttl === undefined
       ? []
       : [fact(text("Expires"), ttl < 0 ? ttlText(ttl) : text("{0} (in {1})", time(Date.now() + ttl), duration(ttl)))]),
     fact(text("Type"), type === undefined ? text("unknown") : verbatim(shown(type))),
     ...(length ? [length] : []),
+    ...(groups ? [groups] : []),
     ...(memory === undefined ? [] : [fact(text("Memory"), size(memory))]),
     ...(encoding === undefined ? [] : [fact(text("Encoding"), verbatim(shown(encoding)))]),
     fact(text("Key"), verbatim(key.length === 0 ? '""' : shown(key))),

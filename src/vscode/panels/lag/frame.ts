@@ -29,12 +29,24 @@ const QUEUES = {
   noRows: text("There are no queues."),
 } as const;
 
-export function lagFrame(reader: LocaleContext, areQueues = false): FrameParts {
+const STREAMS = {
+  ...QUEUES,
+  name: text("Group"),
+  verdict: text("The status of the group. Open a row for details."),
+  lag: text("Undelivered and pending entries."),
+  timeLag: text("The age of the oldest pending or undelivered entry, based on its ID."),
+  in: text("Entries added per second."),
+  out: text("Entries acknowledged per second."),
+  eta: text("Time until the group catches up at the current rate."),
+  noRows: text("No stream with a consumer group was found."),
+} as const;
+
+export function lagFrame(reader: LocaleContext, areQueues = false, areStreams = false): FrameParts {
   const write = new TableWriter(reader);
-  const words = areQueues ? QUEUES : GROUPS;
+  const words = areStreams ? STREAMS : areQueues ? QUEUES : GROUPS;
   return {
     columns: [
-      write.column("group", words.name, { grow: 4, minWidth: 140 }),
+      write.column("group", words.name, { grow: 4, minWidth: areStreams ? 220 : 140 }),
       write.column("verdict", text("Verdict"), { help: words.verdict, grow: 2, minWidth: 150 }),
       write.figures("lag", text("Lag"), 80, words.lag),
       write.figures("timeLag", text("Time Lag"), 90, words.timeLag),
@@ -42,10 +54,23 @@ export function lagFrame(reader: LocaleContext, areQueues = false): FrameParts {
       write.figures("in", text("In"), 70, words.in),
       write.figures("out", text("Out"), 70, words.out),
       write.figures("eta", text("ETA"), 130, words.eta),
-      write.column("state", text("State"), { help: words.state, grow: 2, minWidth: 90 }),
-      write.column("type", text("Type"), { minWidth: 80 }),
-      write.figures("members", words.members, 70, text("Loaded for visible rows only.")),
-      ...(areQueues ? [] : [write.figures("topics", text("Topics"), 60)]),
+      ...(areStreams
+        ? [
+            write.figures("undelivered", text("Undelivered"), 100),
+            write.figures(
+              "pending",
+              text("Pending"),
+              80,
+              text("Entries that were delivered but not yet acknowledged."),
+            ),
+            write.figures("members", words.members, 90),
+          ]
+        : [
+            write.column("state", text("State"), { help: words.state, grow: 2, minWidth: 90 }),
+            write.column("type", text("Type"), { minWidth: 80 }),
+            write.figures("members", words.members, 70, text("Loaded for visible rows only.")),
+          ]),
+      ...(areQueues || areStreams ? [] : [write.figures("topics", text("Topics"), 60)]),
     ],
     actions: [
       { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },

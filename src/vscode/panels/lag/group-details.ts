@@ -6,8 +6,20 @@ import type { GroupLag, LagSnapshot, PartitionLag, TrendPoint } from "../../../f
 import type { Row, Section, Sentence, Series } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
-import { groupLag, groupName, isQueue, members, outWord, rate, timeLag, timeLagMethod, VERDICT } from "./group-rows";
+import {
+  groupLag,
+  groupName,
+  isQueue,
+  members,
+  outWord,
+  rate,
+  streamOf,
+  timeLag,
+  timeLagMethod,
+  VERDICT,
+} from "./group-rows";
 import { partitionTable } from "./partition-table";
+import { consumerTable, streamFacts } from "./stream-details";
 
 /** Largest number of sentences about single partitions; the table below has all of them. */
 const SENTENCES = 10;
@@ -72,15 +84,17 @@ const inputText = (value: string | number | boolean | null): string =>
 
 function factsSection(group: GroupLag, write: TableWriter): Section {
   const { sample, verdict, rates } = group;
+  const stream = streamOf(sample);
   return write.facts("facts", [
     [text("Lag"), groupLag(group)],
+    ...(stream ? streamFacts(stream) : []),
     [text("Time lag"), timeLag(group.timeLag)],
     [text("Method"), group.timeLag && timeLagMethod(group.timeLag)],
     [text("Written"), rate(rates.in)],
     [outWord(group), rate(rates.out)],
     [text("Unread records are deleted in"), verdict.lossIn === undefined ? undefined : duration(verdict.lossIn)],
     [text("Caught up in"), verdict.eta === undefined ? NONE : duration(verdict.eta)],
-    [text("State"), sample.state ? verbatim(sample.state) : text("unknown")],
+    [text("State"), stream ? undefined : sample.state ? verbatim(sample.state) : text("unknown")],
     [text("Type"), sample.type ? verbatim(sample.type) : text("unknown")],
     [isQueue(group) ? text("Consumers") : text("Members"), members(sample)],
   ]);
@@ -88,6 +102,7 @@ function factsSection(group: GroupLag, write: TableWriter): Section {
 
 function memberSection(group: GroupLag, write: TableWriter): Section {
   const { sample } = group;
+  if (streamOf(sample)) return consumerTable(sample, write);
   const nobody = sample.members || sample.phase === "empty" || sample.phase === "dead";
   if (isQueue(group))
     return write.table(

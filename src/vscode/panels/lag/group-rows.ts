@@ -1,5 +1,5 @@
 import { shown } from "../../../core/bytes";
-import type { GroupSample, PartitionSample, Problem } from "../../../core/contract/lag";
+import type { GroupSample, PartitionSample, Problem, StreamFigures } from "../../../core/contract/lag";
 import { count, duration, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
 import {
   type GroupLag,
@@ -32,7 +32,7 @@ export async function groupTable(
     facets: groupFacets(groups, write),
     takenAt,
     summary: write.say(
-      groups.some(isQueue)
+      groups.some((group) => isQueue(group) && !streamOf(group.sample))
         ? text("Queues: {0}, unhealthy: {1}", ...figures)
         : text("Groups: {0}, unhealthy: {1}", ...figures),
     ),
@@ -45,6 +45,7 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
   const write = new TableWriter(reader);
   const { sample, verdict, rates } = group;
   const { state, problem } = sample;
+  const stream = streamOf(sample);
   const topics = topicsOf(group);
   const names = topics.length > NAMES ? [...topics.slice(0, NAMES), "…"] : topics;
   return {
@@ -76,13 +77,26 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
               title: closely && topics.length ? names.join("\n") : undefined,
             }),
           }),
-      members: write.cell(members(sample), { sort: sample.members?.length }),
+      ...(stream && streamCells(stream, write)),
+      members: write.cell(members(sample), { sort: stream?.consumers ?? sample.members?.length }),
     },
     search: [sample.id, ...(sample.members ?? []).map(({ clientId, host }) => `${clientId} ${host}`)].join("\n"),
-    facets: { verdict: [verdict.state], type: [sample.type ?? ""], ...(isQueue(group) ? {} : { topic: topics }) },
+    facets: {
+      verdict: [verdict.state],
+      type: [sample.type ?? ""],
+      ...(isQueue(group) && !stream ? {} : { topic: topics }),
+    },
     actions,
   };
 }
+
+const streamCells = ({ undelivered, pending }: StreamFigures, write: TableWriter): Record<string, Cell> => ({
+  undelivered: write.figure(undelivered === undefined ? text("unknown") : count(undelivered), undelivered?.toString()),
+  pending: write.figure(count(pending), pending.toString()),
+});
+
+/** Undefined unless it is the group of a Redis stream. */
+export const streamOf = ({ partitions }: GroupSample): StreamFigures | undefined => partitions[0]?.queue?.stream;
 
 /** Shows a name as the tree does: control characters are escaped, and an empty name becomes `""`. */
 export const groupName = (id: string): string => (id === "" ? '""' : shown(id));
@@ -128,8 +142,11 @@ const topicsOf = ({ partitions }: GroupLag): string[] => [
 
 function groupFacets(rows: readonly GroupLag[], write: TableWriter): Facet[] {
   const verdicts = rows.map(({ verdict }) => verdict.state);
+  const states = write.states("verdict", text("Verdict"), VERDICTS, VERDICT, verdicts);
+  if (rows.some(({ sample }) => streamOf(sample)))
+    return [states, write.facet("topic", text("Stream"), { rows, valuesOf: topicsOf })];
   return [
-    write.states("verdict", text("Verdict"), VERDICTS, VERDICT, verdicts),
+    states,
     write.facet("type", text("Type"), {
       rows,
       valuesOf: ({ sample }) => [sample.type ?? ""],
@@ -187,8 +204,10 @@ export function rate(perSecond: number | undefined): Text {
   return text("{0}/s", count(rounded));
 }
 
-export function members({ members: known, phase }: GroupSample): Text {
-  if (known) return count(known.length);
+export function members(sample: GroupSample): Text {
+  const { phase } = sample;
+  const known = sample.members?.length ?? streamOf(sample)?.consumers;
+  if (known !== undefined) return count(known);
   return phase === "empty" || phase === "dead" ? count(0) : NONE;
 }
 

@@ -1,8 +1,10 @@
-import type { ApiGroupLag, ApiLag, ApiPartitionLag } from "../../../api";
+import type { ApiGroupLag, ApiLag, ApiPartitionLag, ApiStreamGroup } from "../../../api";
+import type { MemberSample, StreamFigures } from "../../../core/contract/lag";
 import { english, render } from "../../../core/text";
 import type { GroupLag, LagSnapshot, PartitionLag } from "../../../features/lag/snapshot";
 import { apiMissing, chosenBy } from "../exported-rows";
 import type { ExportedRows, Field } from "../kind";
+import { streamOf } from "./group-rows";
 
 /** A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist. */
 export function apiLag({ takenAt, groups, missing }: LagSnapshot, wanted?: ReadonlySet<string>): ApiLag {
@@ -16,6 +18,7 @@ export function apiLag({ takenAt, groups, missing }: LagSnapshot, wanted?: Reado
 
 function apiGroup({ sample, verdict, lag, partitions }: GroupLag): ApiGroupLag {
   const reader = english();
+  const stream = streamOf(sample);
   return {
     group: sample.id,
     type: sample.type ?? null,
@@ -29,7 +32,24 @@ function apiGroup({ sample, verdict, lag, partitions }: GroupLag): ApiGroupLag {
     lag: lag.total?.toString() ?? null,
     complete: lag.complete,
     partitions: partitions.map(apiPartition),
+    ...(stream ? { stream: apiStream(stream, sample.members) } : {}),
     ...(sample.problem ? { problem: { kind: sample.problem.kind, why: render(sample.problem.why, reader) } } : {}),
+  };
+}
+
+function apiStream(stream: StreamFigures, members: readonly MemberSample[] | undefined): ApiStreamGroup {
+  return {
+    undelivered: stream.undelivered?.toString() ?? null,
+    exact: stream.isExact,
+    pending: stream.pending.toString(),
+    lost: typeof stream.lost === "string" ? null : (stream.lost ?? 0n).toString(),
+    lastDeliveredId: stream.lastDelivered,
+    consumers:
+      members?.map(({ clientId, pending = 0n, idle = 0 }) => ({
+        name: clientId,
+        pending: `${pending}`,
+        idleMs: idle,
+      })) ?? null,
   };
 }
 

@@ -74,6 +74,12 @@ export function activateLag(context: FeatureContext, search: OpenSearch) {
       watching: (name) => text("You will be notified when “{0}” becomes unhealthy or recovers.", name),
     },
   });
+  /** Returns the stream at an address, which is read from now on: the scan for streams may not reach it. */
+  function includeStream(address: Address): string | undefined {
+    const stream = service.offer(address)?.areStreams ? service.target(address).topic : undefined;
+    if (stream !== undefined) service.monitor(address).include(stream);
+    return stream;
+  }
   const panels = addPanel(context, feature, {
     kind: lagPanel(service, watches, context, search),
     noConnection: text("No profile has a connection that reports lag yet."),
@@ -81,6 +87,7 @@ export function activateLag(context: FeatureContext, search: OpenSearch) {
     wanted(address) {
       const { group, topic } = service.target(address);
       if (group === undefined && topic === undefined) return {};
+      if (includeStream(address) !== undefined) service.refresh(address);
       const facets = { verdict: [], type: [], topic: topic === undefined ? [] : [topic] };
       return { filter: "", facets, ...(group === undefined ? {} : { open: group }) };
     },
@@ -91,7 +98,12 @@ export function activateLag(context: FeatureContext, search: OpenSearch) {
     api: async (address: Address, { groups, signal = new AbortController().signal }: LagOptions): Promise<ApiLag> => {
       const { group } = service.target(address);
       const wanted = groups ?? (group === undefined ? undefined : [group]);
-      return apiLag(await readOnce(service.monitor(address), wanted, signal), wanted && new Set(wanted));
+      const stream = includeStream(address);
+      const snapshot = await readOnce(service.monitor(address), wanted, signal);
+      const own = snapshot.groups.filter(
+        ({ sample }) => stream === undefined || sample.partitions[0]?.topic === stream,
+      );
+      return apiLag({ ...snapshot, groups: own }, wanted && new Set(wanted));
     },
   };
 }
@@ -123,17 +135,18 @@ function lagPanel(
     service.run(connection, new AbortController().signal, async (source) => source.groupAddress(group));
 
   const areQueues = (connection: Address) => service.offer(connection)?.areQueues === true;
+  const areStreams = (connection: Address) => service.offer(connection)?.areStreams === true;
 
   const actions = (connection: Address) => (group: string) => [
     "reveal",
-    ...(areQueues(connection) ? [] : ["unread"]),
+    ...(areQueues(connection) || areStreams(connection) ? [] : ["unread"]),
     watches.isWatched(connection, group) ? "unwatch" : "watch",
   ];
   return {
     id: feature.id,
     title: text("Consumer Lag"),
     gone: text("This no longer exists."),
-    frame: (reader, connection) => lagFrame(reader, areQueues(connection)),
+    frame: (reader, connection) => lagFrame(reader, areQueues(connection), areStreams(connection)),
     subscribe: (connection, options) => service.subscribe(connection, options),
     table: (snapshot, { reader, connection }) => groupTable(snapshot, reader, actions(connection)),
     visibleRow: (snapshot, id, { reader, connection }) => {

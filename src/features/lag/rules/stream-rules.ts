@@ -1,0 +1,65 @@
+import { count, duration, text } from "../../../core/text";
+import { type Facts, lagging, nameOf, offset, patience, quiet, type Rule, waited } from "../facts";
+import { EMPTY, NO_CONSUMERS, STALLED, TREND_RULES } from "./queue-rules";
+
+/** Rules for the consumer groups of Redis streams, which are judged like queues. */
+
+const streamOf = ({ sample }: Facts) => sample.queue?.stream;
+
+function inputs(facts: Facts) {
+  const stream = streamOf(facts);
+  return {
+    undelivered: offset(stream?.undelivered),
+    pending: offset(stream?.pending),
+    lastDeliveredId: stream?.lastDelivered ?? null,
+  };
+}
+
+export const TRIMMED: Rule = {
+  state: "DATA_LOSS",
+  holds: (facts) => (streamOf(facts)?.lost ?? "unknown") !== "unknown",
+  rule: () => text("Entries after the group's last delivered ID are no longer in the stream."),
+  inputs: (facts) => ({ ...inputs(facts), lost: streamOf(facts)?.lost?.toString() ?? null }),
+  text: (facts) => {
+    const lost = streamOf(facts)?.lost;
+    return typeof lost === "bigint"
+      ? text("{0}: entries trimmed or deleted before the group read them: {1}.", nameOf(facts), count(lost))
+      : text("{0}: entries were trimmed or deleted before the group read them.", nameOf(facts));
+  },
+};
+
+/** Milliseconds since any consumer was active; 0 if the consumers were not read. */
+function idleFor({ group }: Facts): number {
+  const { members = [] } = group.sample;
+  return members.reduce((min, { idle = 0 }) => Math.min(min, idle), members[0]?.idle ?? 0);
+}
+
+/** Redis keeps a consumer after its process has ended; only its idle time shows that. */
+const IDLE_CONSUMERS: Rule = {
+  state: "STALLED",
+  holds: (facts) => Math.min(idleFor(facts), facts.seen?.timeLag?.ms ?? 0) >= patience(facts),
+  rule: (facts) =>
+    text("Entries have been waiting, and all consumers have been idle, for {0} or more.", duration(patience(facts))),
+  inputs: (facts) => ({ idleMs: idleFor(facts), patienceMs: patience(facts) }),
+  text: (facts) => text("{0}: lag {1}; no consumer was active for {2}.", ...lagging(facts), duration(idleFor(facts))),
+};
+
+const SILENT: Rule = {
+  state: "SILENT",
+  holds: (facts) => waited(facts) > quiet(facts),
+  rule: (facts) =>
+    text("Entries are waiting, and none was delivered or acknowledged for more than {0}.", duration(quiet(facts))),
+  inputs: (facts) => ({ waitedMs: waited(facts), patienceMs: patience(facts) }),
+  text: (facts) =>
+    text("{0}: lag {1}; nothing was delivered or acknowledged for {2}.", ...lagging(facts), duration(waited(facts))),
+  silentFor: waited,
+};
+
+export const STREAM_RULES: readonly Rule[] = [
+  { ...EMPTY, rule: () => text("The group is caught up.") },
+  { ...NO_CONSUMERS, rule: () => text("Entries are waiting, and the group has no consumer.") },
+  IDLE_CONSUMERS,
+  STALLED,
+  SILENT,
+  ...TREND_RULES,
+].map((rule) => ({ ...rule, inputs: (facts) => ({ ...inputs(facts), ...rule.inputs?.(facts) }) }));

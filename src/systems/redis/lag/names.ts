@@ -1,0 +1,27 @@
+import { segment, segmentBytes } from "../../../core/address";
+import type { Offers } from "../../../core/contract/system";
+
+export interface StreamKey {
+  /** `0/shop:events`: the database and the key, as in an address */
+  readonly id: string;
+  readonly db: number;
+  readonly key: Buffer;
+}
+
+export const streamKey = (db: number, key: Buffer): StreamKey => ({ id: `${db}/${segment(key)}`, db, key });
+
+/** `0/shop:events/dashboard`: a group's name is only unique within its stream. */
+export const groupId = (stream: StreamKey, name: Buffer): string => `${stream.id}/${segment(name)}`;
+
+/** The stream in the id of a stream or a group; undefined for an invalid id. */
+export function parseStream(id: string): StreamKey | undefined {
+  const [, db, key] = /^(\d{1,9})\/([^/]+)(?:\/[^/]+)?$/.exec(id) ?? [];
+  return key === undefined ? undefined : streamKey(Number(db), Buffer.from(segmentBytes(key)));
+}
+
+export const lagOffer: Offers["lag"] = {
+  menu: [],
+  onMarkedRows: true,
+  areStreams: true,
+  target: ({ path }) => (path.length === 2 && path[1] !== "" ? { topic: path.join("/") } : {}),
+};

@@ -1,0 +1,226 @@
+import { type Address, child } from "../../../core/address";
+import { shown } from "../../../core/bytes";
+import { chunks } from "../../../core/chunks";
+import type { GroupSample, LagRequest, LagSample, LagSource, MemberSample, Missing } from "../../../core/contract/lag";
+import { type Failure, hasCode, isFailure } from "../../../core/failure";
+import { groupBy } from "../../../core/group-by";
+import { count, text } from "../../../core/text";
+import type { Opened } from "../client/connect";
+import type { KeyCommand } from "../client/deployment";
+import { isCommandRefused, isKeyDenied, refusalText } from "../client/refusals";
+import { arrayIn, wordsOf } from "../client/replies";
+import { lostOf, undeliveredOf } from "./backlog";
+import { type Backlog, EntryCounter, rangeAfter } from "./count";
+import { RESCAN_MS, StreamDiscovery } from "./discovery";
+import { groupId, parseStream, type StreamKey } from "./names";
+import { consumersIn, type EntryId, entryIdIn, formatEntryId, groupsIn, streamIn } from "./xinfo";
+
+/** Streams per pipeline. XINFO STREAM returns two whole entries, so the responses must not pile up. */
+const BATCH = 100;
+
+interface Details {
+  readonly members?: readonly MemberSample[];
+  readonly oldestAt?: number;
+}
+
+/** What one refresh could not read. */
+type Unread = { readonly stream: StreamKey; readonly failure: Failure }[];
+
+/** Each consumer group of a stream is a queue, whose lag is its undelivered and its pending entries. */
+export class StreamLag implements LagSource {
+  private readonly discovery: StreamDiscovery;
+  /** Refused streams are not requested at every refresh, since the server logs each attempt. */
+  private readonly refusals = new Map<string, { readonly failure: Failure; readonly until: number }>();
+  private lastNames = new Map<string, readonly Buffer[]>();
+
+  constructor(
+    private readonly opened: Opened,
+    private readonly root: Address,
+  ) {
+    this.discovery = new StreamDiscovery(opened);
+  }
+
+  async sample({ groups, topics = [], describe }: LagRequest, signal: AbortSignal): Promise<LagSample> {
+    const missing = groups ? [] : [...(await this.discovery.step(signal))];
+    const streams = new Map(groups ? [] : this.discovery.streams);
+    for (const id of [...topics, ...(groups ?? []), ...(describe === "all" ? [] : describe)]) {
+      const stream = parseStream(id);
+      if (stream) streams.set(stream.id, stream);
+    }
+    const takenAt = Date.now();
+    const counter = new EntryCounter(this.opened.deployment);
+    const wanted = groups && new Set(groups);
+    const names = new Map<string, readonly Buffer[]>();
+    const unread: Unread = [];
+    const samples: GroupSample[] = [];
+    for (const [db, own] of groupBy([...streams.values()], (stream) => stream.db)) {
+      const backlogs: Backlog[] = [];
+      for (const batch of chunks(own, BATCH)) {
+        for (const backlog of await this.readGroups(db, batch, names, unread, signal))
+          if (wanted?.has(idOf(backlog)) ?? true) backlogs.push(backlog);
+      }
+      await counter.count(db, backlogs, signal);
+      const described = backlogs.filter((backlog) => describe === "all" || describe.has(idOf(backlog)));
+      const details = new Map<Backlog, Details>();
+      for (const batch of chunks(described, BATCH)) await this.readDetails(db, batch, details, missing, signal);
+      for (const backlog of backlogs) samples.push(sampleOf(backlog, details.get(backlog)));
+    }
+    this.lastNames = names;
+    samples.sort((one, other) => (one.id < other.id ? -1 : 1));
+    return { takenAt, groups: samples, missing: [...missing, ...unreadStreams(unread)] };
+  }
+
+  /** The names of a stream's groups at the last refresh, if it read the stream. */
+  knownGroups(stream: StreamKey): readonly Buffer[] | undefined {
+    return this.lastNames.get(stream.id);
+  }
+
+  /** The times of entries are part of the sample. */
+  recordTimes: LagSource["recordTimes"] = async () => [];
+  retention: LagSource["retention"] = async () => new Map();
+
+  groupAddress(group: string): Address {
+    const stream = parseStream(group);
+    return stream ? child(this.root, `${stream.db}`, stream.key) : this.root;
+  }
+
+  private async readGroups(
+    db: number,
+    streams: readonly StreamKey[],
+    names: Map<string, readonly Buffer[]>,
+    unread: Unread,
+    signal: AbortSignal,
+  ): Promise<readonly Backlog[]> {
+    const now = performance.now();
+    const asked = streams.filter((stream) => {
+      const refusal = this.refusals.get(stream.id);
+      if (!refusal || refusal.until <= now) return true;
+      unread.push({ stream, failure: refusal.failure });
+      return false;
+    });
+    const commands = asked.flatMap(({ key }): KeyCommand[] => [
+      { key, command: ["XINFO", "STREAM", key] },
+      { key, command: ["XINFO", "GROUPS", key] },
+    ]);
+    const outcomes = await this.opened.deployment.batch(db, commands, signal).catch((error: unknown) => {
+      // A huge entry, or a database that a caller named and the server lacks, must not hide the other streams.
+      if (isFailure(error) && (error.code === "tooLarge" || error.code === "notFound"))
+        return commands.map(() => error);
+      throw error;
+    });
+    return asked.flatMap((stream, index) => {
+      const [about = null, listed = null] = [outcomes[2 * index], outcomes[2 * index + 1]];
+      if (isFailure(about)) return this.skip(stream, about, unread);
+      if (isFailure(listed)) return this.skip(stream, listed, unread);
+      const [info, groups] = [streamIn(about), groupsIn(listed)];
+      names.set(
+        stream.id,
+        groups.map(({ name }) => name),
+      );
+      return groups.map((group) => ({ stream, info, group, undelivered: undeliveredOf(info, group) }));
+    });
+  }
+
+  private skip(stream: StreamKey, failure: Failure, unread: Unread): [] {
+    if (isGone(failure)) {
+      this.discovery.streams.delete(stream.id);
+      return [];
+    }
+    if (isKeyDenied(failure) || isCommandRefused(failure) || failure.code === "tooLarge")
+      this.refusals.set(stream.id, { failure, until: performance.now() + RESCAN_MS });
+    unread.push({ stream, failure });
+    return [];
+  }
+
+  /** Reads the consumers, and the oldest entry that is pending or undelivered. */
+  private async readDetails(
+    db: number,
+    backlogs: readonly Backlog[],
+    details: Map<Backlog, Details>,
+    missing: Missing[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const questions = backlogs.map((backlog) => {
+      const { stream, group } = backlog;
+      const consumers: KeyCommand = { key: stream.key, command: ["XINFO", "CONSUMERS", stream.key, group.name] };
+      return [consumers, ...oldestEntry(backlog)];
+    });
+    const outcomes = await this.opened.deployment.batch(db, questions.flat(), signal);
+    let at = 0;
+    for (const [index, backlog] of backlogs.entries()) {
+      const [consumers = null, entries] = outcomes.slice(at, at + (questions[index]?.length ?? 0));
+      at += questions[index]?.length ?? 0;
+      if (isFailure(consumers) && !isGone(consumers) && !missing.some(({ what }) => what === CONSUMERS))
+        missing.push({ what: CONSUMERS, why: refusalText("XINFO CONSUMERS", consumers) });
+      const [oldest] = entries === undefined || isFailure(entries) ? [] : arrayIn(entries);
+      details.set(backlog, {
+        members: isFailure(consumers) ? undefined : consumersIn(consumers),
+        oldestAt: oldest === undefined ? undefined : timeOf(entryIdIn(arrayIn(oldest)[0])),
+      });
+    }
+  }
+}
+
+const CONSUMERS = text("The consumers");
+
+const idOf = ({ stream, group }: Backlog): string => groupId(stream, group.name);
+
+const isGone = (failure: Failure): boolean =>
+  hasCode(failure, "notFound") || /no such key|^NOGROUP/i.test(wordsOf(failure));
+
+/** Both commands return a list whose first item begins with the id. */
+function oldestEntry(backlog: Backlog): readonly KeyCommand[] {
+  const { stream, group, undelivered } = backlog;
+  if (group.pending) return [{ key: stream.key, command: ["XPENDING", stream.key, group.name, "-", "+", "1"] }];
+  return undelivered.entries === 0n ? [] : [rangeAfter(backlog, group.lastDelivered, 1)];
+}
+
+const YEAR_2001 = 1e12;
+const DAY_MS = 86_400_000;
+
+/** Producers may choose ids that are no times, such as a counter. */
+function timeOf(id: EntryId): number | undefined {
+  const milliseconds = Number(id >> 64n);
+  return milliseconds >= YEAR_2001 && milliseconds <= Date.now() + DAY_MS ? milliseconds : undefined;
+}
+
+function sampleOf(backlog: Backlog, { members, oldestAt }: Details = {}): GroupSample {
+  const { stream, info, group, undelivered, why = "" } = backlog;
+  const { entries, isExact } = undelivered;
+  const figures = {
+    length: info.length,
+    added: info.added,
+    lastDelivered: formatEntryId(group.lastDelivered),
+    undelivered: entries,
+    isExact,
+    pending: group.pending,
+    consumers: group.consumers,
+    lost: lostOf(info, group),
+  };
+  const place = { topic: stream.id, partition: 0, queue: { oldestAt, stream: figures } };
+  return {
+    id: idOf(backlog),
+    type: "stream",
+    phase: group.consumers ? "stable" : "empty",
+    ...(members ? { members } : {}),
+    partitions: [
+      entries === undefined
+        ? {
+            ...place,
+            problem: { kind: "failed", why: text("Redis does not report the undelivered entries, and {0}.", why) },
+          }
+        : { ...place, lag: entries + group.pending },
+    ],
+  };
+}
+
+function unreadStreams(unread: Unread): readonly Missing[] {
+  return [...groupBy(unread, ({ failure }) => failure.code).values()].flatMap(([first, ...others]) => {
+    if (!first) return [];
+    const name = shown(first.stream.id);
+    const what = others.length
+      ? text("The stream {0} and {1} more", name, count(others.length))
+      : text("The stream {0}", name);
+    return [{ what, why: refusalText("XINFO", first.failure) }];
+  });
+}

@@ -1,0 +1,97 @@
+// Parses the responses of XINFO. Fields that Redis 7 added are undefined on older servers.
+
+import { segment } from "../../../core/address";
+import { shown } from "../../../core/bytes";
+import type { MemberSample } from "../../../core/contract/lag";
+import { arrayIn, bigIn, bytesIn, numberIn, type Reply, textIn, unexpected } from "../client/replies";
+
+/** An entry id as one number, so that ids can be compared: the milliseconds, then 64 bits of sequence. */
+export type EntryId = bigint;
+
+export function entryIdIn(reply: Reply | undefined): EntryId {
+  const [, milliseconds, sequence] = /^(\d{1,20})-(\d{1,20})$/.exec(textIn(reply)) ?? [];
+  if (milliseconds === undefined || sequence === undefined) throw unexpected("an entry id");
+  return (BigInt(milliseconds) << 64n) + BigInt(sequence);
+}
+
+export const formatEntryId = (id: EntryId): string => `${id >> 64n}-${BigInt.asUintN(64, id)}`;
+
+export interface StreamInfo {
+  readonly length: bigint;
+  /** all entries that were ever added */
+  readonly added?: bigint;
+  /** undefined if the stream is empty */
+  readonly first?: EntryId;
+  readonly lastGenerated: EntryId;
+  /** the highest id that XDEL removed; trimming does not change it */
+  readonly maxDeleted?: EntryId;
+  /** the size of the first or the last entry, whichever is larger */
+  readonly entryBytes: number;
+}
+
+export interface GroupInfo {
+  readonly name: Buffer;
+  readonly consumers: number;
+  readonly pending: bigint;
+  readonly lastDelivered: EntryId;
+  readonly read?: bigint;
+  readonly lag?: bigint;
+}
+
+export function streamIn(reply: Reply): StreamInfo {
+  const field = fieldsIn(reply);
+  const [first, last] = [field("first-entry"), field("last-entry")];
+  return {
+    length: bigIn(field("length")),
+    added: optional(field("entries-added"), bigIn),
+    first: optional(first, (entry) => entryIdIn(arrayIn(entry)[0])),
+    lastGenerated: entryIdIn(field("last-generated-id")),
+    maxDeleted: optional(field("max-deleted-entry-id"), entryIdIn),
+    entryBytes: Math.max(sizeOf(first), sizeOf(last)),
+  };
+}
+
+export const groupsIn = (reply: Reply): readonly GroupInfo[] =>
+  arrayIn(reply).map((group) => {
+    const field = fieldsIn(group);
+    return {
+      // A copy, since a view would keep the whole response in memory.
+      name: Buffer.from(bytesIn(field("name"))),
+      consumers: numberIn(field("consumers")),
+      pending: bigIn(field("pending")),
+      lastDelivered: entryIdIn(field("last-delivered-id")),
+      read: optional(field("entries-read"), bigIn),
+      lag: optional(field("lag"), bigIn),
+    };
+  });
+
+export const consumersIn = (reply: Reply): readonly MemberSample[] =>
+  arrayIn(reply).map((consumer) => {
+    const field = fieldsIn(consumer);
+    const name = bytesIn(field("name"));
+    const [pending, idle] = [bigIn(field("pending")), numberIn(field("idle"))];
+    return { id: segment(name), clientId: shown(name), host: "", pending, idle };
+  });
+
+export function sizeOf(reply: Reply | undefined): number {
+  if (typeof reply === "string" || Buffer.isBuffer(reply)) return reply.length;
+  return reply?.reduce<number>((sum, item) => sum + sizeOf(item), 0) ?? 0;
+}
+
+const optional = <T>(reply: Reply | undefined, read: (reply: Reply) => T): T | undefined =>
+  reply === undefined || reply === null ? undefined : read(reply);
+
+/** Looks up fields without decoding their names, which takes longer than the server needs to respond. */
+function fieldsIn(reply: Reply): (name: string) => Reply | undefined {
+  const items = arrayIn(reply);
+  return (name) => {
+    for (let at = 0; at < items.length; at += 2) if (isNamed(bytesIn(items[at]), name)) return items[at + 1];
+    return undefined;
+  };
+}
+
+function isNamed(bytes: Buffer, name: string): boolean {
+  if (bytes.length !== name.length) return false;
+  for (let at = 0; at < name.length; at++) if (bytes[at] !== name.charCodeAt(at)) return false;
+  return true;
+}

@@ -1,0 +1,44 @@
+import type { GroupSample, StreamFigures } from "../../../core/contract/lag";
+import { count, duration, type Text, text, verbatim } from "../../../core/text";
+import type { Section } from "../../../webview/panel/protocol";
+import type { TableWriter } from "../table-writer";
+
+/** The parts of the lag of a stream's group, and its position. */
+export function streamFacts(stream: StreamFigures): readonly (readonly [Text, Text | undefined])[] {
+  const { pending, lost, lastDelivered, length } = stream;
+  return [
+    [text("Undelivered"), undeliveredText(stream)],
+    [text("Pending"), count(pending)],
+    [text("Removed before delivery"), typeof lost === "bigint" ? count(lost) : lost && LOST[lost]],
+    [text("Last delivered ID"), verbatim(lastDelivered)],
+    [text("Entries"), count(length)],
+  ];
+}
+
+const LOST = { some: text("≥ {0}", count(1)), unknown: text("unknown") };
+
+function undeliveredText({ undelivered, isExact }: StreamFigures): Text {
+  if (undelivered === undefined) return text("unknown");
+  return isExact ? count(undelivered) : text("{0} (reported by Redis, not verified)", count(undelivered));
+}
+
+export function consumerTable({ members, phase }: GroupSample, write: TableWriter): Section {
+  return write.table(
+    "members",
+    text("Consumers"),
+    [
+      write.column("client", text("Consumer"), { grow: 2, minWidth: 120 }),
+      write.figures("pending", text("Pending"), 80, text("Entries that were delivered but not yet acknowledged.")),
+      write.figures("idle", text("Idle for"), 110),
+    ],
+    (members ?? []).map(({ id, clientId, pending = 0n, idle = 0 }) => ({
+      id,
+      cells: {
+        client: clientId,
+        pending: write.figure(count(pending), pending.toString()),
+        idle: write.figure(duration(idle), idle),
+      },
+    })),
+    members || phase === "empty" ? text("The group has no consumers.") : text("The consumers are unknown."),
+  );
+}
