@@ -12,6 +12,7 @@ export type Command = readonly [name: string, ...args: (string | Buffer)[]];
 const LOOKS = {
   ourConnection: ["ASKING", "CLIENT NO-TOUCH", "CLIENT SETNAME", "HELLO", "PING", "SELECT"],
   server: ["CLIENT LIST", "DBSIZE", "INFO", "PUBSUB NUMSUB", "PUBSUB SHARDNUMSUB", "ROLE", "TIME"],
+  slowLog: ["SLOWLOG GET", "SLOWLOG LEN"],
   cluster: ["CLUSTER NODES", "CLUSTER SLOTS", "SENTINEL GET-MASTER-ADDR-BY-NAME"],
   keys: ["MEMORY USAGE", "OBJECT ENCODING", "OBJECT FREQ", "OBJECT IDLETIME", "PTTL", "SCAN", "TYPE"],
   strings: ["GETRANGE", "MGET", "STRLEN"],
@@ -27,7 +28,16 @@ export const ALLOWED: ReadonlySet<string> = new Set(Object.values(LOOKS).flat().
 export const HANDSHAKE: ReadonlySet<string> = new Set(["AUTH"]);
 
 /** Commands with subcommands. */
-const FAMILIES: ReadonlySet<string> = new Set(["CLIENT", "CLUSTER", "MEMORY", "OBJECT", "PUBSUB", "SENTINEL", "XINFO"]);
+const FAMILIES: ReadonlySet<string> = new Set([
+  "CLIENT",
+  "CLUSTER",
+  "MEMORY",
+  "OBJECT",
+  "PUBSUB",
+  "SENTINEL",
+  "SLOWLOG",
+  "XINFO",
+]);
 
 /** Checks commands that are about to be sent together. Throws a failure "forbidden" if one of them is not allowed. */
 export type Permit = (commands: readonly Command[]) => void;

@@ -2,7 +2,9 @@ import { root } from "../../core/address";
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { count, text } from "../../core/text";
+import { readPiece } from "../kit/document-part";
 import { keyValue } from "../kit/names/name-address";
+import { pageOf } from "../kit/paging";
 import { WalkSearch } from "../kit/search/walk-search";
 import { openDeployment } from "./client/connect";
 import { tryCommands } from "./client/rights";
@@ -12,6 +14,8 @@ import { KeyReader } from "./documents/key-reader";
 import { redisEdits } from "./edits/source";
 import { StreamLag } from "./lag/source";
 import { RedisLocks } from "./locks/source";
+import { describeReport, readReport } from "./reports/document";
+import { reportAt, reportNode, withReports } from "./reports/rows";
 import { keySource } from "./search/key-source";
 import { RedisTree } from "./tree/redis-tree";
 import { requireTarget } from "./tree/target";
@@ -19,7 +23,8 @@ import { RedisUsage } from "./usage/source";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const opened = await openDeployment(connection.values, context, opening);
-  const lag = new StreamLag(opened, root(connection.profile.id, connection.name));
+  const top = root(connection.profile.id, connection.name);
+  const lag = new StreamLag(opened, top);
   const tree = new RedisTree(opened, connection, context, (stream) => lag.knownGroups(stream));
   const locks = new RedisLocks(connection, context, opened.home);
   const decoder = context.decoder?.();
@@ -70,5 +75,27 @@ export async function openSession(connection: Connection, context: SessionContex
         ? undefined
         : text("Searched key names only. Searching {0} values resets their idle time on this server.", count(values)),
   });
-  return { ...session, search };
+  // The search has the session without the reports, since they are not data.
+  return {
+    ...session,
+    search,
+    async children(parent, request, signal) {
+      if (reportAt(parent)) return pageOf([]);
+      const rows = () => session.children(parent, request, signal);
+      return parent.path.length ? rows() : withReports(top, request, rows);
+    },
+    async find(address, signal) {
+      const report = reportAt(address);
+      return report ? reportNode(top, report) : session.find(address, signal);
+    },
+    async describe(address, signal) {
+      const report = reportAt(address);
+      return report ? describeReport(report.id) : session.describe(address, signal);
+    },
+    read(address, range, signal) {
+      const report = reportAt(address);
+      if (!report) return session.read(address, range, signal);
+      return readPiece(address.part, range, () => readReport(opened, report.id, signal));
+    },
+  } satisfies Session;
 }

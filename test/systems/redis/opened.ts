@@ -51,8 +51,9 @@ export async function allRows(
   return nodes;
 }
 
-/** The rows of a level as `label: detail`. */
-export const rowsOf = (nodes: readonly Node[]): string[] => nodes.map((node) => `${node.label}: ${details(node)}`);
+/** The databases, namespaces and keys of a level as `label: detail`. */
+export const rowsOf = (nodes: readonly Node[]): string[] =>
+  nodes.filter(({ kind }) => kind !== "redis.report").map((node) => `${node.label}: ${details(node)}`);
 
 export const details = (node: Node | undefined): string => renderAll(node?.detail, english()) ?? "";
 

@@ -44,6 +44,17 @@ export class ClusterDeployment implements Deployment {
     return [...new Set((await this.ranges(signal)).map((range) => range.node))];
   }
 
+  /** Includes masters without slots. CLUSTER SLOTS leaves out replicas that are down, so it is only the fallback. */
+  async replicas(signal: AbortSignal): Promise<readonly ServerNode[]> {
+    const masters = await this.nodes(signal);
+    const asked = masters.find(({ away }) => !away) ?? this.seed;
+    const ask = (subcommand: string) => asked.callAmong(masters.length, 0, ["CLUSTER", subcommand], signal);
+    const endpoints = await withFallback(ask("NODES").then(endpointsInNodes), async () =>
+      arrayIn(await ask("SLOTS")).flatMap((range) => arrayIn(range).slice(3)),
+    );
+    return [...new Set(endpoints.map((endpoint) => this.nodeAt(endpoint)))].filter((node) => !masters.includes(node));
+  }
+
   async batch(db: number, commands: readonly KeyCommand[], signal: AbortSignal): Promise<readonly Outcome[]> {
     const outcomes: Outcome[] = new Array(commands.length).fill(null);
     const slots = await this.ranges(signal);
@@ -163,11 +174,15 @@ export class ClusterDeployment implements Deployment {
 
   private range(reply: Reply): SlotRange {
     const [first, last, master] = arrayIn(reply);
-    const [host, port] = arrayIn(master);
+    return { first: numberIn(first), last: numberIn(last), node: this.nodeAt(master) };
+  }
+
+  private nodeAt(endpoint: Reply | undefined): ServerNode {
+    const [host, port] = arrayIn(endpoint);
     const name = host === null ? "" : textIn(host);
     // A node that does not know its own address has the one that we used.
     const server = { host: name === "" || name === "?" ? this.origin.host : name, port: numberIn(port) };
-    return { first: numberIn(first), last: numberIn(last), node: this.node(server) };
+    return this.node(server);
   }
 
   private node(server: HostPort): ServerNode {
@@ -192,6 +207,17 @@ function slotsInNodes(reply: Reply): Reply {
         const [, first, last] = /^(\d+)(?:-(\d+))?$/.exec(range) ?? [];
         return first === undefined ? [] : [[first, last ?? first, [host, port]]];
       });
+    });
+}
+
+/** The host and port of each node without slots in the response of CLUSTER NODES. */
+function endpointsInNodes(reply: Reply): readonly Reply[] {
+  return textIn(reply)
+    .split("\n")
+    .flatMap((line) => {
+      const fields = line.trim().split(" ");
+      const [, host = "", port] = /^([^@]*):([1-9]\d*)/.exec(fields[1] ?? "") ?? [];
+      return port === undefined || fields.length > 8 ? [] : [[host, port]];
     });
 }
 

@@ -165,6 +165,8 @@ export interface Deployment {
   readonly mode: "standalone" | "sentinel" | "cluster";
   /** all servers that have keys */
   nodes(signal: AbortSignal): Promise<readonly ServerNode[]>;
+  /** the other nodes of a cluster */
+  replicas?(signal: AbortSignal): Promise<readonly ServerNode[]>;
   /** Sends commands to the servers that have the keys. Returns an outcome for each, in the same order. */
   batch(db: number, commands: readonly KeyCommand[], signal: AbortSignal): Promise<readonly Outcome[]>;
   /** Describes which server has which slots; undefined while slots are moving. */

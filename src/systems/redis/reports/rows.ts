@@ -1,0 +1,50 @@
+// The rows below a connection that are about its servers. They are no keys, so the tree of keys does not know them.
+import { type Address, child } from "../../../core/address";
+import type { Node, Page, PageRequest } from "../../../core/contract/system";
+import { coverageOf } from "../../../core/coverage";
+import { type Text, text } from "../../../core/text";
+
+export type ReportId = "info" | "clients" | "slowlog";
+
+interface ReportRow {
+  readonly id: ReportId;
+  readonly label: string;
+  readonly title: Text;
+  readonly icon: string;
+}
+
+const ROWS: readonly ReportRow[] = [
+  { id: "info", label: "Info", title: text("Info"), icon: "info" },
+  { id: "clients", label: "Clients", title: text("Clients"), icon: "plug" },
+  { id: "slowlog", label: "Slow Log", title: text("Slow Log"), icon: "watch" },
+];
+
+export const reportAt = ({ path }: Address): ReportRow | undefined =>
+  path.length === 1 ? ROWS.find(({ id }) => id === path[0]) : undefined;
+
+export const reportNode = (root: Address, { id, ...look }: ReportRow): Node => ({
+  address: child(root, id),
+  kind: "redis.report",
+  ...look,
+  expandable: false,
+  readable: true,
+});
+
+/** One page of a connection's rows: its databases, then the reports. The cursor of a page of reports is its first id. */
+export async function withReports(
+  root: Address,
+  { cursor, limit }: PageRequest,
+  databases: () => Promise<Page>,
+): Promise<Page> {
+  const first = ROWS.findIndex(({ id }) => id === cursor);
+  const page: Page = first < 0 ? await databases() : { nodes: [], coverage: coverageOf(0) };
+  if (page.next !== undefined) return { ...page, left: (page.left ?? 0) + ROWS.length };
+  const rest = ROWS.slice(Math.max(0, first));
+  const added = rest.splice(0, Math.max(1, limit) - page.nodes.length);
+  const nodes = [...page.nodes, ...added.map((row) => reportNode(root, row))];
+  return {
+    nodes,
+    ...(rest[0] ? { next: rest[0].id, left: rest.length } : {}),
+    coverage: { ...page.coverage, read: nodes.length },
+  };
+}
