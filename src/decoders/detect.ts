@@ -197,6 +197,8 @@ const isLong = (looksLike: Sign["looksLike"]) => (bytes: Uint8Array) => bytes.le
 const SIGNS: readonly Sign[] = [
   { format: "php", looksLike: looksLikePhp },
   { format: "java", looksLike: begins(0xac, 0xed, 0x00, 0x05) },
+  // "HYLL"
+  { format: "hyperloglog", looksLike: begins(0x48, 0x59, 0x4c, 0x4c) },
   { format: "pickle", looksLike: isPickle },
   {
     format: "bson",
