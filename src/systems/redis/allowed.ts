@@ -20,6 +20,7 @@ const LOOKS = {
   lists: ["LLEN", "LRANGE"],
   sets: ["SCARD", "SISMEMBER", "SSCAN", "ZCARD", "ZRANGE", "ZSCORE"],
   streamGroups: ["XINFO CONSUMERS", "XINFO GROUPS", "XINFO STREAM", "XPENDING"],
+  vectorSets: ["VCARD", "VDIM", "VRANDMEMBER"],
   others: ["JSON.GET", "XLEN", "XRANGE", "XREVRANGE"],
 };
 export const ALLOWED: ReadonlySet<string> = new Set(Object.values(LOOKS).flat().sort());

@@ -8,6 +8,7 @@ import { arrayIn, bytesIn, numberIn, textIn } from "../client/replies";
 import { TYPES } from "../tree/keys";
 import { readHash, readList, readSet, readSortedSet } from "./collections";
 import type { KeyReader } from "./key-reader";
+import { readModuleType } from "./module-types";
 import { readStream } from "./stream";
 
 /** Largest JSON document in bytes, since it cannot be read in parts. */
@@ -68,7 +69,7 @@ function pieceOf(reader: KeyReader, type: string, part: string, namesOnly: boole
     case "ReJSON-RL":
       return readJson(reader);
     default:
-      return Promise.resolve(unknownType(type));
+      return readModuleType(reader, type);
   }
 }
 
@@ -83,15 +84,6 @@ async function readJson(reader: KeyReader): Promise<Piece> {
     });
   }
   return { json: bytesIn(await reader.ask("JSON.GET", "INDENT", "  ", "NEWLINE", "\n", "SPACE", " ")).toString() };
-}
-
-function unknownType(type: string): Piece {
-  const name = shown(type);
-  return {
-    json: `{ "type": ${JSON.stringify(name)} }`,
-    omitted: text("Values of the module type {0} cannot be read.", name),
-    notice: text("{0} is a module type: read it with redis-cli and the module's own commands", name),
-  };
 }
 
 /** Largest number of bytes per read. */

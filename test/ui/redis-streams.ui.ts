@@ -1,0 +1,77 @@
+// @needs own:redis
+
+import assert from "node:assert/strict";
+import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
+import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import type { TreeView } from "../workbench/tree-view";
+import { LagPanel } from "./lag-panel";
+
+describe("Redis streams and reports in the workbench", function () {
+  this.timeout(200_000);
+  let server: OwnServer;
+  let workbench: OpenedWorkbench;
+  let view: TreeView;
+  let panel: LagPanel;
+
+  before(async () => {
+    server = await ownServer(["--slowlog-log-slower-than", "0"]);
+    const client = writer(server);
+    const writes = client.pipeline().pfadd("visitors", "ada", "bob", "eve");
+    for (const key of ["jobs", "capped"]) {
+      for (let n = 0; n < 200; n++) writes.xadd(key, `${Date.now() - 3_600_000}-${n}`, "n", n);
+      writes.xgroup("CREATE", key, "mailers", "0");
+      writes.xreadgroup("GROUP", "mailers", "worker-1", "COUNT", 40, "STREAMS", key, ">");
+    }
+    await writes.xtrim("capped", "MAXLEN", 0).xgroup("CREATE", "jobs", "audit", "0").exec();
+    client.disconnect();
+    // The second connection also offers lag. It is never opened.
+    const connections = [
+      { system: "redis", url: server.url },
+      { system: "kafka", brokers: [`127.0.0.1:${server.port}`] },
+    ];
+    const settings = {
+      "clusterObserver.profiles": [{ name: "mine", connections }],
+      "workbench.hover.delay": 600_000,
+    };
+    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    panel = new LagPanel(workbench);
+    view = await workbench.view("Redis", { alone: true });
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    await server?.stop();
+  });
+
+  it("opens Consumer Lag from the view's title without a question", async () => {
+    await view.press("Consumer Lag");
+    await panel.has("0/capped/mailers", "DATA LOSS");
+    await panel.has("0/jobs/audit", "STOPPED");
+    await panel.open("0/jobs/mailers");
+    await panel.details.getByText("worker-1").waitFor({ state: "attached" });
+    assert.match((await panel.details.textContent()) ?? "", /Undelivered\s*160\s*Pending\s*40/);
+    await workbench.screenshot("streams-light");
+  });
+
+  it("offers it on streams only, and shows their groups", async () => {
+    await view.expand("mine", "db0");
+    assert.ok(!(await view.entries("mine", "db0", "visitors")).includes("Consumer Lag"));
+    await view.menu(["mine", "db0", "capped"], "Consumer Lag");
+    await panel.shows("one stream", (rows) => rows.map(({ group }) => group).join() === "0/capped/mailers");
+    await workbench.runCommand("Preferences: Toggle between Light/Dark Themes");
+    await panel.open("0/capped/mailers");
+    await workbench.screenshot("streams-dark");
+  });
+
+  it("opens the slow log, and a HyperLogLog as its estimate", async () => {
+    await workbench.openDocument(view, ["mine", "Slow Log"], "slowlog");
+    await workbench.editorText("microseconds");
+    await workbench.screenshot("slow-log-dark");
+    await (await view.row("mine", "db0", "visitors")).click();
+    await workbench.editorText('"estimatedCount": 3');
+    await workbench.screenshot("hyperloglog-dark");
+  });
+});
