@@ -9,6 +9,12 @@ import { median, tenths, thousandths, timed } from "./figures";
 const MAX_RATIO = 2;
 const WARM_UP = 10;
 
+/** Collects first, so that no side pays for the garbage of another. */
+function timedAlone<T>(call: () => Promise<T>) {
+  globalThis.gc?.({ type: "minor" });
+  return timed(call);
+}
+
 export async function run({ smoke }: { readonly smoke: boolean }): Promise<object> {
   const [groups, rounds] = smoke ? [20, 3] : [1_000, 41];
   const server = await ownServer([], "bench-streams");
@@ -36,17 +42,25 @@ export async function run({ smoke }: { readonly smoke: boolean }): Promise<objec
 
     return await withSession({ url: server.url }, {}, async ({ lag }) => {
       const monitor = new LagMonitor({ run: (signal, call) => call(lag ?? assert.fail(), signal) });
-      const [ours, theirs]: [number[], number[]] = [[], []];
+      const [ours, reads, theirs]: [number[], number[], number[]] = [[], [], []];
       for (let round = 0; round < WARM_UP + rounds; round++) {
-        const { ms, result } = await timed(() => monitor.once(NEVER));
+        const { ms, result } = await timedAlone(() => monitor.once(NEVER));
         assert.equal(result.groups.filter((group) => group.lag.total === 20n).length, groups);
         ours.push(ms);
-        theirs.push((await timed(bare)).ms);
+        theirs.push((await timedAlone(bare)).ms);
+        reads.push((await timedAlone(async () => lag?.sample({ describe: new Set() }, NEVER))).ms);
       }
       monitor.dispose();
       const [refreshMs, pipelineMs] = [median(ours.slice(WARM_UP)), median(theirs.slice(WARM_UP))];
       const ratio = thousandths(refreshMs / pipelineMs);
-      return { groups, refreshMs: tenths(refreshMs), pipelineMs: tenths(pipelineMs), ratio, maxRatio: MAX_RATIO };
+      return {
+        groups,
+        refreshMs: tenths(refreshMs),
+        withoutVerdictsMs: tenths(median(reads.slice(WARM_UP))),
+        pipelineMs: tenths(pipelineMs),
+        ratio,
+        maxRatio: MAX_RATIO,
+      };
     });
   } finally {
     client.disconnect();

@@ -30,7 +30,8 @@ export function bytesIn(reply: Reply | undefined): Buffer {
   throw unexpected("a string");
 }
 
-export const textIn = (reply: Reply | undefined): string => bytesIn(reply).toString();
+export const textIn = (reply: Reply | undefined): string =>
+  typeof reply === "string" ? reply : bytesIn(reply).toString();
 
 export function arrayIn(reply: Reply | undefined): readonly Reply[] {
   if (Array.isArray(reply)) return reply;

@@ -16,6 +16,8 @@ const MAX_COUNTED = 10_000;
 const PAGE = 1_000;
 
 export interface Backlog {
+  /** the id of the group */
+  readonly id: string;
   readonly stream: StreamKey;
   readonly info: StreamInfo;
   readonly group: GroupInfo;

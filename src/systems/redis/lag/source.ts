@@ -17,6 +17,8 @@ import { consumersIn, type EntryId, entryIdIn, formatEntryId, groupsIn, streamIn
 
 /** Streams per pipeline. XINFO STREAM returns two whole entries, so the responses must not pile up. */
 const BATCH = 100;
+/** Pipelines under way at once, so that the server works while responses are parsed. */
+const LANES = 2;
 
 interface Details {
   readonly members?: readonly MemberSample[];
@@ -55,14 +57,14 @@ export class StreamLag implements LagSource {
     const samples: GroupSample[] = [];
     for (const [db, own] of groupBy([...streams.values()], (stream) => stream.db)) {
       const backlogs: Backlog[] = [];
-      for (const batch of chunks(own, BATCH)) {
+      await inBatches(own, async (batch) => {
         for (const backlog of await this.readGroups(db, batch, names, unread, signal))
-          if (wanted?.has(idOf(backlog)) ?? true) backlogs.push(backlog);
-      }
+          if (wanted?.has(backlog.id) ?? true) backlogs.push(backlog);
+      });
       await counter.count(db, backlogs, signal);
-      const described = backlogs.filter((backlog) => describe === "all" || describe.has(idOf(backlog)));
+      const described = backlogs.filter((backlog) => describe === "all" || describe.has(backlog.id));
       const details = new Map<Backlog, Details>();
-      for (const batch of chunks(described, BATCH)) await this.readDetails(db, batch, details, missing, signal);
+      await inBatches(described, (batch) => this.readDetails(db, batch, details, missing, signal));
       for (const backlog of backlogs) samples.push(sampleOf(backlog, details.get(backlog)));
     }
     this.lastNames = names;
@@ -117,7 +119,13 @@ export class StreamLag implements LagSource {
         stream.id,
         groups.map(({ name }) => name),
       );
-      return groups.map((group) => ({ stream, info, group, undelivered: undeliveredOf(info, group) }));
+      return groups.map((group) => ({
+        id: groupId(stream, group.name),
+        stream,
+        info,
+        group,
+        undelivered: undeliveredOf(info, group),
+      }));
     });
   }
 
@@ -163,7 +171,13 @@ export class StreamLag implements LagSource {
 
 const CONSUMERS = text("The consumers");
 
-const idOf = ({ stream, group }: Backlog): string => groupId(stream, group.name);
+async function inBatches<T>(items: readonly T[], read: (batch: readonly T[]) => Promise<void>): Promise<void> {
+  const batches = chunks(items, BATCH).values();
+  const lanes = Array.from({ length: LANES }, async () => {
+    for (const batch of batches) await read(batch);
+  });
+  await Promise.all(lanes);
+}
 
 const isGone = (failure: Failure): boolean =>
   hasCode(failure, "notFound") || /no such key|^NOGROUP/i.test(wordsOf(failure));
@@ -197,19 +211,21 @@ function sampleOf(backlog: Backlog, { members, oldestAt }: Details = {}): GroupS
     consumers: group.consumers,
     lost: lostOf(info, group),
   };
-  const place = { topic: stream.id, partition: 0, queue: { oldestAt, stream: figures } };
+  const [topic, queue] = [stream.id, { oldestAt, stream: figures }];
   return {
-    id: idOf(backlog),
+    id: backlog.id,
     type: "stream",
     phase: group.consumers ? "stable" : "empty",
     ...(members ? { members } : {}),
     partitions: [
       entries === undefined
         ? {
-            ...place,
+            topic,
+            partition: 0,
+            queue,
             problem: { kind: "failed", why: text("Redis does not report the undelivered entries, and {0}.", why) },
           }
-        : { ...place, lag: entries + group.pending },
+        : { topic, partition: 0, queue, lag: entries + group.pending },
     ],
   };
 }

@@ -9,9 +9,10 @@ import { arrayIn, bigIn, bytesIn, numberIn, type Reply, textIn, unexpected } fro
 export type EntryId = bigint;
 
 export function entryIdIn(reply: Reply | undefined): EntryId {
-  const [, milliseconds, sequence] = /^(\d{1,20})-(\d{1,20})$/.exec(textIn(reply)) ?? [];
-  if (milliseconds === undefined || sequence === undefined) throw unexpected("an entry id");
-  return (BigInt(milliseconds) << 64n) + BigInt(sequence);
+  const id = textIn(reply);
+  if (!/^\d{1,20}-\d{1,20}$/.test(id)) throw unexpected("an entry id");
+  const dash = id.indexOf("-");
+  return (BigInt(id.slice(0, dash)) << 64n) + BigInt(id.slice(dash + 1));
 }
 
 export const formatEntryId = (id: EntryId): string => `${id >> 64n}-${BigInt.asUintN(64, id)}`;
@@ -39,37 +40,34 @@ export interface GroupInfo {
 }
 
 export function streamIn(reply: Reply): StreamInfo {
-  const field = fieldsIn(reply);
-  const [first, last] = [field("first-entry"), field("last-entry")];
+  const [first, last] = [field(reply, "first-entry"), field(reply, "last-entry")];
   return {
-    length: bigIn(field("length")),
-    added: optional(field("entries-added"), bigIn),
+    length: bigIn(field(reply, "length")),
+    added: optional(field(reply, "entries-added"), bigIn),
     first: optional(first, (entry) => entryIdIn(arrayIn(entry)[0])),
-    lastGenerated: entryIdIn(field("last-generated-id")),
-    maxDeleted: optional(field("max-deleted-entry-id"), entryIdIn),
+    lastGenerated: entryIdIn(field(reply, "last-generated-id")),
+    maxDeleted: optional(field(reply, "max-deleted-entry-id"), entryIdIn),
     entryBytes: Math.max(sizeOf(first), sizeOf(last)),
   };
 }
 
 export const groupsIn = (reply: Reply): readonly GroupInfo[] =>
   arrayIn(reply).map((group) => {
-    const field = fieldsIn(group);
     return {
       // A copy, since a view would keep the whole response in memory.
-      name: Buffer.from(bytesIn(field("name"))),
-      consumers: numberIn(field("consumers")),
-      pending: bigIn(field("pending")),
-      lastDelivered: entryIdIn(field("last-delivered-id")),
-      read: optional(field("entries-read"), bigIn),
-      lag: optional(field("lag"), bigIn),
+      name: Buffer.from(bytesIn(field(group, "name"))),
+      consumers: numberIn(field(group, "consumers")),
+      pending: bigIn(field(group, "pending")),
+      lastDelivered: entryIdIn(field(group, "last-delivered-id")),
+      read: optional(field(group, "entries-read"), bigIn),
+      lag: optional(field(group, "lag"), bigIn),
     };
   });
 
 export const consumersIn = (reply: Reply): readonly MemberSample[] =>
   arrayIn(reply).map((consumer) => {
-    const field = fieldsIn(consumer);
-    const name = bytesIn(field("name"));
-    const [pending, idle] = [bigIn(field("pending")), numberIn(field("idle"))];
+    const name = bytesIn(field(consumer, "name"));
+    const [pending, idle] = [bigIn(field(consumer, "pending")), numberIn(field(consumer, "idle"))];
     return { id: segment(name), clientId: shown(name), host: "", pending, idle };
   });
 
@@ -81,13 +79,11 @@ export function sizeOf(reply: Reply | undefined): number {
 const optional = <T>(reply: Reply | undefined, read: (reply: Reply) => T): T | undefined =>
   reply === undefined || reply === null ? undefined : read(reply);
 
-/** Looks up fields without decoding their names, which takes longer than the server needs to respond. */
-function fieldsIn(reply: Reply): (name: string) => Reply | undefined {
+/** Looks up a field without decoding the names, which is slow for thousands of groups. */
+function field(reply: Reply, name: string): Reply | undefined {
   const items = arrayIn(reply);
-  return (name) => {
-    for (let at = 0; at < items.length; at += 2) if (isNamed(bytesIn(items[at]), name)) return items[at + 1];
-    return undefined;
-  };
+  for (let at = 0; at < items.length; at += 2) if (isNamed(bytesIn(items[at]), name)) return items[at + 1];
+  return undefined;
 }
 
 function isNamed(bytes: Buffer, name: string): boolean {
