@@ -140,7 +140,7 @@ describe("consumer lag", () => {
   it("opens as one panel for a connection, titled by its profile", async () => {
     await commands.executeCommand("clusterObserver.kafka.showLag");
     await eventually("the panel", () => panels().length === 1);
-    assert.equal(panels()[0]?.label, "Consumer Lag: local");
+    assert.equal(panels()[0]?.label, "Consumer Lag: local › Kafka");
     await commands.executeCommand("clusterObserver.kafka.showLag");
     await commands.executeCommand("clusterObserver.refreshLag");
     assert.equal(panels().length, 1);

@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { child } from "../../../src/core/address";
 import { askEverything } from "../../support/contract";
 import { Outcomes } from "../../support/outcomes";
 import { NEVER } from "../../support/session";
@@ -85,7 +86,9 @@ describe("what listens where a Redis should", () => {
             await record(opening);
             const session = await opening.catch(() => undefined);
             if (!session) return;
-            await askEverything(session, [ROOT, database(0), keyAt(0, "k")], record);
+            const reports = ["info", "clients", "slowlog"].map((id) => child(ROOT, id));
+            await askEverything(session, [ROOT, database(0), keyAt(0, "k"), ...reports], record);
+            await record(session.lag?.sample({ groups: ["0/k/g"], describe: "all" }, NEVER));
             const entries = [{ key: Buffer.from("k"), as: "any" as const }];
             const channels = [Buffer.from("c")];
             await record(

@@ -89,7 +89,7 @@ function factsSection(group: GroupLag, write: TableWriter): Section {
     [text("Lag"), groupLag(group)],
     ...(stream ? streamFacts(stream) : []),
     [text("Time lag"), timeLag(group.timeLag)],
-    [text("Method"), group.timeLag && timeLagMethod(group.timeLag)],
+    [text("Method"), group.timeLag && timeLagMethod(group.timeLag, sample)],
     [text("Written"), rate(rates.in)],
     [outWord(group), rate(rates.out)],
     [text("Unread records are deleted in"), verdict.lossIn === undefined ? undefined : duration(verdict.lossIn)],
@@ -176,7 +176,8 @@ function lagChart(group: GroupLag, write: TableWriter): Section | undefined {
   if (times.length < 2) return undefined;
   const byTopic = groupBy(group.partitions, (partition) => partition.sample.topic);
   const lines = byTopic.size > 1 ? topicLines(byTopic, times) : partitionLines(group.partitions, times);
-  const all: Series = { label: write.say(text("all partitions")), values: valuesAt(times, group.trend) };
+  const label = isQueue(group) ? text("Lag") : text("all partitions");
+  const all: Series = { label: write.say(label), values: valuesAt(times, group.trend) };
   if ([all, ...lines].every(({ values }) => values.every((value) => value === null))) return undefined;
   return {
     kind: "chart",

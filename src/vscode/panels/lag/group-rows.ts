@@ -4,6 +4,7 @@ import { count, duration, type LocaleContext, type Text, text, verbatim } from "
 import {
   type GroupLag,
   type LagSnapshot,
+  type PartitionLag,
   type TimeLag,
   VERDICTS,
   type Verdict,
@@ -102,8 +103,8 @@ export const streamOf = ({ partitions }: GroupSample): StreamFigures | undefined
 export const groupName = (id: string): string => (id === "" ? '""' : shown(id));
 
 /** Also used for partitions. */
-export const timeLagCell = ({ timeLag: lag }: Pick<GroupLag, "timeLag">, write: TableWriter): Cell =>
-  write.figure(timeLag(lag), lag && Math.round(lag.ms), lag && timeLagMethod(lag));
+export const timeLagCell = ({ timeLag: lag, sample }: GroupLag | PartitionLag, write: TableWriter): Cell =>
+  write.figure(timeLag(lag), lag && Math.round(lag.ms), lag && timeLagMethod(lag, sample));
 
 function trendCell({ trend }: GroupLag, write: TableWriter, closely: boolean): Cell {
   const points = trend.slice(-SPARK);
@@ -191,7 +192,9 @@ export function timeLag(lag: TimeLag | undefined): Text {
   return lag.method === "record" ? duration(lag.ms) : text("≈ {0}", duration(lag.ms));
 }
 
-export function timeLagMethod({ method }: TimeLag): Text {
+export function timeLagMethod({ method }: TimeLag, sample?: GroupSample | PartitionSample): Text {
+  if (method === "record" && sample && "partitions" in sample && streamOf(sample))
+    return text("The age of the oldest pending or undelivered entry, based on its ID.");
   return method === "record"
     ? text("Exact: the timestamp of the next record to read.")
     : text("Interpolated: from when this offset was the end of the log.");

@@ -75,7 +75,7 @@ for (const [name, program] of Object.entries(PROGRAMS)) {
       await client.xadd("s", `${Date.now() - 7_200_000}-0`, "n", 1);
       await client.xadd("s", `${Date.now() - 3_600_000}-0`, "n", 2);
       const hours = async () => Math.round(((await read()).partitions[0]?.timeLag?.ms ?? 0) / 3_600_000);
-      const [[, [[id]]]] = (await deliver(1)) as [[string, [[string]]]];
+      const id = (await deliver(1))?.[0]?.[1][0]?.[0] ?? assert.fail();
       assert.equal(await hours(), 2);
       await client.xack("s", "g", id);
       assert.equal(await hours(), 1);
