@@ -1,4 +1,4 @@
-// npm run bench -- redis|hdfs|kafka|lag|locks|decode|search|tunnel|neighbours|start [--smoke]: prints one JSON object; compares with the peers in the same run.
+// npm run bench -- NAME [--smoke]: prints one JSON object; compares with the peers in the same run.
 import { install, run } from "./install.mjs";
 import { runNode } from "./setup/node.mjs";
 import { activateFetched } from "./setup/provide.mjs";
