@@ -61,7 +61,7 @@ export class TableWriter {
 
   /** @param sort absent if the value is unknown: then it is muted and sorted last */
   figure(said: Text, sort: string | number | undefined, title?: Text | string): TextCell {
-    return this.cell(said, { ...(sort === undefined ? { tone: "muted" } : { sort }), title });
+    return this.cell(said, { ...(sort === undefined ? { tone: "muted", sort: "" } : { sort }), title });
   }
 
   state({ word, tone }: StateWord, more: CellParts = {}): TextCell {

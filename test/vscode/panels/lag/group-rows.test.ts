@@ -3,6 +3,7 @@ import { english, text, verbatim } from "../../../../src/core/text";
 import { type GroupLag, VERDICTS, type VerdictState } from "../../../../src/features/lag/snapshot";
 import { lagFrame } from "../../../../src/vscode/panels/lag/frame";
 import { groupRow, groupTable, noticeOf } from "../../../../src/vscode/panels/lag/group-rows";
+import { sortKey } from "../../../../src/webview/panel/lines";
 import type { Cell } from "../../../../src/webview/panel/protocol";
 import { group, partition, snapshot, TAKEN_AT, verdict } from "./snapshot";
 
@@ -33,7 +34,7 @@ describe("a group as a row of the lag panel", () => {
     assert.equal(lagOf(group("g", [])), "–");
     assert.equal(lagOf(group("g", [partition({ end: 5n })])), "–");
     assert.equal(lagOf(group("g", [partition({ lag: 0n })])), "0");
-    assert.equal(sortOf(row(group("g", [partition({ end: 5n })])).cells.lag), undefined);
+    assert.equal(sortKey(row(group("g", [partition({ end: 5n })])).cells.lag), undefined);
   });
 
   it("marks an interpolated time, and keeps a slow rate from looking like none", () => {
