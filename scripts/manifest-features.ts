@@ -1,6 +1,6 @@
 // The commands and menus of features, on the rows of the systems that offer them.
 import type { System } from "../src/core/contract/system";
-import { commandsOf, type Feature, features, treeRowsOf, viewCommandsOf } from "../src/features/features";
+import { commandsOf, type Feature, features, shortcutsOf, treeRowsOf, viewCommandsOf } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { type Entry, ID, item, rowPattern, viewId } from "./manifest-entry";
 
@@ -17,13 +17,15 @@ const icons = (onRows: boolean): Readonly<Record<string, string | undefined>> =>
 /** Commands of the palette: id → icon. */
 export const FEATURE_COMMANDS = icons(false);
 
-/** Commands that only make sense on a row or in the title of a view. */
-export const FEATURE_ROW_COMMANDS = {
-  ...icons(true),
-  ...Object.fromEntries(
-    features.flatMap((feature) => viewCommandsOf(feature, systems).map(({ id }) => [id, feature.icon])),
-  ),
-};
+/** Commands that only make sense on a row. */
+export const FEATURE_ROW_COMMANDS = icons(true);
+
+/** Commands of one system: the icons in the title of its view. */
+export const FEATURE_VIEW_COMMANDS = Object.fromEntries(
+  features.flatMap((feature) => viewCommandsOf(feature, systems).map(({ id }) => [id, feature.icon])),
+);
+
+export const SHORTCUTS = features.flatMap((feature) => shortcutsOf(feature, systems));
 
 /** A feature's commands stand under the system that offers it, as long as that is only one. */
 export function featureCategory(id: string): string | undefined {
@@ -36,10 +38,16 @@ export function featureCategory(id: string): string | undefined {
   return undefined;
 }
 
+/** A feature is in the palette while a system that offers it is in use. */
 export const featurePaletteItems = (): Entry[] =>
-  features.flatMap(({ id, edits = {} }) =>
-    Object.keys(edits).map((command) => ({ command: `${ID}.${command}`, when: `${ID}.mayEdit.${id}` })),
-  );
+  features.flatMap((feature) => {
+    const inUse = offering(feature)
+      .map((system) => `${viewId(system)}.shown`)
+      .join(" || ");
+    return commandsOf(feature)
+      .filter(({ needsRow }) => !needsRow)
+      .map(({ id }) => ({ command: `${ID}.${id}`, when: feature.edits?.[id] ? `${ID}.mayEdit.${feature.id}` : inUse }));
+  });
 
 export const featureTitleItems = (): Entry[] =>
   features.flatMap((feature) =>

@@ -13,11 +13,13 @@ import { type Entry, ID, item, viewId } from "./manifest-entry";
 import {
   FEATURE_COMMANDS,
   FEATURE_ROW_COMMANDS,
+  FEATURE_VIEW_COMMANDS,
   featureCategory,
   featurePaletteItems,
   featureProfileItems,
   featureRowItems,
   featureTitleItems,
+  SHORTCUTS,
 } from "./manifest-features";
 
 /** Commands of the palette: id → icon. Their titles are `command.<id>` of package.nls.json. */
@@ -52,6 +54,7 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   compareWithSelected: undefined,
   allowEditing: "unlock",
   ...FEATURE_COMMANDS,
+  ...FEATURE_VIEW_COMMANDS,
 };
 
 /** Commands that only make sense on a row. */
@@ -128,7 +131,11 @@ function commands(): Entry[] {
       return command(`${system.id}.${edit.id}`, undefined, `%${editKey(system, edit)}%`, category);
     }),
   ]);
-  return [...Object.entries({ ...COMMANDS, ...ROW_COMMANDS }).map(([id, icon]) => command(id, icon)), ...perSystem];
+  return [
+    ...Object.entries({ ...COMMANDS, ...ROW_COMMANDS }).map(([id, icon]) => command(id, icon)),
+    ...SHORTCUTS.map(({ id }) => command(id, undefined, `%shortcut.${id}%`)),
+    ...perSystem,
+  ];
 }
 
 function categoryOf(id: string): string {
@@ -176,16 +183,8 @@ function menus(): Entry {
         command: `${ID}.${id}`,
         when: `${anyDocument} || ${asTable}`,
       })),
-      ...systems.map((system) => ({
-        command: `${ID}.${system.id}.clearFilter`,
-        when: `${viewId(system)}.filtered`,
-      })),
       ...featurePaletteItems(),
-      ...systems.flatMap((system) =>
-        (system.edits ?? [])
-          .filter(({ reads }) => !reads)
-          .map((edit) => ({ command: `${ID}.${system.id}.${edit.id}`, when: `${ID}.mayEdit` })),
-      ),
+      ...systems.flatMap(systemPaletteItems),
     ],
     "view/title": [
       // Without a profile these two are the buttons of the welcome view.
@@ -284,6 +283,24 @@ function menus(): Entry {
   };
 }
 
+/** The commands of a system are in the palette only while it is in use. */
+function systemPaletteItems(system: System): Entry[] {
+  const prefix = `${ID}.${system.id}.`;
+  const inUse = `${viewId(system)}.shown`;
+  return commands().flatMap((entry) => {
+    const command = String(entry.command);
+    if (!command.startsWith(prefix)) return [];
+    const id = command.slice(prefix.length);
+    const edit = system.edits?.find((candidate) => candidate.id === id);
+    // People look for "produce" or "publish" before they have allowed editing, and the command then says how.
+    const isHidden = edit && !edit.reads && edit.group !== "create";
+    return {
+      command,
+      when: id === "clearFilter" ? `${viewId(system)}.filtered` : isHidden ? `${inUse} && ${ID}.mayEdit` : inUse,
+    };
+  });
+}
+
 const GROUPS = ["create", "change", "transfer", "remove"] as const;
 
 /** What can be done with rows, where the profile allows it. */
@@ -380,7 +397,7 @@ export function manifest(current: string): string {
  * @param translations English → the file's language; absent for English
  */
 export function words(current: string, translations?: Readonly<Record<string, string>>): string {
-  const kept = Object.entries(JSON.parse(current)).filter(([key]) => !/^(field|edit|filter)\./.test(key));
+  const kept = Object.entries(JSON.parse(current)).filter(([key]) => !/^(field|edit|filter|shortcut)\./.test(key));
   const reader = translations
     ? {
         translate: (message: string, ...args: string[]) => fill(translations[message] ?? message, ...args),
@@ -392,6 +409,7 @@ export function words(current: string, translations?: Readonly<Record<string, st
     ...fieldWords({ ...reader, now: 0 }),
     ...editWords({ ...reader, now: 0 }),
     ...filterWords({ ...reader, now: 0 }),
+    ...Object.fromEntries(SHORTCUTS.map(({ id, title }) => [`shortcut.${id}`, render(title, { ...reader, now: 0 })])),
   });
 }
 

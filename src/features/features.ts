@@ -116,6 +116,15 @@ export function viewCommandsOf({ id, show, polling }: Feature, systems: readonly
   return offering.map((system) => ({ id: `${system.id}.${show}`, system }));
 }
 
+export const shortcutsOf = ({ id }: Feature, systems: readonly System[]) =>
+  systems.flatMap((system) =>
+    (system.offers?.[id]?.shortcuts ?? []).map((shortcut) => ({
+      ...shortcut,
+      id: `${system.id}.${shortcut.id}`,
+      system,
+    })),
+  );
+
 /** The rows of a system's tree that show the state of a feature, if there are any. */
 export function treeRowsOf({ id }: Feature, { offers }: System): FeatureRows<unknown> | undefined {
   const offer = offers?.[id];

@@ -169,4 +169,16 @@ describe("searching in the workbench", function () {
       await workbench.screenshot(`search-${theme}`);
     });
   }
+
+  it("tails a topic from the palette", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.runCommand("Kafka: Tail Topic…");
+    await workbench.quickInput.asks("Kafka: Go to Topic…");
+    await workbench.quickInput.answer(TOPIC);
+    const arrives = async () => {
+      await tools.produce(TOPIC, [{ key: "tailed", value: "{}" }]);
+      return (await panel.rows()).filter((row) => row[2] === "tailed").length;
+    };
+    await eventually("records that arrive later", arrives, (rows) => rows > 3);
+  });
 });

@@ -46,6 +46,27 @@ describe("the views of the sidebar", function () {
     await workbench.screenshot("two-systems-dark");
   });
 
+  it("decide what the palette offers, in the words that people type", async () => {
+    const { page, quickInput } = workbench;
+    await page.keyboard.press("F1");
+    for (const [typed, title] of Object.entries({
+      "kafka lag": "Kafka: Consumer Lag",
+      tail: "Kafka: Tail Topic…",
+      messages: "Kafka: Browse Messages…",
+      produce: "Kafka: Produce Record…",
+      "analyze memory": "Redis: Analyze Memory…",
+    })) {
+      await quickInput.type(`>${typed}`);
+      await eventually(
+        title,
+        () => quickInput.choices(),
+        (titles) => titles.includes(title),
+      );
+    }
+    assert.ok(!(await quickInput.choices()).includes("Memcached: Analyze Memory…"));
+    await quickInput.cancel();
+  });
+
   it("can be shown by hand", async () => {
     await workbench.runCommand("Cluster Observer: Show View…", "HDFS");
     await shows("Profiles", "HDFS", "Redis", "Kafka");

@@ -350,6 +350,18 @@ export interface Offer {
   readonly menu: readonly string[];
   /** true: so does the menu of each row that names the feature in `Node.offers` */
   readonly onMarkedRows?: boolean;
+  readonly shortcuts?: readonly Shortcut[];
+}
+
+/** A command of the palette that opens a feature under the words of this system's users: "Kafka: Tail Topic…". */
+export interface Shortcut {
+  /** the last part of the command's name */
+  readonly id: string;
+  readonly title: Text;
+  /** true: asks for a place with the system's first `GoTo`; absent: opens the whole connection */
+  readonly asksPlace?: boolean;
+  /** true: shows what arrives from now on */
+  readonly isLive?: boolean;
 }
 
 interface UsageOffer extends Offer {

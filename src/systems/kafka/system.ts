@@ -39,7 +39,13 @@ export const kafka: System = {
   ],
   offers: {
     lag: { row: "kafka.group", list: "kafka.groups", menu: ["kafka.topic", "kafka.topics"], target: lagTargetOf },
-    search: { menu: ["kafka.topic", "kafka.topics", "kafka.partition", "kafka.group"] },
+    search: {
+      menu: ["kafka.topic", "kafka.topics", "kafka.partition", "kafka.group"],
+      shortcuts: [
+        { id: "browseMessages", title: text("Browse Messages…"), asksPlace: true },
+        { id: "tailTopic", title: text("Tail Topic…"), asksPlace: true, isLive: true },
+      ],
+    },
   },
   open: async (...options) => (await import("./session")).openSession(...options),
 };

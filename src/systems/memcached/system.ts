@@ -11,7 +11,11 @@ export const memcached: System = {
   ...connectionSchema,
   offers: {
     search: { menu: ["memcached.namespace"] },
-    usage: { menu: ["memcached.namespace"], keyKind: "memcached.key" },
+    usage: {
+      menu: ["memcached.namespace"],
+      keyKind: "memcached.key",
+      shortcuts: [{ id: "analyzeMemory", title: text("Analyze Memory…") }],
+    },
   },
   allowed,
   edits: EDITS_OF_MEMCACHED,

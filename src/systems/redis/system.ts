@@ -17,7 +17,11 @@ export const redis: System = {
     lag: lagOffer,
     locks: lockRows,
     search: { menu: ["redis.database", "redis.namespace"] },
-    usage: { menu: ["redis.database", "redis.namespace"], keyKind: "redis.key" },
+    usage: {
+      menu: ["redis.database", "redis.namespace"],
+      keyKind: "redis.key",
+      shortcuts: [{ id: "analyzeMemory", title: text("Analyze Memory…") }],
+    },
   },
   settings: [
     { name: "delimiter", fallback: ":" },

@@ -2,7 +2,7 @@ import { type Disposable, window } from "vscode";
 import { watchesKey } from "../../connections/stored";
 import type { FeatureId, System } from "../../core/contract/system";
 import { getOrCreate } from "../../core/group-by";
-import { commandsOf, features, treeRowsOf, viewCommandsOf } from "../../features/features";
+import { commandsOf, features, shortcutsOf, treeRowsOf, viewCommandsOf } from "../../features/features";
 import { systems } from "../../systems/index";
 import { type Command, register } from "../commands/command";
 import { explain, report } from "../notifications";
@@ -40,7 +40,11 @@ export class FeatureLoader {
     const { extension, services } = this.context;
     if (features.some(({ id }) => extension.workspaceState.get(watchesKey(id)))) this.loadInBackground();
     const commands = features
-      .flatMap((feature) => [...commandsOf(feature), ...viewCommandsOf(feature, systems)])
+      .flatMap((feature) => [
+        ...commandsOf(feature),
+        ...viewCommandsOf(feature, systems),
+        ...shortcutsOf(feature, systems),
+      ])
       .map(({ id }) => [id, (...args: never[]) => this.run(id, args)] as const);
     const serializers = features.map(({ id }) =>
       window.registerWebviewPanelSerializer(`${SECTION}.${id}`, {

@@ -4,10 +4,11 @@ import { watchesKey } from "../../connections/stored";
 import type { Address } from "../../core/address";
 import type { FeatureId } from "../../core/contract/system";
 import { type Text, verbatim } from "../../core/text";
-import { type Feature, type FeatureWith, treeRowsOf, viewCommandsOf } from "../../features/features";
+import { type Feature, type FeatureWith, shortcutsOf, treeRowsOf, viewCommandsOf } from "../../features/features";
 import type { Monitor } from "../../features/monitor";
 import { offering, systems } from "../../systems/index";
 import { addressOfTarget, pickConnection, stopWatching, type Target, type WatchWords } from "../commands/command";
+import { askPlace } from "../commands/go-to";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone } from "../notifications";
@@ -29,6 +30,8 @@ interface PanelOptions<S> {
   readonly noConnection: Text;
   /** What the panel shows first when it is opened from a row of the tree. */
   wanted?(address: Address): InitialChoices | Promise<InitialChoices>;
+  /** what it shows for a `Shortcut` that is live */
+  readonly live?: InitialChoices;
 }
 
 /** milliseconds between two updates of a panel that shows the progress of a scan instead of polling */
@@ -41,12 +44,14 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
   const panels = new Panels(kind, context, () =>
     polling ? settings.interval({ ...feature, polling }) : PROGRESS_INTERVAL_MS,
   );
-  const open = (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target) => {
-    const connections = offering(id, context.services.pool.connections()).filter(
-      (connection) => system === undefined || connection.system === system,
+  const { pool } = context.services;
+  const pick = (system?: string) =>
+    pickConnection(
+      offering(id, pool.connections()).filter((connection) => system === undefined || connection.system === system),
+      { title: localize(pickTitle), none: localize(noConnection) },
     );
-    const question = { title: localize(pickTitle), none: localize(noConnection) };
-    const address = addressOfTarget(target) ?? (await pickConnection(connections, question));
+  const open = (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target) => {
+    const address = addressOfTarget(target) ?? (await pick(system));
     if (address) panels.show(address, await wanted?.(address));
   };
   context.addCommands({ [show]: open(), [showRow]: open(options.wanted) });
@@ -54,6 +59,14 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
     // The icon gets the selected row, which may be one that does not offer the feature.
     const usesRow = showRow === show && !system.offers?.[id]?.onMarkedRows;
     context.addCommands({ [command]: open(usesRow ? options.wanted : undefined, system.id) });
+  }
+  for (const { id: command, system, asksPlace, isLive } of shortcutsOf(feature, systems)) {
+    const run = async () => {
+      const connection = await pick(system.id);
+      const address = connection && asksPlace ? await askPlace(pool, connection) : connection;
+      if (address) panels.show(address, isLive ? options.live : undefined);
+    };
+    context.addCommands({ [command]: run });
   }
   context.addRestorer(id, (panel, state) => panels.restore(panel, state));
   context.extension.subscriptions.push(panels);

@@ -37,7 +37,12 @@ export type OpenSearch = (address: Address, wanted?: string) => void;
 export function activateSearch(context: FeatureContext) {
   const { services } = context;
   const noConnection = text("No profile has a connection that can be searched yet.");
-  const panels = addPanel(context, feature, { kind: searchPanel(context), noConnection, wanted: initialChoices });
+  const panels = addPanel(context, feature, {
+    kind: searchPanel(context),
+    noConnection,
+    wanted: initialChoices,
+    live: { search: { ...EVERYTHING, live: true } },
+  });
   const open: OpenSearch = (address, wanted) => panels.show(address, initialChoices(address, wanted));
 
   const findEverywhere: Command = async (target?: Target) => {
