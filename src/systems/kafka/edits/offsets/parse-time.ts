@@ -1,3 +1,4 @@
+import type { EditInput } from "../../../../core/contract/edit";
 import { parseTime as parseInstant } from "../../../../core/input/time";
 import { type Text, text } from "../../../../core/text";
 
@@ -7,3 +8,19 @@ export function parseTime(input: string): bigint | Text {
   if (typeof instant !== "number") return instant;
   return instant < 0 ? text("is before 1970") : BigInt(instant);
 }
+
+/** Asks for such a timestamp, as the answer `time`. */
+export const timeInput = (onlyIf: EditInput["onlyIf"]): EditInput => ({
+  name: "time",
+  type: "text",
+  label: text("Time"),
+  help: text(
+    "For example “{0}”, or milliseconds since 1970. The time zone defaults to this machine's.",
+    "2026-11-24T13:00:00Z",
+  ),
+  onlyIf,
+  check(answer) {
+    const time = parseTime(answer.trim());
+    return typeof time === "bigint" ? undefined : time;
+  },
+});

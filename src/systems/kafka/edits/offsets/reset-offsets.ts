@@ -7,7 +7,7 @@ import { addressIn } from "../../tree/view";
 import { type KafkaEditKind, notDone, singleTarget } from "../context";
 import { topicNameProblem } from "../typed";
 import { commitOffsets, fetchPartitionOffsets, type IdleGroup, idleGroup } from "./commit-offsets";
-import { parseTime } from "./parse-time";
+import { parseTime, timeInput } from "./parse-time";
 import { aimText, detailOf, nothingToDo, planReset, type ResetTo, resetLoss, showReset } from "./reset-plan";
 
 /** Resets the committed offsets of a group without members. */
@@ -111,20 +111,7 @@ const INPUTS: readonly EditInput[] = [
       },
     ],
   },
-  {
-    name: "time",
-    type: "text",
-    label: text("Time"),
-    help: text(
-      "For example “{0}”, or milliseconds since 1970. The time zone defaults to this machine's.",
-      "2026-11-24T13:00:00Z",
-    ),
-    onlyIf: to("time"),
-    check(answer) {
-      const time = parseTime(answer.trim());
-      return typeof time === "bigint" ? undefined : time;
-    },
-  },
+  timeInput(to("time")),
   {
     name: "offset",
     type: "number",

@@ -6,7 +6,7 @@ import { checked, invalid, typed, unusable } from "../../../kit/edits";
 import { needPartition, type Topic } from "../../client/metadata";
 import { cleanupPolicy } from "../config/cleanup-policy";
 import { type KafkaEditContext, type KafkaEditKind, singleTarget, table } from "../context";
-import { parseTime } from "../offsets/parse-time";
+import { parseTime, timeInput } from "../offsets/parse-time";
 import { editableTopic } from "../planned-topic";
 import { type TopicGroups, topicGroups } from "../topic-groups";
 import { type Boundary, type Cut, fetchCuts, recordsIn, unreadBy, unreadTexts } from "./cuts";
@@ -85,20 +85,7 @@ const boundaryInput = ({ partitions }: Topic): EditInput => ({
 });
 
 const INPUTS: readonly EditInput[] = [
-  {
-    name: "time",
-    type: "text",
-    label: text("Time"),
-    help: text(
-      "For example “{0}”, or milliseconds since 1970. The time zone defaults to this machine's.",
-      "2026-11-24T13:00:00Z",
-    ),
-    onlyIf: (answers) => answers.before === "time",
-    check(answer) {
-      const parsed = parseTime(answer.trim());
-      return typeof parsed === "bigint" ? undefined : parsed;
-    },
-  },
+  timeInput((answers) => answers.before === "time"),
   {
     name: "offset",
     type: "number",
