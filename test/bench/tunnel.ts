@@ -54,7 +54,8 @@ async function alternate(tunnel: Session, plain: Session, rounds: number): Promi
     tunnelMs.push(await search(tunnel));
     plainMs.push(await search(plain));
   }
-  return { tunnelMs, plainMs, ratioOfMedians: thousandths(median(tunnelMs) / median(plainMs)) };
+  const [ours, theirs] = [median(tunnelMs), median(plainMs)];
+  return { tunnelMs: ours, plainMs: theirs, ratio: thousandths(ours / theirs), rounds: { tunnelMs, plainMs } };
 }
 
 async function search(session: Session): Promise<number> {
