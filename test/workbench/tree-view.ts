@@ -119,8 +119,14 @@ export class TreeView {
 
   /** Chooses an entry of a row's context menu. */
   async menu(path: string | readonly string[], entry: string): Promise<void> {
-    const row = await this.row(...[path].flat());
-    await row.locator(".monaco-icon-label").click({ button: "right" });
+    const menu = this.page.locator(".monaco-menu").first();
+    // A row that is being redrawn ignores the click.
+    const open = async () => {
+      if (await menu.isVisible()) return;
+      await (await this.row(...[path].flat())).locator(".monaco-icon-label").click({ button: "right" });
+      await menu.waitFor({ timeout: 5_000 });
+    };
+    await eventually(`the menu with ${entry}`, open, () => true);
     await chooseFromMenu(this.page, entry);
   }
 
