@@ -230,7 +230,13 @@ export class Client {
       this.startAnswer();
       return scanned;
     };
-    const write = () => [this.redis.sendAlone(command, (chunk) => answer.push(chunk)).then(take, this.refuse)];
+    const read = (chunk: Buffer) => {
+      const scanned = answer.push(chunk);
+      if (answer.announcedBytes <= REPLY_MOST) return scanned;
+      this.closeAsTooLarge(answer.announcedBytes);
+      return undefined;
+    };
+    const write = () => [this.redis.sendAlone(command, read).then(take, this.refuse)];
     const scanning = this.counted(() => this.exchange([command], write));
     this.alone = scanning.catch(() => {});
     const [outcome] = await scanning;
@@ -323,19 +329,22 @@ export class Client {
       this.received += chunk.length;
       if (!this.redis.isReadingAlone)
         for (let at = chunk.indexOf(LINE_END); at >= 0; at = chunk.indexOf(LINE_END, at + 1)) this.lines++;
-      if (this.received <= REPLY_MOST && this.lines <= LINES_MOST) return;
-      const { server } = this.options;
-      this.cause ??= new Failure({
-        code: "tooLarge",
-        what:
-          this.received > REPLY_MOST
-            ? text("A response from {0} is larger than {1}; it was not read.", server, size(REPLY_MOST))
-            : text("A response from {0} has more than {1} lines; it was not read.", server, count(LINES_MOST)),
-        fix: text("Read this value with redis-cli, which can write it to a file."),
-      });
-      this.close();
-      stream.destroy();
+      if (this.received > REPLY_MOST || this.lines > LINES_MOST) this.closeAsTooLarge(this.received);
     });
+  }
+
+  private closeAsTooLarge(bytes: number): void {
+    const { server } = this.options;
+    this.cause ??= new Failure({
+      code: "tooLarge",
+      what:
+        bytes > REPLY_MOST
+          ? text("A response from {0} is larger than {1}; it was not read.", server, size(REPLY_MOST))
+          : text("A response from {0} has more than {1} lines; it was not read.", server, count(LINES_MOST)),
+      fix: text("Read this value with redis-cli, which can write it to a file."),
+    });
+    this.close();
+    this.redis.stream.destroy();
   }
 
   /** After an error, answers can no longer be matched to their commands. */

@@ -28,6 +28,8 @@ export class PackedScan implements Scanned {
  * library can read it too, but takes a second for a million names.
  */
 export class ScanAnswer {
+  /** the size that the response has at least, by the lengths that it has announced */
+  announcedBytes = 0;
   private bytes: Buffer = NOTHING;
   private used = 0;
   private at = 0;
@@ -103,6 +105,7 @@ export class ScanAnswer {
   private text(at: number): number {
     const begin = this.length(at, DOLLAR);
     const end = begin + this.value;
+    if (begin >= 0) this.announcedBytes = end;
     return begin < 0 || end + 2 > this.used ? -1 : end;
   }
 
