@@ -4,15 +4,12 @@ import { isComplete, warningLines } from "../../../core/coverage";
 import { count, type LocaleContext, size, type Text, text } from "../../../core/text";
 import { type DiskRow, type Measurement, pathOf, TOTALS } from "../../../features/disk-usage/measurement";
 import { selectRows } from "../../../features/disk-usage/select-rows";
-import type { Cell, Row, Sentence } from "../../../webview/panel/protocol";
+import type { Row, Sentence } from "../../../webview/panel/protocol";
 import type { FrameParts, RowView, Table } from "../kind";
 import { NONE, TableWriter, writeRows } from "../table-writer";
 import type { DiskSnapshot } from "./disk-scan";
 
 const MAX_SHOWN_ROWS = 2_000;
-
-/** The empty sort key puts it last in either direction. */
-const UNKNOWN: Cell = { text: NONE.verbatim, tone: "muted", sort: "" };
 
 export const LABELS = {
   bytes: text("Size"),
@@ -111,7 +108,7 @@ export function rowNote({ reason, skipped, pending, isPartial }: DiskRow): Text 
 function tableRow(row: DiskRow, allBytes: bigint, percent: Intl.NumberFormat, write: TableWriter): Row {
   const { name, isDirectory, totals, reason } = row;
   const figure = (value: bigint, format: (value: bigint) => Text) =>
-    isMeasured(row) ? write.figure(rowFigure(row, format(value)), `${value}`) : UNKNOWN;
+    isMeasured(row) ? write.figure(rowFigure(row, format(value)), `${value}`) : write.figure(NONE, undefined);
   const share = isMeasured(row) && allBytes > 0n ? Number(totals.bytes) / Number(allBytes) : undefined;
   const note = rowNote(row);
   return {
@@ -122,7 +119,7 @@ function tableRow(row: DiskRow, allBytes: bigint, percent: Intl.NumberFormat, wr
       consumed: figure(totals.consumed, size),
       files: isDirectory ? figure(totals.files, count) : "",
       directories: isDirectory ? figure(totals.directories, count) : "",
-      share: share === undefined ? UNKNOWN : { text: percent.format(share), sort: share },
+      share: share === undefined ? write.figure(NONE, undefined) : { text: percent.format(share), sort: share },
       note: note ? write.cell(note, { tone: reason ? "warning" : "muted" }) : "",
     },
     search: name,

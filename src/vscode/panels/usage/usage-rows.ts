@@ -187,8 +187,7 @@ function keyRow(table: UsageTable, index: number, write: TableWriter): Row {
   const type = table.typeAt(index);
   const [bytes, length, ttl, idle] = MEASURES.map((measure) => table.at(measure, index));
   const figure = (value: number | undefined, said: (value: number) => Text) =>
-    // The empty sort key puts an unknown value last in either direction.
-    value === undefined ? { ...write.muted(), sort: "" } : write.figure(said(value), value);
+    write.figure(value === undefined ? NONE : said(value), value);
   return {
     id: rowId(name, index),
     cells: {
