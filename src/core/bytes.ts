@@ -122,3 +122,6 @@ export function survivesEditing(bytes: Uint8Array): boolean {
   if (!decoded.includes("\r")) return !/[\u2028\u2029]/.test(decoded);
   return !/\r(?!\n)|(?<!\r)\n|[\u2028\u2029]/.test(decoded);
 }
+
+/** Whether a byte continues a UTF-8 character. */
+export const isContinuation = (byte: number | undefined): boolean => byte !== undefined && (byte & 0xc0) === 0x80;

@@ -1,4 +1,4 @@
-import { bytesOf, looksBinary } from "../../core/bytes";
+import { bytesOf, isContinuation, looksBinary } from "../../core/bytes";
 import type { Preview, Range } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { count, type Text, text } from "../../core/text";
@@ -140,8 +140,6 @@ function skippedToLine(bytes: Uint8Array): number {
   if (looksBinary(bytes.subarray(character, withoutCutCharacter(bytes)))) return Math.min(1, bytes.length);
   return first >= 0 && first + 1 < bytes.length ? first + 1 : character;
 }
-
-const isContinuation = (byte: number | undefined): boolean => byte !== undefined && (byte & 0xc0) === 0x80;
 
 /** The length without an incomplete last character. */
 export function withoutCutCharacter(bytes: Uint8Array): number {

@@ -1,4 +1,5 @@
 import { Selection, type TextEditor, TextEditorRevealType, type Uri, window } from "vscode";
+import { isContinuation } from "../../../core/bytes";
 import type { SearchHit } from "../../../core/contract/search";
 import type { DocumentCache } from "../../documents/document-cache";
 import { openDocument, partUri, sourceUri, uriOf } from "../../documents/uris";
@@ -42,7 +43,7 @@ async function findPart(documents: DocumentCache, first: Uri, pattern: RegExp): 
     if (pattern.test(Buffer.from(bytes).toString())) {
       if (begin === undefined || language !== undefined) return uri;
       // A search's parts may begin inside a character, and the editor would take such a part for binary.
-      return partUri(uri, `${begin + bytes.findIndex((byte) => (byte & 0xc0) !== 0x80)}`);
+      return partUri(uri, `${begin + bytes.findIndex((byte) => !isContinuation(byte))}`);
     }
     if (next === undefined) break;
     uri = partUri(uri, next);
