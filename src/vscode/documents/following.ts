@@ -13,7 +13,7 @@ import { SCHEME } from "../../core/address";
 import type { Preview } from "../../core/contract/system";
 import { hasCode } from "../../core/failure";
 import type { DocumentCache } from "./document-cache";
-import { partUri, sourceUri } from "./uris";
+import { partUri, sourceUri, tabsOf } from "./uris";
 
 const INTERVAL_MS = 2_000;
 
@@ -136,8 +136,3 @@ function revealEnd(document: TextDocument): void {
   const end = new Range(document.lineCount - 1, 0, document.lineCount - 1, 0);
   for (const editor of window.visibleTextEditors) if (editor.document === document) editor.revealRange(end);
 }
-
-const tabsOf = (uri: Uri) =>
-  window.tabGroups.all
-    .flatMap(({ tabs }) => tabs)
-    .filter(({ input }) => input instanceof TabInputText && input.uri.toString() === uri.toString());

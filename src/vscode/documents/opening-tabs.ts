@@ -1,11 +1,11 @@
-import { commands, type LogOutputChannel, type Tab, TabInputText, type Uri, window, workspace } from "vscode";
+import { commands, type LogOutputChannel, type Tab, type Uri, window, workspace } from "vscode";
 import { looksBinary } from "../../core/bytes";
 import type { Preview } from "../../core/contract/system";
 import { hasCode } from "../../core/failure";
 import { binaryTable, headOf } from "../../decoders/file-kind";
 import { report } from "../notifications";
 import type { DecodedDocuments } from "./decoded-documents";
-import { hexUri, openDocument, TABLE_EDITOR } from "./uris";
+import { hexUri, openDocument, TABLE_EDITOR, tabsOf } from "./uris";
 
 /** milliseconds within which repeated failures of a document are reported once */
 const ONE_OPENING = 2_000;
@@ -41,11 +41,11 @@ export class OpeningTabs {
       const isTable = tabular && preview.begin === undefined && binaryTable(headOf(preview.bytes)) !== undefined;
       const better = isTable ? uri : ((await this.decoded.prepare(uri, preview, tabular)) ?? hexIfBinary(uri, preview));
       // The user may have closed the tab meanwhile.
-      if (!better || !tabOf(uri)) return;
+      if (!better || !tabsOf(uri).length) return;
       const options = { viewColumn: tab.group.viewColumn, preview: tab.isPreview, preserveFocus: tab.isPreview };
       if (isTable) await commands.executeCommand("vscode.openWith", uri, TABLE_EDITOR, options);
       else await window.showTextDocument(better, options);
-      const left = tabOf(uri);
+      const [left] = tabsOf(uri);
       if (left && !left.isDirty) await window.tabGroups.close(left, true);
     } finally {
       this.replaced.delete(key);
@@ -89,12 +89,5 @@ const hexIfBinary = (uri: Uri, { bytes, language }: Preview): Uri | undefined =>
 /** The tab that is waiting for this document; undefined if there is none or the document is loaded. */
 function openingTab(uri: Uri): Tab | undefined {
   const key = uri.toString();
-  return workspace.textDocuments.some((document) => document.uri.toString() === key) ? undefined : tabOf(uri);
-}
-
-function tabOf(uri: Uri): Tab | undefined {
-  const key = uri.toString();
-  return window.tabGroups.all
-    .flatMap((group) => group.tabs)
-    .find(({ input }) => input instanceof TabInputText && input.uri.toString() === key);
+  return workspace.textDocuments.some((document) => document.uri.toString() === key) ? undefined : tabsOf(uri)[0];
 }

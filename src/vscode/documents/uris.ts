@@ -1,4 +1,4 @@
-import { commands, type TextDocumentShowOptions, Uri } from "vscode";
+import { commands, type Tab, TabInputText, type TextDocumentShowOptions, Uri, window } from "vscode";
 import { type Address, addressOf, SCHEME, uriPath } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
@@ -56,6 +56,14 @@ export function sourceUri(uri: Uri): Uri | undefined {
 /** Opens an address as VS Code opens a file. `OpeningTabs` handles what the text editor cannot show. */
 export async function openDocument(uri: Uri, options: TextDocumentShowOptions = { preview: true }): Promise<void> {
   await commands.executeCommand("vscode.open", uri, options);
+}
+
+/** The text editor tabs of a document, in all groups. */
+export function tabsOf(uri: Uri): Tab[] {
+  const key = uri.toString();
+  return window.tabGroups.all
+    .flatMap((group) => group.tabs)
+    .filter(({ input }) => input instanceof TabInputText && input.uri.toString() === key);
 }
 
 /** The id in package.json of the editor that shows any file as a table. */
