@@ -160,6 +160,8 @@ describe("everyday jobs in the workbench", function () {
     const tree = await workbench.view("HDFS", { alone: true });
     await tree.expand("shop", TOP);
     await workbench.openDocument(tree, ["shop", TOP, "app.log"]);
+    // The tab appears before its document loads, and Follow can still act on the previous document then.
+    await workbench.editorText("line 1 ");
     await press("Follow");
     await workbench.editorText("line 100 ");
     await append(lines(101, 200));
