@@ -272,7 +272,7 @@ export class SessionPool {
     const ms = this.host.timeout() * times;
     const { server } = entry;
     return endable(server, signal, call, (stop) => {
-      const timer = setTimeout(() => stop(timedOut(server, ms)), ms * LONGER);
+      const timer = setTimeout(() => stop(timedOut(server, ms)), ms * LONGER + GRACE_MS * times);
       return () => clearTimeout(timer);
     });
   }
@@ -322,6 +322,8 @@ export class SessionPool {
 }
 
 const LONGER = 1.05;
+/** A session starts its own timer later than the pool, after its code has loaded. That delay does not scale with the timeout. */
+const GRACE_MS = 250;
 
 /** Whether a failure concerns the whole connection and not just one item in it. */
 const isBroken = (failure: Failure): boolean =>

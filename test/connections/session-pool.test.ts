@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { SessionPool } from "../../src/connections/session-pool";
 import { root } from "../../src/core/address";
 import type { Connection, Session, SessionContext, System } from "../../src/core/contract/system";
@@ -106,9 +107,11 @@ describe("SessionPool", () => {
 
   it("waits for the session's own failure, which knows which server was silent", async () => {
     const pool = poolOf(
-      system("a", (_connection, context, signal) =>
-        withDeadline(text("Node 3"), context.timeout(), signal, () => new Promise<never>(() => {})),
-      ),
+      system("a", async (_connection, context, signal) => {
+        // A real session first loads its bundle.
+        await sleep(5);
+        return withDeadline(text("Node 3"), context.timeout(), signal, () => new Promise<never>(() => {}));
+      }),
     );
     await assert.rejects(
       pool.run(at("a"), nothing, async () => {}),

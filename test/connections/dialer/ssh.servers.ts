@@ -179,6 +179,8 @@ describe("SSH routes", function () {
       timeout: () => timeout,
     });
     await call();
+    // The drop must not cut the call that waited for the first answer.
+    await waiting[0];
     sshd.drop();
     await eventually("a second login", call, () => questions === 2);
     assert.deepEqual(await Promise.all(waiting), ["hello world", "hello world"]);
