@@ -17,6 +17,17 @@ export function layOutJson(json: Uint8Array, indent = ""): Uint8Array {
   return new Layout(json, indent.length).run();
 }
 
+/** Whether a text is a JSON object or array. */
+export function isJsonText(text: string): boolean {
+  if (!/^\s*[{[]/.test(text)) return false;
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 class Layout {
   private out: Uint8Array;
   private length = 0;

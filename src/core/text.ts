@@ -15,6 +15,8 @@ export type Figure =
   | { readonly as: "duration"; readonly value: number }
   /** milliseconds since 1970, shown as a point in time */
   | { readonly as: "time"; readonly value: number }
+  /** the same as logs write it, for tables: "2026-03-04 14:30:00.250" */
+  | { readonly as: "timestamp"; readonly value: number }
   /** milliseconds since 1970, shown as the time that has passed since */
   | { readonly as: "age"; readonly value: number }
   /** the same in the fewest characters, for a row: "8h" */
@@ -47,6 +49,7 @@ export const count = (value: number | bigint): Figure => ({ as: "count", value }
 export const size = (value: number | bigint): Figure => ({ as: "size", value });
 export const duration = (value: number): Figure => ({ as: "duration", value });
 export const time = (value: number): Figure => ({ as: "time", value });
+export const timestamp = (value: number): Figure => ({ as: "timestamp", value });
 export const age = (value: number): Figure => ({ as: "age", value });
 export const shortAge = (value: number): Figure => ({ as: "shortAge", value });
 
@@ -61,6 +64,8 @@ export interface LocaleContext {
   readonly now: number;
   /** as `Intl` knows it; the machine's own when absent */
   readonly timeZone?: string;
+  /** absent: as the locale writes hours */
+  readonly hourCycle?: "h23";
 }
 
 /** The English of a pattern. */
@@ -100,6 +105,8 @@ function renderFigure(figure: Figure, reader: LocaleContext): string {
       return renderDuration(figure.value, reader.translate);
     case "time":
       return renderTime(figure.value, reader);
+    case "timestamp":
+      return renderTimestamp(figure.value, reader.timeZone);
     case "age":
       return renderAge(figure.value, reader, false);
     case "shortAge":
@@ -143,7 +150,15 @@ function renderDuration(ms: number, translate: Translate): string {
 function renderTime(value: number, reader: LocaleContext): string {
   const date = new Date(value);
   if (Number.isNaN(date.getTime())) return value.toString();
-  return timeFormat(reader.locale, reader.timeZone).format(date);
+  return timeFormat(reader).format(date);
+}
+
+function renderTimestamp(value: number, timeZone: string | undefined): string {
+  const date = new Date(value);
+  if (Number.isNaN(date.getTime())) return value.toString();
+  // Swedish writes dates as ISO 8601 does.
+  const day = getOrCreate(times, `day ${timeZone}`, () => new Intl.DateTimeFormat("sv", { timeZone }));
+  return `${day.format(date)} ${clockFormat(timeZone).format(date)}`;
 }
 
 function renderAge(value: number, reader: LocaleContext, isShort: boolean): string {
@@ -174,11 +189,11 @@ const ages = new Map<string, Intl.RelativeTimeFormat>();
 const numberFormat = (locale: string, digits?: number): Intl.NumberFormat =>
   getOrCreate(numbers, `${locale} ${digits}`, () => new Intl.NumberFormat(locale, { maximumFractionDigits: digits }));
 
-const timeFormat = (locale: string, timeZone: string | undefined): Intl.DateTimeFormat =>
+const timeFormat = ({ locale, timeZone, hourCycle }: LocaleContext): Intl.DateTimeFormat =>
   getOrCreate(
     times,
-    `${locale} ${timeZone}`,
-    () => new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "medium", timeZone }),
+    `${locale} ${timeZone} ${hourCycle}`,
+    () => new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "medium", hourCycle, timeZone }),
   );
 
 /** Hours to milliseconds, as logs write them. */

@@ -119,6 +119,15 @@ export class WorkbenchPage {
     );
   }
 
+  /** Takes a screenshot in the light theme, which must be the current one, and one in the dark theme. */
+  async screenshotInBothThemes(name: string): Promise<void> {
+    for (const theme of ["light", "dark"]) {
+      await this.screenshot(`${name}-${theme}`);
+      await this.runCommand("Preferences: Toggle between Light/Dark Themes");
+      await this.page.locator(`.monaco-workbench.${theme === "light" ? "vs-dark" : "vs"}`).waitFor();
+    }
+  }
+
   /** The title of the active tab; empty if none is open. */
   async activeTab(): Promise<string> {
     // Not its text: VS Code renders a file's extension as a separate element.

@@ -1,16 +1,12 @@
 import { utf8 } from "../../core/bytes";
 import type { Preview } from "../../core/contract/system";
+import { isJsonText } from "../../core/json-layout";
 
 /** Whether a document is the exact and complete text of a JSON object or array. */
 export function isJsonValue({ bytes, language, begin, next }: Preview): boolean {
   if (language !== undefined || begin !== undefined || next !== undefined) return false;
   if (!/^\s*[{[]/.test(Buffer.from(bytes.subarray(0, 64)).toString("latin1"))) return false;
-  try {
-    JSON.parse(utf8(bytes) ?? "");
-    return true;
-  } catch {
-    return false;
-  }
+  return isJsonText(utf8(bytes) ?? "");
 }
 
 /** Whether it is such JSON in one line, as programs store it. Other JSON already has the layout that its author chose. */

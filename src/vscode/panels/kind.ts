@@ -29,8 +29,8 @@ export interface PanelKind<S> {
   readonly perAddress?: boolean;
   /** the message in the details if the open row is no longer in the snapshot */
   readonly gone: Text;
-  /** columns, actions and the message for an empty table */
-  frame(reader: LocaleContext, connection: Address): FrameParts;
+  /** Columns, actions and the message for an empty table. @param snapshot absent until there is one */
+  frame(reader: LocaleContext, connection: Address, snapshot?: S): FrameParts;
   subscribe(connection: Address, options: SubscribeOptions<S>): PanelSubscription<S>;
   /** All rows. Long tables are written in slices, so that the event loop is not blocked. */
   table(snapshot: S, view: RowView): Promise<Table>;
@@ -44,7 +44,7 @@ export interface PanelKind<S> {
    * Runs an action of a row. The caller reports its failure.
    * @param snapshot the one that the panel shows, since the user's decision is based on it
    */
-  act(action: string, row: string, connection: Address, snapshot: S | undefined): Promise<void>;
+  act(action: string, row: string, connection: Address, snapshot: S | undefined, reader: LocaleContext): Promise<void>;
   /** Runs one of `allActions` on these rows. */
   actOnAll?(action: string, rows: readonly string[], snapshot: S): Promise<void>;
   /** Asks which places to search. undefined: nothing has changed */
@@ -57,14 +57,16 @@ export interface PanelKind<S> {
 export interface PanelSubscription<S> extends Subscription<S> {
   /** @param isRestored true: the search that is already there goes on, if it is the same */
   search?(query: Query, isRestored: boolean): void;
+  /** Gets the user's choices at the beginning and after each change, if they decide what is read. */
+  choose?(choices: Choices): void;
   /** Continues in a place where enough was found, or where something was left out. */
   more?(place: string): void;
 }
 
-export interface FrameParts
-  extends Pick<Frame, "columns" | "actions" | "allActions" | "sort" | "searches" | "views" | "selects" | "readsOnce"> {
+export interface FrameParts extends Omit<Frame, "title" | "intervals" | "words" | "locale"> {
   readonly noRows: string;
-  readonly toolbar?: Frame["toolbar"];
+  /** the label of the filter box, if it is not "Filter" */
+  readonly filterLabel?: string;
 }
 
 export interface RowView {

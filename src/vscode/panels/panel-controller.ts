@@ -2,7 +2,7 @@ import { type Address, formatAddress } from "../../core/address";
 import { same } from "../../core/same";
 import { type LocaleContext, render } from "../../core/text";
 import type { MonitorState } from "../../features/subscription";
-import type { Choices, Status, ToPanel } from "../../webview/panel/protocol";
+import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protocol";
 import type { Details, ExportedRows, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
 
@@ -33,8 +33,8 @@ export class PanelController<S> {
   private timeZone: string | undefined;
   private ready = false;
   private visibleRows: readonly string[] = [];
-  /** `Frame.selects` */
-  private selects = false;
+  /** the one that the webview has */
+  private frame: Frame | undefined;
   /** the table that the webview shows */
   private shown: { readonly snapshot: S; readonly table: Promise<Table> } | undefined;
   private readonly diff = new RowDiff();
@@ -143,10 +143,12 @@ export class PanelController<S> {
     this.timeZone = timeZone;
     this.choices = { ...narrowed(kept ?? this.choices, this.wanted), panel: formatAddress(this.connection) };
     this.wanted = {};
-    this.postFrame();
+    this.frame = this.currentFrame();
+    this.host.post({ type: "frame", frame: this.frame, choices: this.choices });
     const { intervalMs, paused } = this.choices;
     const listener = () => this.stateChanged();
     this.subscription ??= this.kind.subscribe(this.connection, { intervalMs, listener });
+    this.subscription.choose?.(this.choices);
     this.subscription.set({ intervalMs, paused });
     this.subscription.setVisibleRows(this.detailedRows());
     // A panel that was paused before a reload needs one snapshot to show anything.
@@ -170,16 +172,17 @@ export class PanelController<S> {
     if (choices.intervalMs !== before.intervalMs || choices.paused !== before.paused) {
       this.subscription?.set({ intervalMs: choices.intervalMs, paused: choices.paused });
     }
+    this.subscription?.choose?.(this.choices);
     if (choices.open !== before.open) this.rowOpened();
     const isOther = (name: keyof Choices) => !same(choices[name], before[name]);
-    const selects = this.selects ? (["filter", "facets", "sort", "view"] as const) : [];
+    const selects = this.frame?.selects ? (["filter", "facets", "sort", "view"] as const) : [];
     if (["utc" as const, ...selects].some(isOther) || !same(choices.search?.fields, before.search?.fields))
       this.rewriteTable();
   }
 
   private act(action: string, row: string): void {
     const { snapshot } = this.state;
-    this.host.attempt(() => this.kind.act(action, row, this.connection, snapshot));
+    this.host.attempt(() => this.kind.act(action, row, this.connection, snapshot, this.view().reader));
   }
 
   private actOnAll(action: string, rows: readonly string[]): void {
@@ -211,6 +214,8 @@ export class PanelController<S> {
   }
 
   private rowOpened(): void {
+    // The webview drops the details of a row that is closed.
+    this.details = undefined;
     this.readDetails(this.choices.open !== undefined);
     this.sendDetails();
   }
@@ -234,15 +239,19 @@ export class PanelController<S> {
     this.host.post({ type: "status", status: statusOf(this.state, this.view().reader) });
   }
 
-  private postFrame(): void {
+  private currentFrame(): Frame {
     const { reader } = this.view();
-    const { noRows, ...frame } = this.kind.frame(reader, this.connection);
-    this.selects = frame.selects === true;
-    const words = panelWords(reader, noRows);
+    const { noRows, filterLabel, ...parts } = this.kind.frame(reader, this.connection, this.state.snapshot);
+    const words = { ...panelWords(reader, noRows), ...(filterLabel && { filter: filterLabel }) };
     const offered = intervals(reader, this.choices.intervalMs);
-    const { title } = this.host;
-    const parts = { title, ...frame, intervals: offered, words, locale: reader.locale };
-    this.host.post({ type: "frame", frame: parts, choices: this.choices });
+    return { title: this.host.title, ...parts, intervals: offered, words, locale: reader.locale };
+  }
+
+  private changedFrame(): { readonly frame?: Frame } {
+    const frame = this.currentFrame();
+    if (same(frame, this.frame)) return {};
+    this.frame = frame;
+    return { frame };
   }
 
   /** Called when information that is not in the snapshot has changed, such as watches. */
@@ -266,7 +275,13 @@ export class PanelController<S> {
       const detailedRows = rows.map(
         (row) => (detailed.has(row.id) && kind.visibleRow?.(snapshot, row.id, view)) || row,
       );
-      this.host.post({ type: "rows", ...this.diff.next(detailedRows), ...rest, sentAt: Date.now() });
+      this.host.post({
+        type: "rows",
+        ...this.diff.next(detailedRows),
+        ...this.changedFrame(),
+        ...rest,
+        sentAt: Date.now(),
+      });
       this.sendDetails();
     });
   }

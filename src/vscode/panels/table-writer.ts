@@ -1,12 +1,17 @@
+import { clip } from "../../core/bytes";
 import type { Missing } from "../../core/contract/lag";
 import { TimeSlice } from "../../core/deadline";
 import { countBy } from "../../core/group-by";
+import { isJsonText, layOutJson } from "../../core/json-layout";
 import { count, type LocaleContext, render, type Text, text, verbatim } from "../../core/text";
 import type { Cell, Column, Facet, Row, Section, Sentence, Tone } from "../../webview/panel/protocol";
 import type { Table } from "./kind";
 
 /** Shown for what does not exist or does not apply. */
 export const NONE = verbatim("–");
+
+/** characters of a value in the details; its document has all */
+export const MAX_CODE_LENGTH = 200_000;
 
 /** Whether the tone marks something that needs attention. */
 export const isTrouble = (tone: Tone): boolean => tone === "error" || tone === "warning";
@@ -122,6 +127,13 @@ export class TableWriter {
 
   sentences(id: string, title: Text, lines: readonly Sentence[]): Section {
     return { kind: "sentences", id, title: this.say(title), lines };
+  }
+
+  /** A text of many lines for the details. JSON is formatted and colored. */
+  code(id: string, title: Text, content: string): Extract<Section, { kind: "code" }> {
+    const isJson = isJsonText(content);
+    const code = isJson ? Buffer.from(layOutJson(Buffer.from(content))).toString() : content;
+    return { kind: "code", id, title: this.say(title), code: clip(code, MAX_CODE_LENGTH), ...(isJson && { isJson }) };
   }
 
   /** Labels with values, for the details of a row. Those without a value are left out. */

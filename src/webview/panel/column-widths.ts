@@ -1,5 +1,5 @@
 import { cellText, type Line } from "./lines";
-import type { Column } from "./protocol";
+import type { Cell, Column, Row } from "./protocol";
 
 const MIN_WIDTH = 64;
 /** pixels of a digit, and of the padding on both sides */
@@ -7,15 +7,23 @@ const DIGIT = 7.6;
 const PADDING = 16;
 const minWidth = (column: Column): number => column.minWidth ?? MIN_WIDTH;
 
-/** The columns that fit. The first always stays; the last are hidden first. */
+/** The columns that fit. The last are hidden first; the first stays unless others are essential. */
 export function columnsThatFit(columns: readonly Column[], width: number): readonly Column[] {
-  let used = 0;
-  const fits = columns.findIndex((column, index) => {
+  const essential = columns.filter((column) => column.essential);
+  const shown = new Set(essential.length ? essential : columns.slice(0, 1));
+  let used = [...shown].reduce((sum, column) => sum + minWidth(column), 0);
+  for (const column of columns.filter((other) => !shown.has(other))) {
     used += minWidth(column);
-    return index > 0 && used > width;
-  });
-  return fits < 0 ? columns : columns.slice(0, fits);
+    if (used > width) break;
+    shown.add(column);
+  }
+  return columns.filter((column) => shown.has(column));
 }
+
+const isEmpty = (cell: Cell | undefined): boolean => ["", "–"].includes(cellText(cell));
+
+export const withoutEmptyColumns = (columns: readonly Column[], rows: readonly Row[]): readonly Column[] =>
+  columns.filter(({ id, optional }) => !optional || !rows.every(({ cells }) => isEmpty(cells[id])));
 
 /** For `grid-template-columns`. */
 export const gridTemplate = (columns: readonly Column[]): string =>

@@ -1,7 +1,8 @@
 import type { ComponentChildren, RefObject } from "preact";
 import { useId, useMemo, useRef, useState } from "preact/hooks";
+import { Code } from "../shared/code";
 import { Folding, hasIcon, Icon, IconButton, Skeleton } from "../shared/controls";
-import { figure, visibleLines, visibleText } from "../shared/text";
+import { figure, visibleText } from "../shared/text";
 import { Legend, Shapes } from "./cell";
 import { ChartSection } from "./chart";
 import { moment } from "./format";
@@ -23,7 +24,7 @@ interface DetailsProps {
 }
 
 export function Details({ sash, row, message, theme, onClose, onAction }: DetailsProps) {
-  const { words, actions } = usePanel();
+  const { words } = usePanel();
   const scroller = useRef<HTMLDivElement>(null);
   const title = message?.title ?? cellText(Object.values(row?.cells ?? {})[0]);
   return (
@@ -33,20 +34,9 @@ export function Details({ sash, row, message, theme, onClose, onAction }: Detail
         <h2 class="text" title={title}>
           {visibleText(title)}
         </h2>
-        <div class="details-actions">
-          {message?.actions.map((id) => {
-            const action = actions.get(id);
-            if (!action) return null;
-            return (
-              <button key={id} type="button" class="text-button" onClick={() => onAction(id, message.row)}>
-                {action.icon && hasIcon(action.icon) ? <Icon name={action.icon} /> : null}
-                {action.label}
-              </button>
-            );
-          })}
-        </div>
         <IconButton icon="close" label={words.close} onPress={onClose} />
       </div>
+      {message?.actions.length ? <ActionBar ids={message.actions} onPress={(id) => onAction(id, message.row)} /> : null}
       <div class="scroller" ref={scroller}>
         <div class="sections">
           {message ? (
@@ -59,6 +49,29 @@ export function Details({ sash, row, message, theme, onClose, onAction }: Detail
         </div>
       </div>
     </section>
+  );
+}
+
+/** More labels than these do not fit in one line beside the table. */
+const MAX_LABELS = 3;
+
+function ActionBar({ ids, onPress }: { readonly ids: readonly string[]; readonly onPress: (id: string) => void }) {
+  const { actions } = usePanel();
+  const offered = ids.flatMap((id) => actions.get(id) ?? []);
+  const labels = offered.length > MAX_LABELS ? MAX_LABELS - 1 : MAX_LABELS;
+  return (
+    <div class="details-actions">
+      {offered.map(({ id, icon = "", label }, at) =>
+        at >= labels && hasIcon(icon) ? (
+          <IconButton key={id} icon={icon} label={label} onPress={() => onPress(id)} />
+        ) : (
+          <button key={id} type="button" class="text-button" onClick={() => onPress(id)}>
+            {hasIcon(icon) ? <Icon name={icon} /> : null}
+            {label}
+          </button>
+        ),
+      )}
+    </div>
   );
 }
 
@@ -92,8 +105,8 @@ function SectionView({ section, scroller, theme, onAction }: SectionProps) {
       );
     case "code":
       return (
-        <Folding title={section.title}>
-          <pre class="code">{visibleLines(section.code)}</pre>
+        <Folding title={section.title} collapsed={section.collapsed}>
+          <Code code={section.code} isJson={section.isJson} />
         </Folding>
       );
     case "table":

@@ -46,10 +46,12 @@ export function moment(at: number, clock: Clock, now: number): string {
 }
 
 /**
- * The label of a time on an axis: with the date if a step is a day or more, with seconds if it is less than a minute.
+ * The label of a time on an axis: the date at midnight or if a step is a day or more, with seconds if it is less than a minute.
  */
 export function tick(at: number, clock: Clock, stepMs: number): string {
-  if (stepMs >= DAY * 1000) return format(clock, "tickDay", { month: "short", day: "numeric" }).format(at);
+  const isMidnight = format(clock, "time", TIME).format(at) === "00:00:00";
+  if (stepMs >= DAY * 1000 || isMidnight)
+    return format(clock, "tickDay", { month: "short", day: "numeric" }).format(at);
   if (stepMs < MINUTE * 1000) return format(clock, "time", TIME).format(at);
   return format(clock, "tickMinute", { hour: "2-digit", minute: "2-digit", hourCycle: "h23" }).format(at);
 }

@@ -25,6 +25,21 @@ export function Header({ model, state, frame, lines }: HeaderProps) {
   const { filter, paused, utc, intervalMs } = choices;
   const narrow = (to: string, isTyping: boolean) => model.choose({ filter: to }, isTyping);
   const facets = taken?.facets ?? [];
+  // A running search has its Stop button.
+  const isRunning = status.state === (frame.searches ? "live" : "searching");
+  const canPause = paused || !frame.readsOnce || isRunning;
+  // Buttons that come and go with the text to find must not move its box.
+  const buttons = frame.toolbar?.map(({ id, icon, label }) => (
+    <button
+      key={id}
+      type="button"
+      class="text-button"
+      onClick={() => model.post({ type: "action", action: id, row: "" })}
+    >
+      {icon ? <Icon name={icon} /> : null}
+      {label}
+    </button>
+  ));
   const end = (
     <div class="tools-end">
       {frame.readsOnce ? null : (
@@ -41,11 +56,13 @@ export function Header({ model, state, frame, lines }: HeaderProps) {
           ))}
         </select>
       )}
-      <IconButton
-        icon={paused ? "play" : "debug-pause"}
-        label={paused ? words.goOn : words.pause}
-        onPress={() => model.choose({ paused: !paused })}
-      />
+      {canPause ? (
+        <IconButton
+          icon={paused ? "play" : "debug-pause"}
+          label={paused ? words.goOn : words.pause}
+          onPress={() => model.choose({ paused: !paused })}
+        />
+      ) : null}
       {frame.searches ? null : (
         <IconButton icon="refresh" label={words.now} onPress={() => model.post({ type: "now" })} />
       )}
@@ -67,17 +84,7 @@ export function Header({ model, state, frame, lines }: HeaderProps) {
       ) : null}
       {frame.searches && !facets.length ? null : (
         <div class="tools" role="toolbar" aria-label={frame.title}>
-          {frame.toolbar?.map(({ id, icon, label }) => (
-            <button
-              key={id}
-              type="button"
-              class="text-button"
-              onClick={() => model.post({ type: "action", action: id, row: "" })}
-            >
-              {icon ? <Icon name={icon} /> : null}
-              {label}
-            </button>
-          ))}
+          {frame.finds ? null : buttons}
           {frame.searches ? null : (
             <FilterBox
               value={filter}
@@ -112,6 +119,7 @@ export function Header({ model, state, frame, lines }: HeaderProps) {
               onChoose={(values) => model.choose({ facets: { ...choices.facets, [facet.id]: values } })}
             />
           ))}
+          {frame.finds ? buttons : null}
           {frame.searches ? null : end}
         </div>
       )}

@@ -5,6 +5,7 @@ import { useModelState, useWidth } from "../shared/hooks";
 import { Sash } from "../shared/sash";
 import { figure, fill } from "../shared/text";
 import { Legend, Shapes } from "./cell";
+import { withoutEmptyColumns } from "./column-widths";
 import { Details } from "./details";
 import { Header, type HeaderProps, MissingStrip, ProblemStrip } from "./header";
 import { PanelContext, type PanelInfo, usePanel, useTheme } from "./hooks";
@@ -127,7 +128,8 @@ function Announcer({ state: { store, taken } }: { readonly state: PanelState }) 
 function useLines({ store, choices: { filter, facets, sort: chosen }, frame }: PanelState): readonly Line[] {
   const sort = chosen ?? frame?.sort;
   const locale = frame?.locale ?? "en";
-  const narrowed = useMemo(() => filterRows(store.rows, { filter, facets }), [store, filter, facets]);
+  const local = frame?.finds ? "" : filter;
+  const narrowed = useMemo(() => filterRows(store.rows, { filter: local, facets }), [store, local, facets]);
   return useMemo(() => linesOf(narrowed, { sort, locale, isOpen: () => true }), [narrowed, sort, locale]);
 }
 
@@ -136,7 +138,10 @@ function MainTable({ model, state, frame, lines }: HeaderProps) {
   const scroller = useRef<HTMLDivElement>(null);
   const { store, choices, taken } = state;
   const { open } = choices;
-  const columns = useMemo(() => columnsOf(frame, choices), [frame, choices.search?.fields, choices.view]);
+  const columns = useMemo(
+    () => withoutEmptyColumns(columnsOf(frame, choices), store.rows),
+    [frame, choices.search?.fields, choices.view, store],
+  );
   const shapes = useRef(new Shapes()).current.learn(store.rows, columns);
   const reporter = useMemo(() => new VisibleRowsReporter((rows) => model.post({ type: "inSight", rows })), [model]);
   useEffect(() => () => reporter.dispose(), [reporter]);

@@ -81,10 +81,10 @@ export class PanelModel {
         if (message.frame.searches) this.search(message.choices.search, true);
         break;
       case "rows": {
-        const { takenAt: at, sentAt, summary, scan, search, facets, missing } = message;
+        const { takenAt: at, sentAt, summary, scan, search, facets, missing, frame = this.state.frame } = message;
         const store = applyRows(this.state.store, message);
         const skew = sentAt === undefined ? this.state.skew : sentAt - now;
-        this.set({ store, taken: { at, summary, scan, search, facets, missing }, skew });
+        this.set({ frame, store, taken: { at, summary, scan, search, facets, missing }, skew });
         break;
       }
       case "details":

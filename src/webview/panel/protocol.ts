@@ -20,6 +20,10 @@ export interface Column {
   readonly grow?: number;
   /** least width in pixels; if there is not enough space, the last columns are hidden */
   readonly minWidth?: number;
+  /** true: other columns are hidden first */
+  readonly essential?: boolean;
+  /** true: hidden while no row has a value in it */
+  readonly optional?: boolean;
   readonly sortable?: boolean;
   /** ids of the views that have it; absent: all */
   readonly views?: readonly string[];
@@ -107,6 +111,8 @@ export interface Action {
   readonly label: string;
   /** a codicon's name */
   readonly icon?: string;
+  /** true: a double click on a row runs it */
+  readonly isDefault?: boolean;
 }
 
 export interface Facet {
@@ -130,7 +136,14 @@ export type Section =
       readonly facts: readonly { readonly label: string; readonly value: string }[];
     }
   /** a text of many lines, such as a value as JSON */
-  | { readonly kind: "code"; readonly id: string; readonly title: string; readonly code: string }
+  | {
+      readonly kind: "code";
+      readonly id: string;
+      readonly title: string;
+      readonly code: string;
+      readonly isJson?: boolean;
+      readonly collapsed?: boolean;
+    }
   | {
       readonly kind: "table";
       readonly id: string;
@@ -238,6 +251,8 @@ export interface SearchView {
   readonly speed?: string;
   /** "Hidden by your rules: 12" */
   readonly hidden?: string;
+  /** true: the text to find is also a valid condition */
+  readonly isExpression?: boolean;
   /** the fields that were seen, for columns and conditions */
   readonly fields: readonly string[];
   /** hits by time, for the histogram: the first time and the width of a bar in milliseconds */
@@ -259,7 +274,7 @@ export interface SearchedPlace {
   readonly canContinue: boolean;
 }
 
-/** The parts that stay the same while a panel is open. */
+/** The parts of a panel that rarely change. */
 export interface Frame {
   readonly title: string;
   readonly columns: readonly Column[];
@@ -268,7 +283,7 @@ export interface Frame {
   readonly actions: readonly Action[];
   /** what can be done with all rows of the table together */
   readonly allActions?: readonly Action[];
-  /** buttons before the filter, which send "action" with an empty row id */
+  /** buttons beside the filter, which send "action" with an empty row id */
   readonly toolbar?: readonly Action[];
   readonly intervals: readonly { readonly ms: number; readonly label: string }[];
   /** the webview's own words, by the keys of `WORDS` */
@@ -277,6 +292,12 @@ export interface Frame {
   readonly locale: string;
   /** true: the rows are found by a search, which the reader describes */
   readonly searches?: boolean;
+  /** true: nothing that is searched has a time */
+  readonly withoutRange?: boolean;
+  /** true: nothing that is searched can be followed */
+  readonly withoutLive?: boolean;
+  /** true: the host finds the rows for the text of the filter, and the webview shows all that it gets */
+  readonly finds?: boolean;
   /** ways to see the same data, the first by default: single keys, or keys by their pattern */
   readonly views?: readonly { readonly id: string; readonly label: string }[];
   /** true: it reads everything once, and not at intervals */
@@ -321,6 +342,8 @@ export type ToPanel =
       readonly gone: readonly string[];
       /** all ids in the host's order; absent: the order has not changed */
       readonly order?: readonly string[];
+      /** present if it has changed, since columns and actions may depend on what was read */
+      readonly frame?: Frame;
       readonly facets: readonly Facet[];
       readonly takenAt: number;
       /** the host's clock when it sent this, which corrects countdowns if the clocks differ */

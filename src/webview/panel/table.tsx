@@ -47,6 +47,7 @@ export function Table(props: TableProps) {
   const [active, setActive] = useState<string>();
   const lastIndex = useRef(-1);
   const widths = useRef(new Map<string, number>());
+  const { actions } = usePanel();
   const menu = useRowMenu(props, grid);
 
   const { drawn, view, page, reveal } = useScroller({
@@ -107,6 +108,13 @@ export function Table(props: TableProps) {
     else press(line);
   };
 
+  const onDblClick = (event: MouseEvent) => {
+    if (!(event.target instanceof Element) || !event.target.closest("tbody") || event.target.closest("button")) return;
+    const row = lines[lastIndex.current]?.row;
+    const action = row?.actions?.find((id) => actions.get(id)?.isDefault);
+    if (row && action) props.onAction?.(action, row.id);
+  };
+
   const onFocus = () => {
     if (activeIndex >= 0 || lines.length === 0) return;
     goTo(
@@ -134,6 +142,7 @@ export function Table(props: TableProps) {
       style={{ "--columns": gridTemplate(columns) }}
       onKeyDown={onKeyDown}
       onClick={onClick}
+      onDblClick={onDblClick}
       onFocus={onFocus}
       onContextMenu={(event) => menu(event, activeIndex)}
     >

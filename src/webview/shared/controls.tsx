@@ -10,6 +10,7 @@ const CLOCK = `${CIRCLE}M8 4.8v3.5l2.3 1.6`;
 
 /** Lines on a square of 16, by the name of the codicon that they stand for. */
 const PATHS: Readonly<Record<string, string>> = {
+  add: "M8 3v10M3 8h10",
   "arrow-down": "M8 3v9.5M4 8.5l4 4 4-4",
   "arrow-up": "M8 13V3.5M4 7.5l4-4 4 4",
   "arrow-swap": "M2.5 5h9.5M9 2l3 3-3 3M13.5 11H4M7 8l-3 3 3 3",
@@ -23,6 +24,7 @@ const PATHS: Readonly<Record<string, string>> = {
   close: "M4 4l8 8M12 4l-8 8",
   copy: "M5.5 5.5h8v8h-8zM3.5 10.5h-1v-8h8v1",
   "debug-pause": "M5.5 3v10M10.5 3v10",
+  edit: "M2.5 13.5l.8-3.3 7.7-7.7 2.5 2.5-7.7 7.7zM9.5 4l2.5 2.5",
   ellipsis: "M3 8h.01M8 8h.01M13 8h.01",
   error: `${CIRCLE}M5.9 5.9l4.2 4.2M10.1 5.9l-4.2 4.2`,
   export: "M8 10V2.5M5 5.5l3-3 3 3M2.5 9.5v4h11v-4",
@@ -37,6 +39,7 @@ const PATHS: Readonly<Record<string, string>> = {
   key: "M5 8.2a2.7 2.7 0 1 0 0 5.4a2.7 2.7 0 1 0 0-5.4M7 9L13.5 2.5M11 5l2 2",
   "list-tree": "M2.5 3.5h5M5 3.5V12h3M5 7.7h3M9 7.7h4.5M9 12h4.5",
   live: "M8 5.2a2.8 2.8 0 1 0 0 5.6a2.8 2.8 0 1 0 0-5.6",
+  link: "M6.5 9.5l3-3M7 4.6l1.2-1.2a3.1 3.1 0 0 1 4.4 4.4L11.4 9M9 11.4l-1.2 1.2a3.1 3.1 0 0 1-4.4-4.4L4.6 7",
   lock: `${PADLOCK}M5.5 7.5v-2a2.5 2.5 0 0 1 5 0v2`,
   muted: `${CIRCLE}M5.4 8h5.2`,
   ok: `${CIRCLE}M5.2 8.2l2 2 3.6-4.1`,
@@ -44,6 +47,7 @@ const PATHS: Readonly<Record<string, string>> = {
   refresh: "M13 3v3.5H9.5M12.8 6.3A5.2 5.2 0 1 0 13.2 9",
   search: "M7 2.5a4.5 4.5 0 1 0 0 9a4.5 4.5 0 1 0 0-9M10.3 10.3L14 14",
   table: "M2.5 3h11v10h-11zM2.5 6.4h11M2.5 9.7h11M6.5 3v10",
+  trash: "M2.5 4.5h11M6 4.5v-2h4v2M4 4.5v9h8v-9M6.7 7v4M9.3 7v4",
   unlock: `${PADLOCK}M5.5 7.5V5a2.5 2.5 0 0 1 4.8-1`,
   warning: "M8 2.4L14.3 13.6H1.7zM8 6.4v3.4M8 11.6v.01",
   watch: CLOCK,
@@ -238,6 +242,7 @@ export const Skeleton = ({ rows, children }: { readonly rows: number; readonly c
 );
 
 interface FoldingProps {
+  readonly collapsed?: boolean;
   readonly title?: string;
   /** what stands beside the title */
   readonly tools?: ComponentChildren;
@@ -245,8 +250,8 @@ interface FoldingProps {
 }
 
 /** A part of the details that can be folded away by its title. */
-export function Folding({ title, tools, children }: FoldingProps) {
-  const [open, setOpen] = useState(true);
+export function Folding({ title, tools, collapsed, children }: FoldingProps) {
+  const [open, setOpen] = useState(!collapsed);
   if (title === undefined) return <div class="section">{children}</div>;
   return (
     <div class="section">

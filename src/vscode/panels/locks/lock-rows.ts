@@ -149,24 +149,33 @@ export function lockFrame(reader: LocaleContext): FrameParts {
         grow: 3,
         minWidth: 120,
       }),
-      write.figures(
-        "masters",
-        text("Masters"),
-        80,
-        text("Masters that agree on the holder, out of all masters in the profile."),
-      ),
-      write.figures(
-        "waiters",
-        text("Waiters"),
-        80,
-        text("Clients waiting for the lock, if the library records them; otherwise unknown."),
-      ),
-      write.figures(
-        "fencing",
-        text("Fencing Token"),
-        100,
-        text("Increases with each holder, so that a stale holder can be rejected."),
-      ),
+      {
+        ...write.figures(
+          "masters",
+          text("Masters"),
+          80,
+          text("Masters that agree on the holder, out of all masters in the profile."),
+        ),
+        optional: true,
+      },
+      {
+        ...write.figures(
+          "waiters",
+          text("Waiters"),
+          80,
+          text("Clients waiting for the lock, if the library records them; otherwise unknown."),
+        ),
+        optional: true,
+      },
+      {
+        ...write.figures(
+          "fencing",
+          text("Fencing Token"),
+          100,
+          text("Increases with each holder, so that a stale holder can be rejected."),
+        ),
+        optional: true,
+      },
     ],
     actions: [
       { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },

@@ -73,7 +73,7 @@ export function usageFrame(reader: LocaleContext, edits: readonly Edit[]): Frame
       { ...write.figures("count", text("Keys"), 80), views: SUMS },
       { ...write.figures("bytes", text("Size"), 90, SIZE), views: ["keys", "patterns", "types"] },
       { ...write.figures(EXPIRY_BYTES, text("Size"), 90, SIZE), views: ["expiry"] },
-      { ...write.figures("length", text("Length"), 90, LENGTH), views: KEYS },
+      { ...write.figures("length", text("Length"), 90, LENGTH), views: KEYS, optional: true },
       write.figures("ttl", text("Expires In"), 110),
       write.figures("idle", text("Idle For"), 110, text("Time since it was last read or written.")),
     ],

@@ -17,7 +17,7 @@ interface SearchBarProps {
 }
 
 /** What to search for. Enter begins a search; every other choice does at once. */
-export function SearchBar({ model, state: { choices, taken, status }, children }: SearchBarProps) {
+export function SearchBar({ model, state: { choices, taken, status, frame }, children }: SearchBarProps) {
   const { words } = usePanel();
   const { search = EVERYTHING } = choices;
   const [typed, setTyped] = useState(search.text);
@@ -26,6 +26,7 @@ export function SearchBar({ model, state: { choices, taken, status }, children }
   const begin = () => change({ text: typed });
   const { conditions, key, matchCase, live } = search;
   const fields = taken?.search?.fields ?? [];
+  const hasRange = !frame?.withoutRange || search.from.kind !== "open" || search.to.kind !== "open";
   const isSearching = status.state === "searching";
   return (
     <search>
@@ -54,18 +55,20 @@ export function SearchBar({ model, state: { choices, taken, status }, children }
         <button type="button" class="text-button" onClick={() => model.post({ type: "places" })}>
           {words.places}
         </button>
-        <RangeMenu search={search} onChange={change} />
+        {hasRange ? <RangeMenu search={search} onChange={change} /> : null}
         <ConditionMenu fields={fields} onAdd={change} search={search} />
         <ColumnMenu fields={fields} search={search} onChange={change} />
-        <button
-          type="button"
-          class={`text-button ${live ? "chosen" : ""}`}
-          aria-pressed={live}
-          onClick={() => change({ live: !live })}
-        >
-          <Icon name="live" />
-          {words.live}
-        </button>
+        {frame?.withoutLive && !live ? null : (
+          <button
+            type="button"
+            class={`text-button ${live ? "chosen" : ""}`}
+            aria-pressed={live}
+            onClick={() => change({ live: !live })}
+          >
+            <Icon name="live" />
+            {words.live}
+          </button>
+        )}
         {children}
       </div>
       {conditions.length || key ? (

@@ -13,9 +13,10 @@ interface ProgressProps {
 }
 
 /** What was read in each place, why the search has stopped, and the way on. */
-export function SearchProgress({ model, search: { places, speed, hidden, times } }: ProgressProps) {
+export function SearchProgress({ model, search: { places, speed, hidden, times, isExpression } }: ProgressProps) {
   return (
     <>
+      {isExpression ? <ConditionHint model={model} /> : null}
       {times ? <Histogram model={model} times={times} /> : null}
       <ul class="search-progress">
         {places.map((place) => (
@@ -32,6 +33,23 @@ export function SearchProgress({ model, search: { places, speed, hidden, times }
   );
 }
 
+function ConditionHint({ model }: { readonly model: PanelModel }) {
+  const { words } = usePanel();
+  const run = () => {
+    const { search = EVERYTHING } = model.state.choices;
+    model.search({ ...search, text: "", conditions: [...new Set([...search.conditions, search.text.trim()])] });
+  };
+  return (
+    <p class="tools">
+      <Icon name="info" />
+      {words.asCondition}
+      <button type="button" class="link" onClick={run}>
+        {words.runAsCondition}
+      </button>
+    </p>
+  );
+}
+
 interface PlaceLineProps {
   readonly place: SearchedPlace;
   /** absent if there is only one place */
@@ -39,21 +57,22 @@ interface PlaceLineProps {
   readonly onContinue: () => void;
 }
 
-const ICONS = { searching: "search", enough: "debug-pause", paused: "info", complete: "ok", failed: "error" } as const;
+const ICONS = { searching: "search", enough: "info", paused: "info", complete: "ok", failed: "error" } as const;
 
 function PlaceLine({ place, name, onContinue }: PlaceLineProps) {
   const { words } = usePanel();
   const { state, text, progress, why, canContinue } = place;
+  const label = state === "enough" ? words.loadMore : words.searchOn;
   return (
     <li class="tools">
       <Icon name={state === "paused" && !canContinue ? "warning" : ICONS[state]} />
       {name ? <strong>{name}</strong> : null}
-      <span class="muted">{text}</span>
+      <span class="muted">{text && why ? `${text} ·` : text}</span>
       {progress === undefined || state !== "searching" ? null : <progress value={progress} aria-label={text} />}
-      {why ? <span>{text ? `· ${why}` : why}</span> : null}
+      {why ? <span>{why}</span> : null}
       {canContinue ? (
-        <button type="button" class="button" aria-label={name && `${words.searchOn}: ${name}`} onClick={onContinue}>
-          {words.searchOn}
+        <button type="button" class="button secondary" aria-label={name && `${label}: ${name}`} onClick={onContinue}>
+          {label}
         </button>
       ) : null}
     </li>
