@@ -65,7 +65,7 @@ export const featureProfileItems = (when: string): Entry[] =>
   features.flatMap(({ showProfile }) => (showProfile ? [item(showProfile, when, "1_profile@2")] : []));
 
 export function rowItems(feature: Feature, system: System): Entry[] {
-  const { id, show, showRow = show, menuOrder, inline, polling, watches, edits = {} } = feature;
+  const { id, show, showRow = show, menuOrder, needsRow, inline, polling, watches, edits = {} } = feature;
   const { row, list } = treeRowsOf(feature, system) ?? {};
   const on = (pattern: string) => `view == ${viewId(system)} && viewItem =~ /^${pattern}/`;
   const kinds = [row, list, ...(system.offers?.[id]?.menu ?? [])].filter((kind) => kind !== undefined);
@@ -75,7 +75,7 @@ export function rowItems(feature: Feature, system: System): Entry[] {
     command && row ? [item(command, on(`node ${rowPattern([row])} .*\\b${id}:${mark}\\b`), group)] : [];
   return [
     ...(row && list ? [item(showRow, on(`node ${rowPattern([row, list])}\\b`), "inline@2")] : []),
-    item(showRow, opening, `1_panel@${menuOrder}`),
+    ...(needsRow ? [] : [item(showRow, opening, `1_panel@${menuOrder}`)]),
     ...(system.offers?.[id]?.onMarkedRows
       ? ["inline@2", `1_panel@${menuOrder}`].map((group) => item(showRow, on(`node .*\\b${id}:offered\\b`), group))
       : []),

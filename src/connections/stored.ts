@@ -43,6 +43,8 @@ export interface StoredFavorite {
   readonly icon: string;
   /** true: a click opens its document; absent: reveals its row */
   readonly isDocument?: boolean;
+  /** true: it opens the table of its entries instead */
+  readonly opensEntries?: boolean;
   /** for a search: `SearchChoices` of the panel protocol */
   readonly search?: unknown;
 }

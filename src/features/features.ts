@@ -12,6 +12,8 @@ export interface Feature {
   readonly show: string;
   /** the command that opens the panel at a row of the tree; absent: `show` does */
   readonly showRow?: string;
+  /** true: the panel shows one marked row, never a whole connection */
+  readonly needsRow?: boolean;
   /** a command on a whole profile */
   readonly showProfile?: string;
   /** its position among the panels in a row's menu */
@@ -80,7 +82,15 @@ export const usage = { id: "usage", icon: "graph", show: "analyse", menuOrder: 3
 
 export const diskUsage = { id: "diskUsage", icon: "pie-chart", show: "showDiskUsage", menuOrder: 3 } satisfies Feature;
 
-export const features: readonly Feature[] = [lag, locks, search, usage, diskUsage];
+export const entries = {
+  id: "entries",
+  icon: "table",
+  show: "showEntries",
+  menuOrder: 0,
+  needsRow: true,
+} satisfies Feature;
+
+export const features: readonly Feature[] = [lag, locks, search, usage, diskUsage, entries];
 
 interface FeatureCommand {
   readonly id: string;
@@ -94,12 +104,13 @@ export function commandsOf({
   show,
   showRow,
   showProfile,
+  needsRow,
   polling,
   watches,
   edits = {},
 }: Feature): FeatureCommand[] {
   return [
-    { id: show, icon },
+    { id: show, icon, ...(needsRow && { needsRow }) },
     { id: showRow, icon, needsRow: true },
     { id: showProfile, icon },
     { id: polling?.refresh, icon: "refresh" },

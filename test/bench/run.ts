@@ -19,6 +19,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   start: () => import("./start"),
   "wide-parquet": () => import("./decode/wide-parquet"),
   "sort-parquet": () => import("./decode/sort-parquet"),
+  entries: () => import("./entries"),
   streams: () => import("./streams"),
 };
 

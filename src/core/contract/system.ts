@@ -5,6 +5,7 @@ import type { MachineCredentials } from "./credentials";
 import type { DecodedThing, SchemaRegistry, SchemaText, ValueDecoder } from "./decoding";
 import type { DiskUsageSource } from "./disk-usage";
 import type { Edit, EditSource } from "./edit";
+import type { EntrySource } from "./entries";
 import type { LagSource, LagTarget } from "./lag";
 import type { LockSource, LockTarget } from "./locks";
 import type { SearchSource } from "./search";
@@ -197,6 +198,8 @@ export interface Session {
   readonly usage?: UsageSource;
   /** measures directories, where the system has them */
   readonly diskUsage?: DiskUsageSource;
+  /** lists the entries of collections, where the system has them */
+  readonly entries?: EntrySource;
   /** what its values are decoded with, also those of `readValue` */
   readonly decoder?: ValueDecoder;
   /** edits; in an observe-only profile, all but those that only read are refused */
@@ -270,6 +273,8 @@ export interface Node {
   readonly hasSchema?: boolean;
   /** features that this row offers although others of its kind do not; see `Offer.onMarkedRows` */
   readonly offers?: readonly FeatureId[];
+  /** true: a click opens the table of its entries instead of its document */
+  readonly opensEntries?: boolean;
   /** for screen readers, where label and detail do not say what the row is: "directory", "hash" */
   readonly role?: Text;
 }
@@ -313,8 +318,10 @@ export interface Preview {
   readonly omitted?: Text;
   /** the language of a text that we generated ("json"); absent for raw content */
   readonly language?: string;
-  /** true: some members of this collection are shown as bytes; request the range with `decoded` to decode them */
+  /** true: some members of this collection are shown as bytes or escaped JSON; request the range with `decoded` to decode them */
   readonly decodable?: boolean;
+  /** true: a collection that `Session.entries` can list */
+  readonly hasEntries?: boolean;
   /** true: it is about a value that is not text, whose bytes `Session.readValue` gives */
   readonly hasBinaryValue?: boolean;
   /** milliseconds since 1970 */
@@ -338,15 +345,16 @@ export interface Preview {
 export interface Offers {
   readonly lag?: LagOffer | (LagOffer & FeatureRows<LagTarget>);
   readonly locks?: FeatureRows<LockTarget>;
-  readonly search?: Offer;
+  readonly search?: SearchOffer;
   readonly usage?: UsageOffer;
   readonly diskUsage?: Offer;
+  readonly entries?: Offer;
 }
 
 export type FeatureId = keyof Offers;
 
 export interface Offer {
-  /** the kinds of rows (`Node.kind`) whose menu opens the panel; the menu of the connection always does */
+  /** the kinds of rows (`Node.kind`) whose menu opens the panel; the menu of the connection does too, unless the feature `needsRow` */
   readonly menu: readonly string[];
   /** true: so does the menu of each row that names the feature in `Node.offers` */
   readonly onMarkedRows?: boolean;
@@ -362,6 +370,13 @@ export interface Shortcut {
   readonly asksPlace?: boolean;
   /** true: shows what arrives from now on */
   readonly isLive?: boolean;
+}
+
+interface SearchOffer extends Offer {
+  /** true: its items have times, so that a search can be limited to a range */
+  readonly hasTimes?: boolean;
+  /** Whether a search at this address can follow what is new. Never asks the server. */
+  follows?(address: Address): boolean;
 }
 
 interface UsageOffer extends Offer {

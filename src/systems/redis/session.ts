@@ -1,5 +1,5 @@
-import { root } from "../../core/address";
-import type { Connection, Session, SessionContext } from "../../core/contract/system";
+import { parentOf, root } from "../../core/address";
+import type { Connection, Preview, Session, SessionContext } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { count, text } from "../../core/text";
 import { readPiece } from "../kit/document-part";
@@ -12,13 +12,16 @@ import { clusterServers } from "./client/servers";
 import { readKey } from "./documents/document";
 import { KeyReader } from "./documents/key-reader";
 import { redisEdits } from "./edits/source";
+import { findEntry, readEntry } from "./entries/document";
+import { RedisEntries } from "./entries/source";
+import { parseEntry } from "./entries/target";
 import { StreamLag } from "./lag/source";
 import { RedisLocks } from "./locks/source";
 import { describeReport, readReport } from "./reports/document";
 import { reportAt, reportNode, withReports } from "./reports/rows";
 import { keySource } from "./search/key-source";
 import { RedisTree } from "./tree/redis-tree";
-import { requireTarget } from "./tree/target";
+import { type KeyTarget, requireTarget } from "./tree/target";
 import { RedisUsage } from "./usage/source";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
@@ -28,20 +31,33 @@ export async function openSession(connection: Connection, context: SessionContex
   const tree = new RedisTree(opened, connection, context, (stream) => lag.knownGroups(stream));
   const locks = new RedisLocks(connection, context, opened.home);
   const decoder = context.decoder?.();
+  const { access } = connection.profile;
+  const readerOf = ({ db, key }: KeyTarget, signal: AbortSignal) => new KeyReader(opened.deployment, db, key, signal);
+  const withAccess = ({ writable, ...preview }: Preview): Preview =>
+    writable && access === "edit" ? { ...preview, writable } : preview;
 
   const session = {
     decoder,
     lag,
     locks,
     edits: redisEdits(tree, decoder),
+    entries: new RedisEntries(opened, access, decoder),
     usage: new RedisUsage(opened, () => tree.delimiter()),
     children: (...request) => tree.children(...request),
-    find: (...request) => tree.find(...request),
-    ancestors: (address) => tree.ancestors(address),
+    find(address, signal) {
+      const entry = parseEntry(address);
+      return entry ? findEntry(readerOf(entry, signal), address, entry) : tree.find(address, signal);
+    },
+    ancestors(address) {
+      const key = parseEntry(address) && parentOf(address);
+      return key ? [...tree.ancestors(key), key] : tree.ancestors(address);
+    },
     describe: (...request) => tree.describe(...request),
     suggest: (...request) => tree.suggest(...request),
     check: (signal) => tree.check(signal),
     async read(address, range, signal) {
+      const entry = parseEntry(address);
+      if (entry) return withAccess(await readEntry(readerOf(entry, signal), address, entry, range));
       const target = requireTarget(address);
       if (target.kind !== "key") throw new Failure({ code: "invalid", what: text("Only keys can be opened.") });
       const reader = new KeyReader(
@@ -54,9 +70,7 @@ export async function openSession(connection: Connection, context: SessionContex
       const { writable, ...read } = await readKey(reader, address.part, range, opened.namesOnly);
       const thing = keyValue(target.key);
       const decodable = read.decodable || (read.language !== undefined && decoder?.hasRule(thing));
-      const preview = { ...read, thing, ...(decodable ? { decodable } : {}) };
-      const mayWrite = writable && !range.decoded && connection.profile.access === "edit";
-      return mayWrite ? { ...preview, writable } : preview;
+      return withAccess({ ...read, thing, writable: writable && !range.decoded, ...(decodable ? { decodable } : {}) });
     },
 
     rights: (signal) => tryCommands(opened.node, opened.home, signal),

@@ -14,6 +14,11 @@ export const redis: System = {
   ...connectionSchema,
   allowed,
   offers: {
+    entries: {
+      menu: [],
+      onMarkedRows: true,
+      shortcuts: [{ id: "openKeyAsTable", title: text("Open Key as Table…"), asksPlace: true }],
+    },
     lag: lagOffer,
     locks: lockRows,
     search: { menu: ["redis.database", "redis.namespace"] },

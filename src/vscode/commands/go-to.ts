@@ -3,12 +3,12 @@ import type { SessionPool } from "../../connections/session-pool";
 import { type Address, formatAddress, parseAddress, root } from "../../core/address";
 import type { Connection, GoTo, System } from "../../core/contract/system";
 import { systemOf } from "../../systems/index";
-import { openDocument, uriOf } from "../documents/uris";
+import { openRow } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import type { Services } from "../services";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
-import { connectionAddress, type Row } from "../tree/rows";
+import { connectionAddress, type Row, rowId } from "../tree/rows";
 import { addressOfTarget, type Command, connectionItem, pickConnection, pickOne } from "./command";
 
 /** The “Go to…” commands of each system (`clusterObserver.<system>.<goTo>`), and `clusterObserver.goToAddress`. */
@@ -65,7 +65,8 @@ async function askProfile(all: readonly Connection[], parsed: Address): Promise<
 /** Shows the row of an address, and its document if it has one. */
 export async function show(view: ClusterView, address: Address): Promise<void> {
   const row = await view.reveal(address, new AbortController().signal);
-  if (row.type === "node" && row.node.readable && !row.node.expandable) await openDocument(uriOf(address));
+  if (row.type !== "node" || !row.node.readable || row.node.expandable) return;
+  await openRow({ address, opensEntries: row.node.opensEntries && formatAddress(address) === rowId(row) });
 }
 
 /** milliseconds without a key until suggestions are asked for */

@@ -1,6 +1,6 @@
 import { EventEmitter, type FileChangeEvent, FileChangeType, TabInputCustom, Uri, window, workspace } from "vscode";
 import type { SessionPool } from "../../connections/session-pool";
-import { type Address, addressOf, SCHEME } from "../../core/address";
+import { type Address, addressOf, formatAddress, SCHEME } from "../../core/address";
 import type { Preview } from "../../core/contract/system";
 import { settings } from "../settings";
 import { addressOfUri, sourceUri } from "./uris";
@@ -24,6 +24,9 @@ export class DocumentCache {
   readonly onDidChangeFile = this.changed.event;
   private readonly wasRead = new EventEmitter<void>();
   readonly onDidRead = this.wasRead.event;
+  private readonly refreshed = new EventEmitter<(address: Address) => boolean>();
+  /** Fires with each `refreshOpen`, for panels that show an address. */
+  readonly onDidRefresh = this.refreshed.event;
   private readonly known = new Map<string, CachedPreview>();
 
   constructor(private readonly pool: SessionPool) {}
@@ -77,6 +80,13 @@ export class DocumentCache {
       const address = addressOf(uri);
       if (address && isMeant(address) && !dirty.has(key)) this.refresh(uri);
     }
+    this.refreshed.fire(isMeant);
+  }
+
+  /** VS Code does not read a document again when it is opened a second time. */
+  refreshAt(address: Address): void {
+    const wanted = formatAddress(address);
+    this.refreshOpen((other) => formatAddress(other) === wanted);
   }
 
   /** Makes open editors reload all documents. */
@@ -130,6 +140,7 @@ export class DocumentCache {
     this.known.clear();
     this.changed.dispose();
     this.wasRead.dispose();
+    this.refreshed.dispose();
   }
 }
 

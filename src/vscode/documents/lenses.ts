@@ -64,6 +64,7 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
     return [
       ...(title ? [{ title, command: "" }] : []),
       ...parts,
+      ...(preview.hasEntries ? [command(l10n.t("Open as Table"), "showEntries", uri)] : []),
       ...schemas.map((name) => command(l10n.t("Schema {0}", escapeMarkup(name)), "openSchema", uri, name)),
       ...this.missingField(uri, preview),
       ...otherFormats(uri, preview),
@@ -94,10 +95,11 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
       ),
       ...(notice ? [said(localize(notice))] : []),
       ...otherParts(document).map(({ title, part }) => open(title, { source, part, as })),
+      ...(document.hasEntries ? [command(l10n.t("Open as Table"), "showEntries", source)] : []),
       ...(schema ? [command(l10n.t("Open Schema"), "openSchema", uri, schemaTitle(schema))] : []),
       ...(as && isRead ? [command(l10n.t("Remember…"), "rememberFormat", uri)] : []),
       command(
-        isRead && decoding && isAsWritten(decoding) && !document.isInRecord
+        document.hasEntries || (isRead && decoding && isAsWritten(decoding) && !document.isInRecord)
           ? l10n.t("Show Exact Text")
           : l10n.t("Show Bytes"),
         "showBytes",

@@ -1,5 +1,6 @@
 import { commands, type Tab, TabInputText, type TextDocumentShowOptions, Uri, window } from "vscode";
 import { type Address, addressOf, SCHEME, uriPath } from "../../core/address";
+import type { Node } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 
@@ -56,6 +57,14 @@ export function sourceUri(uri: Uri): Uri | undefined {
 /** Opens an address as VS Code opens a file. `OpeningTabs` handles what the text editor cannot show. */
 export async function openDocument(uri: Uri, options: TextDocumentShowOptions = { preview: true }): Promise<void> {
   await commands.executeCommand("vscode.open", uri, options);
+}
+
+export const SHOW_ENTRIES = "clusterObserver.showEntries";
+
+/** Opens what a click on a readable row opens. */
+export async function openRow({ address, opensEntries }: Pick<Node, "address" | "opensEntries">): Promise<void> {
+  if (opensEntries) await commands.executeCommand(SHOW_ENTRIES, uriOf(address));
+  else await openDocument(uriOf(address));
 }
 
 /** The text editor tabs of a document, in all groups. */

@@ -7,7 +7,7 @@ import { text } from "../../core/text";
 import { systemOf } from "../../systems/index";
 import { type Command, pickOne } from "../commands/command";
 import { requireRow } from "../commands/view-commands";
-import { openDocument, uriOf } from "../documents/uris";
+import { openRow } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone } from "../notifications";
@@ -61,8 +61,9 @@ function favoriteOf(row: Row): StoredFavorite {
     const { system } = connectionOf(row);
     return { address, label: systemOf(system)?.title ?? system, icon: "server" };
   }
-  const { name, title, label, icon, readable, expandable } = row.node;
-  return { address, label: name ?? (title ? localize(title) : label), icon, isDocument: readable && !expandable };
+  const { name, title, label, icon, readable, expandable, opensEntries } = row.node;
+  const isDocument = readable && !expandable;
+  return { address, label: name ?? (title ? localize(title) : label), icon, isDocument, opensEntries };
 }
 
 async function open({ services, features, reveal }: FavoriteHost, favorite: StoredFavorite): Promise<void> {
@@ -78,7 +79,7 @@ async function open({ services, features, reveal }: FavoriteHost, favorite: Stor
     });
   if (favorite.search !== undefined) (await features.load()).search.restore(address, favorite.search);
   else if (favorite.isDocument) {
-    services.documents.refreshOpen((other) => formatAddress(other) === favorite.address);
-    await openDocument(uriOf(address));
+    services.documents.refreshAt(address);
+    await openRow({ address, opensEntries: favorite.opensEntries });
   } else await reveal(address);
 }

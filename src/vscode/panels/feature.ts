@@ -1,5 +1,5 @@
 // The parts of a feature in the editor. Each feature adds a panel; polling, tree rows and watches are optional.
-import { l10n, window, workspace } from "vscode";
+import { l10n, Uri, window, workspace } from "vscode";
 import { watchesKey } from "../../connections/stored";
 import type { Address } from "../../core/address";
 import type { FeatureId } from "../../core/contract/system";
@@ -9,6 +9,7 @@ import type { Monitor } from "../../features/monitor";
 import { offering, systems } from "../../systems/index";
 import { addressOfTarget, pickConnection, stopWatching, type Target, type WatchWords } from "../commands/command";
 import { askPlace } from "../commands/go-to";
+import { addressOfUri } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone } from "../notifications";
@@ -50,8 +51,9 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
       offering(id, pool.connections()).filter((connection) => system === undefined || connection.system === system),
       { title: localize(pickTitle), none: localize(noConnection) },
     );
-  const open = (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target) => {
-    const address = addressOfTarget(target) ?? (await pick(system));
+  const open = (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target | Uri) => {
+    const given = target instanceof Uri ? { ...addressOfUri(target), part: undefined } : addressOfTarget(target);
+    const address = given ?? (await pick(system));
     if (address) panels.show(address, await wanted?.(address));
   };
   context.addCommands({ [show]: open(), [showRow]: open(options.wanted) });

@@ -1,6 +1,7 @@
 import type { FeatureId } from "../../core/contract/system";
 import type { FeatureContext } from "./context";
 import { activateDiskUsage } from "./disk-usage/disk-usage";
+import { activateEntries } from "./entries/entries";
 import { activateLag } from "./lag/lag";
 import { activateLocks } from "./locks/locks";
 import { activateSearch } from "./search/search";
@@ -15,6 +16,7 @@ export function activateFeatures(context: FeatureContext) {
     search,
     usage: activateUsage(context),
     diskUsage: activateDiskUsage(context),
+    entries: activateEntries(context),
   } satisfies Record<FeatureId, unknown>;
 }
 

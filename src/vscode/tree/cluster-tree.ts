@@ -131,6 +131,8 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const wanted = whole.path.length ? await find(whole) : undefined;
     const above = await this.pool.run(whole, signal, async (session) => session.ancestors?.(whole) ?? prefixes(whole));
     for (const step of [...above, whole].filter((step) => step.path.length > 0)) {
+      // An entry of a collection has no row of its own.
+      if (parent.type === "node" && !parent.node.expandable) break;
       const branch = this.branch(parent);
       await branch.rows();
       const known = branch.level.find(formatAddress(step));

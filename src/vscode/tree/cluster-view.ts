@@ -1,6 +1,6 @@
 import { commands, type Disposable, l10n, type TreeDragAndDropController, type TreeView, window } from "vscode";
 import { connectionKey, type SessionPool } from "../../connections/session-pool";
-import { type Address, formatAddress } from "../../core/address";
+import type { Address } from "../../core/address";
 import type { System } from "../../core/contract/system";
 import { localize } from "../localize";
 import type { Services } from "../services";
@@ -57,11 +57,9 @@ export class ClusterView implements Disposable {
     );
   }
 
-  /** VS Code does not read a document again when it is opened a second time. */
   private readAgain([row, ...others]: readonly Row[]): void {
     if (row?.type !== "node" || others.length || !row.node.readable || row.node.expandable) return;
-    const clicked = formatAddress(row.node.address);
-    this.services.documents.refreshOpen((address) => formatAddress(address) === clicked);
+    this.services.documents.refreshAt(row.node.address);
   }
 
   /** Asks for the filter; an empty one shows everything again. */

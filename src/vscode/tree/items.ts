@@ -5,7 +5,7 @@ import { shown } from "../../core/bytes";
 import type { Fact, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, isFailure } from "../../core/failure";
 import { count, text } from "../../core/text";
-import { uriOf } from "../documents/uris";
+import { SHOW_ENTRIES, uriOf } from "../documents/uris";
 import { localize, localizeAll } from "../localize";
 import {
   addressOfRow,
@@ -78,8 +78,9 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
   item.contextValue = [contextOf(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
   // A click expands an expandable row. It is opened by its inline action or menu.
   if (node.readable && !node.expandable) {
-    // Only for this command does VS Code distinguish click, Space, Enter and double click; options would override that.
-    item.command = { command: "vscode.open", title: l10n.t("Open"), arguments: [uriOf(node.address)] };
+    // Only for `vscode.open` does VS Code distinguish click, Space, Enter and double click; options would override that.
+    const command = node.opensEntries ? SHOW_ENTRIES : "vscode.open";
+    item.command = { command, title: l10n.t("Open"), arguments: [uriOf(node.address)] };
   }
   const role = node.role ? localize(node.role) : "";
   item.accessibilityInformation = { label: [role, label, item.description].filter(Boolean).join(", ") };

@@ -3,7 +3,8 @@ import { count, type Text, text, verbatim } from "../../../core/text";
 import type { Piece } from "../../kit/document-part";
 import { compareBytes } from "../../kit/names/arena";
 import { withFallback } from "../client/refusals";
-import { arrayIn, bytesIn, bytesListIn, numberIn, pairsIn, scanIn, textIn } from "../client/replies";
+import { arrayIn, bytesIn, bytesListIn, pairsIn, scanIn, textIn } from "../client/replies";
+import { readFields } from "./hash-fields";
 import { clippedJson, listJson, numberJson, type Pair } from "./json-text";
 import { ELEMENTS_MOST, elementsAtOnce, type KeyReader, PIECE_MOST, PieceBuilder } from "./key-reader";
 
@@ -136,10 +137,6 @@ const NAMES_MOST = 20_000;
 const NAMED_MOST = 64 * 1024 * 1024;
 /** Number of fields up to which a hash of unknown size counts as small. */
 const FEW = 1_000;
-/** Longer values are not read, since HSCAN and HMGET cannot return only the beginning. */
-const VALUE_MOST = 1024 * 1024;
-/** Size of the values that are read at a time. */
-const ANSWER = 256 * 1024;
 
 /**
  * Fields of a hash.
@@ -183,22 +180,9 @@ async function* valuesIn(reader: KeyReader, items: readonly Buffer[]): AsyncGene
   for (const [name, value] of pairsIn(items)) yield [name, await reader.member(value)];
 }
 
-/** The values of the fields. Too long ones have no bytes; undefined if a field no longer exists. */
 async function* readPairs(reader: KeyReader, names: readonly Buffer[]): AsyncGenerator<Read> {
-  const lengths = (await reader.askAll(names.map((name) => ["HSTRLEN", name]))).map(numberIn);
-  for (let begin = 0, end = 0; begin < names.length; begin = end) {
-    for (let sum = 0; end < names.length && sum < ANSWER; end++) sum += Math.max(1, readLength(lengths[end]));
-    const asked = names.slice(begin, end).filter((_, index) => readLength(lengths[begin + index]) >= 0);
-    const values = asked.length ? arrayIn(await reader.ask("HMGET", ...asked)) : [];
-    let at = 0;
-    for (const [index, name] of names.slice(begin, end).entries()) {
-      const length = lengths[begin + index] ?? 0;
-      const value = readLength(length) < 0 ? undefined : values[at++];
-      if (readLength(length) < 0) yield [name, clippedJson(new Uint8Array(), length)];
-      else yield [name, value === null || value === undefined ? undefined : await reader.member(bytesIn(value))];
-    }
+  for await (const [name, value] of readFields(reader, names)) {
+    if (typeof value === "number") yield [name, clippedJson(new Uint8Array(), value)];
+    else yield [name, value && (await reader.member(value))];
   }
 }
-
-/** The number of bytes to read of a value with this length; -1 to skip it. */
-const readLength = (length = 0): number => (length > VALUE_MOST ? -1 : length);

@@ -5,7 +5,7 @@ import { size, text } from "../../../core/text";
 import { type Piece, readPart, readPiece } from "../../kit/document-part";
 import { withFallback } from "../client/refusals";
 import { arrayIn, bytesIn, numberIn, textIn } from "../client/replies";
-import { TYPES } from "../tree/keys";
+import { isCollection, TYPES } from "../tree/keys";
 import { readHash, readList, readSet, readSortedSet } from "./collections";
 import type { KeyReader } from "./key-reader";
 import { readModuleType } from "./module-types";
@@ -24,11 +24,25 @@ export async function readKey(
   range: Range,
   namesOnly: boolean,
 ): Promise<Preview> {
-  const type = await withFallback(reader.ask("TYPE").then(textIn), () => inferType(reader));
+  const type = await readType(reader);
   if (type === "string") return markWritable(type, await readString(reader, part ?? "", range));
   const preview = await readPiece(part, range, (piece) => pieceOf(reader, type, piece, namesOnly));
-  return { ...markWritable(type, preview), ...(reader.hasBinaryMembers ? { decodable: true } : {}) };
+  return {
+    ...markWritable(type, preview),
+    ...(reader.hasEncodedMembers ? { decodable: true } : {}),
+    ...(isCollection(type) ? { hasEntries: true } : {}),
+  };
 }
+
+export const readType = (reader: KeyReader): Promise<string> =>
+  withFallback(reader.ask("TYPE").then(textIn), () => inferType(reader));
+
+export const keyNotFound = (key: Uint8Array): Failure =>
+  new Failure({
+    code: "notFound",
+    what: text("The key {0} no longer exists.", shown(key)),
+    fix: text("Refresh to see the current keys."),
+  });
 
 /** Finds the type without TYPE: the length commands of all other types fail with WRONGTYPE. */
 async function inferType(reader: KeyReader): Promise<string | undefined> {
@@ -51,11 +65,7 @@ async function inferType(reader: KeyReader): Promise<string | undefined> {
 function pieceOf(reader: KeyReader, type: string, part: string, namesOnly: boolean): Promise<Piece> {
   switch (type) {
     case "none":
-      throw new Failure({
-        code: "notFound",
-        what: text("The key {0} no longer exists.", shown(reader.key)),
-        fix: text("Refresh to see the current keys."),
-      });
+      throw keyNotFound(reader.key);
     case "hash":
       return readHash(reader, part, namesOnly);
     case "list":

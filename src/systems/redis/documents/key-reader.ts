@@ -1,5 +1,6 @@
-import { isReadable } from "../../../core/bytes";
+import { isReadable, utf8 } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
+import { isJsonText } from "../../../core/json-layout";
 import { mayBeKryoNumber } from "../../../decoders/frameworks/place";
 import { DocumentDecoder, isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
@@ -7,12 +8,12 @@ import { aboutKey, type Command } from "../allowed";
 import { answerIn, ask, type Deployment } from "../client/deployment";
 import { ifRefused } from "../client/refusals";
 import { bigIn, numberIn, type Reply } from "../client/replies";
-import { decodedMemberJson, memberJson, type Pair, pairsJson } from "./json-text";
+import { decodedMemberJson, MEMBER_MOST, memberJson, type Pair, pairsJson } from "./json-text";
 
 /** Runs the commands for one key. */
 export class KeyReader {
-  /** whether the document contains binary members, undecoded */
-  hasBinaryMembers = false;
+  /** whether the document contains binary or JSON members, undecoded */
+  hasEncodedMembers = false;
   private readonly decoder?: DocumentDecoder;
 
   /** @param decoder decodes binary members; absent: the document shows their exact bytes */
@@ -29,7 +30,7 @@ export class KeyReader {
   /** A member as JSON. */
   async member(bytes: Uint8Array): Promise<string> {
     if (!this.decoder) {
-      this.hasBinaryMembers ||= !isReadable(bytes) || mayBeKryoNumber(bytes, { isCached: true });
+      this.hasEncodedMembers ||= !isReadable(bytes) || mayBeKryoNumber(bytes, { isCached: true }) || isJson(bytes);
       return memberJson(bytes);
     }
     return decodedMemberJson(bytes, await this.decoder.decode(bytes, keyValue(this.key)));
@@ -45,7 +46,7 @@ export class KeyReader {
     const decoded = new Map<Uint8Array, string>();
     for (const [name] of pairs.filter(([name]) => mayBeEncoded(name, thing, UNDECODED))) {
       const decoding = await this.decoder?.decode(name, thing);
-      if (!decoding) this.hasBinaryMembers = true;
+      if (!decoding) this.hasEncodedMembers = true;
       else if (!isAsWritten(decoding)) decoded.set(name, decodedMemberJson(name, decoding));
     }
     return pairsJson(pairs, indent, decoded);
@@ -74,6 +75,9 @@ export class KeyReader {
     return reply === null || reply === undefined ? undefined : Number(bigIn(reply));
   }
 }
+
+const isJson = (bytes: Uint8Array): boolean =>
+  (bytes[0] === 0x7b || bytes[0] === 0x5b) && bytes.length <= MEMBER_MOST && isJsonText(utf8(bytes) ?? "");
 
 /** Elements of one piece of a document at most. */
 export const ELEMENTS_MOST = 1_000;

@@ -37,8 +37,7 @@ export async function readStream(reader: KeyReader, part: string): Promise<Piece
     const entries = await Promise.all(replies.map((reply) => entryIn(reader, reply)));
     more = entries.length === wanted;
     for (const entry of entries) {
-      if (filling.take(entry, entry.json.length))
-        at = edge({ from: back ? "before" : "after", id: idIn(entry.id, part) });
+      if (filling.take(entry, entry.json.length)) at = boundAfter(entry.id, back);
       else more = true;
     }
   }
@@ -89,6 +88,10 @@ function idIn(input: string, part: string): Id {
   if (milliseconds === undefined || sequence === undefined) throw invalidPart(part);
   return [BigInt(milliseconds), BigInt(sequence)];
 }
+
+/** The bound of the range that follows an entry; undefined if no ID can follow. */
+export const boundAfter = (id: string, isBackward: boolean): string | undefined =>
+  edge({ from: isBackward ? "before" : "after", id: idIn(id, id) });
 
 const HIGHEST = 2n ** 64n - 1n;
 

@@ -8,6 +8,7 @@ import type { Command } from "../allowed";
 import type { Outcome } from "../client/client";
 import { ask } from "../client/deployment";
 import { type Reply, redirection } from "../client/replies";
+import { scoreText } from "../documents/json-text";
 import type { RedisEditContext } from "./context";
 import type { Value } from "./value";
 
@@ -98,9 +99,6 @@ function listChanges(
   ];
 }
 
-const scoreText = (score: number): string =>
-  Number.isFinite(score) ? (Object.is(score, -0) ? "-0" : `${score}`) : score > 0 ? "+inf" : "-inf";
-
 const latin1 = (bytes: Buffer): string => bytes.toString("latin1");
 
 /** @param items the arguments for each item, which stay in one command */
@@ -111,6 +109,7 @@ function inParts(name: string, key: Buffer, items: readonly (Buffer | Arguments)
 /**
  * Changes one key atomically. The key is watched before `prepare` reads it.
  * @param prepare returns the commands; rejects if the key is not as expected
+ * @param attempts more than 1 if `prepare` checks only a part of the key, so that other writes do not matter
  * @returns false if there was nothing to do
  */
 export async function inTransaction(
@@ -118,6 +117,7 @@ export async function inTransaction(
   db: number,
   key: Buffer,
   prepare: () => Promise<readonly Command[]>,
+  attempts?: number,
 ): Promise<boolean> {
   await step(context, db, key, ["WATCH", key]);
   const commands = await prepare();
@@ -126,7 +126,11 @@ export async function inTransaction(
   // Sent alone: if MULTI was refused, the following commands would be executed without a transaction.
   await step(context, db, key, ["MULTI"]);
   const results = await execute(context, db, key, commands);
-  if (results === null) throw changedMeanwhile(key);
+  if (results === null) {
+    if (attempts === undefined) throw changedMeanwhile(key);
+    if (attempts <= 1) throw tooBusy(key);
+    return inTransaction(context, db, key, prepare, attempts - 1);
+  }
   if (Array.isArray(results) && results.length === commands.length) return true;
   const strange = text("The response for the key {0} is not valid.", shown(key));
   throw unsure(new Failure({ code: "protocol", what: strange }), shown(key));
@@ -174,6 +178,13 @@ const slotIsMoving = (key: Buffer): Failure =>
   new Failure({
     code: "unavailable",
     what: text("The slot of {0} is moving to another node: nothing was changed.", shown(key)),
+    fix: text("Try again later."),
+  });
+
+const tooBusy = (key: Buffer): Failure =>
+  new Failure({
+    code: "changed",
+    what: text("Other clients write to {0} too often for a checked change: nothing was changed.", shown(key)),
     fix: text("Try again later."),
   });
 

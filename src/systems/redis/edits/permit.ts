@@ -3,13 +3,17 @@ import { MAY_EDIT } from "../../kit/allowed";
 import { ALLOWED, allowLooking, assertAllowed, type Command, HANDSHAKE, type Permit, refusal } from "../allowed";
 
 /** Commands that an edit may send outside of a transaction. Each is atomic, and affects only keys of the plan. */
-const EDITS_ALONE = ["DEL", "PERSIST", "PEXPIRE", "RENAMENX", "UNLINK"] as const;
+const EDITS_ALONE = [
+  ...["DEL", "PERSIST", "PEXPIRE", "RENAMENX", "UNLINK"],
+  // These overwrite nothing, and queues and streams are too busy for WATCH. A stream entry never changes under its ID.
+  ...["LPUSHX", "RPUSHX", "XADD", "XDEL"],
+];
 
 /** Commands that are allowed between MULTI and EXEC, by type. All of them must be for the watched key. */
 const IN_TRANSACTIONS = {
   keys: ["DEL", "PEXPIRE"],
   values: ["JSON.SET", "SET"],
-  members: ["HDEL", "HPEXPIRE", "HSET", "LSET", "RPUSH", "SADD", "SREM", "ZADD", "ZREM"],
+  members: ["HDEL", "HPEXPIRE", "HSET", "LREM", "LSET", "RPUSH", "SADD", "SREM", "ZADD", "ZREM"],
 };
 const EDITS_IN_TRANSACTIONS = Object.values(IN_TRANSACTIONS).flat().sort();
 

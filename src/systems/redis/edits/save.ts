@@ -1,19 +1,18 @@
 import type { Address } from "../../../core/address";
 import { NO_LOSS } from "../../../core/edit-plan";
-import { Failure, isFailure } from "../../../core/failure";
-import { count, type Text, text, verbatim } from "../../../core/text";
+import { Failure } from "../../../core/failure";
+import { count, text, verbatim } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";
 import { changedMeanwhile, keyChanged, shownKey } from "../../kit/keys/edited-key";
 import { ttlText } from "../../kit/keys/ttl";
 import { lineBreakChange, withEviction } from "../../kit/overwrite";
 import type { Command } from "../allowed";
-import { ifRefused } from "../client/refusals";
-import { bytesListIn, numberIn, wordsOf } from "../client/replies";
-import type { KeyReader } from "../documents/key-reader";
+import { numberIn } from "../client/replies";
 import { parseTarget } from "../tree/target";
 import { changes, inTransaction } from "./commands";
 import { type RedisEditContext, readerOf, readWhole, type WholeValue } from "./context";
 import { saveLoss, writtenParts } from "./effects";
+import { fieldTtlEffects, readFieldTtls, restoreFieldTtls } from "./field-ttls";
 import { mayEvict, remainingTtl } from "./stored";
 import { parseValue, type Value } from "./value";
 
@@ -46,13 +45,13 @@ export async function savePlan(
   const ttl = numberIn(await reader.ask("PTTL"));
   const before = parseValue(now.type, loaded);
   const planned = changes(key, before, after, undefined);
-  const lives = await fieldTtls(reader, before, planned);
+  const lives = await readFieldTtls(reader, overwrittenFields(before, planned));
   return {
     question: text("Save {0}?", name),
     destroys: planned.length
       ? withEviction(saveLoss(before, after), await mayEvict(context, db, key, content.length))
       : NO_LOSS,
-    sideEffects: [...(now.type === "string" ? lineBreakChange(loaded, content) : []), ...lifeWords(lives)],
+    sideEffects: [...(now.type === "string" ? lineBreakChange(loaded, content) : []), ...fieldTtlEffects(lives)],
     writes: writtenParts(key, after, before),
     detail: [
       text("Database {0}. Type: {1}.", `${db}`, verbatim(now.type)),
@@ -69,7 +68,7 @@ export async function savePlan(
         const latest = await readWhole(again, namesOnly);
         if (!latest || latest.type !== now.type || !isSame(latest, loaded)) throw changedMeanwhile(key);
         const commands = changes(key, before, after, await remainingTtl(again));
-        return [...commands, ...fieldTtlCommands(key, (await fieldTtls(again, before, commands)) ?? [])];
+        return [...commands, ...restoreFieldTtls(key, await readFieldTtls(again, overwrittenFields(before, commands)))];
       });
       const done = changed ? text("{0} was saved.", name) : text("{0} is unchanged: there was nothing to do.", name);
       return keyChanged(context, found, done);
@@ -89,45 +88,12 @@ function isSame({ type, bytes }: WholeValue, loaded: Uint8Array): boolean {
   }
 }
 
-function lifeWords(lives: Awaited<ReturnType<typeof fieldTtls>>): readonly Text[] {
-  if (!lives)
-    return [
-      text(
-        "Fields that are set lose their own time to live, if they have one: your user is not authorized to read it ({0}).",
-        "HPTTL",
-      ),
-    ];
-  return lives.length ? [text("Fields that keep their own time to live: {0}.", count(lives.length))] : [];
-}
-
-/** A field of a hash with its own time to live in milliseconds (Redis 7.4, Valkey 9). */
-type FieldLife = readonly [field: Buffer, ms: number];
-
-/**
- * HSET removes the TTL of a field. Returns the TTLs of the fields that are about to be set; undefined if the user may
- * not read them.
- */
-async function fieldTtls(
-  reader: KeyReader,
-  before: Value,
-  changes: readonly Command[],
-): Promise<readonly FieldLife[] | undefined> {
+/** The fields that exist, and are about to be set. */
+function overwrittenFields(before: Value, changes: readonly Command[]): readonly Buffer[] {
   if (before.type !== "hash") return [];
   const known = new Set(before.fields.map(([name]) => name.toString("latin1")));
-  const set = changes
+  return changes
     .flatMap(([command, , ...args]) => (command === "HSET" ? args.filter((_, index) => index % 2 === 0) : []))
     .map((name) => Buffer.from(name))
     .filter((name) => known.has(name.toString("latin1")));
-  if (set.length === 0) return [];
-  try {
-    const lives = bytesListIn(await reader.ask("HPTTL", "FIELDS", `${set.length}`, ...set)).map(numberIn);
-    return set.flatMap((name, index) => ((lives[index] ?? -1) >= 0 ? [[name, lives[index] ?? 0] as const] : []));
-  } catch (error) {
-    // A server that does not know the command has no field TTLs. After any other refusal, it may have some.
-    return isFailure(error) && /unknown command/i.test(wordsOf(error)) ? [] : ifRefused(error);
-  }
 }
-
-/** Restores the TTLs after HSET. */
-const fieldTtlCommands = (key: Buffer, lives: readonly FieldLife[]): readonly Command[] =>
-  lives.map(([name, ms]) => ["HPEXPIRE", key, `${Math.max(1, ms)}`, "FIELDS", "1", name]);

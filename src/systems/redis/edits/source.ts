@@ -3,11 +3,15 @@ import type { EditSource } from "../../../core/contract/edit";
 import { editSource } from "../../kit/edits";
 import { allowLooking } from "../allowed";
 import { type Opened, withMaster } from "../client/connect";
+import { parseEntry } from "../entries/target";
 import type { RedisTree } from "../tree/redis-tree";
 import { parseTarget } from "../tree/target";
 import { renaming, ttlChange } from "./change-key";
 import type { RedisEditKind } from "./context";
 import { deletion, deletionByPattern } from "./delete";
+import { entryAddition } from "./entry/add";
+import { entryChange, saveEntryPlan } from "./entry/change";
+import { entryDeletion } from "./entry/delete";
 import { EDITS_OF_REDIS } from "./list";
 import { allowEdits } from "./permit";
 import { savePlan } from "./save";
@@ -21,6 +25,9 @@ const KINDS: Readonly<Record<string, RedisEditKind>> = {
   setTtl: ttlChange,
   delete: deletion,
   deletePattern: deletionByPattern,
+  addEntry: entryAddition,
+  changeEntry: entryChange,
+  deleteEntry: entryDeletion,
 };
 
 /**
@@ -47,6 +54,7 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
         if (target && target.kind !== "root") tree.forget(target.db);
       }
     },
-    save: savePlan,
+    save: (context, address, ...contents) =>
+      (parseEntry(address) ? saveEntryPlan : savePlan)(context, address, ...contents),
   });
 }

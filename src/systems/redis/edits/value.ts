@@ -18,8 +18,7 @@ export type Value =
  */
 export function parseValue(type: WritableType, content: Uint8Array): Value {
   if (type === "string") return { type, bytes: Buffer.from(content) };
-  const json = utf8(content)?.replace(/^\ufeff/, "");
-  if (json === undefined) throw wrong(text("is not UTF-8"));
+  const json = jsonIn(content);
   const parsed = parsedJson(json);
   switch (type) {
     case "ReJSON-RL":
@@ -36,6 +35,20 @@ export function parseValue(type: WritableType, content: Uint8Array): Value {
       return { type, members };
     }
   }
+}
+
+/** Reads the fields of a stream entry, which are written like those of a hash. */
+export function parseFields(content: Uint8Array): readonly (readonly [name: Buffer, value: Buffer])[] {
+  const json = jsonIn(content);
+  const fields = fieldsIn(json, parsedJson(json));
+  if (fields.length === 0) throw wrong(text("has no field"));
+  return fields;
+}
+
+function jsonIn(content: Uint8Array): string {
+  const json = utf8(content)?.replace(/^\ufeff/, "");
+  if (json === undefined) throw wrong(text("is not UTF-8"));
+  return json;
 }
 
 export const wrong = (why: Text): Failure =>

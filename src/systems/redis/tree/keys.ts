@@ -1,5 +1,6 @@
 import { type Address, child } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
+import type { CollectionType } from "../../../core/contract/entries";
 import type { Node } from "../../../core/contract/system";
 import { type Failure, isFailure } from "../../../core/failure";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
@@ -116,11 +117,24 @@ export function keyNode(database: Address, key: Uint8Array, above: number, look:
     expandable: false,
     readable: !gone,
     hasBytes: look.type === "string",
-    ...(look.type === "stream" ? { offers: ["lag" as const] } : {}),
+    ...(isCollection(look.type) ? collectionMarks(look) : {}),
     ...(gone ? {} : { copyable: true }),
     role: look.type === undefined || gone ? text("key") : verbatim(shown(look.type)),
   };
 }
+
+/** A smaller collection fits in one document, where it can be edited as a whole. */
+const MAX_DOCUMENT_MEMORY = 32 * 1024;
+
+const collectionMarks = ({ type, memory = 0n }: KeySummary): Partial<Node> => ({
+  offers: type === "stream" ? ["entries", "lag"] : ["entries"],
+  ...(type === "stream" || memory > MAX_DOCUMENT_MEMORY ? { opensEntries: true } : {}),
+});
+
+const COLLECTION_TYPES: readonly CollectionType[] = ["hash", "list", "set", "zset", "stream"];
+
+export const isCollection = (type: string | undefined): type is CollectionType =>
+  COLLECTION_TYPES.some((known) => known === type);
 
 /** The row for keys with truncated names, which are too long for a row and for the address of a document. */
 export function longNamesNode(

@@ -1,0 +1,20 @@
+const BITS = 26;
+/** The limit of the Web Mercator projection, which Redis uses instead of 90°. */
+const MAX_LATITUDE = 85.05112878;
+
+export interface Coordinates {
+  readonly longitude: number;
+  readonly latitude: number;
+}
+
+/** The position that GEOADD stores as a score, as GEOPOS returns it. Undefined for any other score. */
+export function coordinatesOf(score: number): Coordinates | undefined {
+  if (!Number.isInteger(score) || score < 0 || score >= 2 ** (2 * BITS)) return undefined;
+  // The bits alternate, the lowest being that of the latitude.
+  const center = (firstBit: number): number => {
+    let cell = 0;
+    for (let bit = 0; bit < BITS; bit++) cell += (Math.floor(score / 2 ** (2 * bit + firstBit)) % 2) * 2 ** bit;
+    return (cell + 0.5) / 2 ** (BITS - 1) - 1;
+  };
+  return { longitude: center(1) * 180, latitude: center(0) * MAX_LATITUDE };
+}

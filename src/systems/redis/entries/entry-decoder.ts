@@ -1,0 +1,78 @@
+import { clip, utf8 } from "../../../core/bytes";
+import type { DecodedThing, ValueDecoder } from "../../../core/contract/decoding";
+import type { CollectionType, Entry, EntryContent } from "../../../core/contract/entries";
+import { decodedLine } from "../../../core/decoded-json";
+import { problemText } from "../../../decoders/decoding-text";
+import { DocumentDecoder, formatText, isAsWritten, mayBeEncoded } from "../../kit/decoded-value";
+import { keyValue } from "../../kit/names/name-address";
+import { pairsIn } from "../client/replies";
+import { type FieldValue, MAX_FIELD_BYTES } from "../documents/hash-fields";
+import type { KeyTarget } from "../tree/target";
+import type { StoredEntry } from "./stored-entry";
+import { digest, entryAddress, versionOf } from "./target";
+
+/** Turns the stored entries of one step into what a user sees. */
+export class EntryDecoder {
+  private readonly budgeted: DocumentDecoder;
+  private readonly valueThing: DecodedThing;
+  private readonly nameThing: DecodedThing;
+
+  constructor(
+    private readonly collection: KeyTarget,
+    private readonly type: CollectionType,
+    private readonly decoder: ValueDecoder,
+    signal: AbortSignal,
+  ) {
+    this.budgeted = new DocumentDecoder(decoder, signal);
+    this.valueThing = keyValue(collection.key);
+    // Rules apply to members, but not to the names of fields.
+    this.nameThing = type === "set" || type === "zset" ? this.valueThing : { ...this.valueThing, role: "header" };
+  }
+
+  /** Whether the name may be shown as something other than its bytes. */
+  isEncoded({ name }: StoredEntry): boolean {
+    return mayBeEncoded(name, this.nameThing, this.decoder);
+  }
+
+  async entry(stored: StoredEntry): Promise<Entry> {
+    const { type } = this;
+    const { name, content, position } = stored;
+    const common = { target: targetOf(this.collection, Buffer.from(name), versionOf(content)), position };
+    if (type === "list") return { ...common, id: name.toString(), value: await this.content(content) };
+    if (type === "stream") return { ...common, id: name.toString(), fields: await this.fields(stored) };
+    const named = { ...common, id: digest(name), name: await this.content(name, this.nameThing) };
+    if (type === "hash") return { ...named, value: await this.content(content) };
+    return type === "zset" ? { ...named, score: content.toString() } : named;
+  }
+
+  private fields({ fields = [] }: StoredEntry): Promise<Entry["fields"]> {
+    return Promise.all(
+      pairsIn(fields).map(([name, value]) => Promise.all([this.content(name, this.nameThing), this.content(value)])),
+    );
+  }
+
+  private async content(bytes: FieldValue, thing = this.valueThing): Promise<EntryContent> {
+    if (typeof bytes === "number") return { text: "", size: bytes, isTruncated: true };
+    const size = bytes.length;
+    const exact = utf8(bytes);
+    if (exact !== undefined && !mayBeEncoded(bytes, thing, this.decoder)) return bounded({ text: exact, size });
+    const decoding = await this.budgeted.decode(bytes, thing);
+    const [failed] = decoding.problems ?? [];
+    const problem = failed && problemText(failed);
+    if (exact !== undefined && isAsWritten(decoding)) return bounded({ text: exact, size, problem });
+    const { value } = decoding;
+    const text = typeof value === "string" ? value : decodedLine(value, 2 * MAX_FIELD_BYTES);
+    return bounded({ text, size, problem, format: formatText(decoding) });
+  }
+}
+
+/** A function of its own, so that the closure keeps no response buffer alive. */
+const targetOf =
+  (collection: KeyTarget, name: Buffer, version: string): Entry["target"] =>
+  () => ({ ...entryAddress(collection, name), part: version });
+
+function bounded(content: EntryContent): EntryContent {
+  if (content.text.length <= MAX_FIELD_BYTES) return content;
+  // A slice would keep the whole string in memory.
+  return { ...content, text: Buffer.from(clip(content.text, MAX_FIELD_BYTES)).toString(), isTruncated: true };
+}

@@ -1,0 +1,150 @@
+import type { Address } from "../../../core/address";
+import { shown } from "../../../core/bytes";
+import type { ValueDecoder } from "../../../core/contract/decoding";
+import type {
+  CollectionType,
+  Entry,
+  EntryContent,
+  EntryPage,
+  EntryRequest,
+  EntrySource,
+} from "../../../core/contract/entries";
+import type { Access } from "../../../core/contract/system";
+import { TimeSlice } from "../../../core/deadline";
+import { Failure } from "../../../core/failure";
+import { matcher } from "../../../core/matcher";
+import { size, type Text, text } from "../../../core/text";
+import { UNDECODED } from "../../kit/decoded-value";
+import type { Opened } from "../client/connect";
+import { ifRefused } from "../client/refusals";
+import { keyNotFound, readType } from "../documents/document";
+import { MAX_FIELD_BYTES } from "../documents/hash-fields";
+import { elementsAtOnce, KeyReader } from "../documents/key-reader";
+import { isCollection, TYPES } from "../tree/keys";
+import { type KeyTarget, requireTarget } from "../tree/target";
+import { type BatchRequest, readBatch, withRanks } from "./batches";
+import { ENTRY_EDITS } from "./edit-list";
+import { EntryDecoder } from "./entry-decoder";
+import { matchPattern } from "./match-pattern";
+import { readContent, type StoredEntry } from "./stored-entry";
+
+const PAGE_ENTRIES = 200;
+/** How long a step continues to search while it finds nothing. */
+const STEP_MS = 250;
+
+const LONG_VALUES = text("Values larger than {0} were not searched in full.", size(MAX_FIELD_BYTES));
+
+/** Lists hashes, lists, sets, sorted sets and streams. */
+export class RedisEntries implements EntrySource {
+  constructor(
+    private readonly opened: Opened,
+    private readonly access: Access,
+    private readonly decoder: ValueDecoder = UNDECODED,
+  ) {}
+
+  async read(address: Address, request: EntryRequest, signal: AbortSignal): Promise<EntryPage> {
+    const target = requireTarget(address);
+    if (target.kind !== "key") throw noCollection(address.path.join("/"));
+    const reader = new KeyReader(this.opened.deployment, target.db, target.key, signal);
+    const type = await readType(reader);
+    if (type === "none") throw keyNotFound(target.key);
+    if (!isCollection(type)) throw noCollection(shown(target.key));
+    const total = await reader.length(TYPES[type]?.length ?? "");
+    const maxCount = await elementsAtOnce(reader, total);
+    const step = new Step(reader, target, type, this.decoder, signal);
+    const { find = "", reversed, cursor, start } = request;
+    const batch = { type, reversed, cursor, namesOnly: this.opened.namesOnly };
+    const read = find.trim()
+      ? await step.find({ ...batch, count: maxCount, scans: true }, request, total)
+      : await step.list({ ...batch, start, count: Math.min(PAGE_ENTRIES, maxCount), scans: false });
+    return { type, total, edits: this.access === "edit" ? ENTRY_EDITS[type] : {}, ...read };
+  }
+}
+
+type StepResult = Omit<EntryPage, "type" | "total" | "edits">;
+
+/** The reads of one page. */
+class Step {
+  constructor(
+    private readonly reader: KeyReader,
+    private readonly target: KeyTarget,
+    private readonly type: CollectionType,
+    private readonly decoder: ValueDecoder,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  async list(request: BatchRequest): Promise<StepResult> {
+    const { entries, cursor } = await readBatch(this.reader, request);
+    return { entries: await this.decode(entries), cursor };
+  }
+
+  async find(batch: BatchRequest, { find = "", inValues }: EntryRequest, total = 0): Promise<StepResult> {
+    const { type, reader } = this;
+    const hasNames = type !== "list" && type !== "stream";
+    const searchesValues = !hasNames || (type === "hash" && inValues);
+    const pattern = searchesValues || (await this.hasEncodedNames(batch)) ? undefined : matchPattern(find);
+    const matches = matcher(find);
+    const end = performance.now() + STEP_MS;
+    let found: StoredEntry[] = [];
+    let warning: Text | undefined;
+    let passed = 0;
+    let { cursor } = batch;
+    if (hasNames && cursor === undefined) found = await this.exactly(find.trim());
+    do {
+      const next = await readBatch(reader, { ...batch, pattern, cursor });
+      for (const [at, entry] of (await this.decode(next.entries)).entries()) {
+        const contents = searchesValues ? contentsOf(entry) : [entry.name];
+        const stored = next.entries[at];
+        const isMatch = contents.some((one) => one && matches(one.text)) || (type === "stream" && matches(entry.id));
+        if (stored && isMatch) found.push(stored);
+        else if (contents.some((one) => one?.isTruncated)) warning = LONG_VALUES;
+      }
+      passed += pattern === undefined ? next.entries.length : batch.count;
+      cursor = next.cursor;
+    } while (cursor !== undefined && found.length === 0 && performance.now() < end);
+    const entries = await this.decode(type === "zset" ? await withRanks(reader, found, batch.reversed) : found);
+    return { entries, cursor, warning, ...(total ? { progress: passed / total } : {}) };
+  }
+
+  /** The entry with exactly this name, so that it is shown before the scan reaches it. */
+  private async exactly(text: string): Promise<StoredEntry[]> {
+    const name = Buffer.from(text);
+    const content = await readContent(this.reader, this.type, name).catch(ifRefused);
+    return content === undefined ? [] : [{ name, content }];
+  }
+
+  /** The server can only match bytes, and a serializer's bytes need not contain the text that is shown. */
+  private async hasEncodedNames(batch: BatchRequest): Promise<boolean> {
+    const sample = await readBatch(this.reader, { ...batch, cursor: undefined, count: Math.min(20, batch.count) });
+    const decoder = this.newDecoder();
+    return sample.entries.some((entry) => decoder.isEncoded(entry));
+  }
+
+  private async decode(stored: readonly StoredEntry[]): Promise<Entry[]> {
+    const decoder = this.newDecoder();
+    const slice = new TimeSlice();
+    const entries: Entry[] = [];
+    for (const one of stored) {
+      if (slice.isOver) await slice.next(this.signal);
+      entries.push(await decoder.entry(one));
+    }
+    return entries;
+  }
+
+  private newDecoder(): EntryDecoder {
+    return new EntryDecoder(this.target, this.type, this.decoder, this.signal);
+  }
+}
+
+const contentsOf = ({ name, value, fields = [] }: Entry): readonly (EntryContent | undefined)[] => [
+  name,
+  value,
+  ...fields.flat(),
+];
+
+const noCollection = (name: string): Failure =>
+  new Failure({
+    code: "unsupported",
+    what: text("{0} is not a hash, list, set, sorted set or stream.", name),
+    fix: text("Open it as a document."),
+  });

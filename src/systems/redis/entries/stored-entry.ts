@@ -1,0 +1,43 @@
+import type { CollectionType } from "../../../core/contract/entries";
+import { arrayIn, bytesIn, numberIn } from "../client/replies";
+import { type FieldValue, readFields } from "../documents/hash-fields";
+import type { KeyReader } from "../documents/key-reader";
+
+export const NO_BYTES: Buffer = Buffer.alloc(0);
+
+/** An entry as the server returns it. */
+export interface StoredEntry {
+  /** the field, member, index or ID */
+  readonly name: Buffer;
+  /** the value of a field, the score of a member or an element; empty in sets and streams */
+  readonly content: FieldValue;
+  /** of a stream entry: names and values in turn */
+  readonly fields?: readonly Buffer[];
+  readonly position?: number;
+}
+
+/** The content of one entry, as in `StoredEntry`; undefined if it does not exist. */
+export async function readContent(
+  reader: KeyReader,
+  type: CollectionType,
+  name: Buffer,
+): Promise<FieldValue | undefined> {
+  switch (type) {
+    case "hash":
+      return (await readFields(reader, [name]).next()).value?.[1];
+    case "list": {
+      if (!/^(0|[1-9]\d{0,14})$/.test(name.toString())) return undefined;
+      const [element] = arrayIn(await reader.ask("LRANGE", name, name));
+      return element === undefined ? undefined : bytesIn(element);
+    }
+    case "set":
+      return numberIn(await reader.ask("SISMEMBER", name)) ? NO_BYTES : undefined;
+    case "zset": {
+      const score = await reader.ask("ZSCORE", name);
+      return score === null ? undefined : bytesIn(score);
+    }
+    case "stream":
+      if (!/^\d{1,20}-\d{1,20}$/.test(name.toString())) return undefined;
+      return arrayIn(await reader.ask("XRANGE", name, name)).length ? NO_BYTES : undefined;
+  }
+}

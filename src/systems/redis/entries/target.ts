@@ -1,0 +1,26 @@
+import { createHash } from "node:crypto";
+import { type Address, child, segmentBytes } from "../../../core/address";
+import { type FieldValue, MAX_FIELD_BYTES } from "../documents/hash-fields";
+import { type KeyTarget, parseTarget } from "../tree/target";
+
+/** One entry of a collection: `0/<key>/<field, member, index or ID>`. */
+export interface EntryTarget extends KeyTarget {
+  readonly name: Buffer;
+}
+
+export function parseEntry(address: Address): EntryTarget | undefined {
+  const [db, key, name, ...more] = address.path;
+  if (!db || !key || !name || more.length) return undefined;
+  const target = parseTarget({ ...address, path: [db, key] });
+  return target?.kind === "key" ? { ...target, name: Buffer.from(segmentBytes(name)) } : undefined;
+}
+
+export const entryAddress = ({ database, key }: KeyTarget, name: Buffer): Address => child(database, key, name);
+
+export const digest = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("base64url");
+
+/** Identifies the content of an entry. A value that is too long to be read with others is compared by its length. */
+export function versionOf(value: FieldValue): string {
+  if (typeof value === "number") return `${value}`;
+  return value.length > MAX_FIELD_BYTES ? `${value.length}` : digest(value);
+}

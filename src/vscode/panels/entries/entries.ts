@@ -1,0 +1,133 @@
+import { window } from "vscode";
+import { type Address, addressOf, formatAddress } from "../../../core/address";
+import type { Entry, EntryRequest } from "../../../core/contract/entries";
+import { Failure } from "../../../core/failure";
+import type { TimeZone } from "../../../core/input/time";
+import { size, type Text, text } from "../../../core/text";
+import { type EntriesSnapshot, EntryList } from "../../../features/entries/entry-list";
+import { type ParsedStart, parsePosition, parseScore, parseStreamStart } from "../../../features/entries/parse-start";
+import { entries as feature } from "../../../features/features";
+import { openDocument, uriOf } from "../../documents/uris";
+import { escapeMarkup } from "../../escape-markup";
+import { localize } from "../../localize";
+import { copy } from "../../notifications";
+import type { FeatureContext } from "../context";
+import { addPanel } from "../feature";
+import type { PanelKind } from "../kind";
+import { copiedValue, entryDetails, exportedEntries } from "./entry-details";
+import { entryFrame, queryOf } from "./entry-frame";
+import { entryTable } from "./entry-rows";
+
+/** The lists of the open panels, by the addresses of their collections. */
+type OpenLists = Map<string, { readonly address: Address; readonly list: EntryList }>;
+
+/** The table of a collection's entries. */
+export function activateEntries(context: FeatureContext): void {
+  const { documents } = context.services;
+  const open: OpenLists = new Map();
+  const refresh = (address: Address | undefined) => address && open.get(formatAddress(address))?.list.refresh();
+  addPanel(context, feature, {
+    kind: entriesPanel(context, open),
+    noConnection: text("No profile has a Redis connection."),
+    wanted(address) {
+      refresh(address);
+      return {};
+    },
+  });
+  context.extension.subscriptions.push(
+    // After an edit, also one that was made in the tree or in a document.
+    documents.onDidChangeFile((events) => {
+      for (const { uri } of events) refresh(addressOf(uri));
+    }),
+    documents.onDidRefresh((isMeant) => {
+      for (const { address, list } of open.values()) if (isMeant(address)) list.refresh();
+    }),
+  );
+}
+
+function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<EntriesSnapshot> {
+  const { services, editor } = context;
+  const read = (address: Address, request: EntryRequest, signal: AbortSignal) =>
+    services.pool.run(address, signal, ({ entries }, inner) => {
+      if (entries) return entries.read(address, request, inner);
+      throw new Failure({ code: "unsupported", what: text("This connection has no collections.") });
+    });
+  return {
+    id: feature.id,
+    title: text("Table"),
+    perAddress: true,
+    gone: text("This entry is no longer in the list."),
+    frame: (reader, _, snapshot) => entryFrame(reader, snapshot),
+    subscribe(address, { listener }) {
+      const list = new EntryList((request, signal) => read(address, request, signal), listener);
+      open.set(formatAddress(address), { address, list });
+      return {
+        get state() {
+          return list.state;
+        },
+        choose: (choices) => list.select(queryOf(choices)),
+        set: (options) => list.set(options),
+        setVisibleRows: (ids) => list.setVisibleRows(ids),
+        read: () => list.read(),
+        refresh: () => list.refresh(),
+        dispose() {
+          open.delete(formatAddress(address));
+          list.dispose();
+        },
+      };
+    },
+    table: entryTable,
+    details: entryDetails,
+    exported: exportedEntries,
+    async act(action, id, address, snapshot, { timeZone }) {
+      const list = open.get(formatAddress(address))?.list;
+      const entry = snapshot?.entries.find((one) => one.id === id);
+      const { add, change, delete: remove } = snapshot?.edits ?? {};
+      if (action === "add" && add) await editor.run(add, [address]);
+      else if (action === "change" && change && entry) await editor.run(change, [entry.target()]);
+      else if (action === "delete" && remove && entry) await editor.run(remove, [entry.target()]);
+      else if (action === "open" && entry) await openCurrent({ ...entry.target(), part: undefined });
+      else if (action === "document") await openCurrent(address);
+      else if (action === "copy" && entry) await copyValue(entry);
+      else if (action === "nextRows") list?.nextRows();
+      else if (action === "firstRows") list?.firstRows();
+      else {
+        const start = await askStart(action, timeZone);
+        if (start) list?.select(start);
+      }
+    },
+  };
+
+  function openCurrent(address: Address): Promise<void> {
+    services.documents.refreshAt(address);
+    return openDocument(uriOf(address));
+  }
+}
+
+async function copyValue(entry: Entry): Promise<void> {
+  const value = copiedValue(entry);
+  if (value === undefined) throw new Failure({ code: "tooLarge", what: text("The value is too large to copy.") });
+  await copy(value, localize(text("Value copied: {0}", size(Buffer.byteLength(value)))));
+}
+
+const STARTS: Readonly<Record<string, readonly [prompt: Text, parse: (input: string, zone: TimeZone) => ParsedStart]>> =
+  {
+    goToIndex: [text("The index to start at, counted from 0"), parsePosition],
+    goToRank: [text("The rank to start at, counted from 0"), parsePosition],
+    goToScore: [text("The score to start at"), parseScore],
+    goToId: [text("The ID or the time to start at, such as 2026-03-04 10:30"), parseStreamStart],
+  };
+
+async function askStart(action: string, zone: TimeZone): Promise<Pick<EntryRequest, "start"> | undefined> {
+  const [prompt, parse] = (Object.hasOwn(STARTS, action) && STARTS[action]) || [];
+  if (!prompt || !parse) return undefined;
+  const typed = await window.showInputBox({
+    prompt: localize(prompt),
+    validateInput(input) {
+      const parsed = parse(input, zone);
+      return input && "problem" in parsed ? escapeMarkup(localize(parsed.problem)) : undefined;
+    },
+  });
+  const parsed = typed ? parse(typed, zone) : undefined;
+  return parsed && "start" in parsed ? parsed : undefined;
+}

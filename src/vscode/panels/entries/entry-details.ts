@@ -1,0 +1,119 @@
+import { clip } from "../../../core/bytes";
+import type { Entry, EntryContent } from "../../../core/contract/entries";
+import { coverageOf, gap } from "../../../core/coverage";
+import { count, size, type Text, text, timestamp, verbatim } from "../../../core/text";
+import type { EntriesSnapshot } from "../../../features/entries/entry-list";
+import type { Section } from "../../../webview/panel/protocol";
+import { chosenBy } from "../exported-rows";
+import type { Details, ExportedRows, Field, RowView } from "../kind";
+import { MAX_CODE_LENGTH, TableWriter } from "../table-writer";
+import { actionsOf, progressText, timeOf } from "./entry-rows";
+
+const MAX_FIELD_SECTIONS = 100;
+
+export function entryDetails(snapshot: EntriesSnapshot, id: string, { reader }: RowView): Details | undefined {
+  const entry = snapshot.entries.find((one) => one.id === id);
+  if (!entry) return undefined;
+  const write = new TableWriter(reader);
+  const { name, value, fields = [], score, position } = entry;
+  const main = value ?? name;
+  const at = timeOf(entry);
+  const facts = write.facts("facts", [
+    [text("Time"), at === undefined ? undefined : timestamp(at)],
+    [text("Rank"), score === undefined || position === undefined ? undefined : count(position)],
+    [text("Score"), score === undefined ? undefined : verbatim(score)],
+    [text("Size"), main && size(main.size)],
+    [text("Format"), main?.format === undefined ? undefined : verbatim(main.format)],
+    [
+      text("Fields not shown"),
+      fields.length > MAX_FIELD_SECTIONS ? count(fields.length - MAX_FIELD_SECTIONS) : undefined,
+    ],
+  ]);
+  return {
+    title: clip(name?.text ?? id, 200),
+    actions: actionsOf(entry, snapshot),
+    sections: [
+      facts,
+      ...(main ? sectionsOf("value", value ? text("Value") : text("Member"), main, write) : []),
+      ...fields
+        .slice(0, MAX_FIELD_SECTIONS)
+        .flatMap(([field, content], at) => sectionsOf(`field ${at}`, verbatim(clip(field.text, 200)), content, write)),
+    ],
+  };
+}
+
+function sectionsOf(id: string, title: Text, content: EntryContent, write: TableWriter): readonly Section[] {
+  const { text: written, format, problem, isTruncated } = content;
+  const code = write.code(id, title, written);
+  const notes = [
+    ...(problem ? [problem] : []),
+    ...(isTruncated || written.length > MAX_CODE_LENGTH ? [text("Too large to be shown here in full.")] : []),
+  ];
+  const exact = { ...code, id: `${id} exact`, title: write.say(text("Exact Text")), collapsed: true };
+  return [
+    ...notes.map(
+      (note, at): Section => ({
+        kind: "sentences",
+        id: `${id} ${at}`,
+        lines: [{ text: write.say(note), tone: "warning" }],
+      }),
+    ),
+    code,
+    ...(code.isJson && !format && code.code !== written ? [{ ...exact, code: clip(written, MAX_CODE_LENGTH) }] : []),
+  ];
+}
+
+/** Pairs, since a stream entry may have a field twice. */
+const pairsOf = ({ fields = [] }: Entry): readonly (readonly string[])[] =>
+  fields.map((pair) => pair.map(({ text }) => text));
+
+/** The text that “Copy Value” copies; undefined if only its beginning is known. */
+export function copiedValue(entry: Entry): string | undefined {
+  if (isTruncated(entry)) return undefined;
+  const members = pairsOf(entry).map((pair) => pair.map((part) => JSON.stringify(part)).join(": "));
+  return (entry.value ?? entry.name)?.text ?? `{${members.join(", ")}}`;
+}
+
+const isTruncated = ({ name, value, fields = [] }: Entry): boolean =>
+  [name, value, ...fields.flat()].some((content) => content?.isTruncated);
+
+type Exported = Readonly<Record<string, (entry: Entry) => Field>>;
+
+const NAME: Exported[string] = ({ name }) => name?.text;
+const POSITION: Exported[string] = ({ position }) => position;
+const VALUE: Exported = { value: ({ value }) => value?.text, format: ({ value }) => value?.format };
+
+const EXPORTED: Readonly<Record<EntriesSnapshot["type"], Exported>> = {
+  hash: { field: NAME, ...VALUE },
+  list: { index: POSITION, ...VALUE },
+  set: { member: NAME, format: ({ name }) => name?.format },
+  zset: {
+    rank: POSITION,
+    member: NAME,
+    score: ({ score }) => (Number.isFinite(Number(score)) ? Number(score) : score),
+  },
+  stream: { id: ({ id }) => id, fields: (entry) => JSON.stringify(pairsOf(entry)) },
+};
+
+export function exportedEntries(snapshot: EntriesSnapshot, ids: readonly string[]): ExportedRows {
+  const { type, rest, dropped, query, warning } = snapshot;
+  const entries = chosenBy(ids, snapshot.entries, ({ id }) => id);
+  const columns = Object.entries(EXPORTED[type]);
+  const truncated = entries.filter(isTruncated).length;
+  const isPart = ids.length > 1 && (rest !== "end" || dropped > 0 || (query.start && !query.find));
+  const coverage = coverageOf(
+    entries.length,
+    isPart ? gap(text("These are only the loaded rows ({0}).", progressText(snapshot) ?? "")) : undefined,
+    truncated ? gap(text("Values that are too large for the table are incomplete: {0}.", count(truncated))) : undefined,
+    warning && gap(warning),
+  );
+  return {
+    coverage,
+    header: columns.map(([name]) => name),
+    lines: entries.map((entry) => columns.map(([, read]) => read(entry))),
+    json: entries.map((entry) => ({
+      ...Object.fromEntries(columns.map(([name, read]) => [name, read(entry)])),
+      ...(entry.fields && { fields: pairsOf(entry) }),
+    })),
+  };
+}

@@ -1,0 +1,84 @@
+import { clip } from "../../../core/bytes";
+import type { Entry, EntryContent } from "../../../core/contract/entries";
+import { count, size, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { coordinatesOf } from "../../../decoders/values/geohash";
+import type { EntriesSnapshot } from "../../../features/entries/entry-list";
+import type { Cell, Row } from "../../../webview/panel/protocol";
+import type { RowView, Table } from "../kind";
+import { TableWriter, writeRows } from "../table-writer";
+
+const MAX_CELL_LENGTH = 400;
+/** IDs outside the years 2001 to 2286 are taken for counters. */
+const TIME_ID = /^([1-9]\d{12})-/;
+
+export async function entryTable(snapshot: EntriesSnapshot, { reader }: RowView): Promise<Table> {
+  const write = new TableWriter(reader);
+  const { takenAt, warning, type, total } = snapshot;
+  const note = progressText(snapshot);
+  return {
+    rows: await writeRows(snapshot.entries, (entry) => rowOf(entry, snapshot, write)),
+    facets: [],
+    takenAt,
+    summary: write.say(text("{0} · Entries: {1}", type, total === undefined ? text("unknown") : count(total))),
+    missing: warning ? [{ text: write.say(warning), tone: "warning" }] : [],
+    ...(note && { scan: { text: write.say(note) } }),
+  };
+}
+
+/** Says which part of the collection the rows are; undefined if they are all of it. */
+export function progressText({ type, query, entries, dropped, rest, progress }: EntriesSnapshot): Text | undefined {
+  const loaded = count(dropped + entries.length);
+  const parts: Text[] = [];
+  if (query.find) {
+    const percent = Math.min(99, Math.floor(progress * 100));
+    parts.push(rest === "end" ? text("Matches: {0}", loaded) : text("Matches in about {0}%: {1}", percent, loaded));
+  } else {
+    if (rest !== "end" || dropped) parts.push(text("Loaded: {0}", loaded));
+    if (query.start) parts.push(text("earlier entries skipped"));
+    if (parts.length && (type === "hash" || type === "set")) parts.push(text("in server order"));
+  }
+  if (dropped) parts.push(text("the first {0} are no longer shown", count(dropped)));
+  return parts.length ? parts.reduce((all, part) => text("{0} · {1}", all, part)) : undefined;
+}
+
+export function actionsOf({ value }: Entry, { edits }: EntriesSnapshot): readonly string[] {
+  return [...(value ? ["open"] : []), ...(edits.change ? ["change"] : []), ...(edits.delete ? ["delete"] : []), "copy"];
+}
+
+export function timeOf({ id, fields }: Entry): number | undefined {
+  const [, milliseconds] = (fields && TIME_ID.exec(id)) ?? [];
+  return milliseconds === undefined ? undefined : Number(milliseconds);
+}
+
+function rowOf(entry: Entry, snapshot: EntriesSnapshot, write: TableWriter): Row {
+  const { id, name, value, fields, position, score } = entry;
+  const cells: Record<string, Cell> = {};
+  const main = value ?? name;
+  const at = timeOf(entry);
+  if (name) cells.name = cellOf(name, write);
+  if (value) cells.value = cellOf(value, write);
+  if (main) cells.size = write.muted(size(main.size));
+  if (main?.format) cells.format = write.muted(verbatim(main.format));
+  if (position !== undefined) cells.position = write.muted(count(position));
+  if (at !== undefined) cells.time = write.say(timestamp(at));
+  if (fields) {
+    cells.id = id;
+    const pairs = fields.slice(0, MAX_CELL_LENGTH).map((pair) => pair.map(lineOf).join(": "));
+    cells.value = clip(pairs.join(" · "), MAX_CELL_LENGTH);
+  }
+  if (score !== undefined) {
+    const coordinates = coordinatesOf(Number(score));
+    cells.score = score;
+    cells.longitude = coordinates?.longitude.toFixed(6) ?? write.muted();
+    cells.latitude = coordinates?.latitude.toFixed(6) ?? write.muted();
+  }
+  return { id, cells, actions: actionsOf(entry, snapshot) };
+}
+
+function cellOf(content: EntryContent, write: TableWriter): Cell {
+  if (content.text === "") return write.muted(content.isTruncated ? text("too large for the table") : text("empty"));
+  const line = lineOf(content);
+  return content.problem ? { text: line, tone: "warning", title: write.say(content.problem) } : line;
+}
+
+const lineOf = ({ text }: EntryContent): string => clip(text, MAX_CELL_LENGTH).replace(/\s*\n\s*/g, " ");
