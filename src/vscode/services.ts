@@ -10,6 +10,7 @@ import { DecodedDocuments } from "./documents/decoded-documents";
 import { DocumentCache } from "./documents/document-cache";
 import { Following } from "./documents/following";
 import { OpeningTabs } from "./documents/opening-tabs";
+import { WantedRows } from "./documents/wanted-rows";
 import { report } from "./notifications";
 import { Consent } from "./profiles/consent";
 import { Profiles } from "./profiles/profiles";
@@ -35,6 +36,7 @@ export interface Services {
   readonly decoded: DecodedDocuments;
   readonly following: Following;
   readonly openingTabs: OpeningTabs;
+  readonly wantedRows: WantedRows;
 }
 
 const loadEditorAccess = async () => (await import("./access/editor-access")).editorAccess;
@@ -78,5 +80,6 @@ export function createServices(context: ExtensionContext): Services {
     decoded,
     following,
     openingTabs,
+    wantedRows: new WantedRows(),
   };
 }

@@ -76,14 +76,6 @@ describe("everyday jobs in the workbench", function () {
     rmSync(folder, { recursive: true });
   }
 
-  async function screenshots(name: string): Promise<void> {
-    for (const theme of ["light", "dark"]) {
-      await workbench.screenshot(`${name}-${theme}`);
-      await workbench.runCommand("Preferences: Toggle between Light/Dark Themes");
-      await workbench.page.locator(`.monaco-workbench.${theme === "light" ? "vs-dark" : "vs"}`).waitFor();
-    }
-  }
-
   it("shows a key's age, and reads it again on the view's Refresh", async () => {
     await workbench.openDocument(view, at("counter"));
     await statusSays(/Read \d+ s ago/);
@@ -98,7 +90,7 @@ describe("everyday jobs in the workbench", function () {
     await workbench.editorText("43");
     await client.del("counter");
     await statusSays(/Following failed/);
-    await screenshots("following-failed");
+    await workbench.screenshotInBothThemes("following-failed");
     await client.set("counter", "100");
     await workbench.editorText("100");
 
@@ -130,7 +122,7 @@ describe("everyday jobs in the workbench", function () {
       /\n {2}"total": 1\.50,\n {2}"note": "caf\\u00e9"/,
     );
     await lens("Show Exact Text").waitFor();
-    await screenshots("json");
+    await workbench.screenshotInBothThemes("json");
     await workbench.runCommand("View: Keep Editor");
     await workbench.openDocument(view, at("note"));
     await client.set("order", ORDER.replace("tea", "rice"));
@@ -156,12 +148,28 @@ describe("everyday jobs in the workbench", function () {
     );
   });
 
+  it("follows a document that is still loading, and not the one before", async () => {
+    await client.set("slow", "first");
+    await view.press("Refresh");
+    await view.find(at("slow"));
+    const pid = Number(/process_id:(\d+)/.exec(await client.info("server"))?.[1]);
+    process.kill(pid, "SIGSTOP");
+    try {
+      await workbench.openDocument(view, at("slow"));
+      await press("Follow");
+    } finally {
+      process.kill(pid, "SIGCONT");
+    }
+    await workbench.editorText("first");
+    await client.set("slow", "second");
+    await workbench.editorText("second");
+    await workbench.runCommand("View: Close Editor");
+  });
+
   it("tails a file, also into its next part", async () => {
     const tree = await workbench.view("HDFS", { alone: true });
     await tree.expand("shop", TOP);
     await workbench.openDocument(tree, ["shop", TOP, "app.log"]);
-    // The tab appears before its document loads, and Follow can still act on the previous document then.
-    await workbench.editorText("line 1 ");
     await press("Follow");
     await workbench.editorText("line 100 ");
     await append(lines(101, 200));
@@ -169,7 +177,7 @@ describe("everyday jobs in the workbench", function () {
     await append(lines(201, 900));
     await workbench.editorText("line 900 ");
     await statusSays(/Following/);
-    await screenshots("tail");
+    await workbench.screenshotInBothThemes("tail");
     await press("Stop Following");
     await statusSays(/Read /);
     await tree.menu(["shop", TOP], "Add to Favorites");
@@ -180,13 +188,28 @@ describe("everyday jobs in the workbench", function () {
     await (await workbench.view("HDFS", { alone: true })).menu(["shop", TOP], "Search…");
     const panel = new SearchPanel(workbench);
     await panel.search("LINE 22000");
-    await panel.frame.getByText("Items with a match: 1").first().waitFor();
+    await panel.frame.getByText("Files with a match: 1").first().waitFor();
     await panel.has("the hit", (rows) => rows.length === 1 && rows.join().includes("line 22000"));
-    await panel.frame.locator("main .list tbody tr").first().hover();
-    await panel.button("Open Document").click();
+    assert.doesNotMatch(`${await panel.rows()}`, /\\n|line 21999/);
+    await panel.frame.locator("main .list tbody td").first().dblclick();
     await workbench.editorText("line 22000 ");
     await statusSays(/\(10 selected\)/);
-    await screenshots("match");
+    await workbench.screenshotInBothThemes("match");
+  });
+
+  it("offers to run a comparison as a condition, and opens the hit at its row", async () => {
+    const rows = Array.from({ length: 3_000 }, (_, n) => `{"id":"O-${n}","total":${n}}\n`);
+    await files.write([TOP, "orders.jsonl"], Buffer.from(rows.join("")));
+    await workbench.page.getByRole("tab", { name: /^Search:/ }).click();
+    const panel = new SearchPanel(workbench);
+    await panel.search("value.total = 2345");
+    await panel.button("Run as Condition").click();
+    await panel.has("the hit", (found) => found.length === 1 && found.join().includes("O-2345"));
+    assert.equal(await panel.button("Live").count(), 0);
+    await panel.frame.locator("main .list tbody td").first().dblclick();
+    await workbench.panelFrame().locator(".details pre, .details .code").getByText('"O-2345"').waitFor();
+    await workbench.panelFrame().locator(".data-grid").getByText("O-2345").waitFor();
+    await workbench.screenshotInBothThemes("row");
   });
 
   it("keeps rows and searches as favorites across a reload", async () => {
@@ -211,7 +234,7 @@ describe("everyday jobs in the workbench", function () {
     await workbench.editorText("100");
     await workbench.runCommand("Cluster Observer: Go to Favorite…", "Orders");
     await panel.has("the hit again", (rows) => rows.length === 1 && rows.join().includes("order"));
-    await screenshots("favorites");
+    await workbench.screenshotInBothThemes("favorites");
     await favorites.action("counter", "Remove from Favorites");
     await eventually(
       "two favorites",

@@ -48,6 +48,8 @@ export interface SearchRequest {
   readonly cursor?: string;
   /** true: a search that would read much pauses before it does, and says how much */
   readonly asksFirst?: boolean;
+  /** true: the user has already accepted that reading contents counts as an access, so the search does not pause for it */
+  readonly mayAccess?: boolean;
   /**
    * true: instead of being complete, the search waits for what is new. Each step with the cursor looks at what has come
    * since; pause between the steps while `state` is "atEnd". Without `from` it begins at the end.
@@ -110,6 +112,8 @@ export interface SearchHit {
   readonly found: string;
   /** the `part` of its document in which the match was found; absent: the first, or unknown */
   readonly part?: string;
+  /** of a file: `row` is the index of the matching row, if the file was read as a table */
+  readonly file?: { readonly row?: number };
   readonly item: SearchedItem;
   /** part of an aborted transaction, or of one that is still open: consumers may never get it */
   readonly outcome?: "aborted" | "unstable";
@@ -132,6 +136,8 @@ export interface SearchedItem {
    * Undefined if decoding succeeded, or if nothing says that the bytes have a format.
    */
   problem(role: "key" | "value"): Text | undefined;
+  /** The format and schema that `decoded`, once it has resolved, used for the value; undefined for text and JSON. */
+  readonly format?: string;
   /** Like `decoded`, for a header; one that is readable text is returned as text. @param at its index in `headers` */
   decodedHeader(at: number): Promise<Decoded>;
 }

@@ -19,7 +19,7 @@ export const hdfs: System = {
       parse: parseTyped,
     },
   ],
-  offers: { search: { menu: ["hdfs.directory"] }, diskUsage: { menu: ["hdfs.directory"] } },
+  offers: { search: { menu: ["hdfs.directory"], hasTimes: true }, diskUsage: { menu: ["hdfs.directory"] } },
   allowed,
   edits: EDITS_OF_HDFS,
   open: async (...options) => (await import("./session")).openSession(...options),

@@ -40,6 +40,8 @@ export const kafka: System = {
   offers: {
     lag: { row: "kafka.group", list: "kafka.groups", menu: ["kafka.topic", "kafka.topics"], target: lagTargetOf },
     search: {
+      hasTimes: true,
+      follows: () => true,
       menu: ["kafka.topic", "kafka.topics", "kafka.partition", "kafka.group"],
       shortcuts: [
         { id: "browseMessages", title: text("Browse Messages…"), asksPlace: true },

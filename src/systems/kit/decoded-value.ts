@@ -50,18 +50,23 @@ export async function searchedValue(
   thing: DecodedThing,
   decoder: ValueDecoder,
   signal: AbortSignal,
-): Promise<{ readonly value: Decoded; readonly problem?: Text; readonly unanswered?: Text }> {
+): Promise<{ readonly value: Decoded; readonly problem?: Text; readonly unanswered?: Text; readonly format?: string }> {
   if (plain?.startsWith("{")) {
     // Parsed directly, since the decoder would take several times as long for each of a million records.
     try {
       return { value: parseJson(plain) };
     } catch {}
   }
-  const { value, problems } = await decoder.decode(bytes, thing, signal);
+  const decoding = await decoder.decode(bytes, thing, signal);
+  const { value, problems } = decoding;
   const unanswered = problems?.find(({ isUnanswered }) => isUnanswered)?.why;
   const problem = problems?.[0]?.why;
-  return { value, ...(problem && { problem }), ...(unanswered && { unanswered }) };
+  const format = isAsWritten(decoding) ? undefined : formatText(decoding) + schemaText(decoding);
+  return { value, ...(problem && { problem }), ...(unanswered && { unanswered }), ...(format && { format }) };
 }
+
+const schemaText = ({ schema }: Decoding): string =>
+  schema ? ` · ${schema.name}${schema.version === undefined ? "" : ` v${schema.version}`}` : "";
 
 /** Whether decoding has found nothing but text, JSON or unknown bytes. */
 export const isAsWritten = ({ format, chosen }: Decoding): boolean =>

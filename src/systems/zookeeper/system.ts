@@ -12,7 +12,7 @@ export const zookeeper: System = {
   ...connectionSchema,
   offers: {
     locks: lockRows,
-    search: { menu: ["zookeeper.znode"] },
+    search: { menu: ["zookeeper.znode"], hasTimes: true },
   },
   edits: EDITS_OF_ZOOKEEPER,
   allowed,

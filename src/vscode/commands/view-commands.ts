@@ -13,7 +13,7 @@ import { SECTION } from "../settings";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
 import type { Command } from "./command";
-import { copyValue } from "./document-commands";
+import { copyValue } from "./copy-value";
 
 /** The commands in the title of each system's view: `clusterObserver.<system>.<id>`. */
 export function titleCommands(view: ClusterView): Record<string, Command> {

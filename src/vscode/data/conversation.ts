@@ -58,6 +58,8 @@ export class DataConversation {
   private columns = 0;
   private chosen: string | undefined;
   private gaps = new SeenGaps();
+  private hasFrame = false;
+  private wantedRow: number | undefined;
 
   constructor(private readonly host: DataHost) {}
 
@@ -71,6 +73,12 @@ export class DataConversation {
     void this.answer(message, signal).catch((error: unknown) => {
       if (!signal.aborted || message.type === "export") this.fail(error, message);
     });
+  }
+
+  /** Selects a row and opens its details, as soon as the webview has the table. */
+  showRow(index: number): void {
+    if (this.hasFrame) this.host.post({ type: "show", index });
+    else this.wantedRow = index;
   }
 
   dispose(): void {
@@ -93,7 +101,7 @@ export class DataConversation {
     switch (message.type) {
       case "ready":
       case "retry":
-        return this.host.post({ type: "frame", frame: this.frame(table) });
+        return this.sendFrame(table);
       case "rows":
         return this.sendRows(table, message, signal);
       case "search":
@@ -134,7 +142,14 @@ export class DataConversation {
     this.reset();
     this.chosen = chosen;
     this.table = Promise.resolve(table);
+    this.sendFrame(table);
+  }
+
+  private sendFrame(table: Table): void {
     this.host.post({ type: "frame", frame: this.frame(table) });
+    this.hasFrame = true;
+    if (this.wantedRow !== undefined) this.showRow(this.wantedRow);
+    this.wantedRow = undefined;
   }
 
   private frame(table: Table): DataFrame {

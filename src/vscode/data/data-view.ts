@@ -70,7 +70,14 @@ export class DataFileView {
     });
     const writtenRules = () => JSON.stringify(services.profiles.rulesOf(uri.authority));
     let rules = writtenRules();
+    const showWantedRow = () => {
+      const index = panel.visible ? services.wantedRows.take(uri) : undefined;
+      if (index !== undefined) this.conversation.showRow(index);
+    };
+    showWantedRow();
     const subscriptions = [
+      { dispose: services.wantedRows.onDidChange(showWantedRow) },
+      panel.onDidChangeViewState(showWantedRow),
       webview.onDidReceiveMessage((message) => this.conversation.receive(message)),
       services.documents.onDidChangeFile((events) => {
         if (events.some((event) => event.uri.toString() === uri.toString())) this.readAgain();

@@ -87,6 +87,10 @@ export class DataModel {
         if (this.state.side?.kind === "row" && this.state.side.index === message.index)
           this.set({ side: { kind: "row", index: message.index, json: message.json } });
         break;
+      case "show":
+        this.goTo(message.index);
+        this.openRow(message.index);
+        break;
       case "failed":
         this.asked = "";
         this.set({ failed: message.problem });

@@ -113,6 +113,8 @@ export type ToData =
     }
   /** a whole row as JSON */
   | { readonly type: "row"; readonly index: number; readonly json: string }
+  /** selects a row and opens its details */
+  | { readonly type: "show"; readonly index: number }
   | { readonly type: "failed"; readonly problem: Problem };
 
 export type FromData =

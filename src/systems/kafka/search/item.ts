@@ -32,6 +32,7 @@ export class RecordReader {
 class RecordItem implements SearchedItem {
   /** why the schema of a part could not be read: the record might match */
   unanswered?: Text;
+  format?: string;
   private problems?: Partial<Record<Role, Text>>;
   private readonly known: { key?: Promise<Decoded>; value?: Promise<Decoded> } = {};
 
@@ -90,7 +91,7 @@ class RecordItem implements SearchedItem {
   private async decode(role: Role): Promise<Decoded> {
     const bytes = this.record[role];
     if (!bytes) return null;
-    const { value, problem, unanswered } = await searchedValue(
+    const { value, problem, unanswered, format } = await searchedValue(
       bytes,
       this.text(role),
       this.thing(role),
@@ -98,6 +99,7 @@ class RecordItem implements SearchedItem {
       this.signal,
     );
     if (problem) this.problems = { ...this.problems, [role]: problem };
+    if (format && role === "value") this.format = format;
     this.unanswered ??= unanswered;
     return value;
   }

@@ -40,16 +40,17 @@ export class ContentSearch {
       this.part = await (this.readNext?.(signal) ?? this.readFirst(filter, signal));
       this.bytes += this.part.bytes;
     }
-    const { contents, at, gaps = [], next, nextSize } = this.part;
+    const { contents, at, firstRow, gaps = [], next, nextSize } = this.part;
     const undecided: Gap[] = [];
     const slice = new TimeSlice();
-    for (const content of contents) {
+    for (const [index, content] of contents.entries()) {
       if (slice.isOver) await slice.next(signal);
       const result = await filter.matches(namedItem(this.name, content, signal));
       if (typeof result === "string") {
         this.isDone = true;
         this.gaps = [];
         const hit = hitAt(this.node, result, namedItem(this.name, keptPart(content, filter), signal));
+        if (firstRow !== undefined) return { ...hit, file: { row: firstRow + index } };
         return at === undefined ? hit : { ...hit, part: at };
       }
       if (result) undecided.push(gap(result.why));
@@ -77,11 +78,16 @@ export class ContentSearch {
   }
 }
 
-export const hitAt = ({ address, modified }: Reading["node"], found: string, item: SearchHit["item"]): SearchHit => ({
+export const hitAt = (
+  { address, modified, tabular }: Reading["node"],
+  found: string,
+  item: SearchHit["item"],
+): SearchHit => ({
   address,
   found,
   item,
   ...(modified === undefined ? {} : { time: modified }),
+  ...(tabular && { file: {} }),
 });
 
 function keptPart(content: Content, { literal }: SearchFilter): Content {

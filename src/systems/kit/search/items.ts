@@ -7,6 +7,7 @@ import { javaString } from "../../../decoders/values/java-string";
 export interface DecodedContent {
   readonly value: Decoded;
   readonly problem?: Text;
+  readonly format?: string;
 }
 
 /** A value, or a part or row of one. */
@@ -42,6 +43,9 @@ export function namedItem(key: Uint8Array, content: Content, signal: AbortSignal
       return decoded.value;
     },
     problem: (role) => (role === "value" ? decoded?.problem : undefined),
+    get format() {
+      return decoded?.format;
+    },
     decodedHeader: async () => null,
   };
 }

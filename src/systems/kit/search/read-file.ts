@@ -120,7 +120,7 @@ async function readRows(table: Table, partitions: Partitions, first: number, sig
       decode: async () => ({ value: rowValue(row, names, partitions) }),
     }),
   );
-  const part = { contents, bytes: 0, gaps: coverage.gaps };
+  const part = { contents, bytes: 0, gaps: coverage.gaps, firstRow: first };
   return end || rows.length === 0
     ? part
     : { ...part, next: (inner) => readRows(table, partitions, first + rows.length, inner) };

@@ -24,6 +24,8 @@ export interface Part {
   readonly bytes: number;
   /** its address in the document, if it is a later part of it */
   readonly at?: string;
+  /** if the contents are the rows of a table: the index of the first */
+  readonly firstRow?: number;
   readonly gaps?: readonly Gap[];
   /** absent at the end */
   readonly next?: ReadPart;

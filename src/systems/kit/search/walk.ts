@@ -283,7 +283,7 @@ export class Walk {
   }
 
   /** After all names, the contents are read. Returns why that has to be asked for first. */
-  private endNames({ filter, asksFirst }: SearchRequest): Text | undefined {
+  private endNames({ filter, asksFirst, mayAccess }: SearchRequest): Text | undefined {
     const { count: files, bytes } = this.readable;
     const isOnlyName = filter.key !== undefined && filter.matchesName !== undefined;
     if (this.reads === "contents" || files === 0 || isOnlyName) {
@@ -292,7 +292,7 @@ export class Walk {
     }
     const isMuch = asksFirst && (files > MANY || bytes > LARGE);
     const why =
-      this.options.reluctance?.(files) ??
+      (mayAccess ? undefined : this.options.reluctance?.(files)) ??
       (isMuch &&
         (bytes
           ? text("Contents to read: {0} ({1})", count(files), size(bytes))

@@ -1,24 +1,22 @@
 import type { SearchHit } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson, decodedLine } from "../../../core/decoded-json";
-import { type LocaleContext, size, text, time, verbatim } from "../../../core/text";
+import { count, type LocaleContext, size, type Text, text, timestamp, verbatim } from "../../../core/text";
 import type { Section } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
-import { actionsOf, partsOf } from "./hit-rows";
+import { actionsOf, matchedLine, partsOf } from "./hit-rows";
+import type { PlacesSnapshot } from "./panel-search";
 
-/** characters of a value that are shown; the document has all */
-const CODE_MOST = 200_000;
+const textOf = (value: Decoded): string => (typeof value === "string" ? value : decodedJson(value));
 
-export function hitDetails(hit: SearchHit, reader: LocaleContext): Details {
+export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: PlacesSnapshot["wanted"]): Details {
   const write = new TableWriter(reader);
-  const { item, time: at, outcome, found } = hit;
+  const { item, time: at, outcome, file } = hit;
   const { key = null, value = null, headers = [] } = partsOf(hit) ?? {};
   const fact = (name: string) => (item.facts.has(name) ? verbatim(String(item.facts.get(name))) : undefined);
-  const code = (id: string, title: string, of: Decoded): Section => {
-    const whole = typeof of === "string" ? of : decodedJson(of);
-    return { kind: "code", id, title, code: whole.length > CODE_MOST ? `${whole.slice(0, CODE_MOST)}…` : whole };
-  };
+  const code = (id: string, title: Text, of: Decoded): Section => write.code(id, title, textOf(of));
+  const problems = (["key", "value"] as const).flatMap((role) => item.problem(role) ?? []);
   const isRecord = item.facts.has("offset");
   const name = Buffer.from(item.key ?? []).toString();
   return {
@@ -28,18 +26,29 @@ export function hitDetails(hit: SearchHit, reader: LocaleContext): Details {
     actions: actionsOf(hit),
     sections: [
       write.facts("facts", [
-        [text("Time"), at === undefined ? undefined : time(at)],
+        [text("Time"), at === undefined ? undefined : timestamp(at)],
         [text("Partition"), fact("partition")],
         [text("Offset"), fact("offset")],
         [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
-        [text("Found"), isRecord ? undefined : verbatim(found)],
+        [text("Found"), isRecord ? undefined : verbatim(matchedLine(hit, wanted))],
+        [text("Row"), file?.row === undefined ? undefined : count(file.row + 1)],
+        [text("Format"), item.format === undefined ? undefined : verbatim(item.format)],
         [
           text("Transaction"),
           outcome && (outcome === "aborted" ? text("aborted: consumers skip it") : text("still open")),
         ],
       ]),
-      ...(isRecord && item.key ? [code("key", write.say(text("Key")), key)] : []),
-      ...(item.value ? [code("value", write.say(text("Value")), value)] : []),
+      ...(problems.length
+        ? [
+            write.sentences(
+              "problems",
+              text("Not Decoded"),
+              problems.map((why) => ({ text: write.say(why), tone: "warning" })),
+            ),
+          ]
+        : []),
+      ...(isRecord && item.key ? [code("key", text("Key"), key)] : []),
+      ...(item.value ? [code("value", text("Value"), value)] : []),
       ...(isRecord && !item.value
         ? [
             write.sentences("value", text("Value"), [

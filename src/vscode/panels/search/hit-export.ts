@@ -6,8 +6,9 @@ import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
 import { count, text } from "../../../core/text";
 import type { ExportedRows } from "../kind";
-import { partsOf, placeWarning } from "./hit-rows";
+import { partsOf } from "./hit-rows";
 import type { PlacesSnapshot } from "./panel-search";
+import { placeWarning } from "./search-view";
 
 const HEADER = ["address", "time", "key", "value", "headers", "found"] as const;
 

@@ -4,6 +4,7 @@ import type { SearchHit } from "../../../core/contract/search";
 import type { DocumentCache } from "../../documents/document-cache";
 import { openDocument, partUri, sourceUri, uriOf } from "../../documents/uris";
 import { settings } from "../../settings";
+import { patternOf } from "./hit-rows";
 import type { PlacesSnapshot } from "./panel-search";
 
 /** A search reads parts of this size, and an editor's parts may be smaller. */
@@ -18,9 +19,8 @@ export async function openMatch(
   wanted: PlacesSnapshot["wanted"],
 ): Promise<void> {
   const hinted = uriOf({ ...hit.address, part: hit.part });
-  const text = wanted?.text.trim();
-  if (!text) return openDocument(hinted);
-  const pattern = new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), wanted?.matchCase ? "" : "i");
+  const pattern = patternOf(wanted);
+  if (!pattern) return openDocument(hinted);
   const uri = (await findPart(documents, hinted, pattern)) ?? hinted;
   const visited = new Set<string>();
   const select = (editor: TextEditor | undefined) => {

@@ -1,4 +1,4 @@
-import type { SessionPool } from "../../../connections/session-pool";
+import { connectionKey, type SessionPool } from "../../../connections/session-pool";
 import { type Address, formatAddress, parseAddress } from "../../../core/address";
 import type { SearchHit, SearchPosition } from "../../../core/contract/search";
 import { Failure, isFailure, unexpected } from "../../../core/failure";
@@ -37,6 +37,8 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   private places: readonly Place[] = [];
   private paused = false;
   private query: Query | undefined;
+  /** the connections at which the user has continued a paused search, and is not asked about accesses again */
+  private readonly continued = new Set<string>();
   private hidden: () => number = () => 0;
 
   /** @param rules expressions: what fulfils one of them is hidden */
@@ -74,7 +76,9 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   more(place: string): void {
-    this.places.find(({ address }) => formatAddress(address) === place)?.search.more();
+    const found = this.places.find(({ address }) => formatAddress(address) === place);
+    if (found?.search.snapshot.state === "paused") this.continued.add(connectionKey(found.address));
+    found?.search.more();
     this.changed();
   }
 
@@ -98,7 +102,8 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   private begin(address: Address, plan: SearchPlan, share: number): RunningSearch {
-    return new RunningSearch(plan, {
+    const mayAccess = this.continued.has(connectionKey(address));
+    return new RunningSearch(mayAccess ? { ...plan, mayAccess } : plan, {
       step: (request, signal) => searchStep(this.pool, address, request, signal),
       changed: () => this.changed(),
       share,

@@ -7,9 +7,10 @@ import { text } from "../../../core/text";
 import { search as feature } from "../../../features/features";
 import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/running-search";
-import { offering } from "../../../systems/index";
+import { offering, systemOf } from "../../../systems/index";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Command, pickOne, type Target } from "../../commands/command";
+import { copyValueAt } from "../../commands/copy-value";
 import { uriOf } from "../../documents/uris";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
@@ -18,7 +19,7 @@ import { SECTION, settings } from "../../settings";
 import type { FeatureContext } from "../context";
 import { chosenBy } from "../exported-rows";
 import { addPanel } from "../feature";
-import type { InitialChoices, PanelKind } from "../kind";
+import type { FrameParts, InitialChoices, PanelKind } from "../kind";
 import { keptSearch } from "../messages";
 import { compare } from "./compare";
 import { hitDetails } from "./hit-details";
@@ -113,12 +114,15 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
     title: text("Search"),
     perAddress: true,
     gone: text("This item is not in the search results."),
-    frame: (reader) => searchFrame(reader, mayEdit()),
+    frame: (reader, address, snapshot) => ({
+      ...searchFrame(reader, mayEdit(), snapshot),
+      ...controlsFor(snapshot?.places.map((place) => place.address) ?? [address]),
+    }),
     subscribe: (address, options) => new PanelSearch(services.pool, address, settings.hidden, options),
     table: searchTable,
     details: (snapshot, id, { reader }) => {
       const hit = find(snapshot, id);
-      return hit && hitDetails(hit, reader);
+      return hit && hitDetails(hit, reader, snapshot.wanted);
     },
     exported: (snapshot, ids) => ({
       ...exportedHits(chosenBy(ids, snapshot.hits, hitId)),
@@ -134,6 +138,7 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
       if (!hit) return;
       if (action === "open") await open(hit, snapshot);
       else if (action === "copyAddress") await copy(uriOf(hit.address).toString(), localize(text("Address copied")));
+      else if (action === "copyValue") await copyValueAt(services, hit.address);
       else if (action === "compare") await compare(services.pool, hit, snapshot.hits);
       else if (action === "send") await sendAgain(context, [hit]);
       else if (action === "hide") await hide();
@@ -141,11 +146,20 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
     actOnAll: (_, ids, { hits }) => sendAgain(context, chosenBy(ids, hits, hitId)),
   };
 
+  function controlsFor(places: readonly Address[]): Pick<FrameParts, "withoutRange" | "withoutLive"> {
+    const offerAt = (place: Address) => systemOf(services.pool.connection(place)?.system ?? "")?.offers?.search;
+    return {
+      withoutRange: !places.some((place) => offerAt(place)?.hasTimes),
+      withoutLive: !places.some((place) => offerAt(place)?.follows?.(place)),
+    };
+  }
+
   async function open(hit: SearchHit, { wanted }: PlacesSnapshot): Promise<void> {
     const { address } = hit;
     const { signal } = new AbortController();
     const node = await services.pool.run(address, signal, (session, inner) => session.find(address, inner));
     if (node && !node.readable) await reveal(address);
+    else if (hit.file?.row !== undefined) await services.wantedRows.show(uriOf(address), hit.file.row);
     else await openMatch(services.documents, hit, wanted);
   }
 }

@@ -1,0 +1,99 @@
+import { formatAddress, shownPath } from "../../../core/address";
+import type { SearchHit, SearchRequest } from "../../../core/contract/search";
+import { count, size, type Text, text } from "../../../core/text";
+import { parseExpression } from "../../../features/search/expression";
+import type { SearchSnapshot } from "../../../features/search/running-search";
+import { seenFields } from "../../../features/search/seen-fields";
+import type { SearchView } from "../../../webview/panel/protocol";
+import type { TableWriter } from "../table-writer";
+import type { PlacesSnapshot } from "./panel-search";
+
+/** hits whose fields are offered for columns and conditions */
+const SAMPLES = 50;
+const BARS = 60;
+
+/** Only records are searched in time order; keys and files arrive in the order of their listing. */
+function limitText(hits: readonly SearchHit[], order: SearchRequest["order"]): Text {
+  if (!hits.every(({ item }) => item.facts.has("offset"))) return text("Showing the first {0}.", count(hits.length));
+  return order === "oldest"
+    ? text("Showing the oldest {0}.", count(hits.length))
+    : text("Showing the newest {0}.", count(hits.length));
+}
+
+/** Why the hits of a place may not be all: where the search stopped, and what it skipped. */
+export function placeWarning(
+  { failure, state, hits, why }: SearchSnapshot,
+  order: SearchRequest["order"],
+): Text | undefined {
+  const stop = failure?.what ?? (state === "enough" ? limitText(hits, order) : undefined);
+  return stop && why ? text("{0} {1}", stop, why) : (stop ?? why);
+}
+
+/** What the panel shows above its rows: the progress in each place, and the histogram. */
+export async function searchView(
+  { places, hits, hidden, order, wanted }: PlacesSnapshot,
+  write: TableWriter,
+): Promise<SearchView> {
+  const sum = (of: "records" | "bytes" | "spent") => places.reduce((all, place) => all + place[of], 0);
+  const seconds = Math.max(...places.map(({ spent }) => spent)) / 1_000;
+  const isSearching = places.some(({ state }) => state === "searching");
+  const speed = (of: "records" | "bytes") => Math.round(sum(of) / seconds);
+  const rates = places.flatMap(({ rate }) => rate ?? []);
+  const rate = rates.length
+    ? text("New records per second: {0}", count(rates.reduce((all, one) => all + one, 0)))
+    : undefined;
+  return {
+    places: places.map((place) => {
+      const { address, searched, state, progress, canContinue } = place;
+      let [read, all] = [0n, 0n];
+      for (const { from, to, of = 0n } of searched) [read, all] = [read + to - from, all + of];
+      const reason = placeWarning(place, order);
+      const path = shownPath(address.path);
+      return {
+        id: formatAddress(address),
+        label: path ? `${address.connection} › ${path}` : address.connection,
+        state,
+        text: progress ? write.say(progress) : "",
+        ...(all > 0n ? { progress: Number(read) / Number(all) } : {}),
+        ...(reason ? { why: write.say(reason) } : {}),
+        canContinue,
+      };
+    }),
+    ...(isSearching && seconds > 0
+      ? { speed: write.say(text("{0} records and {1} per second", count(speed("records")), size(speed("bytes")))) }
+      : rate && { speed: write.say(rate) }),
+    ...(hidden ? { hidden: write.say(text("Hidden by the rules in your settings: {0}", count(hidden))) } : {}),
+    ...(isCondition(wanted?.text ?? "") && { isExpression: true }),
+    fields: await seenFields(hits.slice(0, SAMPLES).map(({ item }) => item)),
+    times: histogram(hits),
+  };
+}
+
+/** Whether text in the search box compares a field, which only a condition does. */
+function isCondition(typed: string): boolean {
+  if (!/^[\s(]*(not\s+)?(value|key|headers|partition|offset|time)\b.*([=<>]|\scontains\s)/i.test(typed)) return false;
+  try {
+    parseExpression(typed);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Round steps, so that bars begin at full minutes and hours. */
+const STEPS = [1, 10, 100, 1_000, 5_000, 10_000, 30_000, 60_000, 300_000, 600_000, 1_800_000, 3_600_000, 21_600_000];
+const DAY = 86_400_000;
+
+function histogram(hits: readonly SearchHit[]): SearchView["times"] {
+  const times = hits.flatMap(({ time: at }) => (at === undefined ? [] : [at]));
+  if (times.length < 2) return undefined;
+  let [first, last] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  for (const at of times) [first, last] = [Math.min(first, at), Math.max(last, at)];
+  const least = (last - first) / BARS;
+  const step = STEPS.find((one) => one >= least) ?? Math.ceil(least / DAY) * DAY;
+  const from = Math.floor(first / step) * step;
+  const barOf = (at: number) => Math.floor((at - from) / step);
+  const counts = new Array<number>(barOf(last) + 1).fill(0);
+  for (const at of times) counts[barOf(at)] = (counts[barOf(at)] ?? 0) + 1;
+  return { from, step, counts };
+}
