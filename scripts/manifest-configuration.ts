@@ -168,6 +168,7 @@ export function configuration(): Entry {
   const settings: [string, Entry][] = [
     ["timeout", number("timeout", 10, 1, 600)],
     ["pageSize", number("pageSize", 500, 10, 500)],
+    ["singleTree", { type: "boolean", default: false, markdownDescription: "%setting.singleTree%" }],
     ["previewSize", number("previewSize", 1024, 16, 16_384)],
     ...systems.flatMap(({ id, settings: own = [] }) =>
       own.map((setting): [string, Entry] => [`${id}.${setting.name}`, systemSetting(`${id}.${setting.name}`, setting)]),

@@ -2,7 +2,7 @@
 import type { System } from "../src/core/contract/system";
 import { commandsOf, type Feature, features, shortcutsOf, treeRowsOf, viewCommandsOf } from "../src/features/features";
 import { systems } from "../src/systems/index";
-import { type Entry, ID, item, rowPattern, viewId } from "./manifest-entry";
+import { type Entry, ID, item, rowOfSystem, rowPattern, viewId } from "./manifest-entry";
 
 const offering = ({ id }: Feature): System[] => systems.filter(({ offers }) => offers?.[id]);
 
@@ -67,7 +67,7 @@ export const featureProfileItems = (when: string): Entry[] =>
 export function rowItems(feature: Feature, system: System): Entry[] {
   const { id, show, showRow = show, menuOrder, needsRow, inline, polling, watches, edits = {} } = feature;
   const { row, list } = treeRowsOf(feature, system) ?? {};
-  const on = (pattern: string) => `view == ${viewId(system)} && viewItem =~ /^${pattern}/`;
+  const on = (pattern: string) => `${rowOfSystem(system)} && viewItem =~ /^${pattern}/`;
   const kinds = [row, list, ...(system.offers?.[id]?.menu ?? [])].filter((kind) => kind !== undefined);
   const opening = on(kinds.length ? `(connection|node ${rowPattern(kinds)})\\b` : "connection\\b");
   const profileConnection = `view == ${ID}.profilesView && viewItem =~ /^profileConnection \\w+ ${system.id}$/`;

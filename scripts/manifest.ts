@@ -9,7 +9,7 @@ import { features } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { withAllowed } from "./allowed-table";
 import { configuration, fieldWords } from "./manifest-configuration";
-import { type Entry, ID, item, viewId } from "./manifest-entry";
+import { type Entry, ID, item, rowOfSystem, SINGLE_TREE, viewId } from "./manifest-entry";
 import {
   FEATURE_COMMANDS,
   FEATURE_ROW_COMMANDS,
@@ -21,6 +21,7 @@ import {
   featureTitleItems,
   SHORTCUTS,
 } from "./manifest-features";
+import { views, walkthrough } from "./manifest-views";
 
 /** Commands of the palette: id → icon. Their titles are `command.<id>` of package.nls.json. */
 const COMMANDS: Readonly<Record<string, string | undefined>> = {
@@ -36,6 +37,8 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   lookOnLocalhost: "search",
   openProfilesSetting: "settings-gear",
   showView: undefined,
+  toggleSingleTree: "list-tree",
+  refreshAll: "refresh",
   goToAddress: undefined,
   goToFavorite: undefined,
   addSearchFavorite: "star-empty",
@@ -147,9 +150,10 @@ const togglesOf = ({ id, settings = [] }: System): string[] =>
   settings.flatMap(({ toggle }) => (toggle === undefined ? [] : `${id}.${toggle}`));
 
 function menus(): Entry {
-  const inTree = `view =~ /^${ID}\\.(${systems.map((system) => system.id).join("|")})$/`;
+  const inTree = `view =~ /^${ID}\\.(${systems.map((system) => system.id).join("|")}|tree)$/`;
   const row = (pattern: string) => `${inTree} && viewItem =~ /${pattern}/`;
-  const inProfiles = `view == ${ID}.profilesView`;
+  const inProfiles = `view =~ /^${ID}\\.(profilesView|tree)$/`;
+  const inSingleTree = `view == ${SINGLE_TREE.id}`;
   const profileRow = `${inProfiles} && viewItem =~ /^profile /`;
   const profileConnection = `${inProfiles} && viewItem =~ /^profileConnection/`;
   const document = "resourceScheme == cluster";
@@ -192,7 +196,9 @@ function menus(): Entry {
       item("lookOnLocalhost", `${inProfiles} && !${ID}.noProfiles`, "navigation@2"),
       item("addConnection", inProfiles, "0_add@1"),
       item("importConnections", inProfiles, "0_add@2"),
-      item("showView", inProfiles, "0_view@1"),
+      item("refreshAll", inSingleTree, "navigation@3"),
+      item("showView", `view == ${ID}.profilesView`, "0_view@1"),
+      item("toggleSingleTree", inProfiles, "0_view@2"),
       item("openProfilesSetting", inProfiles, "1_settings@1"),
       item("goToAddress", inProfiles, "2_go@1"),
       item("showLog", inProfiles, "3_log@1"),
@@ -247,9 +253,18 @@ function menus(): Entry {
       item("editProfile", row("^connection"), "6_profile@1"),
       ...systems.flatMap((system) =>
         system.goTo.map((way, index) =>
-          item(`${system.id}.${way.id}`, `view == ${viewId(system)} && viewItem =~ /^connection/`, `1_go@${index}`),
+          item(`${system.id}.${way.id}`, `${rowOfSystem(system)} && viewItem =~ /^connection/`, `1_go@${index}`),
         ),
       ),
+      // The single tree has no title bar for each system.
+      ...systems.flatMap((system) => {
+        const connection = `${inSingleTree} && viewItem =~ /^connection.* system:${system.id}$/`;
+        return [
+          item(`${system.id}.filter`, connection, "4_show@0"),
+          item(`${system.id}.clearFilter`, `${connection} && ${viewId(system)}.filtered`, "4_show@1"),
+          ...togglesOf(system).map((id, index) => item(id, connection, `4_show@${index + 2}`)),
+        ];
+      }),
       ...systems.flatMap(editItems),
       ...featureRowItems(),
       ...featureProfileItems(profileRow),
@@ -310,7 +325,7 @@ function editItems(system: System): Entry[] {
       kind === "connection" ? "connection\\.\\w+" : `node ${kind.replace(".", "\\.")}`,
     );
     const mark = edit.reads ? "\\b" : " (.* )?editable\\b";
-    const when = `view == ${viewId(system)} && viewItem =~ /^(${kinds.join("|")})${mark}/`;
+    const when = `${rowOfSystem(system)} && viewItem =~ /^(${kinds.join("|")})${mark}/`;
     return item(`${system.id}.${edit.id}`, when, `7_${GROUPS.indexOf(edit.group)}${edit.group}@${index}`);
   });
 }
@@ -343,34 +358,8 @@ function customEditors(): Entry[] {
 
 export function contributes(): Entry {
   return {
-    viewsContainers: { activitybar: [{ id: ID, title: "Cluster Observer", icon: "media/activity-bar.svg" }] },
-    views: {
-      [ID]: [
-        {
-          id: `${ID}.favoritesView`,
-          name: "%view.favorites%",
-          icon: "media/activity-bar.svg",
-          size: 1,
-          when: `${ID}.hasFavorites`,
-        },
-        { id: `${ID}.profilesView`, name: "%view.profiles%", icon: "media/activity-bar.svg", size: 2 },
-        ...systems.map((system) => ({
-          id: viewId(system),
-          name: system.title,
-          icon: "media/activity-bar.svg",
-          size: 4,
-          when: `${viewId(system)}.shown`,
-        })),
-      ],
-    },
-    viewsWelcome: [
-      { view: `${ID}.profilesView`, contents: "%welcome.profiles%", when: `${ID}.noProfiles` },
-      ...systems.map((system) => ({
-        view: viewId(system),
-        contents: "%welcome.system%",
-        when: `${viewId(system)}.shown == byHand`,
-      })),
-    ],
+    ...views(),
+    walkthroughs: [walkthrough()],
     commands: commands(),
     menus: menus(),
     configuration: configuration(),

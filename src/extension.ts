@@ -27,7 +27,9 @@ import { SentView } from "./vscode/sent-view";
 import { createServices } from "./vscode/services";
 import { SECTION } from "./vscode/settings";
 import { ClusterView, viewAt } from "./vscode/tree/cluster-view";
+import { expandFirstViews } from "./vscode/tree/first-views";
 import { addressOfRow, connectionAddress, type Row } from "./vscode/tree/rows";
+import { SingleTree } from "./vscode/tree/single-tree";
 
 let closeSessions: () => Promise<void> = async () => {};
 
@@ -65,7 +67,11 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     reports,
     ...views,
     ...features.start(),
-    new ProfilesView(services),
+    new ProfilesView(
+      services,
+      () => void expandFirstViews(pool, context.workspaceState).catch((error) => report(error, log)),
+    ),
+    new SingleTree(views, services),
     favorites,
     new FavoritesView(favorites, profiles),
     ...registerDocuments(services, editor, reports),

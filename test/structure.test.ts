@@ -109,7 +109,7 @@ describe("a feature", () => {
     assert.deepEqual(
       rowItems(feature, { ...redis, offers: { search: { menu: [] } } }).map(({ when }) => when),
       [
-        "view == clusterObserver.redis && viewItem =~ /^connection\\b/",
+        "(view == clusterObserver.redis || view == clusterObserver.tree && viewItem =~ / system:redis$/) && viewItem =~ /^connection\\b/",
         "view == clusterObserver.profilesView && viewItem =~ /^profileConnection \\w+ redis$/",
       ],
     );

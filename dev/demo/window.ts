@@ -14,7 +14,7 @@ import { writeLocalProfile } from "./local-profile";
 /** The folder that the window opens. It contains the tutorial's programs. */
 const WORKSPACE = join(DATA, "workspace");
 const BROWSER = join(DATA, "browser");
-/** An extension that shows Cluster Observer's views when the window opens for the first time. */
+/** An extension that shows data and the walkthrough when the window opens for the first time. */
 export const FIRST_LOOK = join(__dirname, "first-look");
 const PORT = { port: 8765, variable: "CLUSTER_OBSERVER_PORT" };
 

@@ -32,6 +32,9 @@ export interface StoredWatch {
 export const upgradeWatchId = (key: string, id: string): string =>
   key === watchesKey("locks") ? id.replaceAll("](", "]~28") : id;
 
+/** In `workspaceState`: the ids of the systems whose views were expanded for the user, as a `string[]`. */
+export const EXPANDED_VIEWS_KEY = "expandedViews";
+
 /** In `globalState`: a `StoredFavorite[]`. */
 export const FAVORITES_KEY = "favorites";
 

@@ -19,3 +19,6 @@ export function systemOf(id: string): System | undefined {
 export function offering(feature: FeatureId, connections: readonly Connection[]): readonly Connection[] {
   return connections.filter(({ system }) => systemOf(system)?.offers?.[feature]);
 }
+
+/** The number of views that fit in the sidebar with their rows. Further ones start collapsed. */
+export const EXPANDED_VIEWS = 3;

@@ -12,6 +12,8 @@ export const settings = {
   timeout: (): number => clamp(read("timeout", 10), 1, 600) * 1000,
   /** rows of one page */
   pageSize: (): number => clamp(read("pageSize", PAGE_MOST), 10, PAGE_MOST),
+  /** true: one tree of all systems, instead of a view for each */
+  singleTree: (): boolean => read<boolean>("singleTree", false),
   /** bytes of one part of a document */
   previewSize: (): number => clamp(read("previewSize", 1024), 16, 16 * 1024) * 1024,
   /** milliseconds between two refreshes of a feature */

@@ -4,22 +4,31 @@ import { FIRST_LOOK } from "../../dev/demo/window";
 import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { localSettings } from "./local-profile";
+import { SearchPanel } from "./search-panel";
 
 describe("the window that npm start opens", function () {
   this.timeout(300_000);
   let workbench: OpenedWorkbench;
 
   before(async () => {
-    workbench = await openWorkbench({ companion: FIRST_LOOK, settings: localSettings() });
+    workbench = await openWorkbench({
+      companion: FIRST_LOOK,
+      settings: localSettings(),
+      viewport: { width: 1440, height: 900 },
+    });
   });
 
   afterEach(screenshotOnFailure(() => workbench));
 
   after(() => workbench?.close());
 
-  it("shows Cluster Observer with the profile", async () => {
+  it("shows the sidebar with rows, the newest orders and the walkthrough", async () => {
     const { page } = workbench;
     await page.locator(".sidebar .composite.title").getByText("Cluster Observer").waitFor();
     await page.locator(".sidebar .monaco-list-row").filter({ hasText: "local" }).first().waitFor();
+    await page.locator(".sidebar .monaco-list-row").filter({ hasText: "db0" }).first().waitFor();
+    await new SearchPanel(workbench).has("records", (rows) => rows.some((row) => /O-\d+/.test(row.join())));
+    await page.getByText("Find an ID everywhere").first().waitFor();
+    await workbench.screenshotInBothThemes("first-look");
   });
 });

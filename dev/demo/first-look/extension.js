@@ -1,11 +1,14 @@
-// Part of `npm start`: the new window shows the views of Cluster Observer instead of an empty Explorer. Only the first
-// time: later VS Code restores what the user has left open.
-const vscode = require("vscode");
+// Part of `npm start`: the new window shows the sidebar, the newest orders and the walkthrough instead of an empty
+// Explorer. Only the first time: later VS Code restores what the user has left open.
+const { commands, extensions, Uri } = require("vscode");
 
 const SHOWN = "shown";
 
 exports.activate = async ({ workspaceState }) => {
   if (workspaceState.get(SHOWN)) return;
-  await vscode.commands.executeCommand("workbench.view.extension.clusterObserver");
   await workspaceState.update(SHOWN, true);
+  await commands.executeCommand("workbench.view.extension.clusterObserver");
+  await commands.executeCommand("clusterObserver.search", Uri.parse("cluster://local/kafka/topics/orders"));
+  const { id } = extensions.all.find(({ packageJSON }) => packageJSON.name === "cluster-observer");
+  await commands.executeCommand("workbench.action.openWalkthrough", `${id}#start`, true);
 };

@@ -12,7 +12,7 @@ import { localize } from "../localize";
 import { inform } from "../notifications";
 import type { Services } from "../services";
 import type { ClusterView } from "../tree/cluster-view";
-import type { Row } from "../tree/rows";
+import { isRow, type Row } from "../tree/rows";
 import { type Command, pickConnection } from "./command";
 
 /** `clusterObserver.<system>.<edit>` for everything that can be done with a system's nodes. */
@@ -25,7 +25,7 @@ export function editCommands(
     (view.system.edits ?? []).map((edit): [string, Command] => [
       `${view.system.id}.${edit.id}`,
       async (row?: Row, rows?: readonly Row[]) => {
-        const targets = targetsOf(edit, row, rows ?? (row ? [row] : view.selected));
+        const targets = targetsOf(edit, row, rows?.filter(isRow) ?? (row ? [row] : view.selected));
         const addresses = targets.length ? targets : await askTarget(view, services, edit);
         if (!edit.asDocument) return editor.run(edit, addresses);
         if (addresses.length === 0 || (await openedToSave(addresses, services))) return;

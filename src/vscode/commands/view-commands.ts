@@ -9,7 +9,7 @@ import { openDocument, uriOf } from "../documents/uris";
 import { linkTo } from "../links/uri-handler";
 import { copy } from "../notifications";
 import type { Services } from "../services";
-import { SECTION } from "../settings";
+import { SECTION, settings } from "../settings";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
 import type { Command } from "./command";
@@ -17,8 +17,8 @@ import { copyValue } from "./copy-value";
 
 /** The commands in the title of each system's view: `clusterObserver.<system>.<id>`. */
 export function titleCommands(view: ClusterView): Record<string, Command> {
-  const { id, settings = [] } = view.system;
-  const toggles = settings.flatMap(({ name, toggle }) =>
+  const { id, settings: own = [] } = view.system;
+  const toggles = own.flatMap(({ name, toggle }) =>
     toggle === undefined ? [] : [[`${id}.${toggle}`, () => toggleSetting(`${id}.${name}`)] as const],
   );
   return {
@@ -58,6 +58,10 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
   return {
     ...Object.fromEntries(Object.entries(onRow).map(([id, run]) => [id, (row?: Row) => run(requireRow(row))])),
     showView: () => showView(services),
+    toggleSingleTree: () => toggleSetting("singleTree"),
+    refreshAll: () => {
+      for (const view of views) view.refresh();
+    },
     copyValue: (target?: Row | Uri) => copyValue(services, target),
   };
 }
@@ -91,6 +95,7 @@ const hasConnection = (all: readonly Connection[], { id }: { readonly id: string
 export function setProfileContexts({ pool, profiles }: Services): void {
   const connections = pool.connections();
   void setContext("noProfiles", profiles.all.length + profiles.problems.length === 0);
+  void setContext("hasConnections", connections.length > 0);
   void setContext("mayEdit", connections.some(mayEdit));
   for (const { id } of features) {
     void setContext(`mayEdit.${id}`, offering(id, connections).some(mayEdit));
@@ -102,6 +107,7 @@ export function setProfileContexts({ pool, profiles }: Services): void {
 
 /** Shows a system's view, even if no profile has a connection to that system. */
 async function showView({ pool }: Services): Promise<void> {
+  if (settings.singleTree()) return commands.executeCommand(`${SECTION}.tree.focus`);
   const items = systems.map(({ id, title }) => ({ label: title, id }));
   const chosen = await window.showQuickPick(items, { title: l10n.t("Show View") });
   if (!chosen) return;

@@ -36,7 +36,11 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
   private readonly subscriptions: readonly Disposable[];
   private checkTimer: NodeJS.Timeout | undefined;
 
-  constructor(private readonly services: Services) {
+  /** @param onShown called when the view becomes visible, and when the profiles change while it is */
+  constructor(
+    private readonly services: Services,
+    onShown: () => void,
+  ) {
     const { pool, profiles } = services;
     const view = window.createTreeView(`${SECTION}.profilesView`, { treeDataProvider: this });
     const refresh = () => this.changed.fire(undefined);
@@ -44,33 +48,24 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
       view,
       { dispose: pool.onDidChange(refresh) },
       profiles.onDidChange(refresh),
-      view.onDidChangeVisibility(({ visible }) => this.setVisible(visible)),
+      profiles.onDidChange(() => view.visible && onShown()),
+      view.onDidChangeVisibility(({ visible }) => {
+        this.setVisible(visible);
+        if (visible) onShown();
+      }),
     ];
     this.setVisible(view.visible);
   }
 
   getChildren(row?: ProfileRow): ProfileRow[] {
-    const { all, problems } = this.services.profiles;
-    if (!row) {
-      return [
-        ...all.map((profile) => ({ type: "profile" as const, profile })),
-        ...problems.map((problem) => ({ type: "problem" as const, problem })),
-      ];
-    }
+    if (!row) return profileRows(this.services.profiles);
     if (row.type !== "profile") return [];
     const { profile } = row;
     return profile.connections.map((connection) => ({ type: "profileConnection", connection, profile }));
   }
 
   getTreeItem(row: ProfileRow): TreeItem {
-    switch (row.type) {
-      case "profile":
-        return profileItem(row.profile);
-      case "profileConnection":
-        return connectionItem(row.connection, row.profile, this.services.pool.state(row.connection));
-      case "problem":
-        return problemItem(row.problem);
-    }
+    return profileTreeItem(row, this.services.pool);
   }
 
   private setVisible(visible: boolean): void {
@@ -94,19 +89,36 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
   }
 }
 
+export const profileRows = ({ all, problems }: Services["profiles"]): ProfileRow[] => [
+  ...all.map((profile) => ({ type: "profile" as const, profile })),
+  ...problems.map((problem) => ({ type: "problem" as const, problem })),
+];
+
+export function profileTreeItem(row: ProfileRow, pool: Services["pool"]): TreeItem {
+  switch (row.type) {
+    case "profile":
+      return profileItem(row.profile);
+    case "profileConnection":
+      return connectionItem(row.connection, row.profile, pool.state(row.connection));
+    case "problem":
+      return problemItem(row.problem);
+  }
+}
+
 function connectionItem(connection: Connection, { id, color, production }: Profile, state: ConnectionState): TreeItem {
   const { name, values } = connection;
   const system = systemOf(connection.system);
   const item = new TreeItem(name === connection.system ? (system?.title ?? name) : name);
   const said = stateWords(state);
   item.id = `${id}/${name}`;
-  item.description = `${system?.endpoint(values) ?? ""} · ${said}`;
+  const endpoint = system?.endpoint(values) ?? "";
+  item.description = state.state === "closed" ? endpoint : `${endpoint} · ${said}`;
   item.iconPath = stateIcon(state.state) ?? connectionIcon({ state, color, production });
   item.contextValue = `profileConnection ${state.state} ${connection.system}`;
   item.tooltip = said;
   if (state.state === "failed") item.tooltip = failureTooltip(state.failure);
   if (state.state === "connected") item.tooltip = l10n.t("Connected in {0}.", localize(duration(state.latency)));
-  item.accessibilityInformation = { label: `${name}, ${item.description}` };
+  item.accessibilityInformation = { label: `${name}, ${endpoint} · ${said}` };
   return item;
 }
 

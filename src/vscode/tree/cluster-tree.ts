@@ -159,7 +159,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     return row;
   }
 
-  private roots(): ConnectionRow[] {
+  roots(): ConnectionRow[] {
     const rows = this.pool
       .connections()
       .filter((connection) => connection.system === this.system.id)
@@ -186,6 +186,8 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       color: known?.color,
       production: known?.production ?? false,
       endpoint: this.system.endpoint(connection.values),
+      // Expanding connects, which must not ask a question or reach production unasked.
+      isExpanded: this.connections.size === 1 && !known?.production && !connection.foreign && !connection.values.ssh,
     };
   }
 

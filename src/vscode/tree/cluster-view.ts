@@ -4,9 +4,12 @@ import type { Address } from "../../core/address";
 import type { System } from "../../core/contract/system";
 import { localize } from "../localize";
 import type { Services } from "../services";
-import { SECTION } from "../settings";
+import { SECTION, settings } from "../settings";
 import { ClusterTree } from "./cluster-tree";
-import { addressOfRow, type Overlay, type Row } from "./rows";
+import { addressOfRow, connectionOf, isRow, type Overlay, type Row } from "./rows";
+
+type HostedRow = { readonly type: string };
+type Host = TreeView<HostedRow>;
 
 export const viewAt = (views: readonly ClusterView[], address: Address, pool: SessionPool): ClusterView | undefined =>
   views.find(({ system }) => system.id === pool.connection(address)?.system);
@@ -14,13 +17,15 @@ export const viewAt = (views: readonly ClusterView[], address: Address, pool: Se
 export class ClusterView implements Disposable {
   readonly tree: ClusterTree;
   private readonly view: TreeView<Row>;
+  /** its own view and the single tree; a setting decides which of them is shown */
+  private readonly hosts: Host[] = [];
   private readonly subscriptions: Disposable[];
 
   constructor(
     readonly system: System,
     private readonly services: Services,
-    overlay: Overlay,
-    drop?: TreeDragAndDropController<Row>,
+    readonly overlay: Overlay,
+    readonly drop?: TreeDragAndDropController<Row>,
   ) {
     const { pool, profiles } = services;
     this.tree = new ClusterTree(system, pool, profiles, overlay);
@@ -33,17 +38,31 @@ export class ClusterView implements Disposable {
     this.subscriptions = [
       this.view,
       this.tree,
-      this.view.onDidChangeVisibility(({ visible }) => this.tree.setVisible(visible)),
-      this.view.onDidExpandElement(({ element }) => this.tree.expanded(element)),
-      this.view.onDidCollapseElement(({ element }) => this.tree.collapsed(element)),
-      this.view.onDidChangeSelection(({ selection }) => this.readAgain(selection)),
+      ...this.showIn(this.view),
       profiles.onDidChange(() => this.tree.reload()),
       { dispose: overlay.onDidChange(() => this.setBadge(overlay.badge())) },
     ];
   }
 
+  /** Listens to a view that shows this system's rows, possibly among others. */
+  showIn(host: Host): Disposable[] {
+    this.hosts.push(host);
+    return [
+      host.onDidChangeVisibility(() => this.tree.setVisible(this.hosts.some(({ visible }) => visible))),
+      host.onDidExpandElement(({ element }) => this.owns(element) && this.tree.expanded(element)),
+      host.onDidCollapseElement(({ element }) => this.owns(element) && this.tree.collapsed(element)),
+      host.onDidChangeSelection(({ selection }) => this.readAgain(selection.filter(this.owns))),
+    ];
+  }
+
+  private readonly owns = (row: HostedRow): row is Row => isRow(row) && connectionOf(row).system === this.system.id;
+
+  private get host(): Host {
+    return this.hosts[settings.singleTree() ? 1 : 0] ?? this.view;
+  }
+
   get selected(): readonly Row[] {
-    return this.view.selection;
+    return this.host.selection.filter(this.owns);
   }
 
   /** Reloads rows and open documents at the user's request, which also repeats a rejected or canceled login to a route. */
@@ -88,7 +107,7 @@ export class ClusterView implements Disposable {
   /** Reveals the row of an address and expands its parents. Rejects with a `Failure` if nothing is there. */
   async reveal(address: Address, signal: AbortSignal): Promise<Row> {
     const row = await this.tree.locate(address, signal);
-    await this.view.reveal(row, { select: true, focus: true, expand: false });
+    await this.host.reveal(row, { select: true, focus: true, expand: false });
     return row;
   }
 

@@ -24,6 +24,8 @@ export interface ConnectionLook {
   readonly color: Color | undefined;
   readonly production: boolean;
   readonly endpoint: string;
+  /** true: it starts expanded */
+  readonly isExpanded?: boolean;
 }
 
 const TONES: Record<Tone, string> = {
@@ -49,7 +51,8 @@ export function itemOf(row: Row, look: (row: ParentRow) => ConnectionLook, extra
 const editable = (row: Row): string => (connectionOf(row).profile.access === "edit" ? " editable" : "");
 
 function connectionItem(look: ConnectionLook, mark: string): TreeItem {
-  const item = new TreeItem(look.label, TreeItemCollapsibleState.Collapsed);
+  const { Expanded, Collapsed } = TreeItemCollapsibleState;
+  const item = new TreeItem(look.label, look.isExpanded ? Expanded : Collapsed);
   item.iconPath = connectionIcon(look);
   // Only states that need attention are shown.
   const said = look.state.state === "failed" || look.state.state === "connecting" ? stateWords(look.state) : "";

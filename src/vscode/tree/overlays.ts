@@ -40,12 +40,16 @@ export class Overlays implements Overlay {
     this.onSeen?.(expanded);
   }
 
-  badge(): { value: number; tooltip: string } | undefined {
-    const badges = this.all.flatMap((overlay) => overlay.badge() ?? []);
-    if (!badges.length) return undefined;
-    return {
-      value: badges.reduce((sum, { value }) => sum + value, 0),
-      tooltip: badges.map(({ tooltip }) => tooltip).join("\n"),
-    };
+  badge(): ReturnType<Overlay["badge"]> {
+    return combinedBadge(this.all);
   }
+}
+
+export function combinedBadge(overlays: readonly Overlay[]): ReturnType<Overlay["badge"]> {
+  const badges = overlays.flatMap((overlay) => overlay.badge() ?? []);
+  if (!badges.length) return undefined;
+  return {
+    value: badges.reduce((sum, { value }) => sum + value, 0),
+    tooltip: badges.map(({ tooltip }) => tooltip).join("\n"),
+  };
 }

@@ -38,6 +38,9 @@ export type Note =
   | { readonly kind: "stopped" }
   | { readonly kind: "empty"; readonly filter?: string };
 
+/** False for the rows of profiles, which the single tree has too. */
+export const isRow = (row: { readonly type: string }): row is Row => ["connection", "node", "note"].includes(row.type);
+
 export const isParent = (row: Row): row is ParentRow => row.type !== "note";
 
 export const connectionAddress = (connection: Connection): Address => root(connection.profile.id, connection.name);

@@ -1,0 +1,109 @@
+import {
+  type CancellationToken,
+  type DataTransfer,
+  type Disposable,
+  EventEmitter,
+  l10n,
+  type TreeDataProvider,
+  type TreeItem,
+  TreeItemCollapsibleState,
+  window,
+} from "vscode";
+import { same } from "../../core/same";
+import { type ProfileRow, profileRows, profileTreeItem } from "../profiles/profiles-view";
+import type { Services } from "../services";
+import { SECTION } from "../settings";
+import type { ClusterView } from "./cluster-view";
+import { combinedBadge } from "./overlays";
+import { connectionOf, isRow, type Row } from "./rows";
+
+type AnyRow = ProfileRow | Row;
+
+/** The view of the setting `singleTree`: profile › system › data. The rows below a profile are those of the systems' trees. */
+export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
+  private readonly changed = new EventEmitter<Row | Row[] | undefined>();
+  readonly onDidChangeTreeData = this.changed.event;
+  private readonly subscriptions: readonly Disposable[];
+
+  constructor(
+    private readonly views: readonly ClusterView[],
+    private readonly services: Services,
+  ) {
+    const view = window.createTreeView(`${SECTION}.tree`, {
+      treeDataProvider: this,
+      showCollapseAll: true,
+      canSelectMany: true,
+      dragAndDropController: {
+        dragMimeTypes: [],
+        dropMimeTypes: [...new Set(views.flatMap(({ drop }) => drop?.dropMimeTypes ?? []))],
+        handleDrop: (row: AnyRow | undefined, data: DataTransfer, token: CancellationToken) =>
+          row && isRow(row) ? this.viewOf(row)?.drop?.handleDrop?.(row, data, token) : undefined,
+      },
+    });
+    const updateTitle = () => {
+      const filtered = views.filter(({ tree }) => tree.filter);
+      view.description = filtered
+        .map(({ system, tree }) => l10n.t("{0} filter: {1}", system.title, `${tree.filter}`))
+        .join(", ");
+      const badge = combinedBadge(views.map(({ overlay }) => overlay));
+      if (!same(badge, view.badge)) view.badge = badge;
+    };
+    this.subscriptions = [
+      view,
+      this.changed,
+      ...views.flatMap((one) => [
+        ...one.showIn(view),
+        { dispose: one.overlay.onDidChange(updateTitle) },
+        one.tree.onDidChangeTreeData((rows) => {
+          updateTitle();
+          this.changed.fire(rows);
+        }),
+      ]),
+    ];
+  }
+
+  getChildren(row?: AnyRow): AnyRow[] | Promise<AnyRow[]> {
+    if (!row) return profileRows(this.services.profiles);
+    if (isRow(row)) return this.viewOf(row)?.tree.getChildren(row) ?? [];
+    if (row.type !== "profile") return [];
+    const roots = this.views.flatMap(({ tree }) => tree.roots());
+    return row.profile.connections.flatMap(
+      ({ name, profile }) =>
+        roots.find(({ connection }) => connection.profile.id === profile.id && connection.name === name) ?? [],
+    );
+  }
+
+  getParent(row: AnyRow): AnyRow | undefined {
+    if (!isRow(row)) return undefined;
+    if (row.type !== "connection") return row.parent;
+    const profile = this.services.profiles.byId(row.connection.profile.id);
+    return profile && { type: "profile", profile };
+  }
+
+  getTreeItem(row: AnyRow): TreeItem {
+    if (!isRow(row)) return profileTreeItem(row, this.services.pool);
+    const view = this.viewOf(row);
+    if (!view) throw new Error(`No view for ${connectionOf(row).system}`);
+    const item = view.tree.getTreeItem(row);
+    // Menus cannot tell the system from the view here.
+    item.contextValue += ` system:${view.system.id}`;
+    if (row.type !== "connection") return item;
+    const { name, system } = row.connection;
+    item.label = name === system ? view.system.title : name;
+    item.accessibilityInformation = { label: l10n.t("connection {0}, {1}", item.label, `${item.description}`) };
+    item.collapsibleState = TreeItemCollapsibleState.Collapsed;
+    return item;
+  }
+
+  resolveTreeItem(item: TreeItem, row: AnyRow, token: CancellationToken): TreeItem | Promise<TreeItem> {
+    return (isRow(row) && this.viewOf(row)?.tree.resolveTreeItem(item, row, token)) || item;
+  }
+
+  private viewOf(row: Row): ClusterView | undefined {
+    return this.views.find(({ system }) => system.id === connectionOf(row).system);
+  }
+
+  dispose(): void {
+    for (const subscription of this.subscriptions) subscription.dispose();
+  }
+}

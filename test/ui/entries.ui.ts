@@ -1,0 +1,164 @@
+// @needs own:redis
+
+import assert from "node:assert/strict";
+import type { Redis } from "ioredis";
+import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
+import { eventually } from "../workbench/eventually";
+import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import type { TreeView } from "../workbench/tree-view";
+import { SearchPanel } from "./search-panel";
+
+const user = (n: number) => `{"id":${n},"plan":"free","total":1.50,"active":true}`;
+
+describe("the table of a collection, in the single tree", function () {
+  this.timeout(300_000);
+  let server: OwnServer;
+  let client: Redis;
+  let workbench: OpenedWorkbench;
+  let view: TreeView;
+  let panel: SearchPanel;
+
+  before(async () => {
+    server = await ownServer();
+    client = writer(server);
+    await client.hset("users", Object.fromEntries(Array.from({ length: 50_000 }, (_, n) => [`user:${n}`, user(n)])));
+    await client.zadd("board", ...Array.from({ length: 5_000 }, (_, n) => [n, `player${n}`]).flat());
+    await client.geoadd("places", 10.75, 59.91, "oslo");
+    await client.xadd("events", "1700000000250-0", "order", '{"id":7}', "state", "paid");
+    const connections = [{ system: "redis", url: server.url }];
+    const settings = {
+      "clusterObserver.profiles": [{ name: "shop", access: "edit", connections }],
+      "clusterObserver.singleTree": true,
+      "workbench.hover.delay": 600_000,
+    };
+    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    panel = new SearchPanel(workbench);
+    view = await workbench.view("Clusters");
+    await view.expand("shop", "Redis", "db0");
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    client?.disconnect();
+    await server?.stop();
+  });
+
+  const at = (key: string) => ["shop", "Redis", "db0", key];
+  const click = async (key: string) => (await view.row(...at(key))).locator(".monaco-icon-label").click();
+  const find = (label: string, text: string) => panel.frame.getByRole("textbox", { name: label }).fill(text);
+  const firstRow = () => panel.frame.locator("main .list tbody tr").first();
+  const starts = (...cells: string[]) => panel.has(`${cells}`, ([row]) => cells.every((cell, n) => row?.[n] === cell));
+  const press = async (action: string) => {
+    await firstRow().hover();
+    await firstRow().getByRole("button", { name: action }).click();
+  };
+
+  it("opens a large hash with a click, and loads more rows at the end", async () => {
+    await click("users");
+    await panel.frame.getByText("hash · Entries: 50,000").waitFor();
+    const loaded = async () => {
+      await panel.frame.locator("main .list table").press("End");
+      return Number(
+        /Loaded: ([\d,]+)/.exec(`${await panel.frame.locator(".scan").textContent()}`)?.[1]?.replace(",", ""),
+      );
+    };
+    await eventually("more rows", loaded, (rows) => rows > 600);
+  });
+
+  it("finds one field, and shows its JSON formatted and exact", async () => {
+    await find("Find Field", "user:41234");
+    await starts("user:41234", user(41_234));
+    await panel.frame.getByText("Matches: 1", { exact: true }).waitFor();
+    await firstRow().locator("td").first().click();
+    await panel.frame.locator(".details .json-number", { hasText: "1.50" }).waitFor();
+    await panel.button("Exact Text").click();
+    assert.equal(await panel.frame.locator(".details pre").last().textContent(), user(41_234));
+    await workbench.screenshotInBothThemes("entries");
+  });
+
+  it("changes that field twice, and refuses to overwrite what it has not shown", async () => {
+    for (const value of ["pro", "team"]) {
+      await press("Change Value…");
+      await workbench.quickInput.answer(value);
+      await workbench.dialog("Change");
+      await starts("user:41234", value);
+    }
+    assert.deepEqual([await client.hget("users", "user:41234"), await client.hlen("users")], ["team", 50_000]);
+    await client.hset("users", "user:41234", user(1));
+    await press("Delete Field…");
+    await workbench.notification(/has changed since it was read/);
+    await workbench.runCommand("Cluster Observer: Refresh All");
+    await starts("user:41234", user(1));
+  });
+
+  it("opens the value with a double click, and reveals its key", async () => {
+    await firstRow().locator("td").first().dblclick();
+    await workbench.editorText('"total": 1.50,');
+    await click("places");
+    await workbench.editorText("oslo");
+    await workbench.runCommand("Cluster Observer: Go to Address…");
+    await workbench.quickInput.answer("cluster://shop/redis/0/users/user:7");
+    await workbench.editorText('"id": 7,');
+    await view.pane.locator(".monaco-list-row.selected", { hasText: "users" }).waitFor();
+    await workbench.runCommand("View: Close Editor");
+  });
+
+  it("keeps the search over a reload, deletes the field and adds it again", async () => {
+    await click("users");
+    await starts("user:41234");
+    await workbench.reload();
+    await starts("user:41234");
+    await press("Delete Field…");
+    await workbench.dialog("Delete");
+    await panel.frame.getByText("No field matches.").waitFor();
+    await panel.button("Add Field…").click();
+    await workbench.quickInput.answer("user:41234");
+    await workbench.quickInput.pick("Enter Text…");
+    await workbench.quickInput.answer("back");
+    await workbench.dialog("Add");
+    await starts("user:41234", "back");
+  });
+
+  it("shows a sorted set highest first, from a score or a rank", async () => {
+    await view.expand("shop", "Redis", "db0");
+    await click("board");
+    await starts("0", "player4999", "4999");
+    await panel.button("Go to Score…").click();
+    await workbench.quickInput.answer("1000.5");
+    await starts("3,999", "player1000", "1000");
+    await workbench.screenshotInBothThemes("sorted-set");
+    await panel.button("First Rows").click();
+    await panel.frame.getByRole("combobox", { name: "View" }).selectOption("Lowest First");
+    await starts("0", "player0", "0");
+  });
+
+  it("opens a small collection from its row, and decodes coordinates", async () => {
+    await view.action(at("places"), "Open as Table");
+    await starts("0", "oslo");
+    await panel.frame.getByRole("combobox", { name: "View" }).selectOption("Decode as Coordinates");
+    await panel.has("Oslo", ([row]) => /^10\.7(5000|4999)\d,59\.9(1000|0999)\d$/.test(`${row?.slice(2, 4)}`));
+  });
+
+  it("shows a stream with its times", async () => {
+    await click("events");
+    await starts("1700000000250-0");
+    await panel.frame.getByRole("button", { name: /^Times/ }).click();
+    await starts("1700000000250-0", "2023-11-14 22:13:20.250", 'order: {"id":7} · state: paid');
+    await firstRow().locator("td").first().click();
+    await panel.frame.locator(".details .json-name").waitFor();
+    await workbench.screenshotInBothThemes("stream");
+  });
+
+  it("has the system's menus in the single tree, and switches back to a view for each system", async () => {
+    const entries = await view.entries("shop", "Redis");
+    for (const entry of ["Search…", "Go to Key…", "New Key…", "Lock Status"])
+      assert.ok(entries.includes(entry), `${entries}`);
+    assert.ok(!entries.some((entry) => /Topic|Open as Table/.test(entry)), `${entries}`);
+    await workbench.runCommand("Cluster Observer: Toggle Single Tree");
+    await view.pane.waitFor({ state: "detached" });
+    await (await workbench.view("Redis")).find(["shop", "db0"]);
+  });
+});
