@@ -59,7 +59,7 @@ describe("data files as tables", function () {
       .waitFor();
     assert.deepEqual((await numbers()).slice(0, 3), [1, 2, 3]);
     await cell("order 7919").dblclick();
-    await frame().locator(".data-json", { hasText: '"text": "order 7919"' }).waitFor();
+    await frame().locator(".code", { hasText: '"text": "order 7919"' }).waitFor();
     await workbench.screenshot("data-orc");
     await frame().getByRole("button", { name: "Schema" }).click();
     await frame().locator(".data-schema").getByText("decimal(30,2)").waitFor();

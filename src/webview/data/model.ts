@@ -214,11 +214,14 @@ export class DataModel {
     const known = total ?? Math.max(this.state.known, seen);
     // After scrolling far beyond damaged rows, the rows before them are still shown.
     const isStopped = problem !== undefined && rows.length < ROWS_AT_ONCE && first <= known;
+    const hasEnded = isComplete || total !== undefined || isStopped;
+    // A full page may answer a request from before a jump, and says nothing against the rows that were jumped to.
+    const jumpedTo = rows.length === ROWS_AT_ONCE ? this.state.count : 0;
     this.set({
       known,
       isComplete: isComplete || total !== undefined,
       // One row more than is known can be scrolled to, which requests the next ones.
-      count: known + (isComplete || total !== undefined || isStopped ? 0 : 1),
+      count: hasEnded ? known : Math.max(known + 1, jumpedTo),
       ...(problem === undefined ? {} : { problem }),
     });
   }

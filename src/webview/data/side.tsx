@@ -1,6 +1,7 @@
 import type { ComponentChildren } from "preact";
+import { Code } from "../shared/code";
 import { IconButton } from "../shared/controls";
-import { figure, fill, visibleLines, visibleText } from "../shared/text";
+import { figure, fill, visibleText } from "../shared/text";
 import type { DataModel, DataState } from "./model";
 import type { DataFrame } from "./protocol";
 
@@ -37,7 +38,7 @@ export function Side({ model, side, frame, sash, onClose }: SideProps) {
       </div>
       <div class="scroller">
         {isRow ? (
-          <pre class="data-json">{side.json === undefined ? words.reading : visibleLines(side.json)}</pre>
+          <Code code={side.json ?? words.reading} isJson={side.json?.startsWith("{")} />
         ) : (
           <Schema frame={frame} />
         )}

@@ -130,10 +130,10 @@ describe("the Data view", function () {
     await open(tableOf(1_000, columnsOf(6)));
     await sees("r0 c1");
     await press("ArrowRight", "ArrowDown", "Control+c", "Enter");
-    await panel.page.locator(".data-json", { hasText: '"c1": "r1 c1"' }).waitFor();
+    await panel.page.locator(".code", { hasText: '"c1": "r1 c1"' }).waitFor();
     assert.deepEqual(copied, ["r1 c1"]);
     await press("ArrowDown");
-    await panel.page.locator(".data-json", { hasText: '"c1": "r2 c1"' }).waitFor();
+    await panel.page.locator(".code", { hasText: '"c1": "r2 c1"' }).waitFor();
     await press("Escape", "PageDown");
     assert.equal(await panel.page.locator(".details").count(), 0);
     await press("Control+f");
@@ -184,7 +184,7 @@ describe("the Data view", function () {
     await open(tableOf(1_000, columnsOf(12)));
     await sees("r0 c1");
     await press("ArrowDown", "End", "Enter");
-    await panel.page.locator(".data-json", { hasText: '"c11": "r1 c11"' }).waitFor();
+    await panel.page.locator(".code", { hasText: '"c11": "r1 c11"' }).waitFor();
     const covered = `document.querySelector("td.active").getBoundingClientRect().right - document.querySelector(".details").getBoundingClientRect().left`;
     assert.ok((await panel.page.evaluate<number>(covered)) <= 0);
   });
@@ -198,7 +198,7 @@ describe("the Data view", function () {
     await open(tableOf(1_000, columnsOf(9)));
     await sees("r0 c1");
     await press("ArrowDown", "ArrowDown", "ArrowRight", "Enter");
-    await panel.page.locator(".data-json", { hasText: '"c1": "r2 c1"' }).waitFor();
+    await panel.page.locator(".code", { hasText: '"c1": "r2 c1"' }).waitFor();
     for (const theme of ["light", "dark", "hc-light", "hc-dark"] as const) {
       await panel.theme(theme);
       assert.deepEqual(await panel.accessibility(), [], theme);

@@ -40,6 +40,15 @@ describe("the model of a Data view", () => {
     assert.deepEqual([model.state.known, model.state.count, model.state.isComplete], [4_321, 4_321, true]);
   });
 
+  it("stays at a row that it jumped to when an earlier page arrives late", () => {
+    const { model, rows } = start();
+    model.receive({ type: "show", index: 2_345 });
+    rows(0, 200);
+    assert.equal(model.indexAt(2_345), 2_345);
+    rows(2_200, 0);
+    assert.equal(model.state.count, 201);
+  });
+
   it("stops asking after a failure until somebody tries again", () => {
     const { model, sent, need } = start(1_000);
     need(0);
