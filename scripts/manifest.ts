@@ -340,8 +340,21 @@ function savedByHand(): Entry {
       { id: text, aliases: ["%language.text%"] },
     ],
     grammars: [{ language: json, scopeName: "source.json.cluster-observer", path: "./media/json.tmLanguage.json" }],
-    configurationDefaults: Object.fromEntries([json, text].map((id) => [`[${id}]`, { "files.autoSave": "off" }])),
+    configurationDefaults: {
+      ...Object.fromEntries([json, text].map((id) => [`[${id}]`, { "files.autoSave": "off" }])),
+      "workbench.editor.customLabels.patterns": TAB_LABELS,
+    },
   };
+}
+
+/** A tab would only say `111` or `configuration`. VS Code matches paths without their scheme, so these are narrow. */
+const TAB_LABELS = {
+  "/*/topics/*/[0-9]*/[0-9]*": `${variable("dirname(1)")}/${variable("dirname")}@${variable("filename")}`,
+  "/*/topics/*/configuration": `${variable("dirname")} ${variable("filename")}`,
+};
+
+function variable(name: string): string {
+  return `\${${name}}`;
 }
 
 /** Files that nobody reads as text open as a table; any other can be opened as one by hand. */

@@ -74,7 +74,7 @@ describe("values of Redis that are no text", function () {
     await open("job");
     assert.match(await text("zlib > pickle"), /"shop\.send_mail"/);
     await workbench.screenshot("decoded-members-light");
-    await lens("Show Bytes").click();
+    await lens("Show Exact Text").click();
     await text('"base64"');
     // VS Code draws the lenses of a new document anew, and loses a click in that moment.
     const follow = async () => {

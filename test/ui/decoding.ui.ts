@@ -67,6 +67,7 @@ describe("decoded values in the workbench", function () {
     const { description } = await view.find(record);
     assert.match(description, /\{"id":21,"state":"new"\}/);
     await workbench.openDocument(view, record, "0");
+    await workbench.page.locator(".tab.active").getByText(`${TOPIC}/0@0`).waitFor();
     assert.match(await workbench.editorText('"state"'), /"value": \{ "id": 21, "state": "new" \}/);
     await workbench.screenshot("kafka-decoded");
     await link("Schema schemas/order.avsc").click();

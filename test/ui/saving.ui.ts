@@ -163,7 +163,8 @@ describe("saving and deleting in the workbench", function () {
       assert.equal(await quickInput.text(), initial);
       await quickInput.answer(value);
     };
-    await workbench.openDocument(view, path);
+    await view.menu(path, "Open");
+    await workbench.editorText('"u0"');
     await view.menu(path, "Edit…");
     await workbench.dismiss("cannot be edited as a document", "Replace Value…");
     await enter("", '{ u7: "pro" }');

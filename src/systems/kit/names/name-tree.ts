@@ -209,7 +209,7 @@ export interface KeyCount {
 
 export function countText({ keys, atLeast }: KeyCount): Text {
   if (keys === undefined) return text("number of keys unknown");
-  if (atLeast) return text("≥ {0} keys", count(keys));
+  if (atLeast) return keys === 1 ? text("≥ 1 key") : text("≥ {0} keys", count(keys));
   return keys === 1 ? text("1 key") : text("{0} keys", count(keys));
 }
 

@@ -237,7 +237,7 @@ async function lengthFact(
   const [label, command] = [LENGTHS[type], TYPES[type]?.length];
   if (!label || !command) return undefined;
   // Without CLIENT NO-TOUCH, asking for the length counts as an access to the key, and a tooltip must not do that.
-  if (!noTouch) return fact(label, text("shown when opened (reading it resets the idle time)"));
+  if (!noTouch) return undefined;
   const [outcome] = await deployment.batch(db, [{ key, command: [command, key] }], signal);
   if (isFailure(outcome)) return fact(label, refusalText(command, outcome));
   return fact(label, type === "string" ? size(bigIn(outcome)) : count(bigIn(outcome)));
