@@ -26,6 +26,8 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   readonly onDidChangeTreeData = this.changed.event;
   private readonly connections = new Map<string, ConnectionRow>();
   private readonly branches = new Map<ParentRow, Branch>();
+  /** the connections that the window started with */
+  private readonly initial: ReadonlySet<Connection>;
   private visible = true;
   private filterText: string | undefined;
   /** the overlay last shown for each row */
@@ -38,6 +40,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     private readonly profiles: Profiles,
     private readonly overlay: Overlay,
   ) {
+    this.initial = new Set(pool.connections());
     const repaintConnection = (connection: Connection) => {
       const row = this.connections.get(formatAddress(connectionAddress(connection)));
       if (row) this.changed.fire(row);
@@ -186,9 +189,13 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       color: known?.color,
       production: known?.production ?? false,
       endpoint: this.system.endpoint(connection.values),
-      // Expanding connects, which must not ask a question or reach production unasked.
-      isExpanded: this.connections.size === 1 && !known?.production && !connection.foreign && !connection.values.ssh,
+      isExpanded: this.startsExpanded(connection) && !known?.production,
     };
+  }
+
+  /** Expanding connects, which must neither ask a question nor follow an import by itself. */
+  private startsExpanded(connection: Connection): boolean {
+    return this.connections.size === 1 && this.initial.has(connection) && !connection.foreign && !connection.values.ssh;
   }
 
   /** The branch below a row; for a note, the one that it is about. */
