@@ -143,7 +143,7 @@ describe("values of Redis that are no text", function () {
     await text("zlib > pickle");
     await eventually(
       "the lens",
-      () => lens("Show Bytes").count(),
+      () => lens("Show Exact Text").count(),
       (shown) => shown > 0,
     );
     await workbench.screenshot("decoded-members-dark");

@@ -102,7 +102,7 @@ describe("the search of a panel", function () {
       [from, to].map((bound) => bound && "at" in bound && Date.parse(bound.at)),
       [FROM + 120_000, FROM + 240_000],
     );
-    await button(/^Continue/).click();
+    await button(/^Load More/).click();
     assert.equal((await panel.said("more")).place, "cluster://shop/kafka/topics/orders");
   });
 
