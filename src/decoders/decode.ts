@@ -1,5 +1,12 @@
 import { isReadable } from "../core/bytes";
-import type { DecodedThing, Decoding, DecodingProblem, SchemaRegistry, ValueDecoder } from "../core/contract/decoding";
+import type {
+  DecodedThing,
+  Decoding,
+  DecodingProblem,
+  RegisteredSchema,
+  SchemaRegistry,
+  ValueDecoder,
+} from "../core/contract/decoding";
 import { Budget, type Limits } from "./budget";
 import { hadoopCodecOf } from "./compression/hadoop-codec";
 import { decompressAvailable } from "./compression/truncated";
@@ -24,7 +31,7 @@ export interface DecoderOptions {
 }
 
 /** Finds out what values mean: by a rule, by the schema that they name, or by their bytes and their place. */
-export const createDecoder = (options: DecoderOptions): ValueDecoder => new Decoder(options);
+export const createDecoder = (options: DecoderOptions): Required<ValueDecoder> => new Decoder(options);
 
 type Found = Omit<Decoding, "chosen"> & { readonly guess?: boolean };
 
@@ -64,6 +71,10 @@ class Decoder implements ValueDecoder {
 
   decodeAs(bytes: Uint8Array, format: string, thing: DecodedThing, signal: AbortSignal): Promise<Decoding> {
     return this.chosen({ chosen: "asked" }, bytes, format, thing, signal);
+  }
+
+  schemaFile(path: string, signal: AbortSignal): Promise<RegisteredSchema> {
+    return this.schemas.files.load(path, signal);
   }
 
   private async chosen(

@@ -45,6 +45,17 @@ export function isoTimeOfDay(value: number | bigint, digits: 0 | 3 | 6 | 9): str
   return clockOf(seconds) + fraction;
 }
 
+/** What a number stands for. `digits`: its unit is 10^-digits seconds. */
+export type TimeType =
+  | { readonly kind: "date" }
+  | { readonly kind: "time" | "timestamp" | "local-timestamp"; readonly digits: 3 | 6 | 9 };
+
+export function timeText(value: number | bigint, type: TimeType): string {
+  if (type.kind === "date") return isoDate(value);
+  if (type.kind === "time") return isoTimeOfDay(value, type.digits);
+  return isoTime(value, type.digits, type.kind === "timestamp" ? "Z" : "");
+}
+
 /** The fraction is left out where it is zero, and has 3, 6 or 9 digits otherwise. */
 function split(value: number | bigint, digits: number): { readonly seconds: number; readonly fraction: string } {
   if (typeof value === "bigint") {

@@ -86,13 +86,14 @@ describe("the way to a socket", () => {
     );
   });
 
-  it("has no other: processes only for ssh and secrets, threads only for key stores and sorting, no fetch", () => {
+  it("has no other: processes only for ssh and secrets, threads only for key stores, JSON Schema and sorting, no fetch", () => {
     assert.deepEqual(
       importing("child_process|cluster|inspector"),
       under("connections", "credentials/run-command", "dialer/ssh/command", "dialer/ssh/supervisor"),
     );
     assert.deepEqual(importing("worker_threads"), [
       ...under("connections/tls", "store-thread", "store-worker"),
+      ...under("decoders/encode", "json-schema-worker", "json-schema"),
       ...under("systems/kit/names", "sort-thread", "sort-worker"),
     ]);
     assert.deepEqual(users(/\b(?:globalThis\.)?fetch\(["'`]|\bnew (?:WebSocket|EventSource|XMLHttpRequest)\b/), []);

@@ -69,6 +69,8 @@ export interface ValueDecoder {
   decode(bytes: Uint8Array, thing: DecodedThing, signal: AbortSignal): Promise<Decoding>;
   /** For “Decode As…”. @param format as a rule writes it: `gzip > msgpack` */
   decodeAs(bytes: Uint8Array, format: string, thing: DecodedThing, signal: AbortSignal): Promise<Decoding>;
+  /** A schema file of the workspace with its imports, for encoding. @param path as a rule writes it */
+  schemaFile?(path: string, signal: AbortSignal): Promise<RegisteredSchema>;
 }
 
 /** Looks up schemas by the id that a value begins with. Rejects with a `Failure`. */

@@ -20,6 +20,8 @@ export interface Edit {
   readonly many?: boolean;
   /** true: opens the value as a document; if it cannot be saved as one, the edit is offered as “Replace Value…” */
   readonly asDocument?: boolean;
+  /** true: its only input, `document`, is written in an editor tab; see `EditSource.template` */
+  readonly inEditor?: boolean;
   /** true: nothing changes at the server (a download), so every profile has it */
   readonly reads?: boolean;
   /** id of the `GoTo` with which the palette asks for the node; absent: it asks for the connection only */
@@ -45,6 +47,27 @@ export interface EditSource {
   send?(records: readonly SentRecord[], to: SendTarget, signal: AbortSignal): Promise<EditPlan>;
   /** The `origin` of records that were read from this connection; present together with `send`. */
   readonly origin?: RecordOrigin;
+  /** The JSON with comments that an edit with `inEditor` starts from. */
+  template?(target: Address, signal: AbortSignal): Promise<Template>;
+  /** What is wrong with such a document. Called after each change, so it asks the server as little as possible. */
+  validate?(target: Address, document: string, signal: AbortSignal): Promise<readonly InputProblem[]>;
+}
+
+export interface Template {
+  /** shown as comments above the content */
+  readonly notes: readonly Text[];
+  readonly content: string;
+  /** true: it shows existing data, so the user is told if an earlier draft opens instead */
+  readonly isCopy: boolean;
+}
+
+/** A problem at a position in a document, in UTF-16 code units. */
+export interface InputProblem {
+  readonly offset: number;
+  readonly length: number;
+  readonly message: Text;
+  /** true: it does not block the edit */
+  readonly isWarning?: boolean;
 }
 
 /** What the target of `send` must know about the connection that records come from. One object per session. */

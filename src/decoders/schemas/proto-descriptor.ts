@@ -28,6 +28,7 @@ export function readDescriptor(bytes: Uint8Array): ProtoFile {
   return {
     package: scope,
     implicit,
+    delimited: isDelimited(file),
     imports: file.all("dependency").map(String),
     messages: file.parts("message_type").map((message) => messageOf(message, implicit)),
     enums: file.parts("enum_type").map(enumOf),
@@ -67,6 +68,7 @@ function fieldOf(field: Part, implicit: boolean, oneofs: readonly string[] = [])
     number: field.number("number"),
     type: typeOf(field),
     implicit: hasImplicitPresence(field),
+    delimited: field.number("type") === GROUP || isDelimited(field),
     label: isSilent ? undefined : label,
     oneof: hasOneof ? oneofs[field.number("oneof_index")] : undefined,
   };
@@ -78,7 +80,15 @@ function hasImplicitPresence(part: Part): boolean | undefined {
   return presence ? presence === IMPLICIT : undefined;
 }
 
+/** Undefined unless the file or field sets the feature itself. */
+function isDelimited(part: Part): boolean | undefined {
+  const encoding = part.parts("options")[0]?.parts("features")[0]?.number("message_encoding");
+  return encoding ? encoding === DELIMITED : undefined;
+}
+
 const IMPLICIT = 2;
+const DELIMITED = 2;
+const GROUP = 10;
 const LABELS = [undefined, "optional", "required", "repeated"] as const;
 
 /** By their numbers in a descriptor; groups, messages and enums have a name instead. */

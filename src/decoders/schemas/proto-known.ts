@@ -29,7 +29,7 @@ const FILES: readonly string[] = [
   message FileDescriptorProto { optional string name = 1; optional string package = 2; repeated string dependency = 3; repeated DescriptorProto message_type = 4; repeated EnumDescriptorProto enum_type = 5; repeated FieldDescriptorProto extension = 7; optional FileOptions options = 8; optional string syntax = 12; }
   message FileOptions { optional FeatureSet features = 50; }
   message FieldOptions { optional FeatureSet features = 21; }
-  message FeatureSet { optional int32 field_presence = 1; }
+  message FeatureSet { optional int32 field_presence = 1; optional int32 message_encoding = 5; }
   message DescriptorProto { optional string name = 1; repeated FieldDescriptorProto field = 2; repeated DescriptorProto nested_type = 3; repeated EnumDescriptorProto enum_type = 4; repeated FieldDescriptorProto extension = 6; optional MessageOptions options = 7; repeated OneofDescriptorProto oneof_decl = 8; }
   message MessageOptions { optional bool map_entry = 7; }
   message OneofDescriptorProto { optional string name = 1; }

@@ -6,6 +6,8 @@ export interface ProtoFile {
   readonly package: string;
   /** true: fields without a label are 0 or empty where they are not in the bytes (proto3) */
   readonly implicit: boolean;
+  /** true: `features.message_encoding` makes groups of its message fields */
+  readonly delimited?: boolean;
   readonly imports: readonly string[];
   readonly messages: readonly ProtoMessage[];
   readonly enums: readonly ProtoEnum[];
@@ -32,6 +34,8 @@ export interface ProtoField {
   readonly oneof?: string;
   /** the field's own `features.field_presence`, which overrides `implicit` of the file */
   readonly implicit?: boolean;
+  /** true for a group; overrides `delimited` of the file. Only writers need it, since the tag tells readers. */
+  readonly delimited?: boolean;
 }
 
 export interface ProtoEnum {
@@ -59,13 +63,14 @@ const TOKEN =
   /(?:\s+|\/\/[^\r\n]*|\/\*[\s\S]*?(?:\*\/|$))*(\.?[A-Za-z_][\w.]*|\.?\d[\w.]*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|\S|$)/y;
 
 const PRESENCE = /(?:^| )features(?:\.| = \{[^{}]* )field_presence [=:] (\w+)/;
+const ENCODING = /(?:^| )features(?:\.| = \{[^{}]* )message_encoding [=:] (\w+)/;
 
 class Parser {
   /** the next token; empty at the end */
   private token = "";
   /** where it ends */
   private at = 0;
-  /** collects tokens during `presenceIn` */
+  /** collects tokens during `featuresIn` */
   private skipped: string[] | undefined;
   private readonly extensions: ProtoExtension[] = [];
 
@@ -98,7 +103,11 @@ class Parser {
       } else if (word === "message") file.messages.push(this.message(this.next(), file.package));
       else if (word === "enum") file.enums.push(this.enumeration());
       else if (word === "extend") this.extend(file.package, file.messages);
-      else if (word === "option") file.implicit = this.presenceIn(() => this.skip()).implicit ?? file.implicit;
+      else if (word === "option")
+        Object.assign(
+          file,
+          this.featuresIn(() => this.skip()),
+        );
       else if (word === "edition" || word === "service") this.skip();
       // Skipping an unknown statement could drop a message, and shift the indexes of the others.
       else if (word !== ";") throw this.error(word);
@@ -113,13 +122,18 @@ class Parser {
     return isModifier ? this.next() : word;
   }
 
-  /** Finds `features.field_presence` among the options that `skip` passes. */
-  private presenceIn(skip: () => void): Pick<ProtoField, "implicit"> {
+  /** Finds `features.field_presence` and `features.message_encoding` among the options that `skip` passes. */
+  private featuresIn(skip: () => void): Pick<ProtoField, "implicit" | "delimited"> {
     this.skipped = [];
     skip();
-    const [, presence] = PRESENCE.exec(this.skipped.filter((token) => !/^["']/.test(token)).join(" ")) ?? [];
+    const options = this.skipped.filter((token) => !/^["']/.test(token)).join(" ");
+    const [, presence] = PRESENCE.exec(options) ?? [];
+    const [, encoding] = ENCODING.exec(options) ?? [];
     this.skipped = undefined;
-    return presence ? { implicit: presence === "IMPLICIT" } : {};
+    return {
+      ...(presence && { implicit: presence === "IMPLICIT" }),
+      ...(encoding && { delimited: encoding === "DELIMITED" }),
+    };
   }
 
   private message(name: string, outer: string, depth = 0): ProtoMessage {
@@ -173,7 +187,7 @@ class Parser {
       const name = this.next();
       const { number } = this.number();
       into.messages.push(this.message(name, scope, depth + 1));
-      into.fields.push({ name: name.toLowerCase(), number, type: name, ...more });
+      into.fields.push({ name: name.toLowerCase(), number, type: name, delimited: true, ...more });
       return;
     }
     if (type === "map" && this.skips("<")) {
@@ -187,12 +201,12 @@ class Parser {
   }
 
   /** `= 1`, with its options */
-  private number(): Pick<ProtoField, "number" | "implicit"> {
+  private number(): Pick<ProtoField, "number" | "implicit" | "delimited"> {
     this.expect("=");
     const sign = this.skips("-") ? -1 : 1;
     const number = sign * Number(this.next().replace(/^0(?=\d)/, "0o"));
     if (!Number.isInteger(number)) throw this.error();
-    return this.token === "[" ? { number, ...this.presenceIn(() => this.block()) } : { number };
+    return this.token === "[" ? { number, ...this.featuresIn(() => this.block()) } : { number };
   }
 
   private enumeration(): ProtoEnum {

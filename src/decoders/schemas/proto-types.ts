@@ -12,6 +12,8 @@ export interface Message {
   readonly definition: ProtoMessage;
   /** true: fields without a label are 0 or empty where the bytes do not have them */
   readonly implicit: boolean;
+  /** as in `ProtoFile` */
+  readonly delimited?: boolean;
   /** fields that are added elsewhere */
   readonly extensions: { readonly scope: string; readonly field: ProtoField }[];
   /** made when the first one is read: a message may hold itself */
@@ -31,12 +33,15 @@ export interface Field {
   readonly isMap: boolean;
   /** what it is where the bytes do not have it; undefined: it is absent then, too */
   readonly absent?: Decoded;
+  readonly definition: ProtoField;
 }
 
 export interface Scalar {
   readonly wire: number;
   readonly zero: Decoded;
   readonly read: (reader: Reader) => Decoded;
+  /** of an enum: the name of each number */
+  readonly symbols?: ReadonlyMap<number, string>;
 }
 
 export const isMessage = (type: Message | Scalar): type is Message => "definition" in type;
@@ -60,19 +65,20 @@ export class ProtoTypes {
     imported: readonly ProtoFile[],
   ) {
     const files = [...builtIn(), ...imported, main];
-    for (const file of files) this.add(file.package, file, file.implicit);
+    for (const file of files) this.add(file.package, file, file);
     for (const { of, scope, fields } of files.flatMap((file) => file.extensions)) {
       const extended = this.find(of, scope);
       if (extended && isMessage(extended)) for (const field of fields) extended.extensions.push({ scope, field });
     }
   }
 
-  private add(scope: string, { enums, messages }: Pick<ProtoMessage, "enums" | "messages">, implicit: boolean): void {
+  private add(scope: string, { enums, messages }: Pick<ProtoMessage, "enums" | "messages">, file: ProtoFile): void {
+    const { implicit, delimited } = file;
     for (const { name, values } of enums) this.types.set(joined(scope, name), enumeration(values));
     for (const definition of messages) {
       const name = joined(scope, definition.name);
-      this.types.set(name, { name, definition, implicit, extensions: [] });
-      this.add(name, definition, implicit);
+      this.types.set(name, { name, definition, implicit, delimited, extensions: [] });
+      this.add(name, definition, file);
     }
   }
 
@@ -150,6 +156,7 @@ export class ProtoTypes {
       name,
       index,
       oneof,
+      definition,
       typeName: definition.type,
       repeated: label === "repeated",
       isMap: key !== undefined,
@@ -214,7 +221,7 @@ function int32(value: number | bigint): number | bigint {
 
 function enumeration(names: ReadonlyMap<number, string>): Scalar {
   const nameOf = (value: number | bigint) => names.get(Number(int32(value))) ?? int32(value);
-  return varint(nameOf(0), nameOf);
+  return { ...varint(nameOf(0), nameOf), symbols: names };
 }
 
 /** characters of a full name at most: they are looked up from the inside out, dot by dot */

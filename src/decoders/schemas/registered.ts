@@ -125,7 +125,7 @@ function withTrailing(name: string, read: Decoded, at: number, trailing: Uint8Ar
 }
 
 /** All schemas that one refers to, each behind those that it needs itself. */
-function referencesOf(schema: RegisteredSchema, found = new Set([schema])): readonly RegisteredSchema[] {
+export function referencesOf(schema: RegisteredSchema, found = new Set([schema])): readonly RegisteredSchema[] {
   return [...schema.references.values()].flatMap((other) => {
     if (found.has(other)) return [];
     found.add(other);

@@ -36,7 +36,7 @@ const LONG_BYTES = 8;
 /** Finds the schema of a value in the registry or the workspace, and decodes the value with it. */
 export class SchemaDecoder {
   private readonly lookup: RegistryLookup | undefined;
-  private readonly files: SchemaLoader;
+  readonly files: SchemaLoader;
 
   constructor(
     { registry, schemaFiles }: { readonly registry?: SchemaRegistry; readonly schemaFiles?: SchemaFiles },

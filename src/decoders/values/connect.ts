@@ -1,5 +1,5 @@
 import type { Decoded } from "../../core/decoded";
-import { decimalOfBytes, isoDate, isoTime, isoTimeOfDay } from "../times";
+import { decimalOfBytes, type TimeType, timeText } from "../times";
 
 type Fields = ReadonlyMap<Decoded, Decoded>;
 
@@ -60,33 +60,34 @@ function fieldTypes(schema: Fields): ReadonlyMap<Decoded | undefined, Decoded> {
   return types;
 }
 
-type Written = (value: number | bigint) => string;
-
 const CONNECT = "org.apache.kafka.connect.data";
 const DEBEZIUM = "io.debezium.time";
 
 /** Debezium's have no time zone: it is not known of the column. */
-const TIMES: ReadonlyMap<unknown, Written> = new Map<unknown, Written>([
-  [`${CONNECT}.Date`, isoDate],
-  [`${CONNECT}.Time`, (value) => isoTimeOfDay(value, 3)],
-  [`${CONNECT}.Timestamp`, (value) => isoTime(value, 3)],
-  [`${DEBEZIUM}.Date`, isoDate],
-  [`${DEBEZIUM}.Time`, (value) => isoTimeOfDay(value, 3)],
-  [`${DEBEZIUM}.MicroTime`, (value) => isoTimeOfDay(value, 6)],
-  [`${DEBEZIUM}.NanoTime`, (value) => isoTimeOfDay(value, 9)],
-  [`${DEBEZIUM}.Timestamp`, (value) => isoTime(value, 3, "")],
-  [`${DEBEZIUM}.MicroTimestamp`, (value) => isoTime(value, 6, "")],
-  [`${DEBEZIUM}.NanoTimestamp`, (value) => isoTime(value, 9, "")],
+export const CONNECT_TIMES: ReadonlyMap<unknown, TimeType> = new Map<unknown, TimeType>([
+  [`${CONNECT}.Date`, { kind: "date" }],
+  [`${CONNECT}.Time`, { kind: "time", digits: 3 }],
+  [`${CONNECT}.Timestamp`, { kind: "timestamp", digits: 3 }],
+  [`${DEBEZIUM}.Date`, { kind: "date" }],
+  [`${DEBEZIUM}.Time`, { kind: "time", digits: 3 }],
+  [`${DEBEZIUM}.MicroTime`, { kind: "time", digits: 6 }],
+  [`${DEBEZIUM}.NanoTime`, { kind: "time", digits: 9 }],
+  [`${DEBEZIUM}.Timestamp`, { kind: "local-timestamp", digits: 3 }],
+  [`${DEBEZIUM}.MicroTimestamp`, { kind: "local-timestamp", digits: 6 }],
+  [`${DEBEZIUM}.NanoTimestamp`, { kind: "local-timestamp", digits: 9 }],
 ]);
 
-const VARIABLE_DECIMAL = "io.debezium.data.VariableScaleDecimal";
+export const VARIABLE_DECIMAL = "io.debezium.data.VariableScaleDecimal";
 
 /** Whether a number or a structure with this name is something else than it looks like. */
-export const isMeaningful = (name: unknown): boolean => TIMES.has(name) || name === VARIABLE_DECIMAL;
+export const isMeaningful = (name: unknown): boolean => CONNECT_TIMES.has(name) || name === VARIABLE_DECIMAL;
 
 /** What a value means by the name of its schema, which Avro carries along as `connect.name`. */
 export function namedMeaning(name: unknown, value: Decoded, scale?: Decoded): Decoded {
-  if (typeof value === "number" || typeof value === "bigint") return TIMES.get(name)?.(value) ?? value;
+  if (typeof value === "number" || typeof value === "bigint") {
+    const time = CONNECT_TIMES.get(name);
+    return time ? timeText(value, time) : value;
+  }
   if (value instanceof Uint8Array) return (name === `${CONNECT}.Decimal` && decimal(value, scale)) || value;
   return (name === VARIABLE_DECIMAL && isFields(value) && decimal(value.get("value"), value.get("scale"))) || value;
 }

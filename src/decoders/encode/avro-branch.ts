@@ -1,0 +1,79 @@
+import { text } from "../../core/text";
+import { fieldsOf } from "../schemas/avro-names";
+import { type AvroType, isAvroRecord } from "./avro-types";
+import { isBytes, nameList, notOneOf, stringOf } from "./input-values";
+import type { Input, InputFields } from "./json-input";
+import { InputError } from "./problems";
+
+/** The branches of a union that a value may belong to, in the order in which to try them. */
+export interface BranchChoice {
+  readonly candidates: readonly AvroType[];
+  /** without the `$…` wrapper that named the branch */
+  readonly value: Input;
+}
+
+/** The inverse of `readUnion`. There are several candidates only for scalars, so no subtree is encoded twice. */
+export function chooseBranch(branches: readonly AvroType[], input: Input): BranchChoice {
+  const named = input.type === "object" ? namedBranch(branches, input.fields, input) : undefined;
+  if (named) return named;
+  const candidates =
+    input.type === "object" && !(isBytes(input) && branches.some(isBinary))
+      ? objectBranch(branches, input.fields, input)
+      : SHAPES[input.type].flatMap((matches) => branches.filter(matches));
+  if (candidates.length)
+    return { candidates: input.type === "array" ? candidates.slice(0, 1) : candidates, value: input };
+  throw notOneOf(input, namesOf(branches));
+}
+
+const namesOf = (branches: readonly AvroType[]): readonly string[] => branches.map(({ name }) => name);
+
+const plain =
+  (...kinds: readonly string[]) =>
+  ({ kind, logical }: AvroType): boolean =>
+    kinds.includes(kind) && !logical;
+
+const isBinary = ({ kind }: AvroType): boolean => kind === "bytes" || kind === "fixed";
+const isDecimal = ({ logical }: AvroType): boolean => logical?.kind.endsWith("decimal") === true;
+
+/** For each JSON type: the branches that are shown like it, then those that also accept it. */
+const SHAPES: Readonly<Record<Input["type"], readonly ((type: AvroType) => boolean)[]>> = {
+  null: [plain("null")],
+  boolean: [plain("boolean")],
+  number: [
+    (type) => plain("int", "long", "float", "double")(type) || isDecimal(type),
+    ({ kind, logical }) => logical !== undefined && (kind === "int" || kind === "long"),
+  ],
+  string: [(type) => (type.logical ? !isDecimal(type) : plain("string", "enum")(type)), plain("float", "double")],
+  array: [plain("array")],
+  object: [plain("bytes", "fixed"), (type) => isBinary(type) && isDecimal(type)],
+};
+
+function namedBranch(branches: readonly AvroType[], fields: InputFields, input: Input): BranchChoice | undefined {
+  const typeName = fields.get("$type")?.value;
+  const records = branches.filter(isAvroRecord);
+  if (typeName && records.length) {
+    const record = records.find(({ name }) => name === stringOf(typeName));
+    if (record) return { candidates: [record], value: input };
+    throw notOneOf(typeName, namesOf(records));
+  }
+  const [name, field] = (fields.size === 1 && [...fields][0]) || [];
+  const tagged = name?.startsWith("$") && branches.find((branch) => branch.name === name.slice(1));
+  return tagged && field ? { candidates: [tagged], value: field.value } : undefined;
+}
+
+function objectBranch(branches: readonly AvroType[], fields: InputFields, input: Input): readonly AvroType[] {
+  // Beside a map, a record always has `$type`.
+  const map = branches.find(plain("map"));
+  if (map) return [map];
+  const records = branches.filter(isAvroRecord);
+  if (records.length < 2) return records;
+  const possible = records.filter(({ definition }) => {
+    const all = fieldsOf(definition);
+    const given = all.filter(({ name }) => fields.has(String(name)));
+    return given.length === fields.size && all.every((field) => "default" in field || fields.has(String(field.name)));
+  });
+  const exact = possible.filter(({ definition }) => fieldsOf(definition).length === fields.size);
+  const best = exact.length ? exact : possible;
+  if (best.length === 1) return best;
+  throw new InputError(input, text("Add “$type” with one of: {0}", nameList(namesOf(records))));
+}

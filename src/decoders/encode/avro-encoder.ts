@@ -1,0 +1,164 @@
+import { BinaryWriter } from "@bufbuild/protobuf/wire";
+import { bytesOf } from "../../core/bytes";
+import { getOrCreate } from "../../core/group-by";
+import { text } from "../../core/text";
+import type { Budget } from "../budget";
+import { type AvroDefinition, fieldsOf as avroFields } from "../schemas/avro-names";
+import { chooseBranch } from "./avro-branch";
+import { avroBytes, avroBytesOf, uuidOf } from "./avro-logical";
+import { type AvroType, type AvroTypes, isAvroRecord, symbolsOf } from "./avro-types";
+import { decimalOf, twosComplement } from "./decimal-input";
+import {
+  booleanOf,
+  fieldsOf,
+  floatOf,
+  integerOf,
+  itemsOf,
+  missingField,
+  nameInput,
+  notOneOf,
+  stringOf,
+  unknownField,
+} from "./input-values";
+import { type Input, parseInput } from "./json-input";
+import { expected, InputError, Problems } from "./problems";
+import { timeOf } from "./time-input";
+
+/** Encodes a value as the decoder shows it. The bytes are valid only if no error was added to `problems`. */
+export function encodeAvro(types: AvroTypes, input: Input, problems: Problems, budget: Budget): Uint8Array {
+  const encoder = new AvroEncoder(types, problems, budget);
+  encoder.write(types.root, input);
+  return encoder.out.finish();
+}
+
+class AvroEncoder {
+  readonly out = new BinaryWriter();
+
+  /** @param defaults the encoded default of each field; undefined if it is unusable */
+  constructor(
+    private readonly types: AvroTypes,
+    private readonly problems: Problems,
+    private readonly budget: Budget,
+    private readonly defaults = new Map<AvroDefinition, Uint8Array | undefined>(),
+    /** true: the input is a default of the schema, in which bytes are a string of Latin-1 */
+    private readonly isDefault = false,
+  ) {}
+
+  write(type: AvroType, input: Input): void {
+    this.budget.spend();
+    this.problems.catch(() => this.budget.nest(() => this.value(type, input)));
+  }
+
+  private value(type: AvroType, input: Input): void {
+    const { kind, definition, namespace } = type;
+    if (kind === "union") this.union(type, input);
+    else if (isAvroRecord(type) && !(type.logical && input.type === "number")) this.record(type, input);
+    else if (kind === "array") {
+      const items = itemsOf(input);
+      if (items.length) this.out.sint64(items.length);
+      for (const item of items) this.write(this.types.resolve(definition.items, namespace), item);
+      this.out.sint64(0);
+    } else if (kind === "map") {
+      const entries = fieldsOf(input);
+      if (entries.size) this.out.sint64(entries.size);
+      for (const [key, { name, value }] of entries) {
+        avroBytes(this.out, bytesOf(stringOf(nameInput(key, name))));
+        this.write(this.types.resolve(definition.values, namespace), value);
+      }
+      this.out.sint64(0);
+    } else this.scalar(type, input, this.out);
+  }
+
+  private scalar(type: AvroType, input: Input, out: BinaryWriter): BinaryWriter {
+    const { kind, logical, definition } = type;
+    switch (kind) {
+      case "null":
+        if (input.type !== "null") throw expected(input, "null");
+        return out;
+      case "boolean":
+        return out.bool(booleanOf(input));
+      case "int":
+      case "long": {
+        const bits = kind === "int" ? 32 : 64;
+        const isTime = logical && (logical.kind === "date" || "digits" in logical);
+        return out.sint64(isTime ? timeOf(input, logical, bits) : integerOf(input, bits));
+      }
+      case "float":
+        return out.float(floatOf(input, 32));
+      case "double":
+        return out.double(floatOf(input, 64));
+      case "string":
+        return avroBytes(out, bytesOf(logical ? uuidOf(input) : stringOf(input)));
+      case "enum": {
+        const symbols = symbolsOf(type);
+        this.budget.spend(symbols.length >> 6);
+        const index = input.type === "string" ? symbols.indexOf(input.value) : -1;
+        if (index < 0) throw notOneOf(input, symbols);
+        return out.sint64(index);
+      }
+      case "bytes":
+      case "fixed": {
+        const bytes = this.isDefault ? Buffer.from(stringOf(input), "latin1") : avroBytesOf(input, type);
+        if (kind === "bytes") return avroBytes(out, bytes);
+        this.budget.decompress(bytes.length);
+        if (bytes.length === definition.size) return out.raw(bytes);
+        throw new InputError(input, text("Expected {0} bytes, not {1}.", String(definition.size), bytes.length));
+      }
+      default: {
+        // Debezium's VariableScaleDecimal is a record of `scale` and `value`.
+        const { unscaled, scale } = decimalOf(input);
+        return avroBytes(out.sint64(scale), twosComplement(unscaled));
+      }
+    }
+  }
+
+  private union(type: AvroType, input: Input): void {
+    const branches = this.types.branches(type);
+    this.budget.spend(branches.length >> 4);
+    this.budget.checkTime();
+    const isBytesDefault = this.isDefault && input.type === "string" && /^(bytes|fixed)$/.test(branches[0]?.kind ?? "");
+    const { candidates, value } = isBytesDefault
+      ? { candidates: branches.slice(0, 1), value: input }
+      : chooseBranch(branches, input);
+    const fits = (candidate: AvroType) => new Problems().catch(() => this.scalar(candidate, value, new BinaryWriter()));
+    const branch = (candidates.length > 1 && candidates.find(fits)) || candidates[0];
+    if (!branch) return;
+    this.out.sint64(branches.indexOf(branch));
+    this.value(branch, value);
+  }
+
+  private record(type: AvroType, input: Input): void {
+    const given = fieldsOf(input);
+    const fields = avroFields(type.definition);
+    this.budget.spend(fields.length);
+    const names = new Set(fields.map(({ name }) => String(name)));
+    for (const [name, field] of given) {
+      const isOwnType = name === "$type" && field.value.type === "string" && field.value.value === type.name;
+      if (!names.has(name) && !isOwnType) this.problems.add(field.name, unknownField(name, names));
+    }
+    for (const field of fields) {
+      const fieldType = this.types.resolve(field.type, type.namespace);
+      const value = given.get(String(field.name))?.value;
+      if (value) {
+        this.write(fieldType, value);
+        continue;
+      }
+      const bytes = getOrCreate(this.defaults, field, () => this.encodeDefault(field, fieldType));
+      // Nested defaults multiply like compressed data.
+      this.budget.decompress(bytes?.length ?? 0);
+      if (bytes) this.out.raw(bytes);
+      else this.problems.add(input, missingField(String(field.name)));
+    }
+  }
+
+  private encodeDefault(field: AvroDefinition, type: AvroType): Uint8Array | undefined {
+    if (!("default" in field)) return undefined;
+    const json = JSON.stringify(field.default);
+    // The schema was read by JSON.parse, which rounds such integers.
+    if (/\d{16}/.test(json)) return undefined;
+    const problems = new Problems();
+    const encoder = new AvroEncoder(this.types, problems, this.budget, this.defaults, true);
+    problems.catch(() => encoder.write(type, parseInput(json)));
+    return problems.errorCount ? undefined : encoder.out.finish();
+  }
+}

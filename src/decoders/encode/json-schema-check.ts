@@ -1,0 +1,71 @@
+import { dereference, format, type OutputUnit, type Schema, type SchemaDraft, validate } from "@cfworker/json-schema";
+import { parseSchemaJson } from "../schemas/schema-json";
+
+export interface CheckRequest {
+  readonly json: string;
+  readonly schema: string;
+  /** the texts of other schemas, by the name in `$ref` */
+  readonly references: readonly (readonly [name: string, text: string])[];
+}
+
+export interface Violation {
+  /** the names and indexes that lead to the value */
+  readonly path: readonly string[];
+  /** the validator's own words; absent if the schema does not allow the property at all */
+  readonly message?: string;
+  /** true: only a `format` is violated, which many consumers do not check */
+  readonly isFormat: boolean;
+}
+
+const MAX_VIOLATIONS = 50;
+/** Relative references are resolved against it. Nothing is ever fetched. */
+const BASE = "https://schema.invalid/";
+
+/** May run forever or throw, depending on the schema. Changes the validator's formats, so it runs once per thread. */
+export function checkJson({ json, schema: source, references }: CheckRequest): readonly Violation[] {
+  const schema = parseSchemaJson(source) as Schema | boolean;
+  const lookup = dereference(schema, undefined, new URL(BASE));
+  const base = (typeof schema === "object" && schema.__absolute_uri__) || BASE;
+  for (const [name, text] of references) {
+    const url = new URL(name, base);
+    const other = parseSchemaJson(text) as Schema | boolean;
+    // A reference is known by its name, and by its own `$id`.
+    const own = dereference(other, undefined, url);
+    const id = (typeof other === "object" && other.__absolute_uri__) || url.href;
+    for (const [key, part] of Object.entries(own))
+      for (const alias of [key, key.replace(id, () => url.href)]) lookup[alias] ??= part;
+  }
+  const run = () => validate(JSON.parse(json), schema, draftOf(schema), lookup, false).errors;
+  const withFormats = run();
+  if (!withFormats.length) return [];
+  for (const name of Object.keys(format)) delete format[name];
+  const errors = run();
+  return causes(errors.length ? errors : withFormats).map(({ instanceLocation, keyword, error }) => ({
+    path: instanceLocation.split("/").slice(1).map(decodeSegment),
+    ...(keyword !== "false" && { message: error }),
+    isFormat: errors.length === 0,
+  }));
+}
+
+const decodeSegment = (segment: string): string =>
+  decodeURIComponent(segment).replaceAll("~1", "/").replaceAll("~0", "~");
+
+/** Without `$schema`, Confluent's registry assumes draft 7. */
+function draftOf(schema: Schema | boolean): SchemaDraft {
+  const uri = typeof schema === "object" ? String(schema.$schema) : "";
+  if (uri.includes("draft-04")) return "4";
+  return (["2019-09", "2020-12"] as const).find((draft) => uri.includes(draft)) ?? "7";
+}
+
+/** Keywords whose error only says that the errors after it exist. */
+const SUMMARIES =
+  /^(\$ref|\$recursiveRef|allOf|if|properties|patternProperties|prefixItems|items|(additional|unevaluated)(Properties|Items))$/;
+
+function causes(errors: readonly OutputUnit[]): readonly OutputUnit[] {
+  const own = errors.filter(({ keyword }) => !SUMMARIES.test(keyword)).slice(0, 20 * MAX_VIOLATIONS);
+  // The validator also reports a declared property with a wrong value as an additional one.
+  const isDeclared = ({ instanceLocation: at }: OutputUnit, index: number) =>
+    own.slice(0, index).some(({ instanceLocation }) => `${instanceLocation}/`.startsWith(`${at}/`));
+  const found = own.filter((error, index) => error.keyword !== "false" || !isDeclared(error, index));
+  return (found.length ? found : errors).slice(0, MAX_VIOLATIONS);
+}

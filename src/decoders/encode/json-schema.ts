@@ -1,0 +1,67 @@
+import { on } from "node:events";
+import { extname, join } from "node:path";
+import { Worker } from "node:worker_threads";
+import { clip } from "../../core/bytes";
+import type { RegisteredSchema } from "../../core/contract/decoding";
+import { throwIfAborted } from "../../core/deadline";
+import { messageOf } from "../../core/failure";
+import { duration, text, verbatim } from "../../core/text";
+import { referencesOf } from "../schemas/registered";
+import { compactJson, type Input } from "./json-input";
+import type { CheckRequest, Violation } from "./json-schema-check";
+import type { Problems, Span } from "./problems";
+
+const FILE = join(__dirname, `json-schema-worker${extname(__filename)}`);
+const TIMEOUT_MS = 3_000;
+const MAX_HEAP_MB = 256;
+
+/**
+ * Validates in a thread with a deadline and a memory limit, because a schema's patterns and references can take
+ * exponential time. If the schema cannot be applied, that is a warning: the value may well be valid.
+ */
+export async function validateJson(
+  schema: RegisteredSchema,
+  input: Input,
+  problems: Problems,
+  signal: AbortSignal,
+): Promise<void> {
+  const references = [schema, ...referencesOf(schema)].flatMap((one) =>
+    [...one.references].map(([name, other]) => [name, other.text] as const),
+  );
+  const request: CheckRequest = { json: compactJson(input), schema: schema.text, references };
+  const worker = new Worker(FILE, { workerData: request, resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MB } });
+  // An error after the timeout must not be uncaught.
+  worker.on("error", () => {});
+  const timeout = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    for await (const [message] of on(worker, "message", { signal: AbortSignal.any([signal, timeout.signal]) })) {
+      if (message !== "started") return report(message, input, problems);
+      timer = setTimeout(() => timeout.abort(), TIMEOUT_MS);
+    }
+  } catch (error) {
+    throwIfAborted(signal);
+    const why = timeout.signal.aborted
+      ? text("Validation took longer than {0}.", duration(TIMEOUT_MS))
+      : verbatim(clip(messageOf(error).split("\n")[0] ?? "", 200));
+    problems.warn(input, text("Not validated against the JSON Schema: {0}", why));
+  } finally {
+    clearTimeout(timer);
+    void worker.terminate();
+  }
+}
+
+function report(violations: readonly Violation[], root: Input, problems: Problems): void {
+  for (const { path, message, isFormat } of violations) {
+    let value = root;
+    let name: Span = root;
+    for (const segment of path) {
+      const field = value.type === "object" ? value.fields.get(segment) : undefined;
+      value = field?.value ?? (value.type === "array" ? value.items[Number(segment)] : undefined) ?? value;
+      name = field?.name ?? value;
+    }
+    if (message === undefined) problems.add(name, text("The schema does not allow this."));
+    else if (isFormat) problems.warn(value, verbatim(clip(message, 300)));
+    else problems.add(value, verbatim(clip(message, 300)));
+  }
+}

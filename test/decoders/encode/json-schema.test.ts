@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { compactJson, parseInput } from "../../../src/decoders/encode/json-input";
+import { InputError } from "../../../src/decoders/encode/problems";
+import { encoded, exampleText, registered } from "./encoded";
+
+const json = (schema: unknown, references = {}) => registered("JSON", schema, references);
+
+describe("typed JSON", () => {
+  it("keeps every value, and the digits of numbers", () => {
+    fc.assert(
+      fc.property(fc.jsonValue({ stringUnit: "binary" }), (value) => {
+        assert.equal(compactJson(parseInput(JSON.stringify(value, undefined, 2))), JSON.stringify(value));
+      }),
+    );
+    assert.equal(
+      compactJson(parseInput('{ "b": 1.50, /* c */ "1": [9007199254740993,], }')),
+      '{"b":1.50,"1":[9007199254740993]}',
+    );
+  });
+
+  it("refuses repeated names, unquoted names, an empty text and deep nesting", () => {
+    for (const source of ['{"a":1,"a":2}', "{id: 1}", "", "{} {}", "[01]", "[".repeat(100_000)])
+      assert.throws(() => parseInput(source), InputError, source.slice(0, 20));
+  });
+});
+
+describe("validating against a JSON Schema", function () {
+  this.timeout(120_000);
+  const money = json({
+    $id: "urn:money",
+    type: "object",
+    properties: { cents: { $ref: "#/definitions/n" } },
+    definitions: { n: { type: "integer" } },
+  });
+  const order = json(
+    {
+      type: "object",
+      additionalProperties: false,
+      required: ["id"],
+      properties: {
+        id: { type: "string" },
+        at: { type: "string", format: "date-time" },
+        "a/b": { type: "array", items: { $ref: "money.json" } },
+        state: { enum: ["NEW", "PAID"] },
+      },
+    },
+    { "money.json": money },
+  );
+
+  it("marks each violation at its place, also through references", async () => {
+    const { problems } = await encoded(order, '{ "a/b": [{ "cents": 1 }, { "cents": 1.5 }], "extra": true }');
+    assert.deepEqual(problems, [
+      '{ → Instance does not have required property "id".',
+      '1.5 → Instance type "number" is invalid. Expected "integer".',
+      '"extra" → The schema does not allow this.',
+    ]);
+  });
+
+  it("accepts its own example, and only warns of a format", async () => {
+    assert.match(exampleText(order), /"cents": 0[\s\S]*"state": "NEW" \/\/ "NEW" \| "PAID"/);
+    assert.deepEqual((await encoded(order, exampleText(order))).problems, []);
+    assert.match((await encoded(order, '{ "id": "", "at": "now" }')).problems.join(), /^"now" → warning: .*date-time/);
+  });
+
+  it("says that it has not validated if the schema never ends", async () => {
+    const backtracking = await encoded(json({ pattern: "^(a+)+$" }), `"${"a".repeat(100)}!"`);
+    assert.match(backtracking.problems.join(), /warning: Not validated .* took longer than 3 s/);
+    const levels = Array.from({ length: 60 }, (_, level) => [
+      level,
+      { allOf: Array(2).fill({ $ref: `#/definitions/${level + 1}` }) },
+    ]);
+    const doubling = { $ref: "#/definitions/0", definitions: { ...Object.fromEntries(levels), 60: false } };
+    for (const schema of [{ $ref: "#" }, { $ref: "http://127.0.0.1:1/other.json" }, doubling]) {
+      assert.match((await encoded(json(schema), "1")).problems.join(), /^1 → warning: Not validated/);
+      assert.ok(exampleText(json(schema)).length < 100);
+    }
+  });
+});
