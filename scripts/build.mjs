@@ -11,7 +11,7 @@ const production = process.argv.includes("--production");
 /**
  * What is loaded when it is first needed: a dynamic import of one of these files is a bundle of its own, dist/<name>.js.
  * Systems with their client libraries, the dialer, the set-up of profiles, the features with their panels, the table of data
- * files, and the decoders of values.
+ * files, the decoders of values, and the drafts of records with their encoders.
  */
 const lazy = {
   ...Object.fromEntries(
@@ -26,6 +26,8 @@ const lazy = {
   decode: "src/decoders/decode.ts",
   "open-table": "src/decoders/open-table.ts",
   "packed-text": "src/vscode/decoding/packed-text.ts",
+  drafts: "src/vscode/drafts/drafts.ts",
+  "record-document": "src/systems/kafka/edits/compose/record-document.ts",
   features: "src/vscode/panels/features.ts",
 };
 
@@ -33,6 +35,7 @@ const lazy = {
 const threads = {
   "store-worker": "src/connections/tls/store-worker.ts",
   "sort-worker": "src/systems/kit/names/sort-worker.ts",
+  "json-schema-worker": "src/decoders/encode/json-schema-worker.ts",
 };
 
 const loadLazily = {
@@ -48,7 +51,12 @@ const loadLazily = {
 
 /** webhdfs runs on our own transport: what it brings for its own is never called and stays out of the bundle. */
 const neverCalled = join(top, "src/systems/hdfs/client/no-request.ts");
-const alias = { request: neverCalled, "buffer-stream-reader": neverCalled };
+const alias = {
+  request: neverCalled,
+  "buffer-stream-reader": neverCalled,
+  // Its main file is UMD, whose imports esbuild cannot follow.
+  "jsonc-parser": "jsonc-parser/lib/esm/main.js",
+};
 
 const shared = {
   absWorkingDir: top,

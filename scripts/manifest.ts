@@ -56,6 +56,8 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   selectForCompare: undefined,
   compareWithSelected: undefined,
   allowEditing: "unlock",
+  produceDraft: "play",
+  resetDraft: "discard",
   ...FEATURE_COMMANDS,
   ...FEATURE_VIEW_COMMANDS,
 };
@@ -163,6 +165,7 @@ function menus(): Entry {
   const readable = "resourceScheme =~ /^cluster(-decoded)?$/";
   const anyDocument = "resourceScheme =~ /^cluster(-hex|-decoded)?$/";
   const inSearch = `activeWebviewPanelId == ${ID}.search`;
+  const draft = "resourceScheme == cluster-draft";
   const followable = `${anyDocument} && !activeCustomEditorId && !${ID}.isFollowing`;
   const followed = `${anyDocument} && ${ID}.isFollowing`;
   const dataFile = `resourceExtname =~ /^\\.(${DATA_FILES.join("|")})$/i`;
@@ -180,6 +183,7 @@ function menus(): Entry {
       { command: `${ID}.openAsTable`, when: tabular },
       { command: `${ID}.copyValue`, when: `${anyDocument} && !activeCustomEditorId` },
       { command: `${ID}.addSearchFavorite`, when: inSearch },
+      ...["produceDraft", "resetDraft"].map((id) => ({ command: `${ID}.${id}`, when: draft })),
       { command: `${ID}.follow`, when: followable },
       { command: `${ID}.stopFollowing`, when: followed },
       ...["refreshDocument", "revealInView"].map((id) => ({ command: `${ID}.${id}`, when: anyDocument })),
@@ -277,6 +281,7 @@ function menus(): Entry {
     "editor/title": [
       item("refreshDocument", readable, "navigation@1"),
       item("addSearchFavorite", inSearch, "navigation@1"),
+      item("produceDraft", draft, "navigation@1"),
       item("follow", followable, "navigation@2"),
       item("stopFollowing", followed, "navigation@2"),
       item("revealInView", readable, "1_cluster@1"),
@@ -384,6 +389,7 @@ export function contributes(): Entry {
 /** VS Code derives the events of commands, views and custom editors from `contributes`. */
 const activationEvents = (): string[] => [
   "onFileSystem:cluster",
+  "onFileSystem:cluster-draft",
   "onStartupFinished",
   ...features.map(({ id }) => `onWebviewPanel:${ID}.${id}`),
   "onUri",

@@ -1,10 +1,13 @@
 // Bundling strips license comments, so the licenses of bundled packages are shipped in one file.
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 
 const PACKAGE_FOLDER = /^.*node_modules\/(@[^/]+\/)?[^/]+/;
 /** Apache-2.0 requires passing on a NOTICE file as well. */
 const LEGAL_FILE = /^(licen[cs]e|copying|notice)/i;
+/** The licenses of packages that are published without one. */
+const LICENSES = fileURLToPath(new URL("licenses", import.meta.url));
 
 /**
  * Writes dist/ThirdPartyNotices.txt for the packages that have code in a bundle.
@@ -23,9 +26,11 @@ export function writeNotices(top, builds) {
 
 /** @param {string} folder */
 function noticeOf(folder) {
-  const read = (file) => readFileSync(join(folder, file), "utf8").trim();
+  const read = (file) => readFileSync(resolve(folder, file), "utf8").trim();
   const { name, version, license } = JSON.parse(read("package.json"));
   const files = readdirSync(folder).filter((file) => LEGAL_FILE.test(file));
+  const copy = join(LICENSES, `${name.replace("/", "+")}.txt`);
+  if (!files.length && existsSync(copy)) files.push(copy);
   if (!files.length) throw new Error(`${name} ${version} is bundled, but has no license file in ${folder}.`);
   return [`${name} ${version}${license ? ` (${license})` : ""}`, ...files.sort().map(read)].join("\n\n");
 }

@@ -12,6 +12,7 @@ import { profileCommands } from "./vscode/commands/profile-commands";
 import { rowCommands, setProfileContexts, titleCommands } from "./vscode/commands/view-commands";
 import { DataEditor } from "./vscode/data/data-editor";
 import { registerDocuments } from "./vscode/documents/register";
+import { DraftLoader } from "./vscode/drafts/draft-loader";
 import { EditRunner } from "./vscode/edits/edit-runner";
 import { Reports } from "./vscode/edits/reports";
 import { createExports } from "./vscode/extension-api";
@@ -46,7 +47,13 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     if (view) await show(view, address);
   };
   const reports = new Reports();
-  const editor = new EditRunner(services, reports, (address) => viewAt(views, address, pool));
+  const editor = new EditRunner(
+    services,
+    reports,
+    (address) => viewAt(views, address, pool),
+    (...draft) => drafts.open(...draft),
+  );
+  const drafts: DraftLoader = new DraftLoader(context, services, editor);
   const features = new FeatureLoader({ extension: context, services, reveal, editor });
   const search = async (address: Address, wanted: string) => (await features.load()).search.open(address, wanted);
   const dropped = (edit: Edit, row: Row, answers: Answers) =>
@@ -65,6 +72,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     schemas,
     sent,
     reports,
+    ...drafts.start(),
     ...views,
     ...features.start(),
     new ProfilesView(
@@ -87,6 +95,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
       ...goToCommands(views, services),
       ...linkCommands(services, showAddress),
       ...editCommands(views, services, editor),
+      ...drafts.commands(),
       ...Object.assign({}, ...views.map(titleCommands)),
     }),
     profiles.onDidChangeRules(() => documents.refreshAll()),

@@ -40,6 +40,7 @@ describe("the vsix", () => {
       "package.nls.json",
       "package.nls.zh-cn.json",
       "dist/extension.js",
+      "dist/json-schema-worker.js",
       "dist/sort-worker.js",
       "dist/store-worker.js",
       "l10n/bundle.l10n.zh-cn.json",

@@ -55,6 +55,9 @@ export interface StoredFavorite {
 /** In the global storage folder: a UUID, which is part of each secret key. */
 export const MACHINE_ID_FILE = "machine-id";
 
+/** In the global storage folder: the saved drafts of edits, each named by the SHA-256 of its uri. */
+export const DRAFTS_FOLDER = "drafts";
+
 export interface SecretOwner {
   readonly system: string;
   readonly endpoint: string;

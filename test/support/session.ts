@@ -7,6 +7,7 @@ import type { Access, Fact, Session, SessionContext, System, Values } from "../.
 import { english, render, type Text } from "../../src/core/text";
 import { createDecoder } from "../../src/decoders/decode";
 import type { DecodeRules } from "../../src/decoders/rule";
+import type { SchemaFiles } from "../../src/decoders/schemas/schema-file";
 
 /** A signal that is never aborted. */
 export const NEVER = new AbortController().signal;
@@ -29,6 +30,7 @@ export interface SessionOptions {
   readonly closed?: AbortSignal;
   /** of `decode` */
   readonly rules?: DecodeRules;
+  readonly schemaFiles?: SchemaFiles;
 }
 
 /** Opens a session of the profile `p` as the pool does. The caller closes it. */
@@ -60,7 +62,7 @@ export function sessionContext(values: Values = {}, options: SessionOptions = {}
     lost: lost ?? (() => {}),
     log: log ?? (() => {}),
     sent,
-    decoder: (registry?: SchemaRegistry) => createDecoder({ registry, rules }),
+    decoder: (registry?: SchemaRegistry) => createDecoder({ registry, rules, schemaFiles: options.schemaFiles }),
   };
 }
 

@@ -1,7 +1,8 @@
-// @needs kafka
+// @needs kafka python
 
 import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";
+import { Librdkafka } from "../systems/kafka/librdkafka";
 import { ANY_JSON, avroRecord, type FixedRegistry, fixedRegistry } from "../systems/kafka/registry/fixed-registry";
 import { Tools } from "../systems/kafka/tools";
 import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
@@ -10,7 +11,9 @@ import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import type { TreeView } from "../workbench/tree-view";
 
 const [ORDERS, NEW, GROUP] = ["edits.ui-orders", "edits.ui-new", "edits.ui-group"];
+const AVRO = "edits.ui-avro";
 const SUBJECT = `${ORDERS}-value`;
+const PAYMENT = avroRecord("Payment", { id: "long", payer: "string" });
 const FRAMED = Buffer.concat([Buffer.of(0, 0, 0, 0, 2), Buffer.from('{"id":1}')]);
 
 // Changes topics, records and offsets from the tree and from the palette. Each change is confirmed with the profile's
@@ -25,12 +28,15 @@ describe("edits of Kafka in the workbench", function () {
   let registry: FixedRegistry;
 
   before(async () => {
-    await tools.createTopics({ topic: ORDERS, numPartitions: 2 });
+    await tools.createTopics({ topic: ORDERS, numPartitions: 2 }, { topic: AVRO, numPartitions: 1 });
     await tools.produce(ORDERS, [{ value: FRAMED }, { value: FRAMED }], 1);
     await admin.connect();
     await admin.setOffsets({ groupId: GROUP, topic: ORDERS, partitions: [{ partition: 1, offset: "2" }] });
     registry = await fixedRegistry({
       2: ANY_JSON,
+      3: PAYMENT,
+      4: { schemaType: "JSON", schema: '{"properties":{"id":{"minimum":100}}}' },
+      [`/subjects/${AVRO}-value/versions/latest`]: { id: 3, subject: `${AVRO}-value`, version: 1, ...PAYMENT },
       "/subjects": [SUBJECT, "price.proto"],
       [`/subjects/${SUBJECT}/versions`]: [1, 2],
       [`/subjects/${SUBJECT}/versions/1`]: { version: 1, ...avroRecord("Order", { id: "long" }) },
@@ -55,7 +61,7 @@ describe("edits of Kafka in the workbench", function () {
     registry?.close();
     await admin.deleteGroups([GROUP]).catch(() => {});
     const left = await admin.listTopics();
-    await admin.deleteTopics({ topics: [ORDERS, NEW].filter((topic) => left.includes(topic)) });
+    await admin.deleteTopics({ topics: [ORDERS, NEW, AVRO].filter((topic) => left.includes(topic)) });
     await admin.disconnect();
   });
 
@@ -210,6 +216,90 @@ describe("edits of Kafka in the workbench", function () {
     await diff.locator(".line-insert").first().waitFor();
     assert.match((await diff.textContent()) ?? "", /"name":\s"coupon"/);
     await workbench.screenshot("kafka-schema-diff");
+  });
+
+  describe("a draft", () => {
+    const errors = () => workbench.page.locator(".editor-group-container.active .squiggly-error");
+    const values = async () => (await new Librdkafka(tools.bootstrap).values(AVRO)).map((value) => value?.slice(5));
+
+    /** Types over the first occurrence of a text. */
+    async function replace(old: string, typed: string): Promise<void> {
+      const { keyboard } = workbench.page;
+      await workbench.page
+        .locator(".editor-group-container.active .view-lines")
+        .click({ position: { x: 400, y: 100 } });
+      await keyboard.press("ControlOrMeta+f");
+      await workbench.page.locator(".editor-group-container.active .find-widget.visible textarea").first().fill(old);
+      await workbench.page.locator(".editor-group-container.active .matchesCount", { hasText: /1 of 1/ }).waitFor();
+      await keyboard.press("Escape");
+      await keyboard.insertText(typed);
+      await workbench.editorText(typed);
+    }
+
+    async function produce(): Promise<string> {
+      await workbench.page.locator(".codelens-decoration:visible a", { hasText: "Produce to shop" }).click();
+      const said = await workbench.dialog("Produce");
+      await workbench.quickInput.answer("shop");
+      await workbench.dismiss("The record was written");
+      return said;
+    }
+
+    it("is prefilled from the schema, marks a wrong field, and is sent twice", async () => {
+      await workbench.runCommand("Notifications: Clear All Notifications");
+      await view.menu(["shop", "Topics", AVRO], "Produce in Editor…");
+      assert.match(await workbench.editorText('"payer"'), /"id": 0, \/\/ long[\s\S]*"subject": "edits\.ui-avro-value"/);
+      await replace("0,", "1.5,");
+      await errors().waitFor();
+      await workbench.runCommand("Cluster Observer: Produce This Record…");
+      await workbench.notification("Line 6: Expected an integer");
+      await workbench.screenshot("kafka-draft-problem");
+      await workbench.dismiss("Line 6: Expected an integer");
+      await replace("1.5", "21");
+      await errors().waitFor({ state: "hidden" });
+      assert.match(await produce(), /Value \(7 B, avro\): \{"id":21,"payer":""\}/);
+      await replace("21", "22");
+      await produce();
+      assert.deepEqual(await values(), ["*\0", ",\0"]);
+    });
+
+    it("is kept when it is closed, and with unsaved changes after a reload", async () => {
+      await workbench.runCommand("View: Close All Editors");
+      await view.menu(["shop", "Topics", AVRO], "Produce in Editor…");
+      await workbench.editorText('"id": 22');
+      await replace("22", "true");
+      await workbench.reload();
+      await workbench.editorText('"id": true');
+      await errors().waitFor();
+      await replace("true", "23");
+      await produce();
+      assert.deepEqual((await values()).slice(2), [".\0"]);
+      await workbench.page.locator(".codelens-decoration:visible a", { hasText: "Reset Draft" }).click();
+      await workbench.editorText('"id": 0');
+    });
+
+    it("starts from a record, and says when an earlier draft of it opens", async () => {
+      view = await workbench.view("Kafka", { alone: true });
+      const record = ["shop", "Topics", AVRO, "0", "@0"];
+      await view.expand(...record.slice(0, -1));
+      await view.menu(record, "Edit and Resend…");
+      await workbench.editorText('"id": 21');
+      await replace("21", "24");
+      await produce();
+      assert.deepEqual((await values()).slice(3), ["0\0"]);
+      await workbench.runCommand("Preferences: Toggle between Light/Dark Themes");
+      await view.menu(record, "Edit and Resend…");
+      await workbench.notification("your earlier draft");
+      await workbench.screenshot("kafka-draft-resend");
+      await workbench.dismiss("your earlier draft", "Reset Draft");
+      await workbench.editorText('"id": 21');
+    });
+
+    it("is validated against a JSON Schema by the bundled thread", async () => {
+      await replace("3 }", "4 }");
+      await errors().waitFor();
+      await workbench.runCommand("Cluster Observer: Produce This Record…");
+      await workbench.dismiss("Line 6: 21 is less than 100");
+    });
   });
 
   it("deletes a topic, and takes its row away", async () => {

@@ -118,6 +118,12 @@ describe("searching in the workbench", function () {
     await workbench.dismiss("1 of 1 records were sent.");
   });
 
+  it("opens a record as a draft", async () => {
+    await panel.button("Edit and Resend…").click();
+    assert.match(await workbench.editorText('"format"'), /"customer": "Ada"/);
+    await workbench.runCommand("View: Close Editor");
+  });
+
   it("explains an invalid time, and counts the records that a condition cannot decide", async () => {
     await panel.frame.getByRole("button", { name: /^Range/ }).click();
     await panel.frame.getByRole("group", { name: "Range" }).getByRole("combobox").first().selectOption({ index: 7 });

@@ -8,8 +8,10 @@ import type {
   EditPlan,
   EditSource,
   EditStep,
+  InputProblem,
   SendTarget,
   SentRecord,
+  Template,
   ValuePreview,
 } from "../../core/contract/edit";
 import type { Access } from "../../core/contract/system";
@@ -79,6 +81,13 @@ export interface EditSourceOptions<Context> {
   ) => Promise<EditDraft<Context>>;
   /** Plans to send records again, if the system has records. */
   readonly send?: (context: Context, records: readonly SentRecord[], to: SendTarget) => Promise<EditDraft<Context>>;
+  /** For edits with `inEditor`. */
+  readonly editor?: EditorSupport<Context>;
+}
+
+export interface EditorSupport<Context> {
+  template(context: Context, target: Address): Promise<Template>;
+  validate(context: Context, target: Address, document: string): Promise<readonly InputProblem[]>;
 }
 
 export interface EditUse {
@@ -88,7 +97,7 @@ export interface EditUse {
 }
 
 export function editSource<Context>(options: EditSourceOptions<Context>): EditSource {
-  const { system, access, decoder = UNDECODED, edits, kinds, withContext, forget, save, send } = options;
+  const { system, access, decoder = UNDECODED, edits, kinds, withContext, forget, save, send, editor } = options;
 
   const find = (id: string) => {
     const reads = edits.some((edit) => edit.id === id && edit.reads === true);
@@ -133,6 +142,11 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     return checkedPlan(false, signal, plan);
   };
 
+  const prepare = async <T>(signal: AbortSignal, run: (context: Context) => Promise<T>): Promise<T> => {
+    assertMayEdit(access, system);
+    return withContext({ step: "plan", reads: false }, signal, run);
+  };
+
   return {
     async form(id, targets, signal) {
       const { kind, reads } = find(id);
@@ -150,6 +164,10 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     }),
     ...(send && {
       send: (records, to, signal) => planChange(signal, (context) => send(context, records, to)),
+    }),
+    ...(editor && {
+      template: (target, signal) => prepare(signal, (context) => editor.template(context, target)),
+      validate: (target, document, signal) => prepare(signal, (context) => editor.validate(context, target, document)),
     }),
   };
 }

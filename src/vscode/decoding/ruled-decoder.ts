@@ -1,4 +1,10 @@
-import type { DecodedThing, Decoding, SchemaRegistry, ValueDecoder } from "../../core/contract/decoding";
+import type {
+  DecodedThing,
+  Decoding,
+  RegisteredSchema,
+  SchemaRegistry,
+  ValueDecoder,
+} from "../../core/contract/decoding";
 import { compileRules, type DecodeRules, hasRule } from "../../decoders/rule";
 import type { SchemaFiles } from "../../decoders/schemas/schema-file";
 
@@ -8,7 +14,7 @@ import type { SchemaFiles } from "../../decoders/schemas/schema-file";
  */
 export class RuledDecoder implements ValueDecoder {
   private known: { readonly rules: DecodeRules; readonly compiled: ReturnType<typeof compileRules> } | undefined;
-  private decoder: Promise<ValueDecoder> | undefined;
+  private decoder: Promise<Required<ValueDecoder>> | undefined;
 
   /** @param rules returns the same object until the rules change */
   constructor(
@@ -33,6 +39,10 @@ export class RuledDecoder implements ValueDecoder {
     return (await this.load()).decodeAs(bytes, format, thing, signal);
   }
 
+  async schemaFile(path: string, signal: AbortSignal): Promise<RegisteredSchema> {
+    return (await this.load()).schemaFile(path, signal);
+  }
+
   private current() {
     const rules = this.rules();
     if (this.known?.rules !== rules) {
@@ -42,7 +52,7 @@ export class RuledDecoder implements ValueDecoder {
     return this.known;
   }
 
-  private load(): Promise<ValueDecoder> {
+  private load(): Promise<Required<ValueDecoder>> {
     const { rules } = this.current();
     const { schemaFiles, registry } = this;
     this.decoder ??= import("../../decoders/decode").then(({ createDecoder }) =>

@@ -39,6 +39,7 @@ export class EditRunner {
     private readonly services: Services,
     private readonly reports: Reports,
     private readonly viewOf: (address: Address) => ClusterView | undefined,
+    private readonly openDraft: (edit: Edit, target: Address) => Promise<void>,
   ) {}
 
   /** @param given answers that are already known */
@@ -46,6 +47,7 @@ export class EditRunner {
     const [first] = targets;
     if (!first) return;
     this.connection(first, edit);
+    if (edit.inEditor && given.document === undefined) return this.openDraft(edit, first);
     const title = titleOf(edit);
     const inputs = await this.ask(first, (source, signal) => source.form(edit.id, targets, signal));
     const formId = [title, ...targets.map(formatAddress)].join(" ");

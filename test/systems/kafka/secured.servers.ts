@@ -217,6 +217,16 @@ describe("a secured cluster", () => {
         writing.apply(() => {}, NEVER),
         { code: "denied", message: /^Nothing was written to allowed, partition 0\. TOPIC_AUTHORIZATION_FAILED/ },
       );
+      // The user may not read this topic, so its format is unknown.
+      const unreadable = at("topics", "described");
+      const { content: document = "" } = (await edits.template?.(unreadable, NEVER)) ?? {};
+      assert.deepEqual(await edits.validate?.(unreadable, document, NEVER), []);
+      const drafted = await edits.plan("produceInEditor", [unreadable], { document }, NEVER);
+      assert.match(drafted.detail.map(say).join(), /encoding of the newest records there could not be determined/);
+      await assert.rejects(
+        drafted.apply(() => {}, NEVER),
+        { code: "denied" },
+      );
       const creating = edits.plan("createTopic", [at("topics")], { name: "new" }, NEVER);
       await assert.rejects(creating, { code: "denied", message: /^The topic new was not created\./ });
       const deleting = await edits.plan("deleteTopic", [at("topics", "allowed")], {}, NEVER);

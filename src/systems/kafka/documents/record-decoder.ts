@@ -25,6 +25,14 @@ export class RecordDecoder implements ValueDecoder {
     return this.others.hasRule(thing);
   }
 
+  ruleFor(thing: DecodedThing): string | undefined {
+    return this.others.ruleFor?.(thing);
+  }
+
+  get schemaFile(): ValueDecoder["schemaFile"] {
+    return this.others.schemaFile?.bind(this.others);
+  }
+
   decode(bytes: Uint8Array, thing: DecodedThing, signal: AbortSignal): Promise<Decoding> {
     const isOwn = thing.role !== "header" && isInternalTopic(thing.name) && !this.hasRule(thing);
     return isOwn ? Promise.resolve(decodeOwn(bytes, thing)) : this.others.decode(bytes, thing, signal);

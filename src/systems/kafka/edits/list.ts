@@ -7,6 +7,23 @@ import type { ApiName } from "../client/protocol/schema";
 export const EDITS_OF_KAFKA: readonly Edit[] = [
   { id: "createTopic", title: text("New Topic…"), on: ["kafka.topics", "connection"], group: "create" },
   {
+    id: "produceInEditor",
+    title: text("Produce in Editor…"),
+    on: ["kafka.topic", "kafka.partition"],
+    inEditor: true,
+    group: "create",
+    goTo: "goToTopic",
+  },
+  {
+    id: "editAndResend",
+    title: text("Edit and Resend…"),
+    subject: text("Record"),
+    on: ["kafka.record"],
+    inEditor: true,
+    group: "create",
+    goTo: "goToOffset",
+  },
+  {
     id: "produce",
     title: text("Produce Record…"),
     on: ["kafka.topic", "kafka.partition"],

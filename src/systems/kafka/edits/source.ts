@@ -1,6 +1,7 @@
 import type { EditSource } from "../../../core/contract/edit";
 import { editSource } from "../../kit/edits";
 import { partitionAddition } from "./add-partitions";
+import { producingFromDocument, recordEditor } from "./compose/produce-document";
 import { configChange } from "./config/change-config";
 import { type KafkaEditKind, type KafkaEditOptions, withEditContext } from "./context";
 import { topicCreation } from "./create-topic";
@@ -15,6 +16,8 @@ import { recordDeletion } from "./records/delete-records";
 const KINDS: Readonly<Record<string, KafkaEditKind>> = {
   createTopic: topicCreation,
   produce: producing,
+  produceInEditor: producingFromDocument,
+  editAndResend: producingFromDocument,
   resetOffsets: offsetReset,
   changeConfig: configChange,
   addPartitions: partitionAddition,
@@ -34,5 +37,6 @@ export const kafkaEdits = (options: KafkaEditOptions): EditSource => ({
     withContext: (_, signal, run) => withEditContext(options, signal, run),
     forget: () => options.caches.clear(),
     send: sendAgain,
+    editor: recordEditor(options),
   }),
 });

@@ -18,7 +18,7 @@ const CELL_MOST = 400;
 
 /** what can be done with a hit; only records can be sent again */
 const ACTIONS = ["open", "compare", "copyAddress"];
-const RECORD_ACTIONS = ["open", "copyValue", "compare", "send", "hide", "copyAddress"];
+const RECORD_ACTIONS = ["open", "copyValue", "compare", "send", "resend", "hide", "copyAddress"];
 export const actionsOf = ({ item }: SearchHit): readonly string[] =>
   item.facts.has("offset") ? RECORD_ACTIONS : ACTIONS;
 
@@ -40,7 +40,7 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
       { id: "open", label: write.say(text("Open Document")), icon: "go-to-file", isDefault: true },
       { id: "copyValue", label: write.say(text("Copy Value")), icon: "copy" },
       { id: "compare", label: write.say(text("Compare with…")), icon: "arrow-swap" },
-      ...(mayEdit ? [send] : []),
+      ...(mayEdit ? [send, { id: "resend", label: write.say(text("Edit and Resend…")), icon: "edit" }] : []),
       { id: "hide", label: write.say(text("Hide Similar…")), icon: "eye-closed" },
       { id: "copyAddress", label: write.say(text("Copy Address")), icon: "link" },
     ],

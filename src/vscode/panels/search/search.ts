@@ -29,7 +29,7 @@ import { openMatch } from "./open-match";
 import { PanelSearch, type PlacesSnapshot } from "./panel-search";
 import { choosePlaces } from "./places";
 import { search } from "./search-api";
-import { sendAgain } from "./send";
+import { editAndResend, sendAgain } from "./send";
 
 /** Opens the Search panel at an address. @param wanted a text to look for; absent: everything, or what a group has not read */
 export type OpenSearch = (address: Address, wanted?: string) => void;
@@ -141,6 +141,7 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
       else if (action === "copyValue") await copyValueAt(services, hit.address);
       else if (action === "compare") await compare(services.pool, hit, snapshot.hits);
       else if (action === "send") await sendAgain(context, [hit]);
+      else if (action === "resend") await editAndResend(context, hit);
       else if (action === "hide") await hide();
     },
     actOnAll: (_, ids, { hits }) => sendAgain(context, chosenBy(ids, hits, hitId)),

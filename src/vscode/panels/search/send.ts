@@ -3,6 +3,7 @@ import type { SendTarget, SentRecord } from "../../../core/contract/edit";
 import type { SearchHit } from "../../../core/contract/search";
 import { hasCode, isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
+import { systemOf } from "../../../systems/index";
 import { pickConnection } from "../../commands/command";
 import type { FeatureContext } from "../context";
 import { sentRecord } from "./sent-record";
@@ -33,6 +34,13 @@ export async function sendAgain(
       to = await askTopic(title, to.topic);
     }
   }
+}
+
+/** Opens a record as a draft for its own topic. */
+export async function editAndResend({ services, editor }: FeatureContext, { address }: SearchHit): Promise<void> {
+  const edits = systemOf(services.pool.connection(address)?.system ?? "")?.edits;
+  const edit = edits?.find(({ id }) => id === "editAndResend");
+  if (edit) await editor.run(edit, [address]);
 }
 
 /** One search may have hits in several connections. */

@@ -1,6 +1,6 @@
 """
 Registers schemas and prints what Confluent's own serializers write with them, as JSON: values in hex, and what they mean.
-python serialize.py <registry> <registry that knows GUIDs>
+python serialize.py <registry> <registry that knows GUIDs> [<prefix of the topics>]
 """
 import base64, datetime, decimal, json, os, sys
 
@@ -23,6 +23,7 @@ written = []
 
 def write(name, serializer, value, means, topic):
     headers = []
+    topic = "".join(sys.argv[3:]) + topic
     out = serializer(value, SerializationContext(topic, MessageField.VALUE, headers))
     headers = [[key, item.hex()] for key, item in headers]
     written.append({"name": name, "topic": topic, "hex": out.hex(), "headers": headers, "means": canonical(means)})

@@ -72,7 +72,7 @@ export async function encodePart(
 }
 
 /** An Avro string whose schema is named in a header can be printable, including its length. */
-const isBinary = (bytes: Uint8Array, place: Pick<DecodedThing, "role" | "headers">): boolean =>
+export const isBinary = (bytes: Uint8Array, place: Pick<DecodedThing, "role" | "headers">): boolean =>
   !isReadable(bytes) || (namedSchema(bytes, place) !== undefined && !isJson(bytes));
 
 /** Undefined unless an existing record has this schema ID, and the schema is a plain string or integer. */

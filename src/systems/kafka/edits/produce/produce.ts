@@ -1,16 +1,17 @@
-import type { EditInput } from "../../../../core/contract/edit";
+import type { EditInput, ValuePreview } from "../../../../core/contract/edit";
 import { Failure } from "../../../../core/failure";
 import { size, type Text, text } from "../../../../core/text";
-import { contentOf, invalid, typed, unusable } from "../../../kit/edits";
+import { contentOf, type EditDraft, invalid, typed, unusable } from "../../../kit/edits";
 import { arePairs, HEADERS, headerPreviews, parsePairs } from "../../../kit/pairs";
 import { isLed, type Topic } from "../../client/metadata";
 import { valueThing } from "../../documents/record-decoder";
-import { type KafkaEditKind, singleTarget } from "../context";
+import { type KafkaEditContext, type KafkaEditKind, singleTarget } from "../context";
 import { compactionLoss, isCompacted } from "./compaction";
-import { encodePart, scalarRule } from "./encode-part";
+import { type EncodedPart, encodePart, scalarRule } from "./encode-part";
 import { keyPlacer, type Placement } from "./key-placement";
+import type { NewRecord } from "./record-batch";
 import { framingOf, SCHEMA_OF, schemaInput } from "./registry-format";
-import { sampleTopic } from "./topic-sample";
+import { type SampledRecord, sampleTopic } from "./topic-sample";
 import { writableTopic, writeRecord } from "./write-record";
 
 /** limit in bytes for key, value and headers; a broker closes the connection if a request has more than 100 MiB */
@@ -69,39 +70,59 @@ export const producing: KafkaEditKind = {
     };
     const key = typedKey && (await encode("key", typedKey));
     const value = content && (await encode("value", content, key?.bytes));
-    const record = { key: key?.bytes ?? null, value: value?.bytes ?? null, headers };
-    // The partition depends on the key as it is sent, with its schema ID.
-    const placement = key && keyPlacer(topic.partitions.length, sample)(key.bytes);
-    if (!value && wanted === "" && placement?.basis === "unclear") throw unclearPartition(topic.name);
-    const { partition, why } = choosePartition(topic, wanted, placement);
-    return {
-      question: text("Write a record to {0}, partition {1}?", topic.name, partition),
-      destroys: compactionLoss([{ topic: topic.name, compacted, records: [record] }]),
-      sideEffects:
-        placement?.basis === "observed" && placement.partition !== partition
-          ? [
-              text(
-                "This key belongs in partition {0}. Its records there are neither replaced nor deleted.",
-                placement.partition,
-              ),
-            ]
-          : [],
-      writes: [...(key ? [key] : []), ...(value ? [value] : []), ...headerPreviews(parsed)],
-      detail: [
-        ...(why ? [why] : []),
-        ...(value ? value.detail : [!key ? NOTHING_AT_ALL : compacted === false ? NOT_COMPACTED : TOMBSTONE]),
-        ...(key ? key.detail : [text("It has no key.")]),
-        ...(sample ? [] : [text("The encoding of the newest records there could not be determined.")]),
-      ],
-      button: text("Produce"),
-      async run(now, progress) {
-        progress({ text: text("Writing to {0}, partition {1}", topic.name, partition) });
-        const byKey = key !== undefined && wanted === "";
-        return writeRecord(now, { topic, partition, byKey }, { ...record, timestamp: BigInt(Date.now()) });
-      },
-    };
+    return recordPlan({ topic, wanted, sample, compacted, key, value, headers, previews: headerPreviews(parsed) });
   },
 };
+
+export interface PlannedRecord {
+  readonly topic: Topic;
+  /** the partition, or "" to choose one */
+  readonly wanted: number | string;
+  readonly sample: readonly SampledRecord[] | undefined;
+  /** undefined if it is unknown, or if there is no key */
+  readonly compacted: boolean | undefined;
+  readonly key: EncodedPart | undefined;
+  readonly value: EncodedPart | null;
+  readonly headers: NewRecord["headers"];
+  /** of the headers */
+  readonly previews: readonly ValuePreview[];
+}
+
+/** The plan for a record whose parts are encoded. */
+export function recordPlan(planned: PlannedRecord): EditDraft<KafkaEditContext> {
+  const { topic, wanted, sample, compacted, key, value, headers, previews } = planned;
+  const record = { key: key?.bytes ?? null, value: value?.bytes ?? null, headers };
+  // The partition depends on the key as it is sent, with its schema ID.
+  const placement = key && keyPlacer(topic.partitions.length, sample)(key.bytes);
+  if (!value && wanted === "" && placement?.basis === "unclear") throw unclearPartition(topic.name);
+  const { partition, why } = choosePartition(topic, wanted, placement);
+  return {
+    question: text("Write a record to {0}, partition {1}?", topic.name, partition),
+    destroys: compactionLoss([{ topic: topic.name, compacted, records: [record] }]),
+    sideEffects:
+      placement?.basis === "observed" && placement.partition !== partition
+        ? [
+            text(
+              "This key belongs in partition {0}. Its records there are neither replaced nor deleted.",
+              placement.partition,
+            ),
+          ]
+        : [],
+    writes: [...(key ? [key] : []), ...(value ? [value] : []), ...previews],
+    detail: [
+      ...(why ? [why] : []),
+      ...(value ? value.detail : [!key ? NOTHING_AT_ALL : compacted === false ? NOT_COMPACTED : TOMBSTONE]),
+      ...(key ? key.detail : [text("It has no key.")]),
+      ...(sample ? [] : [text("The encoding of the newest records there could not be determined.")]),
+    ],
+    button: text("Produce"),
+    async run(now, progress) {
+      progress({ text: text("Writing to {0}, partition {1}", topic.name, partition) });
+      const byKey = key !== undefined && wanted === "";
+      return writeRecord(now, { topic, partition, byKey }, { ...record, timestamp: BigInt(Date.now()) });
+    },
+  };
+}
 
 const unclearPartition = (topic: string): Failure =>
   new Failure({

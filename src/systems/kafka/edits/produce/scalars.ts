@@ -4,7 +4,7 @@ import { type Text, text } from "../../../../core/text";
 export type ScalarEncoder = (input: string) => Uint8Array | Text;
 
 /** the sizes in bytes that the formats of `scalarEncoder` have */
-export const SCALAR_SIZES = [8, 4, 16] as const;
+export const SCALAR_SIZES = [8, 4, 16, 2] as const;
 
 /** @param format as in a “decode” rule */
 export function scalarEncoder(format: string): ScalarEncoder | undefined {
@@ -54,6 +54,7 @@ const hex: ScalarEncoder = (input) =>
     : text("Enter two hexadecimal digits for each byte.");
 
 const ENCODERS: ReadonlyMap<string, ScalarEncoder> = new Map([
+  ["int16", integer(16, -(2n ** 15n))],
   ["int32", integer(32, -(2n ** 31n))],
   ["int64", integer(64, -(2n ** 63n))],
   ["uint32", integer(32, 0n)],

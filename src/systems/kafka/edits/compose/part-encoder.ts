@@ -1,0 +1,136 @@
+import { promisify } from "node:util";
+import { brotliCompress, deflate, deflateRaw, gzip } from "node:zlib";
+import { BinaryWriter } from "@bufbuild/protobuf/wire";
+import { bytesOf } from "../../../../core/bytes";
+import type { RegisteredSchema } from "../../../../core/contract/decoding";
+import { hasCode, isFailure } from "../../../../core/failure";
+import { joinSentences, type Text, text } from "../../../../core/text";
+import { DecodeError, isDecodeError } from "../../../../decoders/budget";
+import { BYTES_EXAMPLE, type Example, UUID_EXAMPLE } from "../../../../decoders/encode/example";
+import { binaryOf, isBytes, stringOf } from "../../../../decoders/encode/input-values";
+import { compactJson, type Input } from "../../../../decoders/encode/json-input";
+import { InputError, type Problems } from "../../../../decoders/encode/problems";
+import { type SchemaEncoder, schemaEncoder } from "../../../../decoders/encode/schema-encoder";
+import { FORMAT_NAMES } from "../../../../decoders/format-names";
+import { isSchemaFormat, parseChain } from "../../../../decoders/rule";
+import { scalarEncoder } from "../produce/scalars";
+import { BYTES, type PartFormat, PLAIN, type SchemaFormat } from "./part-format";
+import type { PartSource } from "./source";
+
+export interface PartEncoder {
+  /** the registry's schema, if one is used */
+  readonly registered?: RegisteredSchema;
+  /** The bytes are valid only if no error was added to `problems`. May also throw an `InputError` or a `DecodeError`. */
+  encode(input: Input, problems: Problems): Promise<Uint8Array>;
+  example(now: number): Example;
+}
+
+/** Rejects with a `DecodeError` or a `Failure` if the format cannot be written; see `reasonOf`. */
+export async function partEncoder(format: PartFormat, source: PartSource): Promise<PartEncoder> {
+  if (typeof format !== "string") return withSchema(format, source);
+  const simple = simpleEncoder(format);
+  if (simple) return simple;
+  if (!/[.>]/.test(format) && !FORMAT_NAMES.includes(format)) throw cannotWrite(format);
+  const { packed, format: name = PLAIN, schema } = parseChain(format);
+  const inner = schema ? await withSchema({ file: schema.path, message: schema.type }, source) : simpleEncoder(name);
+  if (!inner) throw cannotWrite(name);
+  const steps = packed.toReversed().map((codec) => {
+    const compress = COMPRESSORS.get(codec);
+    if (!compress) throw cannotWrite(codec);
+    return compress;
+  });
+  return {
+    example: inner.example,
+    async encode(input, problems) {
+      let bytes = await inner.encode(input, problems);
+      for (const compress of steps) bytes = await compress(bytes);
+      return bytes;
+    },
+  };
+}
+
+/** Why a format or its schema is unusable. Rethrows anything else, and everything after a cancellation. */
+export function reasonOf(error: unknown, { signal }: PartSource): Text {
+  if (signal.aborted) throw error;
+  if (isDecodeError(error)) return error.why;
+  if (!isFailure(error)) throw error;
+  return error.fix ? joinSentences(error.what, error.fix) : error.what;
+}
+
+const COMPRESSORS: ReadonlyMap<string, (bytes: Uint8Array) => Promise<Uint8Array>> = new Map([
+  ["gzip", promisify(gzip)],
+  ["zlib", promisify(deflate)],
+  ["deflate", promisify(deflateRaw)],
+  ["brotli", promisify(brotliCompress)],
+]);
+
+const cannotWrite = (name: string): DecodeError =>
+  new DecodeError(
+    isSchemaFormat(name)
+      ? text("Name the schema, such as: {0}", '{ "subject": "orders-value" }, { "id": 7 }, "schemas/order.avsc"')
+      : text(
+          "“{0}” cannot be written. Use a schema, or one of: {1}",
+          name,
+          "plain, text, json, bytes, int32, int64, float, double, uuid, hex",
+        ),
+  );
+
+function simpleEncoder(name: string): PartEncoder | undefined {
+  const of = (value: string, encode: (input: Input) => Uint8Array): PartEncoder => ({
+    encode: async (input) => encode(input),
+    example: () => ({ value }),
+  });
+  const json = (input: Input) => bytesOf(compactJson(input));
+  const string = (input: Input) => bytesOf(stringOf(input));
+  if (name === PLAIN)
+    return of("{}", (input) => (isBytes(input) ? binaryOf : input.type === "string" ? string : json)(input));
+  if (name === "text") return of('""', string);
+  if (name === "json") return of("{}", json);
+  if (name === BYTES) return of(BYTES_EXAMPLE, binaryOf);
+  const scalar = scalarEncoder(name);
+  if (!scalar) return undefined;
+  return of(name === "uuid" ? UUID_EXAMPLE : name === "hex" ? '""' : "0", (input) => {
+    const result = scalar(input.type === "string" ? input.value : compactJson(input));
+    if (result instanceof Uint8Array) return result;
+    throw new InputError(input, result);
+  });
+}
+
+async function withSchema(format: SchemaFormat, source: PartSource): Promise<PartEncoder> {
+  const schema = await loadSchema(format, source);
+  const encoder = schemaEncoder(schema, format.message);
+  const prefix = Buffer.from(format.prefix ?? (schema.file ? "" : confluentFrame(schema, encoder)), "hex");
+  return {
+    ...(!schema.file && { registered: schema }),
+    encode: async (input, problems) => Buffer.concat([prefix, await encoder.encode(input, problems, source.signal)]),
+    example: encoder.example,
+  };
+}
+
+export async function loadSchema(format: SchemaFormat, source: PartSource): Promise<RegisteredSchema> {
+  const { file, subject = "", version = "latest", id } = format;
+  const { decoder, registry, signal, topic } = source;
+  if (file !== undefined) {
+    if (decoder.schemaFile) return decoder.schemaFile(file, signal);
+    throw new DecodeError(text("{0} was not found in this workspace.", file));
+  }
+  if (!registry?.version) throw new DecodeError(text("Add “registry” to the connection."));
+  if (id !== undefined) return registry.schema(id, signal, `${topic.name}-${source.role}`);
+  return registry.version(subject, version, signal).catch((error: unknown) => {
+    if (!hasCode(error, "notFound")) throw error;
+    throw new DecodeError(text("The registry has no version “{0}” of the subject {1}.", version, subject));
+  });
+}
+
+/** A zero byte and the schema ID, in hex. For Protobuf, the position of the message in its file follows. */
+export function confluentFrame({ id }: RegisteredSchema, { message }: SchemaEncoder): string {
+  if (typeof id !== "number") throw new DecodeError(text("This schema has no numeric ID, so it needs a “prefix”."));
+  const frame = `00${id.toString(16).padStart(8, "0")}`;
+  if (!message) return frame;
+  const { name, path } = message;
+  if (!path) throw new DecodeError(text("The schema has no message {0}.", name));
+  // The first message, [0], is abbreviated to an empty list.
+  const numbers = path.join() === "0" ? [0] : [path.length, ...path];
+  const indexes = numbers.reduce((writer, number) => writer.sint32(number), new BinaryWriter());
+  return frame + Buffer.from(indexes.finish()).toString("hex");
+}

@@ -1,0 +1,148 @@
+import type { Address } from "../../../../core/address";
+import { isReadable, shown, utf8 } from "../../../../core/bytes";
+import type { InputProblem, ValuePreview } from "../../../../core/contract/edit";
+import { Failure, nothingAt } from "../../../../core/failure";
+import { count, type Text, text } from "../../../../core/text";
+import { problemText } from "../../../../decoders/decoding-text";
+import { namedSchema } from "../../../../decoders/schemas/wire-format";
+import { mayBeEncoded } from "../../../kit/decoded-value";
+import { type EditorSupport, invalid, requiredContent } from "../../../kit/edits";
+import { RecentCache } from "../../../kit/recent-cache";
+import { valueThing } from "../../documents/record-decoder";
+import { findEntry } from "../../tree/record-nodes";
+import { type KafkaEditContext, type KafkaEditKind, type KafkaEditOptions, singleTarget } from "../context";
+import { isCompacted } from "../produce/compaction";
+import { type EncodedPart, isBinary, LABELS } from "../produce/encode-part";
+import { recordPlan } from "../produce/produce";
+import { encoded, framingOf, schemaOf } from "../produce/registry-format";
+import { sampleTopic } from "../produce/topic-sample";
+import { writableTopic } from "../produce/write-record";
+import type { DocumentPart, DocumentRecord } from "./read-document";
+import type { DocumentSource, Role } from "./source";
+
+const loadDocuments = async () => (await import("./record-document")).recordDocuments;
+
+const targetOf = (addresses: readonly Address[]) => singleTarget(addresses, "topic", "partition", "record");
+
+type TopicState = Pick<DocumentSource, "topic" | "sample">;
+
+async function readTopic(context: KafkaEditContext, target: ReturnType<typeof targetOf>): Promise<TopicState> {
+  const topic = await writableTopic(context, target.topic);
+  return { topic, sample: await sampleTopic(context, topic, target.is === "topic" ? undefined : target.partition) };
+}
+
+const sourceOf = ({ decoder, origin, signal }: KafkaEditContext, state: TopicState): DocumentSource => ({
+  ...state,
+  decoder,
+  registry: origin.registry,
+  signal,
+});
+
+/** Typing must not send requests to the brokers. The plan reads the topic again. */
+const TOPIC_TTL_MS = 30_000;
+const MAX_CACHED_TOPICS = 5;
+
+/** The templates and the validation of one session. */
+export function recordEditor({ run }: KafkaEditOptions): EditorSupport<KafkaEditContext> {
+  const topics = new RecentCache<TopicState>(TOPIC_TTL_MS, MAX_CACHED_TOPICS);
+  const load = async (context: KafkaEditContext, address: Address, again: boolean): Promise<DocumentSource> => {
+    const target = targetOf([address]);
+    return sourceOf(context, await topics.load(target.topic, context.signal, () => readTopic(context, target), again));
+  };
+  return {
+    async template(context, address) {
+      const target = targetOf([address]);
+      const [documents, source] = await Promise.all([loadDocuments(), load(context, address, true)]);
+      if (target.is !== "record") return documents.create(source, target.is === "topic" ? undefined : target.partition);
+      const entry = await run(context.signal, (view) => findEntry(view, target, target.offset));
+      if (entry?.is === "unreadable") throw entry.failure;
+      if (entry?.is !== "record") throw nothingAt(address);
+      const copy = await documents.copy(source, entry.record, target.partition);
+      const isUncommitted = entry.outcome === "aborted" || entry.outcome === "unstable";
+      return isUncommitted ? { ...copy, notes: [...copy.notes, UNCOMMITTED] } : copy;
+    },
+    async validate(context, address, document) {
+      const [documents, source] = await Promise.all([loadDocuments(), load(context, address, false)]);
+      return (await documents.read(source, document)).problems;
+    },
+  };
+}
+
+const UNCOMMITTED = text("The original belongs to an aborted or open transaction. Consumers will read the copy.");
+
+/** Writes the record that a document describes, at most once. */
+export const producingFromDocument: KafkaEditKind = {
+  form: async () => [{ name: "document", type: "content", label: text("Record") }],
+
+  async draft(context, addresses, answers) {
+    const content = utf8(requiredContent(answers, "document"));
+    if (content === undefined) throw invalid(text("The bytes are not valid {0} text.", "UTF-8"));
+    const [documents, state] = await Promise.all([loadDocuments(), readTopic(context, targetOf(addresses))]);
+    const source = sourceOf(context, state);
+    const { record, problems } = await documents.read(source, content);
+    if (!record) throw invalidDocument(content, problems);
+    const plan = recordPlan({
+      ...state,
+      wanted: record.partition ?? "",
+      compacted: record.key && (await isCompacted(context, state.topic.name)),
+      key: record.key && (await planPart("key", record.key, record, source)),
+      value: record.value ? await planPart("value", record.value, record, source) : null,
+      headers: record.headers,
+      previews: record.headers.map(headerPreview),
+    });
+    return { ...plan, detail: [...problems.slice(0, 3).map((problem) => atLine(content, problem)), ...plan.detail] };
+  },
+};
+
+const atLine = (content: string, { offset, message }: InputProblem): Text =>
+  text("Line {0}: {1}", content.slice(0, offset).split("\n").length, message);
+
+function invalidDocument(content: string, problems: readonly InputProblem[]): Failure {
+  const errors = problems.filter(({ isWarning }) => !isWarning);
+  return new Failure({
+    code: "invalid",
+    what: text("The record is invalid, so nothing was written."),
+    why: errors[0] && atLine(content, errors[0]),
+    fix:
+      errors.length > 1 ? text("More problems are marked in the document: {0}.", count(errors.length - 1)) : undefined,
+  });
+}
+
+const headerPreview = ({ key, value }: DocumentRecord["headers"][number]): ValuePreview => ({
+  label: text("Header {0}", shown(key)),
+  text: value ? `"${shown(value.subarray(0, 1_024))}"` : "null",
+});
+
+async function planPart(
+  role: Role,
+  { bytes, schema }: DocumentPart,
+  { key, headers }: DocumentRecord,
+  source: DocumentSource,
+): Promise<EncodedPart> {
+  const thing = { ...valueThing(source.topic.name, { key: key?.bytes ?? null, headers }), role };
+  const part = { label: LABELS[role], thing, bytes };
+  const sample = source.sample ?? [];
+  const framing = framingOf(sample.map((record) => record[role]));
+  if (schema) {
+    const [{ subject, version } = { subject: "", version: 0 }] = schema.subjects;
+    const name = subject ? `${schema.id} (${subject} v${version})` : String(schema.id);
+    const detail = [text("{0} is encoded with schema {1}.", part.label, name)];
+    if (role === "key" && framing && framing.schema !== schemaOf(bytes))
+      detail.push(text("The newest keys begin with schema ID {0}, so this key will not match them.", framing.schema));
+    return { ...part, isEncoded: namedSchema(bytes, thing) !== undefined, detail };
+  }
+  // The document names its format, so a difference from the topic's is a warning and not an error.
+  const { decoder, signal } = source;
+  const decoding = mayBeEncoded(bytes, thing, decoder) ? await decoder.decode(bytes, thing, signal) : undefined;
+  const [problem] = decoding?.problems ?? [];
+  if (problem) return { ...part, detail: [text("{0} cannot be decoded: {1}", part.label, problemText(problem))] };
+  if (!isReadable(bytes) && (!framing || bytes.length === 8)) return { ...part, detail: [] };
+  if (framing) return { ...part, detail: encoded(role, bytes, "", framing).detail };
+  const existing = sample.flatMap(({ [role]: data, headers }) => (data ? [isBinary(data, { role, headers })] : []));
+  if (existing.filter(Boolean).length * 2 <= existing.length) return { ...part, detail: [] };
+  const warning =
+    role === "key"
+      ? text("The key is text, but most of the newest keys of {0} are binary.", thing.name)
+      : text("The value is text, but most of the newest values are binary.");
+  return { ...part, detail: [warning] };
+}

@@ -1,0 +1,123 @@
+import { bytesOf } from "../../../../core/bytes";
+import type { RegisteredSchema } from "../../../../core/contract/decoding";
+import type { InputProblem } from "../../../../core/contract/edit";
+import { size, text } from "../../../../core/text";
+import {
+  binaryOf,
+  entriesOf,
+  fieldsOf,
+  isBytes,
+  missingField,
+  stringOf,
+  unknownField,
+} from "../../../../decoders/encode/input-values";
+import { type Input, type InputFields, parseInput } from "../../../../decoders/encode/json-input";
+import { InputError, Problems } from "../../../../decoders/encode/problems";
+import type { NewRecord } from "../produce/record-batch";
+import { partEncoder, reasonOf } from "./part-encoder";
+import { parseFormat } from "./part-format";
+import type { DocumentSource, PartSource } from "./source";
+import { topicFormat } from "./topic-format";
+
+export interface DocumentPart {
+  readonly bytes: Uint8Array;
+  /** the registry's schema that it was encoded with */
+  readonly schema?: RegisteredSchema;
+}
+
+export interface DocumentRecord {
+  readonly key: DocumentPart | undefined;
+  readonly value: DocumentPart | undefined;
+  readonly headers: NewRecord["headers"];
+  readonly partition: number | undefined;
+}
+
+export interface ReadDocument {
+  /** absent if there is a problem that is not a warning */
+  readonly record?: DocumentRecord;
+  readonly problems: readonly InputProblem[];
+}
+
+/** The document is parsed after each change. Brokers accept 1 MB per record by default. */
+const MAX_LENGTH = 8 * 1024 * 1024;
+
+/** Validates a document and encodes its record. */
+export async function readDocument(source: DocumentSource, content: string): Promise<ReadDocument> {
+  const problems = new Problems();
+  const fields = problems.catch(() => topFields(content, problems));
+  if (!fields) return { problems: problems.all };
+  const [format, headers, partition] = ["format", "headers", "partition"].map((name) => given(fields, name));
+  const formats = format && problems.catch(() => knownFields(format, ["key", "value"], problems));
+  const encode = (role: PartSource["role"]) =>
+    encodePart(given(fields, role), formats && given(formats, role), { ...source, role }, problems);
+  const record: DocumentRecord = {
+    key: await encode("key"),
+    headers: (headers && problems.catch(() => headersOf(headers, problems))) ?? [],
+    value: await encode("value"),
+    partition: partition && problems.catch(() => partitionOf(partition, source)),
+  };
+  const all = problems.all.toSorted((one, other) => one.offset - other.offset);
+  return problems.errorCount ? { problems: all } : { record, problems: all };
+}
+
+function topFields(content: string, problems: Problems): InputFields {
+  if (content.length > MAX_LENGTH)
+    throw new InputError(
+      { offset: 0, length: 1 },
+      text("The document is larger than {0}. Use “Produce Record…” with a file.", size(MAX_LENGTH)),
+    );
+  const root = parseInput(content);
+  const fields = knownFields(root, ["key", "headers", "value", "partition", "format"], problems);
+  // A tombstone must be asked for.
+  if (!fields.has("value")) problems.add(root, missingField("value"));
+  return fields;
+}
+
+function knownFields(input: Input, names: readonly string[], problems: Problems): InputFields {
+  const fields = fieldsOf(input);
+  for (const [name, field] of fields) if (!names.includes(name)) problems.add(field.name, unknownField(name, names));
+  return fields;
+}
+
+/** Undefined for a field that is absent or null. */
+function given(fields: InputFields, name: string): Input | undefined {
+  const value = fields.get(name)?.value;
+  return value?.type === "null" ? undefined : value;
+}
+
+async function encodePart(
+  input: Input | undefined,
+  format: Input | undefined,
+  source: PartSource,
+  problems: Problems,
+): Promise<DocumentPart | undefined> {
+  if (!input) return undefined;
+  let blamed = format ?? input;
+  try {
+    const encoder = await partEncoder(format ? parseFormat(format) : (await topicFormat(source)).format, source);
+    blamed = input;
+    return { bytes: await encoder.encode(input, problems), schema: encoder.registered };
+  } catch (error) {
+    if (error instanceof InputError) problems.add(error.span, error.why);
+    else problems.add(blamed, reasonOf(error, source));
+    return undefined;
+  }
+}
+
+function headersOf(input: Input, problems: Problems): NewRecord["headers"] {
+  const bytes = (value: Input): Uint8Array => (isBytes(value) ? binaryOf(value) : bytesOf(stringOf(value)));
+  const header = (key: Input, value: Input) => ({
+    key: bytes(key),
+    value: value.type === "null" ? null : bytes(value),
+  });
+  // A record's document shows the values of a repeated name as a list.
+  return entriesOf(input).flatMap(([key, value]) =>
+    (value.type === "array" ? value.items : [value]).flatMap((item) => problems.catch(() => header(key, item)) ?? []),
+  );
+}
+
+function partitionOf(input: Input, { topic }: DocumentSource): number {
+  const found = topic.partitions.find(({ index }) => input.type === "number" && input.digits === String(index));
+  if (found) return found.index;
+  throw new InputError(input, text("Expected null, or a partition from 0 to {0}.", topic.partitions.length - 1));
+}

@@ -1,0 +1,68 @@
+import { isReadable } from "../../../../core/bytes";
+import { hasCode } from "../../../../core/failure";
+import { groupBy } from "../../../../core/group-by";
+import { isSchemaFormat } from "../../../../decoders/rule";
+import { subjectOf } from "../../../../decoders/schemas/subjects";
+import { framingOf } from "../produce/registry-format";
+import type { SampledRecord } from "../produce/topic-sample";
+import { formatsOf, meaningOf, thingOf } from "./existing-part";
+import { partEncoder, reasonOf } from "./part-encoder";
+import { BYTES, type PartFormat, PLAIN } from "./part-format";
+import type { PartSource } from "./source";
+
+export interface TopicFormat {
+  readonly format: PartFormat;
+  /** the newest record that has it */
+  readonly record?: SampledRecord;
+}
+
+/** The format of most of the newest keys or values. Without any, the rule or the topic's subject decides. */
+export async function topicFormat(source: PartSource): Promise<TopicFormat> {
+  const { role, topic, decoder } = source;
+  const subject = subjectOf({ name: topic.name, role });
+  const parts = [];
+  for (const record of source.sample ?? []) {
+    const [bytes, thing] = [record[role], thingOf(source, record)];
+    if (bytes) parts.push({ record, bytes, thing, meaning: await meaningOf(bytes, thing, source) });
+  }
+  const groups = groupBy(parts, ({ meaning, bytes }) => meaning?.format.join() ?? isReadable(bytes));
+  const [typical] = [...groups.values()].sort((one, other) => other.length - one.length)[0] ?? [];
+  const rule = decoder.ruleFor?.({ name: topic.name, role });
+  if (typical?.meaning?.schema) {
+    const { record, bytes, thing, meaning } = typical;
+    const [format = BYTES] = await formatsOf(bytes, thing, meaning, source);
+    // The schema ID is a part of a key, so keys stay with the one that they have.
+    if (typeof format === "string" || format.prefix !== undefined || role === "key") return { format, record };
+    const latest = { subject, message: format.message };
+    return { format: (await isWritable(latest, source)) ? latest : format, record };
+  }
+  if (rule !== undefined) {
+    if (isSchemaFormat(rule)) return { format: { subject } };
+    return { format: (await isWritable(rule, source)) || rule.includes(".") ? rule : BYTES, record: typical?.record };
+  }
+  if (!typical) return { format: (await mayHaveSubject(subject, source)) ? { subject } : PLAIN };
+  const { record, bytes, meaning } = typical;
+  const name = meaning?.format.join(" > ");
+  // Without a registry, eight bytes that begin like a schema ID are decoded as the number that they probably are.
+  if (name !== undefined && !meaning?.problems && (await isWritable(name, source))) return { format: name, record };
+  // The schema is unavailable, which the document then reports. Plain data would be unreadable for consumers.
+  const framing = framingOf(parts.map((part) => part.bytes));
+  if (framing) return { format: { id: framing.schema } };
+  return { format: isReadable(bytes) ? PLAIN : BYTES, record };
+}
+
+const isWritable = (format: PartFormat, source: PartSource): Promise<boolean> =>
+  partEncoder(format, source).then(
+    () => true,
+    (error: unknown) => !reasonOf(error, source),
+  );
+
+/** Also true if the registry cannot be asked, so that the document shows why. */
+async function mayHaveSubject(subject: string, { registry, signal }: PartSource): Promise<boolean> {
+  try {
+    return (await registry?.version?.(subject, "latest", signal)) !== undefined;
+  } catch (error) {
+    if (signal.aborted) throw error;
+    return !hasCode(error, "notFound");
+  }
+}

@@ -1,0 +1,156 @@
+import { join } from "node:path";
+import {
+  CodeLens,
+  Disposable,
+  FileSystemError,
+  l10n,
+  languages,
+  Range,
+  type TextDocument,
+  type Uri,
+  WorkspaceEdit,
+  window,
+  workspace,
+} from "vscode";
+import { DRAFTS_FOLDER } from "../../connections/stored";
+import type { Address } from "../../core/address";
+import type { Edit, EditSource, Template } from "../../core/contract/edit";
+import { Failure, nothingAt } from "../../core/failure";
+import { text } from "../../core/text";
+import type { EditRunner } from "../edits/edit-runner";
+import { escapeMarkup } from "../escape-markup";
+import { localize } from "../localize";
+import { inform } from "../notifications";
+import type { Services } from "../services";
+import { SECTION } from "../settings";
+import { DraftFiles } from "./draft-files";
+import { DRAFT_SCHEME, draftTarget, draftUri } from "./draft-uri";
+import { DraftValidation } from "./draft-validation";
+
+/** What the main bundle provides. Only its `explain` knows the secrets to redact. */
+export interface DraftHost {
+  readonly services: Services;
+  readonly editor: Pick<EditRunner, "run">;
+  /** the extension's global storage folder */
+  readonly storage: string;
+  explain(error: unknown): string;
+  editsOf(system: string): readonly Edit[];
+}
+
+/** The editor tabs of edits with `inEditor`. Saving keeps a draft; only `produce` writes to a server. */
+export class Drafts implements Disposable {
+  readonly files: DraftFiles;
+  private readonly validation: DraftValidation;
+  private readonly registrations: Disposable;
+  /** templates that `open` has read for the file system */
+  private readonly opening = new Map<string, string>();
+  private readonly producing = new Set<string>();
+
+  constructor(private readonly host: DraftHost) {
+    const { services, storage, explain } = host;
+    this.files = new DraftFiles(join(storage, DRAFTS_FOLDER), async (uri) => {
+      try {
+        return this.opening.get(uri.toString()) ?? textOf(await this.template(uri));
+      } catch (error) {
+        throw FileSystemError.Unavailable(escapeMarkup(explain(error)));
+      }
+    });
+    this.validation = new DraftValidation((document, signal) => {
+      const content = document.getText();
+      return this.ask(document.uri, signal, (edits, target, inner) => edits.validate?.(target, content, inner));
+    }, explain);
+    this.registrations = Disposable.from(
+      this.validation,
+      languages.registerCodeLensProvider({ scheme: DRAFT_SCHEME }, { provideCodeLenses: ({ uri }) => lensesOf(uri) }),
+      services.profiles.onDidChange(() => this.validation.updateAll()),
+      services.schemas.onDidChange(() => this.validation.updateAll()),
+    );
+  }
+
+  async open(edit: Edit, target: Address): Promise<void> {
+    const uri = draftUri(edit.id, target);
+    const isSaved = await this.files.isSaved(uri);
+    // A saved draft opens even if its record is gone.
+    const template = await this.template(uri).catch((error: unknown) => {
+      if (!isSaved) throw error;
+    });
+    const fresh = template ? textOf(template) : undefined;
+    if (fresh) this.opening.set(uri.toString(), fresh);
+    try {
+      const { document } = await window.showTextDocument(uri, { preview: false });
+      if (!template?.isCopy || document.getText().replaceAll("\r\n", "\n") === fresh) return;
+    } finally {
+      this.opening.delete(uri.toString());
+    }
+    if (await inform(l10n.t("This is your earlier draft, which differs from the record."), l10n.t("Reset Draft")))
+      await this.reset(uri);
+  }
+
+  async produce(uri?: Uri): Promise<void> {
+    const document = await draftAt(uri);
+    const key = document?.uri.toString() ?? "";
+    // A double click would queue a second confirmation behind the first.
+    if (!document || this.producing.has(key)) return;
+    this.producing.add(key);
+    try {
+      const target = draftTarget(document.uri);
+      const system = this.host.services.pool.connection(target)?.system ?? "";
+      const edit = this.host.editsOf(system).find(({ id, inEditor }) => inEditor && id === document.uri.query);
+      if (!edit) throw nothingAt(target);
+      if (document.isDirty) await document.save();
+      void this.validation.update(document);
+      await this.host.editor.run(edit, [target], { document: Buffer.from(document.getText()) });
+    } finally {
+      this.producing.delete(key);
+    }
+  }
+
+  /** Replaces the text with a new template, which Undo reverts, and deletes the saved draft. */
+  async reset(uri?: Uri): Promise<void> {
+    const document = await draftAt(uri);
+    if (!document) return;
+    const content = textOf(await this.template(document.uri));
+    const change = new WorkspaceEdit();
+    change.replace(document.uri, new Range(0, 0, document.lineCount, 0), content);
+    if ((await workspace.applyEdit(change)) && (await document.save())) await this.files.remove(document.uri);
+  }
+
+  dispose(): void {
+    this.registrations.dispose();
+  }
+
+  private template(uri: Uri): Promise<Template> {
+    return this.ask(uri, new AbortController().signal, (edits, target, signal) => edits.template?.(target, signal));
+  }
+
+  private ask<T>(
+    uri: Uri,
+    signal: AbortSignal,
+    call: (edits: EditSource, target: Address, signal: AbortSignal) => Promise<T> | undefined,
+  ): Promise<T> {
+    const target = draftTarget(uri);
+    return this.host.services.pool.run(target, signal, ({ edits }, inner) => {
+      const result = edits && call(edits, target, inner);
+      if (result) return result;
+      throw new Failure({ code: "unsupported", what: text("This connection cannot be edited.") });
+    });
+  }
+}
+
+const textOf = ({ notes, content }: Template): string =>
+  [...notes.map((note) => `// ${localize(note)}`), content].join("\n");
+
+async function draftAt(uri = window.activeTextEditor?.document.uri): Promise<TextDocument | undefined> {
+  return uri?.scheme === DRAFT_SCHEME ? workspace.openTextDocument(uri) : undefined;
+}
+
+function lensesOf(uri: Uri): CodeLens[] {
+  const { profile, connection, path } = draftTarget(uri);
+  const place = escapeMarkup([profile, connection, path[1]].join(" › "));
+  const lens = (id: string, title: string) =>
+    new CodeLens(new Range(0, 0, 0, 0), { title, command: `${SECTION}.${id}`, arguments: [uri] });
+  return [
+    lens("produceDraft", `$(play) ${l10n.t("Produce to {0}…", place)}`),
+    lens("resetDraft", l10n.t("Reset Draft")),
+  ];
+}
