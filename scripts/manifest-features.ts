@@ -81,6 +81,11 @@ export function rowItems(feature: Feature, system: System): Entry[] {
       : []),
     ...(inline ? [item(showRow, opening, "inline@1")] : []),
     ...(polling ? [item(showRow, profileConnection, `2_panel@${menuOrder}`)] : []),
+    ...shortcutsOf(feature, [system]).flatMap(({ id: command, rows }) =>
+      (rows ? ["inline@1", `1_panel@${menuOrder}`] : []).map((group) =>
+        item(command, on(`node ${rowPattern([...(rows?.places ?? []), ...(rows?.lists ?? [])])}\\b`), group),
+      ),
+    ),
     ...marked(watches?.watch, "unwatched", "1_panel@2"),
     ...marked(watches?.unwatch, "watched", "1_panel@2"),
     ...Object.keys(edits).flatMap((command) => marked(command, "edit", "7_edit@1")),

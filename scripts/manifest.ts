@@ -138,7 +138,7 @@ function commands(): Entry[] {
   ]);
   return [
     ...Object.entries({ ...COMMANDS, ...ROW_COMMANDS }).map(([id, icon]) => command(id, icon)),
-    ...SHORTCUTS.map(({ id }) => command(id, undefined, `%shortcut.${id}%`)),
+    ...SHORTCUTS.map(({ id, rows }) => command(id, rows?.icon, `%shortcut.${id}%`)),
     ...perSystem,
   ];
 }

@@ -20,7 +20,7 @@ export interface Subscription<S> {
   /** what the listener was told last: a paused subscriber keeps its state while others are updated */
   readonly state: MonitorState<S>;
   /** A paused subscriber causes no reads and is told nothing, except what it asks for with `read`. */
-  set(options: { readonly intervalMs?: number; readonly paused?: boolean }): void;
+  set(options: { readonly intervalMs?: number; readonly paused?: boolean; readonly isHidden?: boolean }): void;
   /** The rows that are visible or open: from the next read on, their details are read as well. */
   setVisibleRows(ids: readonly string[]): void;
   /** Reads at once, also when paused or backing off, but not after the user has disconnected. */

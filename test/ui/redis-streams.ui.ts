@@ -1,13 +1,16 @@
 // @needs own:redis
 
 import assert from "node:assert/strict";
+import { redisCli } from "../../dev/servers/redis";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
+import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import type { TreeView } from "../workbench/tree-view";
 import { LagPanel } from "./lag-panel";
+import { SearchPanel } from "./search-panel";
 
-describe("Redis streams and reports in the workbench", function () {
+describe("Redis streams, reports and channels in the workbench", function () {
   this.timeout(200_000);
   let server: OwnServer;
   let workbench: OpenedWorkbench;
@@ -73,5 +76,75 @@ describe("Redis streams and reports in the workbench", function () {
     await (await view.row("mine", "db0", "visitors")).click();
     await workbench.editorText('"estimatedCount": 3');
     await workbench.screenshot("hyperloglog-dark");
+  });
+
+  describe("a channel", () => {
+    const publish = (channel: string, message: string) => redisCli(server, ["PUBLISH", channel, message]);
+    const subscribers = (wanted: number, ...command: string[]) =>
+      eventually(
+        `${wanted} subscribers`,
+        async () => Number((await redisCli(server, ["PUBSUB", ...command])).trim().split("\n").at(-1)),
+        (found) => found === wanted,
+      );
+    const shows = (text: string) => new SearchPanel(workbench).has(text, (rows) => rows.join().includes(text));
+
+    it("is listed without a subscription, and heard from its row, also while the panel is hidden", async () => {
+      const search = new SearchPanel(workbench);
+      const application = writer(server);
+      try {
+        await application.subscribe("news");
+        await view.collapse("mine", "db0");
+        await view.expand("mine", "Channels");
+        assert.match((await view.find(["mine", "Channels", "news"])).description ?? "", /Subscribers: 1/);
+        await subscribers(1, "NUMSUB", "news");
+        await view.action(["mine", "Channels", "news"], "Listen to Channel as a Subscriber…");
+        await subscribers(2, "NUMSUB", "news");
+        await publish("news", '{"title":"first"}');
+        await shows("first");
+        await workbench.openDocument(view, ["mine", "Info"], "info");
+        await publish("news", "while hidden");
+        await workbench.page.locator(".tab", { hasText: "news" }).click();
+        await shows("while hidden");
+        await search.frame.locator("main .list table tbody tr", { hasText: "first" }).locator("td").first().click();
+        await search.frame.locator("section.details").getByText('"title":', { exact: true }).waitFor();
+        await workbench.screenshot("channel-dark");
+        await search.frame.locator("section.details").getByRole("button", { name: "Open Document" }).click();
+        await workbench.editorText('"first"');
+        await workbench.runCommand("View: Close All Editors");
+        await subscribers(1, "NUMSUB", "news");
+      } finally {
+        application.disconnect();
+      }
+    });
+
+    it("is heard by a typed pattern, stays paused after a reload, and shows the gap of a pause", async () => {
+      const search = new SearchPanel(workbench);
+      await workbench.runCommand("Preferences: Toggle between Light/Dark Themes");
+      await workbench.runCommand("Redis: Listen to Channel as a Subscriber…");
+      await workbench.quickInput.asks("Listen to Channel as a Subscriber: mine › redis");
+      await workbench.quickInput.type("orders.*");
+      await workbench.quickInput.says("PSUBSCRIBE · counts as a subscriber");
+      await workbench.screenshot("channel-prompt-light");
+      await workbench.quickInput.accept();
+      await subscribers(1, "NUMPAT");
+      await search.button("Pause").click();
+      await subscribers(0, "NUMPAT");
+      await workbench.reload();
+      await search.button("Resume").waitFor();
+      await search.frame.getByText("Paused").first().waitFor();
+      await subscribers(0, "NUMPAT");
+      for (const [index, channel] of ["orders.eu", "orders.us"].entries()) {
+        if (index) {
+          await search.button("Pause").click();
+          await subscribers(0, "NUMPAT");
+        }
+        await search.button("Resume").click();
+        await subscribers(1, "NUMPAT");
+        await publish(channel, '{"id":9007199254740993}');
+        await shows(channel);
+      }
+      await search.frame.getByText(/Messages between .* may be missing/).waitFor();
+      await workbench.screenshot("channel-light");
+    });
   });
 });

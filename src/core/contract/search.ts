@@ -12,7 +12,7 @@ import type { Coverage } from "./coverage";
  *
  * Neither imports the other: the filter is handed over in the request. A search is pulled: each call reads on for a moment
  * and gives a cursor, and nothing runs between two calls. So it can be paused, cancelled, and continued with other
- * conditions. Searching leaves no trace at the server.
+ * conditions. Searching leaves no trace at the server. The exception to both is a `Subscriber`.
  *
  * ```ts
  * const filter = filterOf({ text: "O-1042" });
@@ -55,6 +55,16 @@ export interface SearchRequest {
    * since; pause between the steps while `state` is "atEnd". Without `from` it begins at the end.
    */
   readonly follow?: boolean;
+  /** Only the panel that the user opened for this very address sets it. Without it, a source never subscribes. */
+  readonly subscriber?: Subscriber;
+}
+
+/** For data that servers do not store, and send only to subscribers, which others can notice. */
+export interface Subscriber {
+  /** the same object for all searches of one panel; what was received is kept as long as it exists */
+  readonly owner: object;
+  /** the source subscribes until it is aborted, also between steps; absent: not now */
+  readonly signal?: AbortSignal;
 }
 
 export type SearchPosition =

@@ -370,6 +370,19 @@ export interface Shortcut {
   readonly asksPlace?: boolean;
   /** true: shows what arrives from now on */
   readonly isLive?: boolean;
+  /** asks for a place that the system's `GoTo` does not find */
+  readonly prompt?: PlacePrompt;
+  /** kinds of rows that have it as a button: `places` open at once, `lists` show the prompt */
+  readonly rows?: { readonly places: readonly string[]; readonly lists: readonly string[]; readonly icon: string };
+}
+
+export interface PlacePrompt {
+  readonly help: Text;
+  /** What a typed text may mean, the likeliest first. */
+  choices(
+    typed: string,
+    root: Address,
+  ): readonly { readonly address: Address; readonly label: Text; readonly detail: Text }[];
 }
 
 interface SearchOffer extends Offer {

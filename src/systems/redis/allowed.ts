@@ -11,7 +11,8 @@ export type Command = readonly [name: string, ...args: (string | Buffer)[]];
  */
 const LOOKS = {
   ourConnection: ["ASKING", "CLIENT NO-TOUCH", "CLIENT SETNAME", "HELLO", "PING", "SELECT"],
-  server: ["CLIENT LIST", "DBSIZE", "INFO", "PUBSUB NUMSUB", "PUBSUB SHARDNUMSUB", "ROLE", "TIME"],
+  server: ["CLIENT LIST", "DBSIZE", "INFO", "ROLE", "TIME"],
+  channels: ["PUBSUB CHANNELS", "PUBSUB NUMSUB", "PUBSUB SHARDCHANNELS", "PUBSUB SHARDNUMSUB"],
   slowLog: ["SLOWLOG GET", "SLOWLOG LEN"],
   cluster: ["CLUSTER NODES", "CLUSTER SLOTS", "SENTINEL GET-MASTER-ADDR-BY-NAME"],
   keys: ["MEMORY USAGE", "OBJECT ENCODING", "OBJECT FREQ", "OBJECT IDLETIME", "PTTL", "SCAN", "TYPE"],

@@ -6,6 +6,7 @@ import { readPiece } from "../kit/document-part";
 import { keyValue } from "../kit/names/name-address";
 import { pageOf } from "../kit/paging";
 import { WalkSearch } from "../kit/search/walk-search";
+import { withChannels } from "./channels/session";
 import { openDeployment } from "./client/connect";
 import { tryCommands } from "./client/rights";
 import { clusterServers } from "./client/servers";
@@ -90,7 +91,7 @@ export async function openSession(connection: Connection, context: SessionContex
         : text("Searched key names only. Searching {0} values resets their idle time on this server.", count(values)),
   });
   // The search has the session without the reports, since they are not data.
-  return {
+  const withServerRows = {
     ...session,
     search,
     async children(parent, request, signal) {
@@ -112,4 +113,5 @@ export async function openSession(connection: Connection, context: SessionContex
       return readPiece(address.part, range, () => readReport(opened, report.id, signal));
     },
   } satisfies Session;
+  return withChannels(withServerRows, opened, connection, context);
 }

@@ -1,6 +1,7 @@
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { declareKeys } from "../kit/names/name-address";
+import { listenShortcut, parseChannel } from "./channels/target";
 import { EDITS_OF_REDIS } from "./edits/list";
 import { allowed } from "./edits/permit";
 import { connectionSchema } from "./fields";
@@ -21,7 +22,11 @@ export const redis: System = {
     },
     lag: lagOffer,
     locks: lockRows,
-    search: { menu: ["redis.database", "redis.namespace"] },
+    search: {
+      menu: ["redis.database", "redis.namespace"],
+      shortcuts: [listenShortcut],
+      follows: (address) => parseChannel(address) !== undefined,
+    },
     usage: {
       menu: ["redis.database", "redis.namespace"],
       keyKind: "redis.key",

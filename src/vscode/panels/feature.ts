@@ -20,6 +20,7 @@ import { FeatureOverlay, type OverlayParts, type TreeRows } from "./feature-over
 import type { FeatureService } from "./feature-service";
 import type { InitialChoices, PanelKind } from "./kind";
 import { Panels } from "./panels";
+import { promptPlace } from "./place-prompt";
 import { type Watch, Watches, type WatchKind, type WatchMessage } from "./watches";
 
 type Service<S> = Pick<FeatureService<FeatureId, S, Monitor<S>>, "subscribe" | "refresh" | "configured" | "dispose">;
@@ -62,10 +63,16 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
     const usesRow = showRow === show && !system.offers?.[id]?.onMarkedRows;
     context.addCommands({ [command]: open(usesRow ? options.wanted : undefined, system.id) });
   }
-  for (const { id: command, system, asksPlace, isLive } of shortcutsOf(feature, systems)) {
-    const run = async () => {
-      const connection = await pick(system.id);
-      const address = connection && asksPlace ? await askPlace(pool, connection) : connection;
+  for (const { id: command, system, title, asksPlace, isLive, prompt, rows } of shortcutsOf(feature, systems)) {
+    const place = async (target?: Target) => {
+      const clicked = rows && addressOfTarget(target);
+      if (clicked && target?.type === "node" && rows.places.includes(target.node.kind)) return clicked;
+      const connection = clicked ? { ...clicked, path: [] } : await pick(system.id);
+      if (connection && prompt) return promptPlace(title, prompt, connection);
+      return connection && asksPlace ? askPlace(pool, connection) : connection;
+    };
+    const run = async (target?: Target) => {
+      const address = await place(target);
       if (address) panels.show(address, isLive ? options.live : undefined);
     };
     context.addCommands({ [command]: run });

@@ -61,7 +61,7 @@ export class PanelController<S> {
   visible(visible: boolean): void {
     if (visible) return;
     this.end();
-    this.subscription?.set({ paused: true });
+    this.subscription?.set({ paused: true, isHidden: true });
   }
 
   /** Opens a row, or narrows the table. */

@@ -116,7 +116,7 @@ export class PanelModel {
 
   /** Begins a new search, also if nothing has changed: then for what is new. */
   search(search: SearchChoices = this.state.choices.search ?? EVERYTHING, isRestored = false): void {
-    this.choose({ search, paused: false });
+    this.choose({ search, paused: isRestored && search.live && this.state.choices.paused });
     this.post({ type: "search", query: queryOf(search, this.state.choices.utc), isRestored });
   }
 

@@ -86,7 +86,7 @@ describe("what listens where a Redis should", () => {
             await record(opening);
             const session = await opening.catch(() => undefined);
             if (!session) return;
-            const reports = ["info", "clients", "slowlog"].map((id) => child(ROOT, id));
+            const reports = ["channels", "info", "clients", "slowlog"].map((id) => child(ROOT, id));
             await askEverything(session, [ROOT, database(0), keyAt(0, "k"), ...reports], record);
             await record(session.lag?.sample({ groups: ["0/k/g"], describe: "all" }, NEVER));
             const entries = [{ key: Buffer.from("k"), as: "any" as const }];

@@ -53,7 +53,9 @@ export async function allRows(
 
 /** The databases, namespaces and keys of a level as `label: detail`. */
 export const rowsOf = (nodes: readonly Node[]): string[] =>
-  nodes.filter(({ kind }) => kind !== "redis.report").map((node) => `${node.label}: ${details(node)}`);
+  nodes
+    .filter(({ kind }) => kind !== "redis.report" && kind !== "redis.channels")
+    .map((node) => `${node.label}: ${details(node)}`);
 
 export const details = (node: Node | undefined): string => renderAll(node?.detail, english()) ?? "";
 

@@ -41,7 +41,7 @@ describe("the reports of a Redis server", () => {
         const rows = await allRows(session, ROOT, { limit });
         assert.deepEqual(
           rows.map(({ label }) => label),
-          ["db0", "Info", "Clients", "Slow Log"],
+          ["db0", "Channels", "Info", "Clients", "Slow Log"],
         );
         for (const row of rows) assert.deepEqual(await session.find(row.address, NEVER), row);
       }

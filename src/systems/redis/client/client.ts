@@ -50,6 +50,9 @@ const LINE_END = 0x0a;
 
 const asksForLogin = ({ message }: Error): boolean => /^(NOAUTH|NEEDAUTH)/.test(message);
 
+const channelMoved = (): Failure =>
+  new Failure({ code: "closed", what: text("The channel has moved to another node of the cluster.") });
+
 /**
  * A connection to one server and one database. All commands go through `send`, which refuses those that are not
  * allowed. It never reconnects: when `closed` is true, another client must be opened.
@@ -82,7 +85,12 @@ export class Client {
     redis.on("connect", () => this.watch());
     redis.on("error", (error) => this.onError(error));
     redis.on("close", () => this.onClose());
-    if (options.onMessage) redis.on("messageBuffer", (channel, message) => this.onMessage(channel, message));
+    if (!options.onMessage) return;
+    redis.on("messageBuffer", (channel, message) => this.onMessage(channel, message));
+    redis.on("smessageBuffer", (channel, message) => this.onMessage(channel, message));
+    redis.on("pmessageBuffer", (_, channel, message) => this.onMessage(channel, message));
+    // When a slot moves, the server ends its sharded subscriptions, but keeps the connection.
+    redis.on("moved", () => this.onError(channelMoved()));
   }
 
   static async open(options: ClientOptions, signal: AbortSignal): Promise<Client> {
@@ -343,7 +351,8 @@ export class Client {
           : text("A response from {0} has more than {1} lines; it was not read.", server, count(LINES_MOST)),
       fix: text("Read this value with redis-cli, which can write it to a file."),
     });
-    this.close();
+    // No call is waiting for a message, so a subscriber has to learn of it as a lost connection.
+    if (!this.options.onMessage) this.close();
     this.redis.stream.destroy();
   }
 

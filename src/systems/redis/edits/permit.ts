@@ -111,6 +111,12 @@ export const allowNotifications: Permit = (commands) => {
   }
 };
 
+/** The permit for `channels/subscription.ts`: the one subscription that the user has asked for. */
+export const allowSubscription =
+  (subscribe: Command): Permit =>
+  (commands) =>
+    allowLooking(commands.filter((command) => command !== subscribe));
+
 export const NOTIFICATIONS = "notify-keyspace-events";
 
 const TRANSACTION = ["WATCH", "UNWATCH", "MULTI", "EXEC"] as const;
@@ -119,6 +125,7 @@ const TRANSACTION = ["WATCH", "UNWATCH", "MULTI", "EXEC"] as const;
 export const allowed: readonly AllowedRequests[] = [
   { names: [...HANDSHAKE, ...ALLOWED] },
   { when: "to be notified of changes to watched locks", names: [`CONFIG GET ${NOTIFICATIONS}`, "SUBSCRIBE"] },
+  { when: "to listen to a channel, on request", names: ["PSUBSCRIBE", "SSUBSCRIBE", "SUBSCRIBE"] },
   { when: `in an edit ${MAY_EDIT}`, names: [...EDITS_ALONE, ...TRANSACTION] },
   { when: `in a transaction of an edit, about the watched key ${MAY_EDIT}`, names: EDITS_IN_TRANSACTIONS },
   { when: `in a change of a lock ${MAY_EDIT}`, names: [...LOCK_CHANGES, ...TRANSACTION] },

@@ -3,6 +3,7 @@ import { type Address, child } from "../../../core/address";
 import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
 import { type Text, text } from "../../../core/text";
+import { channelsNode } from "../channels/rows";
 
 export type ReportId = "info" | "clients" | "slowlog";
 
@@ -30,21 +31,21 @@ export const reportNode = (root: Address, { id, ...look }: ReportRow): Node => (
   readable: true,
 });
 
-/** One page of a connection's rows: its databases, then the reports. The cursor of a page of reports is its first id. */
+/** One page of a connection's rows: its databases, the channels, then the reports. The cursor of these is their first id. */
 export async function withReports(
   root: Address,
   { cursor, limit }: PageRequest,
   databases: () => Promise<Page>,
 ): Promise<Page> {
-  const first = ROWS.findIndex(({ id }) => id === cursor);
+  const rows = [channelsNode(root), ...ROWS.map((row) => reportNode(root, row))];
+  const first = rows.findIndex(({ address }) => address.path[0] === cursor);
   const page: Page = first < 0 ? await databases() : { nodes: [], coverage: coverageOf(0) };
-  if (page.next !== undefined) return { ...page, left: (page.left ?? 0) + ROWS.length };
-  const rest = ROWS.slice(Math.max(0, first));
-  const added = rest.splice(0, Math.max(1, limit) - page.nodes.length);
-  const nodes = [...page.nodes, ...added.map((row) => reportNode(root, row))];
+  if (page.next !== undefined) return { ...page, left: (page.left ?? 0) + rows.length };
+  const rest = rows.slice(Math.max(0, first));
+  const nodes = [...page.nodes, ...rest.splice(0, Math.max(1, limit) - page.nodes.length)];
   return {
     nodes,
-    ...(rest[0] ? { next: rest[0].id, left: rest.length } : {}),
+    ...(rest[0] ? { next: rest[0].address.path[0], left: rest.length } : {}),
     coverage: { ...page.coverage, read: nodes.length },
   };
 }

@@ -117,7 +117,7 @@ export async function searchTable(snapshot: PlacesSnapshot, { reader, choices }:
 /** A key or a file is one hit, however often it matches. */
 function foundText(hits: readonly SearchHit[]): Text {
   const number = count(hits.length);
-  if (hits.every(({ item }) => item.facts.has("offset"))) return text("Found: {0}", number);
+  if (hits.every(({ item }) => item.facts.size > 0)) return text("Found: {0}", number);
   return hits.every(({ file }) => file)
     ? text("Files with a match: {0} (first match of each)", number)
     : text("Items with a match: {0} (first match of each)", number);

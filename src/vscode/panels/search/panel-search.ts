@@ -1,6 +1,6 @@
 import { connectionKey, type SessionPool } from "../../../connections/session-pool";
 import { type Address, formatAddress, parseAddress } from "../../../core/address";
-import type { SearchHit, SearchPosition } from "../../../core/contract/search";
+import type { SearchHit, SearchPosition, Subscriber } from "../../../core/contract/search";
 import { Failure, isFailure, unexpected } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
 import { parseTime, type TimeZone } from "../../../core/input/time";
@@ -40,6 +40,10 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   /** the connections at which the user has continued a paused search, and is not asked about accesses again */
   private readonly continued = new Set<string>();
   private hidden: () => number = () => 0;
+  /** present while the panel's own address may be subscribed to */
+  private subscription: AbortController | undefined;
+  /** unlike `paused`, false if the panel is only hidden */
+  private pausedByUser = false;
 
   /** @param rules expressions: what fulfils one of them is hidden */
   constructor(
@@ -52,8 +56,10 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   search(query: Query, isRestored = false): void {
     if (isRestored && this.query && conditionsText(query) === conditionsText(this.query)) return;
     const before = this.places;
-    this.dispose();
-    this.paused = false;
+    this.stopSearches();
+    // Restoring a panel must not subscribe again after the user has paused it.
+    this.paused = this.pausedByUser = isRestored && query.live && this.pausedByUser;
+    this.updateSubscription(query);
     try {
       const isSameRange = JSON.stringify(rangeOf(query)) === JSON.stringify(this.query && rangeOf(this.query));
       this.query = query;
@@ -70,6 +76,9 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
         const known = before.find((place) => formatAddress(place.address) === formatAddress(address));
         if (known) void search.remember(known.search.snapshot.hits);
       }
+      if (!this.paused) return;
+      for (const { search } of this.places) search.pause(true);
+      this.changed();
     } catch (error) {
       this.tell({ ...this.state, status: "failed", failure: isFailure(error) ? error : unexpected(error) });
     }
@@ -82,7 +91,10 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     this.changed();
   }
 
-  set({ paused = this.paused }: { readonly paused?: boolean }): void {
+  set({ paused = this.paused, isHidden }: { readonly paused?: boolean; readonly isHidden?: boolean }): void {
+    // A hidden panel stays subscribed: what is published while the user looks at the code cannot be read later.
+    if (!isHidden) this.pausedByUser = paused;
+    this.updateSubscription(this.query);
     if (paused === this.paused) return;
     this.paused = paused;
     for (const { search } of this.places) search.pause(paused);
@@ -98,13 +110,34 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   dispose(): void {
+    this.stopSearches();
+    this.updateSubscription(undefined);
+  }
+
+  private stopSearches(): void {
     for (const { search } of this.places) search.dispose();
+  }
+
+  /** A subscription outlasts a change of the conditions, so that no message is missed in between. */
+  private updateSubscription(query: Query | undefined): void {
+    const isSearched = query && (!query.places.length || query.places.includes(formatAddress(this.address)));
+    if (isSearched && query.live && !this.pausedByUser) this.subscription ??= new AbortController();
+    else {
+      this.subscription?.abort();
+      this.subscription = undefined;
+    }
+  }
+
+  private subscriberAt(address: Address): Subscriber | undefined {
+    const isOwn = formatAddress(address) === formatAddress(this.address);
+    return isOwn ? { owner: this, signal: this.subscription?.signal } : undefined;
   }
 
   private begin(address: Address, plan: SearchPlan, share: number): RunningSearch {
     const mayAccess = this.continued.has(connectionKey(address));
     return new RunningSearch(mayAccess ? { ...plan, mayAccess } : plan, {
-      step: (request, signal) => searchStep(this.pool, address, request, signal),
+      step: (request, signal) =>
+        searchStep(this.pool, address, { ...request, subscriber: this.subscriberAt(address) }, signal),
       changed: () => this.changed(),
       share,
     });

@@ -7,27 +7,14 @@ import { valkeyProgram } from "../../../../dev/servers/valkey";
 import type { Session } from "../../../../src/core/contract/system";
 import { isComplete } from "../../../../src/core/coverage";
 import { facts, NEVER, say } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 import { searchAll } from "../../kit/search/search-all";
 import { Editor } from "../edits/editing";
+import { joinCluster } from "../join-cluster";
 import { allRows, below, database, firstPage, keyAt, opened, partialText, ROOT, rowsOf, withSession } from "../opened";
 import { cliScan, type OwnServer, ownServer } from "../own-server";
 import { analyze } from "../restricted/views";
 
 const KEYS = 3_000;
-
-/** Makes one cluster of empty servers. */
-async function join(nodes: readonly OwnServer[]): Promise<OwnServer> {
-  const [first] = nodes;
-  assert.ok(first);
-  const places = nodes.map(({ port }) => `127.0.0.1:${port}`);
-  await redisCli(first, ["--cluster", "create", ...places, "--cluster-yes", "--cluster-replicas", "0"]);
-  for (const node of nodes) {
-    const state = () => redisCli(node, ["CLUSTER", "INFO"]);
-    await eventually("the cluster", state, (told) => told.includes("cluster_state:ok"));
-  }
-  return first;
-}
 
 describe("a cluster of Valkey 9 with several databases", () => {
   let nodes: OwnServer[] = [];
@@ -37,7 +24,7 @@ describe("a cluster of Valkey 9 with several databases", () => {
     const program = await valkeyProgram();
     const args = ["--cluster-enabled", "yes", "--cluster-databases", "4"];
     nodes = await Promise.all([1, 2, 3].map((n) => ownServer(args, `valkey-cluster${n}`, program)));
-    editor = await Editor.open({ url: (await join(nodes)).url });
+    editor = await Editor.open({ url: (await joinCluster(nodes)).url });
   });
 
   after(async () => {
@@ -82,7 +69,7 @@ describe("a real Redis cluster", () => {
 
   before(async () => {
     nodes = await Promise.all([1, 2, 3].map((n) => ownServer(["--cluster-enabled", "yes"], `cluster${n}`)));
-    const first = await join(nodes);
+    const first = await joinCluster(nodes);
     client = new Cluster(nodes.map(({ port }) => ({ host: "127.0.0.1", port })));
     await Promise.all(Array.from({ length: KEYS }, (_, i) => client.set(`app:${i % 10}:${i}`, `${i}`)));
     await client.set(Buffer.from([0xff, 0x00]), "binary");

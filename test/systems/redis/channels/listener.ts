@@ -1,0 +1,54 @@
+import type { SessionPool } from "../../../../src/connections/session-pool";
+import type { Address } from "../../../../src/core/address";
+import type { Session } from "../../../../src/core/contract/system";
+import { decodedLine } from "../../../../src/core/decoded-json";
+import { PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
+import type { SearchChoices } from "../../../../src/webview/panel/protocol";
+import { EVERYTHING, queryOf } from "../../../../src/webview/panel/search/choices";
+import { say } from "../../../support/session";
+import { eventually } from "../../../workbench/eventually";
+
+/** The search of a panel at an address, without the editor. It starts with Live on. */
+export class Listener {
+  readonly panel: PanelSearch;
+
+  /** @param session can be replaced, as the pool does after a loss */
+  constructor(
+    public session: Session,
+    address: Address,
+    choices: Partial<SearchChoices> = {},
+  ) {
+    const run: SessionPool["run"] = (_, signal, call) => call(this.session, signal);
+    this.panel = new PanelSearch({ run } as SessionPool, address, () => [], { intervalMs: 1_000, listener: () => {} });
+    this.search(choices);
+  }
+
+  search(choices: Partial<SearchChoices>, isRestored = false): void {
+    this.panel.search(queryOf({ ...EVERYTHING, live: true, ...choices }, true), isRestored);
+  }
+
+  /** Each message as `channel value`, sorted. */
+  async messages(): Promise<readonly string[]> {
+    const lines = (this.panel.state.snapshot?.hits ?? []).map(
+      async ({ item }) => `${item.text("key")} ${item.text("value") ?? decodedLine(await item.decoded("value"))}`,
+    );
+    return (await Promise.all(lines)).sort();
+  }
+
+  async hears(...expected: readonly string[]): Promise<void> {
+    await eventually(
+      expected.join(),
+      () => this.messages(),
+      (lines) => lines.join() === expected.join(),
+    );
+  }
+
+  /** Waits for a warning or a failure. */
+  says(pattern: RegExp): Promise<string> {
+    const read = async () => {
+      const { failure, snapshot } = this.panel.state;
+      return [failure?.message, ...(snapshot?.places ?? []).map(({ why }) => say(why))].join(" ");
+    };
+    return eventually(String(pattern), read, (said) => pattern.test(said));
+  }
+}
