@@ -21,7 +21,7 @@ const NUMBERS = ["int16", "int32", "int64", "uint32", "uint64", "float", "double
 export const FORMAT_NAMES: readonly string[] = [
   ...SCHEMA_FORMATS,
   ...["json", "text", "msgpack", "cbor", "bson", "pickle", "java", "kryo", "php", "protobuf-fields", "hex", "uuid"],
-  "hyperloglog",
+  ...["hyperloglog", "bits"],
   ...NUMBERS,
   ...["gb18030", "big5", "shift_jis", "euc-jp", "euc-kr", "utf-16le", "utf-16be", "utf-32le", "utf-32be"],
   ...["windows-1252", "windows-1251", "iso-8859-2"],
@@ -56,6 +56,7 @@ const TITLES: Readonly<Record<string, Text | string>> = {
   php: "PHP serialize",
   "protobuf-fields": text("Protobuf without a schema"),
   hyperloglog: "Redis HyperLogLog",
+  bits: text("Bits (Redis bitmap)"),
   hex: "Hex",
   uuid: "UUID",
   parquet: "Parquet",

@@ -39,6 +39,7 @@ export const VALUE_FORMATS: readonly ValueFormat[] = [
     return decodeProtobuf;
   }),
   format("hyperloglog", async () => (await import("./values/hyperloglog")).decodeHyperLogLog),
+  format("bits", async () => (await import("./values/bits")).decodeBits),
   format("hex", async () => (await plain()).decodeHex),
   format("uuid", async () => (await plain()).decodeUuid),
   ...(["int16", "int32", "int64", "uint32", "uint64", "float", "double"] as const).flatMap((id) => [

@@ -20,7 +20,11 @@ describe("Redis streams, reports and channels in the workbench", function () {
   before(async () => {
     server = await ownServer(["--slowlog-log-slower-than", "0"]);
     const client = writer(server);
-    const writes = client.pipeline().pfadd("visitors", "ada", "bob", "eve");
+    const writes = client
+      .pipeline()
+      .pfadd("visitors", "ada", "bob", "eve")
+      .setbit("seen", 7, 1)
+      .setbit("seen", 1042, 1);
     for (const key of ["jobs", "capped"]) {
       for (let n = 0; n < 200; n++) writes.xadd(key, `${Date.now() - 3_600_000}-${n}`, "n", n);
       writes.xgroup("CREATE", key, "mailers", "0");
@@ -76,6 +80,13 @@ describe("Redis streams, reports and channels in the workbench", function () {
     await (await view.row("mine", "db0", "visitors")).click();
     await workbench.editorText('"estimatedCount": 3');
     await workbench.screenshot("hyperloglog-dark");
+  });
+
+  it("decodes a bitmap as its set bits", async () => {
+    await view.menu(["mine", "db0", "seen"], "Decode As…");
+    await workbench.quickInput.pick("Bits (Redis bitmap)", "bit");
+    assert.match(await workbench.editorText("setBits"), /"setBits": 2,[\s\S]*"offsets": \[7, 1042\]/);
+    await workbench.screenshot("bits-dark");
   });
 
   describe("a channel", () => {

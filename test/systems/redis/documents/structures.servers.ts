@@ -1,11 +1,15 @@
 // @needs own:redis
 
 import assert from "node:assert/strict";
+import fc from "fast-check";
 import type { Redis } from "ioredis";
+import { createDecoder } from "../../../../src/decoders/decode";
+import { MAX_OFFSETS } from "../../../../src/decoders/values/bits";
 import { decodeHyperLogLog } from "../../../../src/decoders/values/hyperloglog";
+import { NEVER, say } from "../../../support/session";
 import { type OwnServer, ownServer, writer } from "../own-server";
 
-describe("a HyperLogLog", () => {
+describe("a HyperLogLog or bitmap", () => {
   let server: OwnServer;
   let client: Redis;
 
@@ -38,5 +42,36 @@ describe("a HyperLogLog", () => {
     const bytes = await stored("small");
     for (const damaged of [bytes.subarray(0, -1), bytes.subarray(0, 10), Buffer.concat([bytes, Buffer.of(0)])])
       assert.throws(() => decodeHyperLogLog(damaged), { name: "DecodeError" });
+  });
+
+  async function bitsOf(key: string) {
+    const thing = { name: key, role: "value", isCached: true } as const;
+    const { value, problems } = await createDecoder({}).decodeAs(await stored(key), "bits", thing, NEVER);
+    assert.ok(value instanceof Map);
+    return { ...Object.fromEntries(value), problem: say(problems?.[0]?.why) };
+  }
+
+  it("has the count of BITCOUNT, and the offsets that SETBIT has set", async () => {
+    const offsets = fc.uniqueArray(fc.oneof(fc.nat(40), fc.nat(100_000)), { maxLength: 50 });
+    const property = fc.asyncProperty(offsets, async (set) => {
+      const writes = client.pipeline().set("seen", "");
+      for (const offset of set) writes.setbit("seen", offset, 1);
+      await writes.exec();
+      assert.deepEqual(await bitsOf("seen"), {
+        setBits: await client.bitcount("seen"),
+        totalBits: 8 * (await client.strlen("seen")),
+        offsets: set.toSorted((one, other) => one - other),
+        problem: "",
+      });
+    });
+    await fc.assert(property, { numRuns: 50 });
+  });
+
+  it("counts all bits of a large bitmap, and says how many offsets are omitted", async () => {
+    await client.set("dense", Buffer.alloc(1_000_000, 0x6d));
+    const { setBits, offsets, offsetsOmitted, problem } = await bitsOf("dense");
+    assert.equal(setBits, await client.bitcount("dense"));
+    assert.deepEqual([offsets.length, offsetsOmitted], [MAX_OFFSETS, setBits - MAX_OFFSETS]);
+    assert.equal(problem, "Only the first 100,000 of 5,000,000 set bits are listed.");
   });
 });
