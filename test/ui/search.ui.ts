@@ -62,7 +62,7 @@ describe("searching in the workbench", function () {
     const [said = ""] = await eventually(
       "the progress",
       () => panel.progress(),
-      (lines) => /Continue/.test(lines.join()),
+      (lines) => /Load More/.test(lines.join()),
     );
     assert.match(said, /of 900 offsets/);
     await workbench.screenshot("search-light");
