@@ -6,6 +6,7 @@ import { scoreText } from "../documents/json-text";
 import type { KeyReader } from "../documents/key-reader";
 import { boundAfter } from "../documents/stream";
 import { NO_BYTES, type StoredEntry } from "./stored-entry";
+import { shortestScore } from "./target";
 
 export interface BatchRequest extends Pick<EntryRequest, "reversed" | "start" | "cursor"> {
   readonly type: CollectionType;
@@ -29,12 +30,12 @@ export function readBatch(reader: KeyReader, request: BatchRequest): Promise<Bat
   switch (request.type) {
     case "hash":
       return request.namesOnly
-        ? withFallback(scanNames(reader, request), () => scanPairs(reader, "HSCAN", request))
-        : scanPairs(reader, "HSCAN", request);
+        ? withFallback(scanNames(reader, request), () => scanFields(reader, request))
+        : scanFields(reader, request);
     case "set":
       return scanMembers(reader, request);
     case "zset":
-      return request.scans ? scanPairs(reader, "ZSCAN", request) : readRanked(reader, request);
+      return request.scans ? scanScores(reader, request) : readRanked(reader, request);
     case "list":
       return readElements(reader, request);
     case "stream":
@@ -49,8 +50,16 @@ async function scan(reader: KeyReader, command: string, request: BatchRequest, .
   return { items: scanned.items, cursor: scanned.cursor === "0" ? undefined : scanned.cursor };
 }
 
-async function scanPairs(reader: KeyReader, command: string, request: BatchRequest): Promise<Batch> {
-  const { items, cursor } = await scan(reader, command, request);
+async function scanScores(reader: KeyReader, request: BatchRequest): Promise<Batch> {
+  const { items, cursor } = await scan(reader, "ZSCAN", request);
+  return {
+    entries: pairsIn(items).map(([name, score]) => ({ name, content: Buffer.from(shortestScore(score)) })),
+    cursor,
+  };
+}
+
+async function scanFields(reader: KeyReader, request: BatchRequest): Promise<Batch> {
+  const { items, cursor } = await scan(reader, "HSCAN", request);
   return { entries: pairsIn(items).map(([name, content]) => ({ name, content })), cursor };
 }
 

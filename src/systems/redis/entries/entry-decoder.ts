@@ -37,7 +37,7 @@ export class EntryDecoder {
   async entry(stored: StoredEntry): Promise<Entry> {
     const { type } = this;
     const { name, content, position } = stored;
-    const common = { target: targetOf(this.collection, Buffer.from(name), versionOf(content)), position };
+    const common = { target: targetOf(this.collection, Buffer.from(name), versionOf(content, type)), position };
     if (type === "list") return { ...common, id: name.toString(), value: await this.content(content) };
     if (type === "stream") return { ...common, id: name.toString(), fields: await this.fields(stored) };
     const named = { ...common, id: digest(name), name: await this.content(name, this.nameThing) };

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { type Address, child, segmentBytes } from "../../../core/address";
+import type { CollectionType } from "../../../core/contract/entries";
 import { type FieldValue, MAX_FIELD_BYTES } from "../documents/hash-fields";
 import { type KeyTarget, parseTarget } from "../tree/target";
 
@@ -20,7 +21,14 @@ export const entryAddress = ({ database, key }: KeyTarget, name: Buffer): Addres
 export const digest = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("base64url");
 
 /** Identifies the content of an entry. A value that is too long to be read with others is compared by its length. */
-export function versionOf(value: FieldValue): string {
+export function versionOf(value: FieldValue, type?: CollectionType): string {
   if (typeof value === "number") return `${value}`;
+  if (type === "zset") return shortestScore(value);
   return value.length > MAX_FIELD_BYTES ? `${value.length}` : digest(value);
+}
+
+/** Commands write the same double differently: ZSCAN has 1.10000000000000009 where ZSCORE has 1.1. */
+export function shortestScore(written: Buffer): string {
+  const score = Number(written.toString());
+  return Number.isFinite(score) ? `${score}` : written.toString();
 }

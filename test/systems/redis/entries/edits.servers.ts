@@ -82,6 +82,18 @@ describe("edits of one entry", () => {
     );
   });
 
+  it("changes a member that was found by name, although ZSCAN writes its score differently", async () => {
+    for (const padding of [0, 500]) {
+      await client.zadd("z", ...Array.from({ length: padding + 1 }, (_, n) => [n, `m${n}`]).flat());
+      for (const score of ["1.1", "1e30", "-inf", "1234567890123456789"]) {
+        await client.zadd("z", score, "needle");
+        const [found] = await allEntries(editor.session, "z", { find: "needl" });
+        await editor.do("changeEntry", found?.target() ?? assert.fail(), { score: "7" });
+        assert.equal(await client.zscore("z", "needle"), "7");
+      }
+    }
+  });
+
   it("says what is lost", async () => {
     assert.match(
       planned(await editor.plan("deleteEntry", await entry("h", "b"))),

@@ -47,7 +47,7 @@ type Named = Pick<EditedEntry, "type" | "key" | "name">;
 
 async function unchangedContent(reader: KeyReader, entry: Named, version: string | undefined): Promise<FieldValue> {
   const content = await readContent(reader, entry.type, entry.name);
-  if (content !== undefined && versionOf(content) === version) return content;
+  if (content !== undefined && versionOf(content, entry.type) === version) return content;
   throw new Failure({
     code: "changed",
     what:
@@ -77,7 +77,7 @@ export async function changeChecked(
   const checked = async (): Promise<readonly Command[]> => {
     await assertType(reader, entry.type);
     if (entry.content === undefined) await assertAbsent(reader, entry);
-    else await unchangedContent(reader, entry, versionOf(entry.content));
+    else await unchangedContent(reader, entry, versionOf(entry.content, entry.type));
     return prepare(reader);
   };
   await inTransaction(context, entry.db, entry.key, checked, MAX_ATTEMPTS);
