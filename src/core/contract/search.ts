@@ -118,6 +118,8 @@ export interface SearchHit {
   readonly address: Address;
   /** milliseconds since 1970; absent where there is none */
   readonly time?: number;
+  /** orders hits with the same time: an offset, or the number of a message */
+  readonly sequence?: bigint;
   /** the matching text with a few words of context, in one line */
   readonly found: string;
   /** the `part` of its document in which the match was found; absent: the first, or unknown */

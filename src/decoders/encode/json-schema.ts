@@ -60,7 +60,13 @@ function report(violations: readonly Violation[], root: Input, problems: Problem
       value = field?.value ?? (value.type === "array" ? value.items[Number(segment)] : undefined) ?? value;
       name = field?.name ?? value;
     }
-    if (message === undefined) problems.add(name, text("The schema does not allow this."));
+    if (message === undefined)
+      problems.add(
+        name,
+        path.length
+          ? text("The schema does not allow “{0}”.", `${path.at(-1)}`)
+          : text("The schema does not allow this."),
+      );
     else if (isFormat) problems.warn(value, verbatim(clip(message, 300)));
     else problems.add(value, verbatim(clip(message, 300)));
   }

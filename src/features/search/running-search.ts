@@ -69,6 +69,8 @@ const RATED = 10;
 export class RunningSearch {
   private readonly clock: Clock;
   private readonly hits = new Map<string, SearchHit>();
+  /** hits of an earlier search that this one has not found again: they may have been deleted since */
+  private readonly remembered = new Set<SearchHit>();
   private bytes = 0;
   private dropped = 0;
   private read = { records: 0, bytes: 0, spent: 0 };
@@ -93,17 +95,32 @@ export class RunningSearch {
     void this.run();
   }
 
-  /** Keeps the hits of another search of the same records that match this one, too. */
+  /** Keeps the hits of another search of the same records that match this one, too, until this one is complete. */
   async remember(hits: readonly SearchHit[]): Promise<void> {
     const { signal } = this.running;
     const slice = new TimeSlice();
     for (const hit of hits) {
       const found = await this.plan.filter.matches(hit.item);
-      if (typeof found === "string") this.keep([{ ...hit, found }]);
+      if (typeof found === "string" && !this.hits.has(hitId(hit))) {
+        const again = { ...hit, found };
+        this.remembered.add(again);
+        this.keep([again]);
+      }
       if (slice.isOver) await slice.next(new AbortController().signal);
-      if (signal.aborted) return;
+      if (signal.aborted) break;
     }
-    this.parts.changed();
+    this.dropRemembered();
+    if (!signal.aborted) this.parts.changed();
+  }
+
+  private dropRemembered(): void {
+    if (this.past.state !== "complete") return;
+    for (const hit of this.remembered) {
+      if (this.hits.get(hitId(hit)) !== hit) continue;
+      this.hits.delete(hitId(hit));
+      this.bytes -= sizeOf(hit);
+    }
+    this.remembered.clear();
   }
 
   get snapshot(): SearchSnapshot {
@@ -178,6 +195,7 @@ export class RunningSearch {
       while (this.state === "searching") {
         const limit = this.wanted - this.hits.size;
         this.past = await this.step({ ...plan, limit, cursor: this.past.cursor }, signal);
+        this.dropRemembered();
         this.parts.changed();
         await this.look(signal);
       }
@@ -248,7 +266,10 @@ export class RunningSearch {
 export function inOrder(hits: SearchHit[], order: SearchRequest["order"]): readonly SearchHit[] {
   const sign = order === "oldest" ? 1 : -1;
   const none = sign * Number.MAX_SAFE_INTEGER;
-  return hits.sort((one, other) => sign * ((one.time ?? none) - (other.time ?? none)));
+  return hits.sort(
+    (one, other) =>
+      sign * ((one.time ?? none) - (other.time ?? none) || Number((one.sequence ?? 0n) - (other.sequence ?? 0n))),
+  );
 }
 
 export const hitId = ({ address }: { readonly address: Address }): string => formatAddress(address);

@@ -53,7 +53,7 @@ describe("validating against a JSON Schema", function () {
     assert.deepEqual(problems, [
       '{ → Instance does not have required property "id".',
       '1.5 → Instance type "number" is invalid. Expected "integer".',
-      '"extra" → The schema does not allow this.',
+      '"extra" → The schema does not allow “extra”.',
     ]);
   });
 

@@ -71,6 +71,27 @@ describe("a search that somebody watches", () => {
     assert.deepEqual([last?.state, offsets().length, offsets().at(-1)], ["enough", 2 * PAGE, 1_000 - 2 * PAGE]);
   });
 
+  it("drops the hits of an earlier search that a complete one has not found again", async () => {
+    log = new Log();
+    log.end = 3;
+    search = new RunningSearch({ filter: filterOf({}) }, { step: log.step, changed: () => {}, clock });
+    await search.remember([hit(1), hit(77)]);
+    await clock.pass(0);
+    assert.deepEqual(search.snapshot.hits.map(({ time }) => time).sort(), [0, 1, 2]);
+  });
+
+  it("orders hits of the same millisecond by their sequence", () => {
+    const hits = [1n, 3n, 2n].map((sequence) => ({ ...hit(5), sequence }));
+    assert.deepEqual(
+      inOrder(hits, "newest").map(({ sequence }) => sequence),
+      [3n, 2n, 1n],
+    );
+    assert.deepEqual(
+      inOrder(hits, "oldest").map(({ sequence }) => sequence),
+      [1n, 2n, 3n],
+    );
+  });
+
   it("follows what is written, and misses nothing that came while it began", async () => {
     await begin({ live: true });
     log.end += 3;

@@ -127,7 +127,26 @@ async function resume(
     }
   }
   await findLeaders(cluster, ranges, target, request);
-  if (request.follow) await takeNewEnds(cluster, ranges);
+  if (!request.follow) return;
+  await takeNewEnds(cluster, ranges);
+  if (target.is === "topic" && !request.partitions && !ranges.some(({ problem }) => problem))
+    ranges.push(...(await addedPartitions(cluster, target.topic, ranges, request)));
+}
+
+/** All records of a partition that was added to a followed topic are new. */
+async function addedPartitions(
+  cluster: Cluster,
+  name: string,
+  ranges: readonly SearchRange[],
+  request: SearchRequest,
+): Promise<readonly SearchRange[]> {
+  const known = new Set(ranges.map(({ partition }) => partition));
+  const [topic] = (await fetchMetadata(cluster, [name])).topics;
+  const partitions = topic?.partitions.filter(({ index }) => !known.has(index)) ?? [];
+  if (!topic || partitions.length === 0) return [];
+  const added = await rangesOf(cluster, [{ ...topic, partitions }], { ...request, from: { offset: 0n } });
+  // A leader may not be ready yet. Left out, its partition is tried again from its start in the next step.
+  return added.filter((range) => !isUnknown(range));
 }
 
 async function findLeaders(
@@ -219,6 +238,7 @@ function hitOf(view: View, reader: RecordReader, { range, record, found, outcome
   return {
     address: addressIn(view, "topics", topic, `${partition}`, `${record.offset}`),
     ...(record.timestamp < 0n ? {} : { time: Number(record.timestamp) }),
+    sequence: record.offset,
     found,
     item: reader.itemOf(range, record),
     ...(outcome === "aborted" || outcome === "unstable" ? { outcome } : {}),

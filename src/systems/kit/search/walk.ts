@@ -352,6 +352,8 @@ export class Walk {
     if (scanning) return scanning;
     if (reads === "names") return text("Names: {0}", count(names));
     const { read, count: all, readBytes } = readable;
+    // Files that are read as tables report no bytes.
+    if (read > 0 && readBytes === 0) return text("Names: {0}, contents: {1} of {2}", ...[names, read, all].map(count));
     return text("Names: {0}, contents: {1} of {2} ({3})", count(names), count(read), count(all), size(readBytes));
   }
 }

@@ -7,7 +7,7 @@ import { coverageOf, gap, IN_PROGRESS, searchStatus } from "../../../core/covera
 import { TimeSlice } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
-import { count, size, type Text, text } from "../../../core/text";
+import { count, size, type Text, text, time } from "../../../core/text";
 import { plainText, searchedValue, UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { joined } from "../../kit/recent-cache";
@@ -109,7 +109,13 @@ export class ChannelSearch implements SearchSource {
       const item = this.itemOf(message);
       const found = await filter.matches(item);
       if (typeof found === "string")
-        hits.push({ address: registerMessage(address, message), time: message.time, found, item });
+        hits.push({
+          address: registerMessage(address, message),
+          time: message.time,
+          sequence: BigInt(message.number),
+          found,
+          item,
+        });
       else if (found) [undecided, why] = [undecided + 1, why ?? found.why];
       if (slice.isOver) await slice.next(signal);
     }
@@ -124,7 +130,7 @@ export class ChannelSearch implements SearchSource {
       follow || next < end
         ? JSON.stringify({ next, dropped, undecided, why } satisfies Cursor, withoutBigints)
         : undefined;
-    const progress = text("Messages received: {0}", count(end));
+    const progress = text("Messages received: {0}, since {1}", count(end), time(log.since ?? Date.now()));
     return { hits, searched: [], progress, read, ...searchStatus(coverage, cursor, follow) };
   }
 

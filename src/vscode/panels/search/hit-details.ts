@@ -5,10 +5,22 @@ import { count, type LocaleContext, size, type Text, text, timestamp, verbatim }
 import type { Section } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
-import { actionsOf, matchedLine, partsOf } from "./hit-rows";
+import { actionsOf, matchedLine, partsOf, patternOf } from "./hit-rows";
 import type { PlacesSnapshot } from "./panel-search";
 
 const textOf = (value: Decoded): string => (typeof value === "string" ? value : decodedJson(value));
+
+const CONTEXT_LINES = 5;
+
+/** A hit keeps many kilobytes of a file, in which the match would be hard to find. */
+function aroundMatch(content: string, wanted: PlacesSnapshot["wanted"]): string {
+  const at = patternOf(wanted)?.exec(content)?.index;
+  if (at === undefined) return content;
+  const lines = content.split("\n");
+  const line = content.slice(0, at).split("\n").length - 1;
+  const [from, to] = [Math.max(0, line - CONTEXT_LINES), line + CONTEXT_LINES + 1];
+  return [...(from > 0 ? ["…"] : []), ...lines.slice(from, to), ...(to < lines.length - 1 ? ["…"] : [])].join("\n");
+}
 
 export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: PlacesSnapshot["wanted"]): Details {
   const write = new TableWriter(reader);
@@ -30,7 +42,7 @@ export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: Place
         [text("Partition"), fact("partition")],
         [text("Offset"), fact("offset")],
         [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
-        [text("Found"), isRecord ? undefined : verbatim(matchedLine(hit, wanted))],
+        [text("Found"), isRecord || !hit.found ? undefined : verbatim(matchedLine(hit, wanted))],
         [text("Row"), file?.row === undefined ? undefined : count(file.row + 1)],
         [text("Format"), item.format === undefined ? undefined : verbatim(item.format)],
         [
@@ -48,7 +60,9 @@ export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: Place
           ]
         : []),
       ...(isRecord && item.key ? [code("key", text("Key"), key)] : []),
-      ...(item.value ? [code("value", text("Value"), value)] : []),
+      ...(item.value
+        ? [code("value", text("Value"), file && typeof value === "string" ? aroundMatch(value, wanted) : value)]
+        : []),
       ...(isRecord && !item.value
         ? [
             write.sentences("value", text("Value"), [

@@ -62,6 +62,8 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     this.updateSubscription(query);
     try {
       const isSameRange = JSON.stringify(rangeOf(query)) === JSON.stringify(this.query && rangeOf(this.query));
+      // Repeating a search asks for the current data.
+      const isRepeated = this.query !== undefined && conditionsText(query) === conditionsText(this.query);
       this.query = query;
       // Each is checked alone, so that an error names its position in what the user typed.
       for (const condition of query.conditions) parseExpression(condition, query.timeZone);
@@ -72,7 +74,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
         ? query.places.flatMap((place) => parseAddress(place) ?? [])
         : [this.address];
       this.places = addresses.map((address) => ({ address, search: this.begin(address, plan, 1 / addresses.length) }));
-      for (const { address, search } of isSameRange ? this.places : []) {
+      for (const { address, search } of isSameRange && !isRepeated ? this.places : []) {
         const known = before.find((place) => formatAddress(place.address) === formatAddress(address));
         if (known) void search.remember(known.search.snapshot.hits);
       }

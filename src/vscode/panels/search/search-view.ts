@@ -71,7 +71,7 @@ export async function searchView(
 
 /** Whether text in the search box compares a field, which only a condition does. */
 function isCondition(typed: string): boolean {
-  if (!/^[\s(]*(not\s+)?(value|key|headers|partition|offset|time)\b.*([=<>]|\scontains\s)/i.test(typed)) return false;
+  if (!/^[\s(]*(not\s+)?[\p{L}_$][^\s=<>]*(\s*!?[=<>]|\s+contains\s)/iu.test(typed)) return false;
   try {
     parseExpression(typed);
     return true;

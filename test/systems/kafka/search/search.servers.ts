@@ -169,4 +169,18 @@ describe("one record in a real cluster", () => {
       await admin.disconnect();
     }
   });
+
+  it("is followed into a partition that is added meanwhile", async () => {
+    const topic = await tools.topicFactory("search.servers")("added");
+    const source = session.search ?? assert.fail();
+    const request = { filter: filterOf({}), limit: 100, follow: true };
+    let { cursor } = await source.search(at("topics", topic), request, NEVER);
+    await tools.tool("TopicCommand", ["--alter", "--topic", topic, "--partitions", "2"]);
+    await eventually(() => tools.produce(topic, [{ value: NEEDLE }], 1));
+    await eventually(async () => {
+      const step = await source.search(at("topics", topic), { ...request, cursor }, NEVER);
+      cursor = step.cursor;
+      assert.deepEqual(step.hits[0]?.address.path, ["topics", topic, "1", "0"]);
+    });
+  });
 });
