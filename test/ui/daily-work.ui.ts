@@ -191,7 +191,10 @@ describe("everyday jobs in the workbench", function () {
     await panel.frame.getByText("Files with a match: 1").first().waitFor();
     await panel.has("the hit", (rows) => rows.length === 1 && rows.join().includes("line 22000"));
     assert.doesNotMatch(`${await panel.rows()}`, /\\n|line 21999/);
-    await panel.frame.locator("main .list tbody td").first().dblclick();
+    await panel.frame
+      .locator("main .list tbody td")
+      .nth(3)
+      .dblclick({ position: { x: 30, y: 8 }, delay: 100 });
     await workbench.editorText("line 22000 ");
     await statusSays(/\(10 selected\)/);
     await workbench.screenshotInBothThemes("match");
@@ -202,7 +205,7 @@ describe("everyday jobs in the workbench", function () {
     await files.write([TOP, "orders.jsonl"], Buffer.from(rows.join("")));
     await workbench.page.getByRole("tab", { name: /^Search:/ }).click();
     const panel = new SearchPanel(workbench);
-    await panel.search("value.total = 2345");
+    await panel.search("total = 2345");
     await panel.button("Run as Condition").click();
     await panel.has("the hit", (found) => found.length === 1 && found.join().includes("O-2345"));
     assert.equal(await panel.button("Live").count(), 0);
@@ -210,10 +213,19 @@ describe("everyday jobs in the workbench", function () {
     await workbench.panelFrame().locator(".details pre, .details .code").getByText('"O-2345"').waitFor();
     await workbench.panelFrame().locator(".data-grid").getByText("O-2345").waitFor();
     await workbench.screenshotInBothThemes("row");
+    const filter = () => workbench.panelFrame().locator(".filter input").first();
+    await filter().fill("total > 2997");
+    await filter().press("Enter");
+    await workbench.panelFrame().locator(".data-grid").getByText("O-2999").waitFor();
+    await workbench.runCommand("View: Keep Editor");
+    await workbench.reload();
+    await workbench.panelFrame().locator(".data-grid").getByText("O-2999").waitFor();
+    assert.equal(await filter().inputValue(), "total > 2997");
   });
 
   it("keeps rows and searches as favorites across a reload", async () => {
     view = await workbench.view("Redis", { alone: true });
+    await view.expand("shop", `db${DB}`);
     for (let time = 0; time < 2; time++) await view.menu(at("counter"), "Add to Favorites");
     await view.menu(["shop", `db${DB}`], "Search…");
     const panel = new SearchPanel(workbench);

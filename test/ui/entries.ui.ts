@@ -125,21 +125,21 @@ describe("the table of a collection, in the single tree", function () {
   it("shows a sorted set highest first, from a score or a rank", async () => {
     await view.expand("shop", "Redis", "db0");
     await click("board");
-    await starts("0", "player4999", "4999");
+    await starts("0", "4999", "player4999");
     await panel.button("Go to Score…").click();
     await workbench.quickInput.answer("1000.5");
-    await starts("3,999", "player1000", "1000");
+    await starts("3,999", "1000", "player1000");
     await workbench.screenshotInBothThemes("sorted-set");
     await panel.button("First Rows").click();
     await panel.frame.getByRole("combobox", { name: "View" }).selectOption("Lowest First");
-    await starts("0", "player0", "0");
+    await starts("0", "0", "player0");
   });
 
   it("opens a small collection from its row, and decodes coordinates", async () => {
     await view.action(at("places"), "Open as Table");
-    await starts("0", "oslo");
+    await starts("0", "3684363709426071", "oslo");
     await panel.frame.getByRole("combobox", { name: "View" }).selectOption("Decode as Coordinates");
-    await panel.has("Oslo", ([row]) => /^10\.7(5000|4999)\d,59\.9(1000|0999)\d$/.test(`${row?.slice(2, 4)}`));
+    await panel.has("Oslo", ([row]) => /^10\.7(5000|4999)\d,59\.9(1000|0999)\d$/.test(`${row?.slice(1, 3)}`));
   });
 
   it("shows a stream with its times", async () => {
@@ -150,6 +150,19 @@ describe("the table of a collection, in the single tree", function () {
     await firstRow().locator("td").first().click();
     await panel.frame.locator(".details .json-name").waitFor();
     await workbench.screenshotInBothThemes("stream");
+  });
+
+  it("opens no second tab for a table that was hidden during a reload", async () => {
+    await workbench.reload();
+    await view.expand("shop", "Redis", "db0");
+    await click("board");
+    await panel.frame.getByText("zset · Entries: 5,000").waitFor();
+    const tabs = workbench.page.getByRole("tab", { name: /^Table: shop › board/ });
+    await eventually(
+      "one tab",
+      () => tabs.count(),
+      (count) => count === 1,
+    );
   });
 
   it("has the system's menus in the single tree, and switches back to a view for each system", async () => {

@@ -13,6 +13,8 @@ const PROFILES = [
     connections: [
       { system: "redis", url: "redis://localhost:1" },
       { system: "kafka", brokers: ["localhost:1"] },
+      { system: "memcached", server: "localhost:1" },
+      { system: "zookeeper", servers: ["localhost:1"] },
     ],
   },
 ];
@@ -40,10 +42,22 @@ describe("the views of the sidebar", function () {
 
   it("are those of the systems that the profiles have connections to", async () => {
     await workbench.showContainer();
-    await shows("Profiles", "Redis", "Kafka");
+    await shows("Profiles", "Redis", "Kafka", "Memcached", "ZooKeeper");
     await (await workbench.view("Kafka")).find(["local"]);
     assert.equal(await workbench.page.locator(".sidebar .welcome-view-content .monaco-button").count(), 0);
-    await workbench.screenshot("two-systems-dark");
+    await workbench.screenshot("four-systems-dark");
+  });
+
+  it("start expanded for the first three systems in use, and only once", async () => {
+    const expanded = () =>
+      workbench.page.locator('.sidebar .pane-header[aria-expanded="true"] h3.title').allInnerTexts();
+    const are = (...titles: string[]) => eventually(`${titles}`, expanded, (now) => `${now}` === `${titles}`);
+    await are("Profiles", "Redis", "Kafka", "Memcached");
+    await workbench.view("Kafka", { alone: true });
+    await workbench.view("Profiles");
+    await workbench.reload();
+    await (await workbench.view("Profiles")).find(["local", "ZooKeeper"]);
+    await are("Profiles", "Kafka");
   });
 
   it("decide what the palette offers, in the words that people type", async () => {
@@ -63,13 +77,19 @@ describe("the views of the sidebar", function () {
         (titles) => titles.includes(title),
       );
     }
-    assert.ok(!(await quickInput.choices()).includes("Memcached: Analyze Memory…"));
+    await quickInput.type(">go to");
+    const offered = await eventually(
+      "the commands",
+      () => quickInput.choices(),
+      (titles) => titles.includes("Redis: Go to Key…"),
+    );
+    assert.ok(!offered.some((title) => /^(MongoDB|Cassandra|HDFS):/.test(title)), `${offered}`);
     await quickInput.cancel();
   });
 
   it("can be shown by hand", async () => {
     await workbench.runCommand("Cluster Observer: Show View…", "HDFS");
-    await shows("Profiles", "HDFS", "Redis", "Kafka");
+    await shows("Profiles", "HDFS", "Redis", "Kafka", "Memcached", "ZooKeeper");
     const add = workbench.page.locator(".sidebar .welcome-view-content .monaco-button");
     await eventually(
       "the button that adds a profile",

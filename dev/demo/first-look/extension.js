@@ -10,5 +10,5 @@ exports.activate = async ({ workspaceState }) => {
   await commands.executeCommand("workbench.view.extension.clusterObserver");
   await commands.executeCommand("clusterObserver.search", Uri.parse("cluster://local/kafka/topics/orders"));
   const { id } = extensions.all.find(({ packageJSON }) => packageJSON.name === "cluster-observer");
-  await commands.executeCommand("workbench.action.openWalkthrough", `${id}#start`, true);
+  await commands.executeCommand("workbench.action.openWalkthrough", { category: `${id}#start`, step: "browse" }, true);
 };

@@ -1,4 +1,14 @@
-import { type Disposable, l10n, Uri, ViewColumn, type WebviewPanel, window, workspace } from "vscode";
+import {
+  type Disposable,
+  l10n,
+  type Tab,
+  TabInputWebview,
+  Uri,
+  ViewColumn,
+  type WebviewPanel,
+  window,
+  workspace,
+} from "vscode";
 import { type Address, formatAddress, parseAddress, shownPath } from "../../core/address";
 import { gapText } from "../../core/coverage";
 import { count, joinSentences, text } from "../../core/text";
@@ -33,8 +43,22 @@ export class Panels<S> implements Disposable {
       return;
     }
     const options = { enableScripts: true, localResourceRoots: resourceRoots(this.context.extension.extensionUri) };
-    const webview = window.createWebviewPanel(this.viewType, this.title(root), ViewColumn.Active, options);
+    const title = this.title(root);
+    const dormant = this.dormantTabs(title);
+    const webview = window.createWebviewPanel(this.viewType, title, ViewColumn.Active, options);
+    if (dormant.length === 1) void window.tabGroups.close(dormant, true);
     this.take(webview, root).show(wanted);
+  }
+
+  /** After a reload, VS Code restores a hidden tab only when it is clicked, and offers no other way to reveal it. */
+  private dormantTabs(title: string): Tab[] {
+    if ([...this.open.values()].some((panel) => panel.title === title)) return [];
+    return window.tabGroups.all
+      .flatMap(({ tabs }) => tabs)
+      .filter(
+        ({ input, label }) =>
+          input instanceof TabInputWebview && input.viewType.endsWith(this.viewType) && label === title,
+      );
   }
 
   /** Shows another address in the tab of `from`. Returns false if `to` has a tab of its own, which is shown instead. */
@@ -141,6 +165,10 @@ class Panel<S> implements Disposable {
       webviewPanel.onDidChangeViewState(() => this.conversation.visible(webviewPanel.visible)),
     ];
     webview.html = webviewHtml(webview, extension, "panel", title);
+  }
+
+  get title(): string {
+    return this.webviewPanel.title;
   }
 
   get active(): boolean {

@@ -79,7 +79,7 @@ interface SearchBoxProps extends Pick<TableProps, "model"> {
 }
 
 function SearchBox({ model, sought, words }: SearchBoxProps) {
-  const [text, setText] = useState("");
+  const [text, setText] = useState(sought ?? "");
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   // The search may have been ended somewhere else.
   useEffect(() => {

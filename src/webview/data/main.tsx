@@ -6,7 +6,7 @@ import { Sash, type SashPositions } from "../shared/sash";
 import { Grid } from "./grid";
 import { Header } from "./header";
 import { DataModel, type TableProps } from "./model";
-import type { FromData, Problem, ToData } from "./protocol";
+import type { DataSort, FromData, Problem, ToData } from "./protocol";
 import { SearchNotes } from "./search-status";
 import { Side } from "./side";
 import "../../../media/panel.css";
@@ -17,6 +17,8 @@ interface Kept extends SashPositions {
   readonly row?: number;
   readonly column?: number;
   readonly chosen?: string;
+  readonly filter?: string;
+  readonly sort?: DataSort;
 }
 
 const vscode = acquireVsCodeApi<FromData, Kept>();
@@ -130,8 +132,15 @@ const Failed = ({ problem: { what, why, fix, retry }, onRetry }: FailedProps) =>
 
 const model = new DataModel((message) => vscode.postMessage(message));
 window.addEventListener("message", ({ data }: MessageEvent<ToData>) => {
+  const isFirstFrame = data.type === "frame" && !model.state.frame;
   if (data.type === "frame") vscode.setState({ ...vscode.getState(), chosen: data.frame.chosen });
   model.receive(data);
+  if (!isFirstFrame) return;
+  const { filter = "", sort } = kept ?? {};
+  if (filter || sort) model.query(filter, sort && sort.column < data.frame.columns.length ? sort : undefined);
+  model.listen(() =>
+    vscode.setState({ ...vscode.getState(), filter: model.state.search?.text, sort: model.state.search?.sort }),
+  );
 });
 const kept = vscode.getState();
 if (kept?.row) model.goTo(kept.row, kept.column);

@@ -174,7 +174,7 @@ export class DataModel {
     }
   }
 
-  private query(typed: string, sort: DataSort | undefined): void {
+  query(typed: string, sort: DataSort | undefined): void {
     const text = typed.trim() === "" ? "" : typed;
     this.send({ type: "search", text, from: 0, ...(sort && { sort }) });
     this.set({ search: text || sort ? { text, sort, rows: [], searched: 0, state: "searching" } : undefined });

@@ -105,14 +105,23 @@ export function Table(props: TableProps) {
     const action = event.target.closest("[data-action]")?.getAttribute("data-action");
     if (action) props.onAction?.(action, line.row.id);
     else if (line.open !== undefined && event.target.closest("[data-twistie]")) onFold?.(line.row.id, !line.open);
-    else press(line);
+    else {
+      press(line);
+      awaitDoubleClick(line);
+    }
   };
 
-  const onDblClick = (event: MouseEvent) => {
-    if (!(event.target instanceof Element) || !event.target.closest("tbody") || event.target.closest("button")) return;
-    const row = lines[lastIndex.current]?.row;
-    const action = row?.actions?.find((id) => actions.get(id)?.isDefault);
-    if (row && action) props.onAction?.(action, row.id);
+  // The first click opens the details and moves everything, so the second may land on a button or outside the table.
+  const awaitDoubleClick = ({ row }: Line) => {
+    const action = row.actions?.find((id) => actions.get(id)?.isDefault);
+    if (!action) return;
+    const onNextClick = (event: MouseEvent) => {
+      if (event.detail !== 2) return;
+      event.preventDefault();
+      event.stopPropagation();
+      props.onAction?.(action, row.id);
+    };
+    window.addEventListener("click", onNextClick, { capture: true, once: true });
   };
 
   const onFocus = () => {
@@ -142,7 +151,6 @@ export function Table(props: TableProps) {
       style={{ "--columns": gridTemplate(columns) }}
       onKeyDown={onKeyDown}
       onClick={onClick}
-      onDblClick={onDblClick}
       onFocus={onFocus}
       onContextMenu={(event) => menu(event, activeIndex)}
     >

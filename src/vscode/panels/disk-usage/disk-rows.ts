@@ -41,7 +41,7 @@ export function diskFrame(reader: LocaleContext, directory: Address): FrameParts
     ],
     sort: { column: "bytes", descending: true },
     actions: [
-      { id: "enter", label: write.say(text("Open Directory")), icon: "chevron-right" },
+      { id: "enter", label: write.say(text("Open Directory")), icon: "chevron-right", isDefault: true },
       { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
       { id: "copyPath", label: write.say(text("Copy Path")), icon: "copy" },
     ],

@@ -14,7 +14,7 @@ import { copy } from "../../notifications";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
-import { copiedValue, entryDetails, exportedEntries } from "./entry-details";
+import { copiedValue, entryDetails, exportedEntries, GONE } from "./entry-details";
 import { entryFrame, queryOf } from "./entry-frame";
 import { entryTable } from "./entry-rows";
 
@@ -56,7 +56,7 @@ function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<Entri
     id: feature.id,
     title: text("Table"),
     perAddress: true,
-    gone: text("This entry is no longer in the list."),
+    gone: GONE,
     frame: (reader, _, snapshot) => entryFrame(reader, snapshot),
     subscribe(address, { listener }) {
       const list = new EntryList((request, signal) => read(address, request, signal), listener);

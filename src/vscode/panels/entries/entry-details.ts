@@ -11,10 +11,18 @@ import { actionsOf, progressText, timeOf } from "./entry-rows";
 
 const MAX_FIELD_SECTIONS = 100;
 
-export function entryDetails(snapshot: EntriesSnapshot, id: string, { reader }: RowView): Details | undefined {
+export const GONE = text("This entry is no longer in the list.");
+
+export function entryDetails(snapshot: EntriesSnapshot, id: string, { reader }: RowView): Details {
   const entry = snapshot.entries.find((one) => one.id === id);
-  if (!entry) return undefined;
   const write = new TableWriter(reader);
+  // The ID of a row is a digest, which is no title.
+  if (!entry)
+    return {
+      title: "",
+      actions: [],
+      sections: [{ kind: "sentences", id: "gone", lines: [{ text: write.say(GONE) }] }],
+    };
   const { name, value, fields = [], score, position } = entry;
   const main = value ?? name;
   const at = timeOf(entry);

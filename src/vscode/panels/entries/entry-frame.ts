@@ -111,10 +111,10 @@ function columnsOf(type: CollectionType, write: TableWriter): readonly Column[] 
     case "zset":
       return [
         { ...narrow("position", text("Rank"), 70), help: write.say(text("Counted from 0, in the order shown.")) },
-        member,
         { ...narrow("score", text("Score"), 110), essential: true, views: ["forward", "reversed"] },
         { ...narrow("longitude", text("Longitude"), 110), essential: true, views: ["coordinates"] },
         { ...narrow("latitude", text("Latitude"), 110), essential: true, views: ["coordinates"] },
+        member,
       ];
     case "stream":
       return [

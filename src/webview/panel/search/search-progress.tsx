@@ -128,7 +128,8 @@ function Histogram({ model, times: { from, step, counts } }: HistogramProps) {
       </svg>
       <figcaption class="muted">
         <span>{moment(from, panel, Date.now())}</span>
-        <span>{moment(timeOf(counts.length), panel, Date.now())}</span>
+        {/* Relative to the beginning, so that it has its date if that is another day. */}
+        <span>{moment(timeOf(counts.length), panel, from)}</span>
       </figcaption>
     </figure>
   );
