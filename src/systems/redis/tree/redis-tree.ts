@@ -25,7 +25,7 @@ import { mayBrowse } from "../client/rights";
 import { type StreamKey, streamKey } from "../lag/names";
 import { groupsFact } from "../lag/tooltip";
 import { countKeys, findDatabase, listDatabases, readDatabases, unlessRefused } from "./databases";
-import { KeySummaries, keyNode, longNamesNode, longNamesText, TYPES, whyUnknown } from "./keys";
+import { isCollection, KeySummaries, keyNode, longNamesNode, longNamesText, TYPES, whyUnknown } from "./keys";
 import { Scan } from "./scanner";
 import { type KeyTarget, parseTarget, requireTarget, splitTyped } from "./target";
 
@@ -214,7 +214,14 @@ async function describeKey(
     fact(text("Type"), type === undefined ? text("unknown") : verbatim(shown(type))),
     ...(length ? [length] : []),
     ...(groups ? [groups] : []),
-    ...(memory === undefined ? [] : [fact(text("Memory"), size(memory))]),
+    ...(memory === undefined
+      ? []
+      : [
+          fact(
+            text("Memory"),
+            isCollection(type) ? text("about {0} (Redis samples 5 entries)", size(memory)) : size(memory),
+          ),
+        ]),
     ...(encoding === undefined ? [] : [fact(text("Encoding"), verbatim(shown(encoding)))]),
     fact(text("Key"), verbatim(key.length === 0 ? '""' : shown(key))),
     ...(javaNameLength(key) === undefined ? [] : [fact(text("Java name"), verbatim(keyValue(key).name))]),

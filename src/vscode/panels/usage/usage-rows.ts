@@ -42,7 +42,7 @@ const VIEWS = {
 
 const [, ...SUMS] = Object.keys(VIEWS);
 const KEYS = ["keys"];
-const SIZE = text("Memory used on the server.");
+const SIZE = text("Memory used on the server. Redis estimates that of a large collection from 5 entries.");
 /** The expiry view has a size column of its own, so that the default order by size leaves its rows in the order of time. */
 const EXPIRY_BYTES = "expiryBytes";
 const LENGTH = text(
