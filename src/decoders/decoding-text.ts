@@ -1,4 +1,4 @@
-import type { Decoding } from "../core/contract/decoding";
+import type { Decoding, SchemaText } from "../core/contract/decoding";
 import { count, type Text, text, verbatim } from "../core/text";
 import { formatTitle } from "./format-names";
 
@@ -31,6 +31,10 @@ function formatText({ format, schema }: Decoding): Text {
 
 const schemaText = (title: Text, { name, version }: NonNullable<Decoding["schema"]>): Text =>
   version === undefined ? text("{0} {1}", title, name) : text("{0} {1}, version {2}", title, name, count(version));
+
+/** `shop.Order v3` */
+export const schemaTitle = ({ name, version }: SchemaText): string =>
+  version === undefined ? name : `${name} v${version}`;
 
 /** Why a format does not fit: one line for each decoder that was tried. */
 export const problemText = ({ format, why, at }: NonNullable<Decoding["problems"]>[number]): Text =>

@@ -75,3 +75,9 @@ export interface EntryContent {
   /** true: `text` is only the beginning, or is empty because the value is too large to be read with others */
   readonly isTruncated?: boolean;
 }
+
+export const contentsOf = ({ name, value, fields = [] }: Entry): readonly (EntryContent | undefined)[] => [
+  name,
+  value,
+  ...fields.flat(),
+];

@@ -1,8 +1,9 @@
 import { decodedJson } from "../../core/decoded-json";
+import { WRAPPERS } from "../schemas/proto-known";
 import { type Field, isMessage, type Message, type ProtoTypes } from "../schemas/proto-types";
 import { BYTES_EXAMPLE, type Example, ExampleLimit } from "./example";
 import { nameList } from "./input-values";
-import { TIMESTAMP, VALUE, WRAPPERS } from "./protobuf-known";
+import { TIMESTAMP, VALUE } from "./protobuf-known";
 import { timeExample } from "./time-input";
 
 /** A message with all of its fields. @param now for timestamps, in milliseconds since 1970 */
@@ -16,7 +17,7 @@ export function protobufExample(types: ProtoTypes, root: Message, now: number): 
     ["google.protobuf.ListValue", "[]"],
     ["google.protobuf.Any", `{ "@type": "", "value": ${BYTES_EXAMPLE} }`],
     ["confluent.type.Decimal", "0"],
-    ...[VALUE, ...WRAPPERS.keys()].map((name) => [name, "null"] as const),
+    ...[VALUE, ...WRAPPERS].map((name) => [name, "null"] as const),
   ]);
 
   function messageExample(message: Message): Example | undefined {

@@ -1,3 +1,4 @@
+import { WRAPPERS } from "../schemas/proto-known";
 import { decimalOf, digitCount, twosComplement } from "./decimal-input";
 import type { Input } from "./json-input";
 import { expected } from "./problems";
@@ -63,14 +64,6 @@ const VALUE_FIELDS: Readonly<Record<Input["type"], string>> = {
 
 export const VALUE = "google.protobuf.Value";
 
-/** The scalar type in each wrapper message. */
-export const WRAPPERS: ReadonlyMap<string, string> = new Map(
-  ["Double", "Float", "Int64", "UInt64", "Int32", "UInt32", "Bool", "String", "Bytes"].map((name) => [
-    `google.protobuf.${name}Value`,
-    name.toLowerCase(),
-  ]),
-);
-
 export const EXPANSIONS: ReadonlyMap<string, Expansion> = new Map<string, Expansion>([
   ["google.protobuf.Timestamp", timestamp],
   ["google.protobuf.Duration", duration],
@@ -78,6 +71,6 @@ export const EXPANSIONS: ReadonlyMap<string, Expansion> = new Map<string, Expans
   ["google.protobuf.Struct", (fields) => ({ fields })],
   ["google.protobuf.ListValue", (values) => ({ values })],
   [VALUE, (input) => ({ [VALUE_FIELDS[input.type]]: input.type === "null" ? number(0, input) : input })],
-  ...[...WRAPPERS.keys()].map((name): [string, Expansion] => [name, (value) => ({ value })]),
+  ...WRAPPERS.map((name): [string, Expansion] => [name, (value) => ({ value })]),
   ["confluent.type.Decimal", decimal],
 ]);

@@ -1,3 +1,4 @@
+import { DAY_MS } from "../../core/input/time";
 import { text } from "../../core/text";
 import { type TimeType, timeText } from "../times";
 import { integerOf } from "./input-values";
@@ -14,8 +15,6 @@ const PATTERNS: Readonly<Record<TimeType["kind"], RegExp>> = {
   timestamp: new RegExp(`^${DATE}T${CLOCK}${ZONE}$`),
   "local-timestamp": new RegExp(`^${DATE}T${CLOCK}$`),
 };
-
-const DAY_MS = 86_400_000;
 
 /** The stored number for a date or time as `timeText` writes it. The number itself is accepted, too. */
 export function timeOf(input: Input, type: TimeType, bits: 32 | 64): bigint {

@@ -71,7 +71,17 @@ const field =
   (fields) =>
     fields.get(name);
 
-const WRAPPERS = ["Double", "Float", "Int64", "UInt64", "Int32", "UInt32", "Bool", "String", "Bytes"];
+export const WRAPPERS: readonly string[] = [
+  "Double",
+  "Float",
+  "Int64",
+  "UInt64",
+  "Int32",
+  "UInt32",
+  "Bool",
+  "String",
+  "Bytes",
+].map((name) => `google.protobuf.${name}Value`);
 
 export const MEANINGS: ReadonlyMap<string, Meaning> = new Map<string, Meaning>([
   ["google.protobuf.Timestamp", (fields) => inNanoseconds(fields, (total) => isoTime(total, 9))],
@@ -83,7 +93,7 @@ export const MEANINGS: ReadonlyMap<string, Meaning> = new Map<string, Meaning>([
     "google.protobuf.Value",
     (fields) => (fields.size === 0 || fields.has("null_value") ? null : [...fields.values()][0]),
   ],
-  ...WRAPPERS.map((name) => [`google.protobuf.${name}Value`, field("value")] as const),
+  ...WRAPPERS.map((name) => [name, field("value")] as const),
   [
     "confluent.type.Decimal",
     (fields) => {

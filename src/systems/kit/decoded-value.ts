@@ -6,7 +6,7 @@ import { type Decoded, Tagged } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 import { getOrCreate } from "../../core/group-by";
 import { english, render, type Text } from "../../core/text";
-import { problemText } from "../../decoders/decoding-text";
+import { problemText, schemaTitle } from "../../decoders/decoding-text";
 import { mayBeKryoNumber } from "../../decoders/frameworks/place";
 import { namedSchema } from "../../decoders/schemas/wire-format";
 import { parseJson } from "../../decoders/values/json";
@@ -65,8 +65,7 @@ export async function searchedValue(
   return { value, ...(problem && { problem }), ...(unanswered && { unanswered }), ...(format && { format }) };
 }
 
-const schemaText = ({ schema }: Decoding): string =>
-  schema ? ` · ${schema.name}${schema.version === undefined ? "" : ` v${schema.version}`}` : "";
+const schemaText = ({ schema }: Decoding): string => (schema ? ` · ${schemaTitle(schema)}` : "");
 
 /** Whether decoding has found nothing but text, JSON or unknown bytes. */
 export const isAsWritten = ({ format, chosen }: Decoding): boolean =>

@@ -70,5 +70,8 @@ async function copyField(editor: TextEditor | undefined): Promise<void> {
   const { document, selection } = editor;
   const value = valueAt(document.getText(), document.offsetAt(selection.active));
   if (value === undefined) await inform(l10n.t("There is no value at the cursor."));
-  else await copy(value, localize(text("Value copied: {0}", size(Buffer.byteLength(value)))));
+  else await copyText(value);
 }
+
+export const copyText = (value: string): Promise<void> =>
+  copy(value, localize(text("Value copied: {0}", size(Buffer.byteLength(value)))));

@@ -1,6 +1,6 @@
 import { commands, l10n, TabInputCustom, TabInputText, Uri, window } from "vscode";
 import type { SchemaText } from "../../core/contract/decoding";
-import { schemaTitle } from "../documents/lenses";
+import { schemaTitle } from "../../decoders/decoding-text";
 import { addressOfUri, hexUri, openDocument, partUri, sourceUri, TABLE_EDITOR, uriOf } from "../documents/uris";
 import type { Reports } from "../edits/reports";
 import { escapeMarkup } from "../escape-markup";

@@ -10,9 +10,8 @@ import {
   type Uri,
 } from "vscode";
 import type { SessionPool } from "../../connections/session-pool";
-import type { SchemaText } from "../../core/contract/decoding";
 import type { Preview } from "../../core/contract/system";
-import { decodingText, problemText } from "../../decoders/decoding-text";
+import { decodingText, problemText, schemaTitle } from "../../decoders/decoding-text";
 import { systemOf } from "../../systems/index";
 import { isAsWritten } from "../../systems/kit/decoded-value";
 import { AS_BYTES } from "../decoding/decode-value";
@@ -28,10 +27,6 @@ const TOP = new Range(0, 0, 0, 0);
 
 /** number of links to schemas, since the newest records of a topic may have many */
 const SCHEMAS_MOST = 3;
-
-/** `shop.Order v3` */
-export const schemaTitle = ({ name, version }: SchemaText): string =>
-  version === undefined ? name : `${name} v${version}`;
 
 /** The line above a document: its part, format and schema, with links. A lens leaves the content itself unchanged. */
 export class DocumentLenses implements CodeLensProvider, Disposable {

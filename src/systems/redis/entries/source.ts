@@ -1,13 +1,13 @@
 import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
-import type {
-  CollectionType,
-  Entry,
-  EntryContent,
-  EntryPage,
-  EntryRequest,
-  EntrySource,
+import {
+  type CollectionType,
+  contentsOf,
+  type Entry,
+  type EntryPage,
+  type EntryRequest,
+  type EntrySource,
 } from "../../../core/contract/entries";
 import type { Access } from "../../../core/contract/system";
 import { TimeSlice } from "../../../core/deadline";
@@ -135,12 +135,6 @@ class Step {
     return new EntryDecoder(this.target, this.type, this.decoder, this.signal);
   }
 }
-
-const contentsOf = ({ name, value, fields = [] }: Entry): readonly (EntryContent | undefined)[] => [
-  name,
-  value,
-  ...fields.flat(),
-];
 
 const noCollection = (name: string): Failure =>
   new Failure({

@@ -3,14 +3,14 @@ import { type Address, addressOf, formatAddress } from "../../../core/address";
 import type { Entry, EntryRequest } from "../../../core/contract/entries";
 import { Failure } from "../../../core/failure";
 import type { TimeZone } from "../../../core/input/time";
-import { size, type Text, text } from "../../../core/text";
+import { type Text, text } from "../../../core/text";
 import { type EntriesSnapshot, EntryList } from "../../../features/entries/entry-list";
 import { type ParsedStart, parsePosition, parseScore, parseStreamStart } from "../../../features/entries/parse-start";
 import { entries as feature } from "../../../features/features";
+import { copyText } from "../../commands/copy-value";
 import { openDocument, uriOf } from "../../documents/uris";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
-import { copy } from "../../notifications";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
@@ -107,7 +107,7 @@ function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<Entri
 async function copyValue(entry: Entry): Promise<void> {
   const value = copiedValue(entry);
   if (value === undefined) throw new Failure({ code: "tooLarge", what: text("The value is too large to copy.") });
-  await copy(value, localize(text("Value copied: {0}", size(Buffer.byteLength(value)))));
+  await copyText(value);
 }
 
 const STARTS: Readonly<Record<string, readonly [prompt: Text, parse: (input: string, zone: TimeZone) => ParsedStart]>> =

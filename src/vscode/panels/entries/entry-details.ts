@@ -1,5 +1,5 @@
 import { clip } from "../../../core/bytes";
-import type { Entry, EntryContent } from "../../../core/contract/entries";
+import { contentsOf, type Entry, type EntryContent } from "../../../core/contract/entries";
 import { coverageOf, gap } from "../../../core/coverage";
 import { count, size, type Text, text, timestamp, verbatim } from "../../../core/text";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
@@ -82,8 +82,7 @@ export function copiedValue(entry: Entry): string | undefined {
   return (entry.value ?? entry.name)?.text ?? `{${members.join(", ")}}`;
 }
 
-const isTruncated = ({ name, value, fields = [] }: Entry): boolean =>
-  [name, value, ...fields.flat()].some((content) => content?.isTruncated);
+const isTruncated = (entry: Entry): boolean => contentsOf(entry).some((content) => content?.isTruncated);
 
 type Exported = Readonly<Record<string, (entry: Entry) => Field>>;
 

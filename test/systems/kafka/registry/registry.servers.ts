@@ -1,15 +1,12 @@
 // @needs kafka python
 
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { LIBS } from "../../../../dev/servers/folders";
 import { freePort } from "../../../../dev/servers/process";
-import { python } from "../../../../dev/servers/python";
 import { type RegistryServer, startRegistry, stopRegistry } from "../../../../dev/servers/registry";
 import { servers } from "../../../../dev/servers/shared";
 import { type Address, child } from "../../../../src/core/address";
@@ -24,21 +21,13 @@ import { canonical } from "../../../decoders/canonical";
 import { pagedLabels } from "../../../support/pages";
 import { NEVER } from "../../../support/session";
 import { eventually } from "../../../workbench/eventually";
-import { CONFLUENT_KAFKA } from "../librdkafka";
 import { allNodes, at, detail, document, withSession } from "../opened";
 import { searchAll } from "../search/search-all";
 import { Tools } from "../tools";
+import { serializeExamples, type Written } from "./confluent";
 import { avroRecord, fixedRegistry } from "./fixed-registry";
 import { withGuids } from "./guids";
 import { openedRegistry } from "./opened";
-
-interface Written {
-  readonly name: string;
-  readonly topic: string;
-  readonly hex: string;
-  readonly headers: readonly (readonly [string, string])[];
-  readonly means: string;
-}
 
 /** Maps whose keys are no texts are written in pairs. */
 const inJson = (means: string) => means.replace(/\{(\d+):([^,}]*)\}/g, '[{"key":$1,"value":$2}]');
@@ -61,10 +50,7 @@ describe("a real schema registry", () => {
     guids = withGuids(server.url);
     await new Promise<void>((resolve) => guids.listen(0, "127.0.0.1", resolve));
     guidsUrl = `http://127.0.0.1:${(guids.address() as AddressInfo).port}`;
-    const { command, env } = await python(CONFLUENT_KAFKA);
-    const script = [join(__dirname, "serialize.py"), server.url, guidsUrl];
-    const { stdout } = await promisify(execFile)(command, script, { env });
-    written = JSON.parse(stdout);
+    written = await serializeExamples(server.url, guidsUrl);
   });
 
   after(async () => {

@@ -1,35 +1,25 @@
 // @needs kafka python
 
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { LIBS } from "../../../../../dev/servers/folders";
 import { freePort } from "../../../../../dev/servers/process";
-import { python } from "../../../../../dev/servers/python";
 import { startRegistry, stopRegistry } from "../../../../../dev/servers/registry";
 import { servers } from "../../../../../dev/servers/shared";
 import type { Address } from "../../../../../src/core/address";
 import type { SentRecord } from "../../../../../src/core/contract/edit";
 import { planned } from "../../../../support/editor";
 import { NEVER, say } from "../../../../support/session";
-import { CONFLUENT_KAFKA, Librdkafka } from "../../librdkafka";
+import { Librdkafka } from "../../librdkafka";
 import { at } from "../../opened";
+import { runScript, serializeExamples, type Written } from "../../registry/confluent";
 import { withGuids } from "../../registry/guids";
 import { Tools } from "../../tools";
 import { apply, Editor } from "../editor";
-
-interface Written {
-  readonly name: string;
-  readonly topic: string;
-  readonly hex: string;
-  readonly headers: readonly (readonly [string, string])[];
-  readonly means: string;
-}
 
 /** How Confluent's client reads each topic of serialize.py. */
 const KINDS: Readonly<Record<string, string>> = {
@@ -72,18 +62,13 @@ describe("producing from a document", function () {
   let written: readonly Written[] = [];
   let editor: Editor;
 
-  async function script<T>(file: string, ...args: string[]): Promise<T> {
-    const { command, env } = await python(CONFLUENT_KAFKA);
-    return JSON.parse((await promisify(execFile)(command, [join(__dirname, file), ...args], { env })).stdout);
-  }
-
   before(async () => {
     const server = await startRegistry({ libs: LIBS, dir, port: await freePort() });
     direct = server.url;
     guids = withGuids(direct);
     await new Promise<void>((resolve) => guids.listen(0, "127.0.0.1", resolve));
     url = `http://127.0.0.1:${(guids.address() as AddressInfo).port}`;
-    written = await script("../../registry/serialize.py", server.url, url, PREFIX);
+    written = await serializeExamples(server.url, url, PREFIX);
     const others = ["plain", "numbers", "file", "msgpack", "empty"].map((name) => PREFIX + name);
     await tools.createTopics(
       ...[...written.map(({ topic }) => topic), ...others].map((topic) => ({ topic, numPartitions: 2 })),
@@ -127,7 +112,7 @@ describe("producing from a document", function () {
       const { value: hex, headers } = contentOf(record);
       return { kind: KINDS[record.topic.slice(PREFIX.length)], topic: record.topic, hex, headers };
     });
-    return script<string[]>("deserialize.py", url, JSON.stringify(list));
+    return runScript<string[]>(join(__dirname, "deserialize.py"), url, JSON.stringify(list));
   };
 
   it("resends what Confluent's serializers wrote as the same bytes, from its decoded form", async () => {
