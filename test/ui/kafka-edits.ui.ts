@@ -222,11 +222,16 @@ describe("edits of Kafka in the workbench", function () {
     const errors = () => workbench.page.locator(".editor-group-container.active .squiggly-error");
     const values = async () => (await new Librdkafka(tools.bootstrap).values(AVRO)).map((value) => value?.slice(5));
 
+    const produceLens = () => workbench.page.locator(".codelens-decoration:visible a", { hasText: "Produce to shop" });
+
     /** Types over the first occurrence of a text. */
     async function replace(old: string, typed: string): Promise<void> {
       const { keyboard } = workbench.page;
+      // The lens moves the lines, and ends up out of view if it appears during a search.
+      await produceLens().waitFor();
+      // Not the lines: a retried click scrolls its target, which moves them out of the editor.
       await workbench.page
-        .locator(".editor-group-container.active .view-lines")
+        .locator(".editor-group-container.active .monaco-editor[data-uri^='cluster-draft:']")
         .click({ position: { x: 400, y: 100 } });
       await keyboard.press("ControlOrMeta+f");
       await workbench.page.locator(".editor-group-container.active .find-widget.visible textarea").first().fill(old);
@@ -237,7 +242,7 @@ describe("edits of Kafka in the workbench", function () {
     }
 
     async function produce(): Promise<string> {
-      await workbench.page.locator(".codelens-decoration:visible a", { hasText: "Produce to shop" }).click();
+      await produceLens().click();
       const said = await workbench.dialog("Produce");
       await workbench.quickInput.answer("shop");
       await workbench.dismiss("The record was written");
