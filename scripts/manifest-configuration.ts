@@ -45,9 +45,10 @@ export function fieldWords(reader: LocaleContext): Record<string, string> {
 function fieldSchemas(fields: readonly Field[]): Record<string, Entry> {
   return Object.fromEntries(
     fields.flatMap((field) => {
-      const { name, alias, type, options, fallback } = field;
+      const { name, alias, type, options, fallback, hasNumbers } = field;
       const schema: Entry = {
         ...VALUE_SCHEMAS[type],
+        ...(hasNumbers ? { additionalProperties: { type: ["number", "string"] } } : {}),
         ...(options ? { enum: [...new Set([...options, ...options.map((option) => option.toUpperCase())])] } : {}),
         ...(fallback === undefined ? {} : { default: fallback as Json }),
         markdownDescription: `%${fieldKey(field)}%`,

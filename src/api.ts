@@ -182,6 +182,58 @@ export interface ApiFact {
   readonly value: string;
 }
 
+/** Nodes are named by their id in Kafka and ZooKeeper, and elsewhere by `host:port`. */
+export interface ApiHealth<Link = Uri> {
+  /** milliseconds since 1970 */
+  readonly takenAt: number;
+  /** "degraded": all data can be read and written, but a member is down or behind · "unavailable": some reads or writes fail */
+  readonly state: "available" | "degraded" | "unavailable" | "unknown";
+  /** further node failures, in the worst case, after which all data can still be read and written; null: unknown */
+  readonly tolerates: number | null;
+  /** the nodes whose failure alone stops some reads or writes */
+  readonly critical: readonly string[];
+  readonly summary: string;
+  readonly quorums: readonly ApiQuorum[];
+  /** the most severe first */
+  readonly findings: readonly ApiFinding<Link>[];
+  /** `what` is `leaders`, `bytes`, `slots`, `keys`, `space`, `queues`, `ownership` or `connections` */
+  readonly balance: readonly {
+    readonly what: string;
+    readonly shares: readonly { readonly node: string; readonly value: number }[];
+  }[];
+  /** what could not be read, with the missing permission if that is the cause */
+  readonly missing: readonly { readonly what: string; readonly why: string }[];
+}
+
+export interface ApiQuorum {
+  readonly name: string;
+  readonly protocol: string;
+  /** null: there is none, or it is unknown */
+  readonly leader: string | null;
+  /** term or epoch */
+  readonly term?: number;
+  readonly members: readonly ApiQuorumMember[];
+}
+
+export interface ApiQuorumMember {
+  readonly id: string;
+  readonly role: string;
+  /** null: unknown, for example because it is unreachable from here */
+  readonly up: boolean | null;
+  /** how far it is behind the leader, in `lagUnit` */
+  readonly lag?: number;
+  readonly lagUnit?: "entries" | "bytes" | "ms";
+}
+
+export interface ApiFinding<Link = Uri> {
+  readonly rule: string;
+  readonly severity: "error" | "warning" | "info";
+  readonly text: string;
+  /** what to do */
+  readonly fix: string;
+  readonly uri?: Link;
+}
+
 export interface LagOptions {
   readonly groups?: readonly string[];
   readonly signal?: AbortSignal;

@@ -144,6 +144,11 @@ export function typeProblem(field: Field, raw: unknown): Text | undefined {
         ? undefined
         : text("must be a list of strings like {0}", JSON.stringify([field.placeholder ?? "…"]));
     case "map":
+      if (field.hasNumbers) {
+        return isRecord(raw) && Object.values(raw).every((value) => isText(value) || typeof value === "number")
+          ? undefined
+          : text("must be an object whose values are numbers");
+      }
       return isRecord(raw) && Object.values(raw).every(isText)
         ? undefined
         : text("must be an object whose values are strings");

@@ -139,7 +139,7 @@ function mapStrings(value: Value, change: (part: string) => string): Value {
   if (typeof value === "string") return change(value);
   if (Array.isArray(value)) return value.map(change);
   if (typeof value !== "object") return value;
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, change(part)]));
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, change(String(part))]));
 }
 
 const exposedSecret = (): Text =>

@@ -6,6 +6,7 @@ import type { DecodedThing, SchemaRegistry, SchemaText, ValueDecoder } from "./d
 import type { DiskUsageSource } from "./disk-usage";
 import type { Edit, EditSource } from "./edit";
 import type { EntrySource } from "./entries";
+import type { HealthSource } from "./health";
 import type { LagSource, LagTarget } from "./lag";
 import type { LockSource, LockTarget } from "./locks";
 import type { SearchSource } from "./search";
@@ -88,6 +89,8 @@ export interface Field {
    */
   complete?(typed: string): string;
   readonly fallback?: Value;
+  /** true: the values of a map may be written as numbers; `values` has them as strings */
+  readonly hasNumbers?: boolean;
   /** the only values allowed, where there is such a list */
   readonly options?: readonly string[];
   /** asked by the wizard only when the user wants to see all fields */
@@ -188,6 +191,8 @@ export interface Session {
   servers?(signal: AbortSignal): Promise<readonly Server[]>;
   /** What the user may do, as far as the system tells. */
   rights?(signal: AbortSignal): Promise<readonly Fact[]>;
+  /** whether the cluster works, and how many more of its nodes may fail */
+  readonly health?: HealthSource;
   /** how far readers are behind, where the system has such a thing */
   readonly lag?: LagSource;
   /** who holds what, where the system has locks */

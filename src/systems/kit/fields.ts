@@ -61,7 +61,7 @@ export function checkHostMap(values: Values, field: string, port?: number): Fiel
   return undefined;
 }
 
-const entriesOf = (value: Value | undefined): readonly (readonly [string, string])[] =>
+export const entriesOf = (value: Value | undefined): readonly (readonly [string, string])[] =>
   typeof value === "object" && !Array.isArray(value)
     ? Object.entries(value).map(([announced, reached]) => [announced, String(reached)])
     : [];

@@ -1,0 +1,50 @@
+import type { Finding, HealthSample } from "../../core/contract/health";
+import { inSlices } from "../../core/deadline";
+import { judgeBalance } from "./balance";
+import { commonFindings } from "./findings";
+import type { Health, HealthState } from "./snapshot";
+import { subjectsOf, summarize } from "./summary";
+import { type Tolerance, toleranceOf } from "./tolerance";
+
+const SEVERITIES: readonly Finding["severity"][] = ["error", "warning", "info"];
+
+/** Turns a sample into a verdict, in time linear to its size and in slices. */
+export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Promise<Health> {
+  const tolerance = await inSlices(toleranceOf(sample.requirements), signal);
+  const balance = sample.balance.map(judgeBalance);
+  const findings = [...commonFindings(sample, balance), ...sample.findings].sort(
+    (one, other) => SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity),
+  );
+  const state = stateOf(sample, findings, tolerance);
+  const tolerates = toleratedFailures(sample, state, tolerance);
+  const nodes = sample.nodes.map((node) => ({ ...node, stops: subjectsOf(tolerance.stops.get(node.id)) }));
+  return {
+    takenAt: sample.takenAt,
+    state,
+    tolerates,
+    critical: nodes.filter(({ stops }) => stops.total > 0).map(({ id }) => id),
+    summary: summarize({ state, tolerates, findings }, tolerance, sample),
+    nodes,
+    quorums: sample.quorums,
+    findings,
+    balance,
+    missing: sample.missing,
+  };
+}
+
+/** "Degraded" claims that everything works, so it needs as much evidence as "available". */
+function stateOf({ missing }: HealthSample, findings: readonly Finding[], { min, max }: Tolerance): HealthState {
+  const has = (state: HealthState): boolean => findings.some(({ impact }) => impact?.state === state);
+  if (max < 0 || has("unavailable")) return "unavailable";
+  if (min < 0 || missing.some(({ hides }) => hides === "state")) return "unknown";
+  return has("degraded") ? "degraded" : "available";
+}
+
+function toleratedFailures({ missing }: HealthSample, state: HealthState, { min, max }: Tolerance): number | undefined {
+  if (state === "unavailable") return 0;
+  if (state === "unknown") return undefined;
+  // What could not be read can only lower the number, and nothing is lower than 0.
+  if (max === 0) return 0;
+  const isKnown = min === max && Number.isFinite(max) && !missing.some(({ hides }) => hides);
+  return isKnown ? max : undefined;
+}

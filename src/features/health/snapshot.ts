@@ -1,0 +1,37 @@
+import type { Balance, Finding, HealthSample, NodeSample } from "../../core/contract/health";
+import type { Text } from "../../core/text";
+
+/** The worst comes first. */
+export const HEALTH_STATES = ["unavailable", "degraded", "unknown", "available"] as const;
+export type HealthState = (typeof HEALTH_STATES)[number];
+
+/** The verdict on one sample. */
+export interface Health extends Pick<HealthSample, "takenAt" | "quorums" | "missing"> {
+  readonly state: HealthState;
+  /** further node failures, in the worst case, after which all data can still be read and written; absent: unknown */
+  readonly tolerates?: number;
+  /** ids of the nodes whose failure alone stops some reads or writes */
+  readonly critical: readonly string[];
+  /** "Degraded: broker 3 is down; the next failure stops writes to orders" */
+  readonly summary: Text;
+  readonly nodes: readonly NodeHealth[];
+  /** the most severe first */
+  readonly findings: readonly Finding[];
+  readonly balance: readonly JudgedBalance[];
+}
+
+export interface NodeHealth extends NodeSample {
+  /** what stops if this node fails */
+  readonly stops: Subjects;
+}
+
+/** The first few of possibly thousands. */
+export interface Subjects {
+  readonly first: readonly Text[];
+  readonly total: number;
+}
+
+export interface JudgedBalance extends Balance {
+  /** the node that is furthest from the mean, if that is far enough to matter; `factor` is its value over the mean */
+  readonly outlier?: { readonly node: string; readonly factor: number };
+}

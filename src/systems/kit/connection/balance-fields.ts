@@ -1,0 +1,53 @@
+import type { Field, Values } from "../../../core/contract/system";
+import { withoutLogin } from "../../../core/known-secrets";
+import { text } from "../../../core/text";
+import { entriesOf, type FieldProblem, formatHostPort, parseHostPort } from "../fields";
+
+const STRATEGIES = ["round-robin", "random", "weighted"] as const;
+export type Strategy = (typeof STRATEGIES)[number];
+
+export const BALANCE_FIELDS: readonly Field[] = [
+  {
+    name: "balance",
+    type: "text",
+    label: text("Load balancing"),
+    help: text("How reads are spread over the nodes that can serve them: in turn, at random, or by “weights”."),
+    options: STRATEGIES,
+    advanced: true,
+  },
+  {
+    name: "weights",
+    type: "map",
+    hasNumbers: true,
+    label: text("Node weights"),
+    help: text(
+      "The share of reads for each host:port if “balance” is “weighted”. The default is 1; 0 excludes a node.",
+    ),
+    placeholder: "10.0.0.2:6379",
+    advanced: true,
+  },
+];
+
+export const strategyOf = (values: Values): Strategy | undefined => STRATEGIES.find((one) => one === values.balance);
+
+/** By `host:port`. */
+export const weightsOf = (values: Values): ReadonlyMap<string, number> =>
+  new Map(
+    entriesOf(values.weights).flatMap(([node, weight]) => {
+      const server = parseHostPort(node);
+      return server ? [[formatHostPort(server), Number(weight)] as const] : [];
+    }),
+  );
+
+export function checkBalance(values: Values): FieldProblem {
+  const entries = entriesOf(values.weights);
+  const wrong = entries.find(([node, weight]) => !parseHostPort(node) || !/^\d{1,6}(\.\d+)?$/.test(weight.trim()));
+  if (wrong) {
+    const entry = wrong.map(withoutLogin).join(" → ");
+    return { field: "weights", why: text("must map host:port to a number from 0 to 999999, not {0}", entry) };
+  }
+  if (entries.length && strategyOf(values) !== "weighted") {
+    return { field: "weights", why: text("requires “balance” to be “weighted”") };
+  }
+  return undefined;
+}
