@@ -4,17 +4,28 @@ import { notAllowed } from "../kit/allowed";
 /** A command: its name and its arguments. Names of keys are bytes. */
 export type Command = readonly [name: string, ...args: (string | Buffer)[]];
 
+/** The only setting that may be read, since others hold passwords. INFO does not report it. */
+export const GET_MIN_REPLICAS: Command = ["CONFIG", "GET", "min-replicas-to-write"];
+
 /**
  * Everything that is sent for browsing, grouped by subject. All of these commands only read, and none of them blocks
- * the server: KEYS, SMEMBERS, HGETALL, MONITOR, CONFIG, SUBSCRIBE and the B… commands are missing on purpose. Commands
- * that change something are in `edits/permit.ts`.
+ * the server: KEYS, SMEMBERS, HGETALL, MONITOR, the rest of CONFIG, SUBSCRIBE and the B… commands are missing on
+ * purpose. Commands that change something are in `edits/permit.ts`.
  */
 const LOOKS = {
-  ourConnection: ["ASKING", "CLIENT NO-TOUCH", "CLIENT SETNAME", "HELLO", "PING", "SELECT"],
+  ourConnection: ["ASKING", "CLIENT NO-TOUCH", "CLIENT SETNAME", "HELLO", "PING", "READONLY", "SELECT"],
   server: ["CLIENT LIST", "DBSIZE", "INFO", "ROLE", "TIME"],
   channels: ["PUBSUB CHANNELS", "PUBSUB NUMSUB", "PUBSUB SHARDCHANNELS", "PUBSUB SHARDNUMSUB"],
   slowLog: ["SLOWLOG GET", "SLOWLOG LEN"],
-  cluster: ["CLUSTER NODES", "CLUSTER SLOTS", "SENTINEL GET-MASTER-ADDR-BY-NAME"],
+  settings: [GET_MIN_REPLICAS.join(" ")],
+  cluster: ["CLUSTER INFO", "CLUSTER NODES", "CLUSTER SLOTS"],
+  sentinel: [
+    "SENTINEL GET-MASTER-ADDR-BY-NAME",
+    "SENTINEL MASTER",
+    "SENTINEL REPLICAS",
+    "SENTINEL SENTINELS",
+    "SENTINEL SLAVES",
+  ],
   keys: ["MEMORY USAGE", "OBJECT ENCODING", "OBJECT FREQ", "OBJECT IDLETIME", "PTTL", "SCAN", "TYPE"],
   strings: ["GETRANGE", "MGET", "STRLEN"],
   hashes: ["HEXISTS", "HKEYS", "HLEN", "HMGET", "HPTTL", "HSCAN", "HSTRLEN"],
@@ -47,7 +58,7 @@ export type Permit = (commands: readonly Command[]) => void;
 
 export function assertAllowed(command: Command): void {
   const name = fullName(command);
-  if (!ALLOWED.has(name)) throw refusal(name);
+  if (!ALLOWED.has(name === "CONFIG" ? command.join(" ") : name)) throw refusal(name);
 }
 
 export const refusal = (name: string): Failure => notAllowed("Redis", name);

@@ -9,6 +9,9 @@ describe("assertAllowed", () => {
     ["FLUSHALL"],
     ["CONFIG", "SET", "a", "b"],
     ["CONFIG", "GET", "a"],
+    ["CONFIG", "GET", "*"],
+    ["CONFIG", "GET", "min-replicas-to-write", "requirepass"],
+    ["CONFIG", "SET", "min-replicas-to-write", "0"],
     ["MONITOR"],
     ["SUBSCRIBE", "a"],
     ["EVAL", "return 1", "0"],
@@ -21,6 +24,7 @@ describe("assertAllowed", () => {
     ["MEMORY", "PURGE"],
     ["CLUSTER", "RESET"],
     ["SENTINEL", "FAILOVER", "m"],
+    ["SENTINEL", "RESET", "m"],
     ["SCRIPT", "FLUSH"],
     ["XREADGROUP", "GROUP", "g", "c"],
     ["BLPOP", "a", "0"],
@@ -39,6 +43,7 @@ describe("assertAllowed", () => {
       ["scan", "0"],
       ["Object", "encoding", "k"],
       ["MEMORY", "USAGE", "k"],
+      ["CONFIG", "GET", "min-replicas-to-write"],
     ] as const) {
       assert.doesNotThrow(() => assertAllowed(command));
     }
