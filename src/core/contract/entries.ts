@@ -1,6 +1,7 @@
 import type { Address } from "../address";
 import type { Text } from "../text";
 import type { Edit } from "./edit";
+import type { Origin } from "./origin";
 
 /** Reads the entries of a collection of any size, one bounded step at a time. */
 export interface EntrySource {
@@ -40,6 +41,7 @@ export interface EntryPage {
   readonly progress?: number;
   /** why entries that match may be missing */
   readonly warning?: Text;
+  readonly origin?: Origin;
   /** absent on the last page */
   readonly cursor?: string;
   /** what the profile allows. `add` takes the collection as its target, the others `Entry.target`. */

@@ -2,6 +2,7 @@ import type { Address } from "../address";
 import type { Decoded } from "../decoded";
 import type { Text } from "../text";
 import type { Coverage } from "./coverage";
+import type { Origin } from "./origin";
 
 /**
  * Searches what a session holds: the records of a topic, keys, files. Who does what:
@@ -96,6 +97,8 @@ export interface SearchStep {
   readonly cursor?: string;
   /** what this step has read, for the speed */
   readonly read: { readonly records: number; readonly bytes: number };
+  /** since the search began */
+  readonly origin?: Origin;
 }
 
 /**

@@ -9,6 +9,7 @@ import type { EntrySource } from "./entries";
 import type { HealthSource } from "./health";
 import type { LagSource, LagTarget } from "./lag";
 import type { LockSource, LockTarget } from "./locks";
+import type { Origin } from "./origin";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
 import type { Dial, Server } from "./server";
@@ -341,6 +342,7 @@ export interface Preview {
   readonly schemas?: readonly SchemaText[];
   /** the field that the connection lacks to decode some of the values */
   readonly lacks?: string;
+  readonly origin?: Origin;
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Address } from "../address";
 import type { Coverage } from "./coverage";
+import type { Origin } from "./origin";
 
 /** Measures what is below an address: how much memory each thing takes, when it expires, and how long it was idle. */
 export interface UsageSource {
@@ -17,6 +18,7 @@ export interface UsageStep {
   readonly cursor?: string;
   /** what this step measured and skipped; `of` is the estimate for all steps */
   readonly coverage: Coverage;
+  readonly origin?: Origin;
 }
 
 /** Fields are absent where the server does not tell. */

@@ -44,6 +44,8 @@ export class AgeStatus implements Disposable {
     const read = ageOf(readAt);
     if (followed?.error) status.text = `$(warning) ${l10n.t("Following failed")} · ${read}`;
     else status.text = followed ? `$(pulse) ${l10n.t("Following")}` : `$(history) ${read}`;
+    // The lens that names the replica scrolls out of view, and can be switched off.
+    if (source && this.documents.preview(source)?.origin?.isReplica) status.text += ` · ${l10n.t("replica")}`;
     status.backgroundColor = followed?.error ? new ThemeColor("statusBarItem.warningBackground") : undefined;
     const action = followed ? l10n.t("Click to stop following.") : l10n.t("Click to read it again.");
     status.tooltip = followed?.error ? `${escapeMarkup(explain(followed.error))}\n${action}` : action;

@@ -109,7 +109,7 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
     const address = { ...addressOfUri(source), part };
     const range = { offset: 0, length: settings.previewSize(), lines: true };
     const read = await this.readValue(source, signal);
-    const { bytes, language, total = bytes.length } = read.value;
+    const { bytes, language, origin, total = bytes.length } = read.value;
     // A session decodes the members of its own collections.
     if (language !== undefined) {
       const decoded = { ...range, decoded: true };
@@ -117,7 +117,8 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
     }
     if (total > bytes.length && !as && !looksBinary(bytes))
       return (await this.documents.read(source.with({ query: part ?? "" }), signal)).preview;
-    return decodeValue(read, { address, range, as }, this.pool, signal);
+    const document = await decodeValue(read, { address, range, as }, this.pool, signal);
+    return origin ? { ...document, origin } : document;
   }
 
   /** Reads a whole value, or the beginning of one that is too large; for a collection, its document. */

@@ -22,7 +22,7 @@ interface CachedPreview {
 export class DocumentCache {
   private readonly changed = new EventEmitter<FileChangeEvent[]>();
   readonly onDidChangeFile = this.changed.event;
-  private readonly wasRead = new EventEmitter<void>();
+  private readonly wasRead = new EventEmitter<Preview>();
   readonly onDidRead = this.wasRead.event;
   private readonly refreshed = new EventEmitter<(address: Address) => boolean>();
   /** Fires with each `refreshOpen`, for panels that show an address. */
@@ -125,7 +125,7 @@ export class DocumentCache {
     const reading = { preview, takenAt: now, since: same ? before.since : Math.max(now, (before?.since ?? 0) + 1) };
     this.known.set(key, reading);
     this.forgetOthers(now);
-    this.wasRead.fire();
+    this.wasRead.fire(preview);
     return reading;
   }
 

@@ -10,6 +10,7 @@ import {
   type Uri,
 } from "vscode";
 import type { SessionPool } from "../../connections/session-pool";
+import { SCHEME } from "../../core/address";
 import type { Preview } from "../../core/contract/system";
 import { decodingText, problemText, schemaTitle } from "../../decoders/decoding-text";
 import { systemOf } from "../../systems/index";
@@ -44,7 +45,10 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
   }
 
   provideCodeLenses({ uri }: TextDocument): CodeLens[] {
-    if (uri.scheme === HEX_SCHEME) return [new CodeLens(TOP, decodeAs(uri))];
+    if (uri.scheme === HEX_SCHEME) {
+      const preview = this.documents.preview(uri.with({ scheme: SCHEME, fragment: "" }));
+      return [...originOf(preview), decodeAs(uri)].map((command) => new CodeLens(TOP, command));
+    }
     const commands = uri.scheme === DECODED_SCHEME ? this.aboveDecoded(uri) : this.aboveExact(uri);
     return commands.map((command) => new CodeLens(TOP, command));
   }
@@ -57,6 +61,7 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
     const title = notice && parts.length ? l10n.t("{0} (Find searches only this part)", notice) : notice;
     const schemas = (preview.schemas ?? []).slice(0, SCHEMAS_MOST).map(schemaTitle);
     return [
+      ...originOf(preview),
       ...(title ? [{ title, command: "" }] : []),
       ...parts,
       ...(preview.hasEntries ? [command(l10n.t("Open as Table"), "showEntries", uri)] : []),
@@ -83,6 +88,7 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
     const schema = decoding?.schema;
     const isRead = decoding?.format.at(-1) !== "bytes";
     return [
+      ...originOf(document),
       said(decoding ? localize(decodingText(decoding)) : l10n.t("Decoded")),
       // If no format fits, the document itself has these lines.
       ...(isRead ? (decoding?.problems ?? []) : []).map((problem) =>
@@ -115,6 +121,9 @@ function otherFormats(uri: Uri, preview: Preview): readonly Command[] {
   if (hasBinaryValue) return [open(l10n.t("Show Bytes"), { source: uri, as: AS_BYTES }), decodeAs(uri)];
   return decodable ? [open(l10n.t("Show Decoded"), { source: uri, part: uri.query })] : [];
 }
+
+const originOf = (preview: Preview | undefined): readonly Command[] =>
+  preview?.origin ? [said(localize(preview.origin.label), "$(server) ")] : [];
 
 const command = (title: string, id: string, ...args: readonly unknown[]): Command => ({
   title,

@@ -38,6 +38,8 @@ export function registerDocuments(services: Services, editor: EditRunner, report
     profiles.onDidChangeRules(() => decoded.refresh()),
     schemas.onDidChange(() => decoded.refresh()),
     decoded.onDidRead(() => lenses.refresh()),
+    // The same bytes may now be from another node.
+    documents.onDidRead(({ origin }) => origin && lenses.refresh()),
     workspace.onWillSaveTextDocument((event) => saving.willSave(event)),
     workspace.onDidSaveTextDocument((document) => saving.didSave(document)),
     workspace.onDidChangeTextDocument(({ document }) => {

@@ -1,12 +1,14 @@
 import { window } from "vscode";
 import { type Address, addressOf, formatAddress } from "../../../core/address";
 import type { Entry, EntryRequest } from "../../../core/contract/entries";
+import type { Origin } from "../../../core/contract/origin";
 import { Failure } from "../../../core/failure";
 import type { TimeZone } from "../../../core/input/time";
 import { type Text, text } from "../../../core/text";
-import { type EntriesSnapshot, EntryList } from "../../../features/entries/entry-list";
+import { EntryList } from "../../../features/entries/entry-list";
 import { type ParsedStart, parsePosition, parseScore, parseStreamStart } from "../../../features/entries/parse-start";
 import { entries as feature } from "../../../features/features";
+import type { MonitorState } from "../../../features/subscription";
 import { copyText } from "../../commands/copy-value";
 import { openDocument, uriOf } from "../../documents/uris";
 import { escapeMarkup } from "../../escape-markup";
@@ -16,7 +18,7 @@ import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
 import { copiedValue, entryDetails, exportedEntries, GONE } from "./entry-details";
 import { entryFrame, queryOf } from "./entry-frame";
-import { entryTable } from "./entry-rows";
+import { entryTable, type LabeledEntries } from "./entry-rows";
 
 /** The lists of the open panels, by the addresses of their collections. */
 type OpenLists = Map<string, { readonly address: Address; readonly list: EntryList }>;
@@ -45,7 +47,7 @@ export function activateEntries(context: FeatureContext): void {
   );
 }
 
-function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<EntriesSnapshot> {
+function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<LabeledEntries> {
   const { services, editor } = context;
   const read = (address: Address, request: EntryRequest, signal: AbortSignal) =>
     services.pool.run(address, signal, ({ entries }, inner) => {
@@ -59,11 +61,22 @@ function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<Entri
     gone: GONE,
     frame: (reader, _, snapshot) => entryFrame(reader, snapshot),
     subscribe(address, { listener }) {
-      const list = new EntryList((request, signal) => read(address, request, signal), listener);
+      let origin: Origin | undefined;
+      let state: MonitorState<LabeledEntries> = { status: "waiting" };
+      const readPage = async (request: EntryRequest, signal: AbortSignal) => {
+        const page = await read(address, request, signal);
+        // The rows of earlier pages stay in the table, so the label of a replica does, too.
+        if (request.cursor === undefined || page.origin?.isReplica) origin = page.origin;
+        return page;
+      };
+      const list = new EntryList(readPage, (next) => {
+        state = origin && next.snapshot ? { ...next, snapshot: { ...next.snapshot, origin } } : next;
+        listener(state);
+      });
       open.set(formatAddress(address), { address, list });
       return {
         get state() {
-          return list.state;
+          return state;
         },
         choose: (choices) => list.select(queryOf(choices)),
         set: (options) => list.set(options),

@@ -1,5 +1,6 @@
 import { clip } from "../../../core/bytes";
 import type { Entry, EntryContent } from "../../../core/contract/entries";
+import type { Origin } from "../../../core/contract/origin";
 import { count, size, type Text, text, timestamp, verbatim } from "../../../core/text";
 import { coordinatesOf } from "../../../decoders/values/geohash";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
@@ -11,15 +12,20 @@ const MAX_CELL_LENGTH = 400;
 /** IDs outside the years 2001 to 2286 are taken for counters. */
 const TIME_ID = /^([1-9]\d{12})-/;
 
-export async function entryTable(snapshot: EntriesSnapshot, { reader }: RowView): Promise<Table> {
+export interface LabeledEntries extends EntriesSnapshot {
+  readonly origin?: Origin;
+}
+
+export async function entryTable(snapshot: LabeledEntries, { reader }: RowView): Promise<Table> {
   const write = new TableWriter(reader);
-  const { takenAt, warning, type, total } = snapshot;
+  const { takenAt, warning, type, total, origin } = snapshot;
+  const summary = text("{0} · Entries: {1}", type, total === undefined ? text("unknown") : count(total));
   const note = progressText(snapshot);
   return {
     rows: await writeRows(snapshot.entries, (entry) => rowOf(entry, snapshot, write)),
     facets: [],
     takenAt,
-    summary: write.say(text("{0} · Entries: {1}", type, total === undefined ? text("unknown") : count(total))),
+    summary: write.say(origin ? text("{0} · {1}", summary, origin.label) : summary),
     missing: warning ? [{ text: write.say(warning), tone: "warning" }] : [],
     ...(note && { scan: { text: write.say(note) } }),
   };

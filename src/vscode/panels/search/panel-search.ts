@@ -1,5 +1,6 @@
 import { connectionKey, type SessionPool } from "../../../connections/session-pool";
 import { type Address, formatAddress, parseAddress } from "../../../core/address";
+import type { Origin } from "../../../core/contract/origin";
 import type { SearchHit, SearchPosition, Subscriber } from "../../../core/contract/search";
 import { Failure, isFailure, unexpected } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
@@ -21,7 +22,7 @@ export interface PlacesSnapshot {
   readonly hits: readonly SearchHit[];
   readonly order?: Query["order"];
   readonly wanted?: Pick<Query, "text" | "matchCase">;
-  readonly places: readonly (SearchSnapshot & { readonly address: Address })[];
+  readonly places: readonly (SearchSnapshot & { readonly address: Address; readonly origin?: Origin })[];
   /** records that match, but that the rules in the settings hide */
   readonly hidden: number;
 }
@@ -35,6 +36,7 @@ interface Place {
 export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   state: MonitorState<PlacesSnapshot> = { status: "waiting" };
   private places: readonly Place[] = [];
+  private readonly origins = new WeakMap<RunningSearch, Origin>();
   private paused = false;
   private query: Query | undefined;
   /** the connections at which the user has continued a paused search, and is not asked about accesses again */
@@ -137,16 +139,29 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
 
   private begin(address: Address, plan: SearchPlan, share: number): RunningSearch {
     const mayAccess = this.continued.has(connectionKey(address));
-    return new RunningSearch(mayAccess ? { ...plan, mayAccess } : plan, {
-      step: (request, signal) =>
-        searchStep(this.pool, address, { ...request, subscriber: this.subscriberAt(address) }, signal),
+    const search = new RunningSearch(mayAccess ? { ...plan, mayAccess } : plan, {
+      step: async (request, signal) => {
+        const step = await searchStep(
+          this.pool,
+          address,
+          { ...request, subscriber: this.subscriberAt(address) },
+          signal,
+        );
+        if (step.origin) this.origins.set(search, step.origin);
+        return step;
+      },
       changed: () => this.changed(),
       share,
     });
+    return search;
   }
 
   private changed(): void {
-    const places = this.places.map(({ address, search }) => ({ address, ...search.snapshot }));
+    const places = this.places.map(({ address, search }) => ({
+      address,
+      origin: this.origins.get(search),
+      ...search.snapshot,
+    }));
     if (!places.length) return;
     const hits = inOrder(
       places.flatMap((place) => place.hits),

@@ -44,7 +44,7 @@ export async function searchView(
     : undefined;
   return {
     places: places.map((place) => {
-      const { address, searched, state, progress, canContinue } = place;
+      const { address, searched, state, progress, canContinue, origin } = place;
       let [read, all] = [0n, 0n];
       for (const { from, to, of = 0n } of searched) [read, all] = [read + to - from, all + of];
       const reason = placeWarning(place, order);
@@ -53,7 +53,7 @@ export async function searchView(
         id: formatAddress(address),
         label: path ? `${address.connection} › ${path}` : address.connection,
         state,
-        text: progress ? write.say(progress) : "",
+        text: progress ? write.say(origin ? text("{0} · {1}", origin.label, progress) : progress) : "",
         ...(all > 0n ? { progress: Number(read) / Number(all) } : {}),
         ...(reason ? { why: write.say(reason) } : {}),
         canContinue,

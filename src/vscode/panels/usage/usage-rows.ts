@@ -92,7 +92,7 @@ export function usageFrame(reader: LocaleContext, edits: readonly Edit[]): Frame
 
 export async function usageTable(snapshot: UsageSnapshot, view: RowView, edits: readonly Edit[]): Promise<Table> {
   const write = new TableWriter(view.reader);
-  const { table, takenAt, coverage } = snapshot;
+  const { table, takenAt, coverage, origin } = snapshot;
   const { of } = coverage;
   const { total, size: kept, left } = table;
   const seen = count(total.count);
@@ -106,7 +106,7 @@ export async function usageTable(snapshot: UsageSnapshot, view: RowView, edits: 
     rows,
     facets: KEYS.includes(view.choices.view ?? "keys") ? keyFacets(table, write) : [],
     takenAt,
-    summary: write.say(summary),
+    summary: write.say(origin ? text("{0} · {1}", summary, origin.label) : summary),
     missing: [
       ...warningLines(coverage).map((what): Sentence => ({ text: write.say(what), tone: "warning" })),
       ...(left

@@ -1,6 +1,7 @@
 import type { SessionPool } from "../../../connections/session-pool";
 import type { Address } from "../../../core/address";
 import type { Coverage, Gap } from "../../../core/contract/coverage";
+import type { Origin } from "../../../core/contract/origin";
 import { IN_PROGRESS, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { Failure, isFailure, unexpected } from "../../../core/failure";
@@ -14,6 +15,7 @@ export interface UsageSnapshot {
   readonly top: Address;
   readonly table: UsageTable;
   readonly coverage: Coverage;
+  readonly origin?: Origin;
 }
 
 /** milliseconds between two updates of the panel while it reads */
@@ -26,6 +28,7 @@ export class UsageScan implements Subscription<UsageSnapshot> {
   private running = new AbortController();
   private cursor: string | undefined;
   private gaps: readonly Gap[] = [];
+  private origin: Origin | undefined;
   private paused = true;
   private isDone = false;
 
@@ -54,6 +57,7 @@ export class UsageScan implements Subscription<UsageSnapshot> {
     this.table = undefined;
     this.cursor = undefined;
     this.gaps = [];
+    this.origin = undefined;
     this.isDone = false;
     void this.run();
   }
@@ -79,6 +83,7 @@ export class UsageScan implements Subscription<UsageSnapshot> {
         this.cursor = step.cursor;
         this.isDone = step.cursor === undefined;
         this.gaps = mergeGaps([...this.gaps, ...step.coverage.gaps]);
+        this.origin = step.origin ?? this.origin;
         const slice = new TimeSlice();
         for (const [at, entry] of step.entries.entries()) {
           table.add(entry);
@@ -89,7 +94,7 @@ export class UsageScan implements Subscription<UsageSnapshot> {
         shown = performance.now();
         const gaps = this.isDone ? this.gaps : [...this.gaps, IN_PROGRESS];
         const coverage = { ...step.coverage, read: table.total.count, gaps };
-        const snapshot = { takenAt: Date.now(), top: step.top, table, coverage };
+        const snapshot = { takenAt: Date.now(), top: step.top, table, coverage, origin: this.origin };
         this.tell({ status: this.isDone ? "done" : "searching", snapshot });
       }
     } catch (error) {
