@@ -16,6 +16,7 @@ import {
   serversOf,
 } from "./client/servers";
 import { checkLocks, lockFields } from "./locks/offer";
+import { checkReads, READ_FIELDS } from "./replicas/read-fields";
 
 const fields: readonly Field[] = [
   {
@@ -64,6 +65,7 @@ const fields: readonly Field[] = [
     placeholder: "10.0.0.1:6379",
     advanced: true,
   },
+  ...READ_FIELDS,
   ...lockFields,
 ];
 
@@ -85,6 +87,7 @@ export const connectionSchema: ConnectionSchema = {
       checkSentinels(values) ??
       checkHostMap(values, "natMap") ??
       checkHostMapField(values) ??
+      checkReads(values) ??
       checkLocks(values)
     );
   },

@@ -46,6 +46,9 @@ export function checkBalance(values: Values): FieldProblem {
     const entry = wrong.map(withoutLogin).join(" → ");
     return { field: "weights", why: text("must map host:port to a number from 0 to 999999, not {0}", entry) };
   }
+  const nodes = entries.flatMap(([node]) => parseHostPort(node) ?? []).map(formatHostPort);
+  const repeated = nodes.find((node, index) => nodes.indexOf(node) !== index);
+  if (repeated) return { field: "weights", why: text("names {0} twice", repeated) };
   if (entries.length && strategyOf(values) !== "weighted") {
     return { field: "weights", why: text("requires “balance” to be “weighted”") };
   }

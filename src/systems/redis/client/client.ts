@@ -28,6 +28,8 @@ export interface ClientOptions {
   readonly timeout: () => number;
   /** sends CLIENT NO-TOUCH, so that reading a value does not count as using it (Redis 7.2 and later) */
   readonly noTouch: boolean;
+  /** sends READONLY, without which a replica in a cluster redirects reads to its primary */
+  readonly readOnly?: boolean;
   /** checks all commands; absent: only browsing is allowed */
   readonly permit?: Permit;
   /** the commands on which this server closes the connection; they are refused without being sent */
@@ -211,16 +213,16 @@ export class Client {
   private async connect(signal: AbortSignal): Promise<void> {
     signal.addEventListener("abort", () => this.close(), { once: true });
     await this.redis.connect();
-    const { db, noTouch, setupOnly } = this.options;
-    const select: Command = ["SELECT", `${db}`];
+    const { db, noTouch, readOnly, setupOnly } = this.options;
     const setup: Command[] = [["CLIENT", "SETNAME", "cluster-observer"]];
-    if (db !== 0) setup.push(select);
+    if (db !== 0) setup.push(["SELECT", `${db}`]);
+    if (readOnly) setup.push(["READONLY"]);
     if (noTouch) setup.push(["CLIENT", "NO-TOUCH", "ON"]);
     for (const command of setup) {
       if (setupOnly && !setupOnly.has(fullName(command))) continue;
       const [outcome] = await this.send([command]);
       // The CLIENT commands are optional.
-      if (isFailure(outcome) && (command === select || isConnectionRejected(outcome))) throw outcome;
+      if (isFailure(outcome) && (command[0] !== "CLIENT" || isConnectionRejected(outcome))) throw outcome;
     }
   }
 

@@ -5,8 +5,9 @@ import { text } from "../../../core/text";
 import { formatHostPort, type HostPort, parseHostPort } from "../../kit/fields";
 import type { Command } from "../allowed";
 import type { Outcome } from "./client";
+import { listReplicas } from "./cluster-replicas";
 import type { Deployment, KeyCommand, ServerNode } from "./deployment";
-import { withFallback } from "./refusals";
+import { ifRefused, withFallback } from "./refusals";
 import { arrayIn, numberIn, type Reply, redirection, textIn } from "./replies";
 
 export type NodeMaker = (server: HostPort) => ServerNode;
@@ -24,7 +25,7 @@ const STEPS: ReadonlySet<string> = new Set(["WATCH", "MULTI", "EXEC"]);
 
 /**
  * The masters of a cluster, each with its own connections. A command goes to the node with the key's slot, and follows
- * redirections. Replicas are not used, since they may be outdated.
+ * redirections. Reads from replicas are routed by `replicas/replica-route.ts`.
  */
 export class ClusterDeployment implements Deployment {
   readonly mode = "cluster";
@@ -55,12 +56,31 @@ export class ClusterDeployment implements Deployment {
     return [...new Set(endpoints.map((endpoint) => this.nodeAt(endpoint)))].filter((node) => !masters.includes(node));
   }
 
+  async replicaAddresses(signal: AbortSignal): Promise<ReadonlyMap<ServerNode, readonly HostPort[]>> {
+    const slots = await this.read(signal);
+    this.slots = slots;
+    const addresses = new Map(slots.map(({ node }) => [node, new Map<string, HostPort>()]));
+    const asked = slots.find(({ node }) => !node.away)?.node ?? this.seed;
+    const ask = (subcommand: string) =>
+      asked.callAmong(addresses.size, 0, ["CLUSTER", subcommand], signal).catch(ifRefused);
+    for (const { slot, endpoint } of listReplicas(...(await Promise.all([ask("SLOTS"), ask("NODES")])))) {
+      const address = this.addressAt(endpoint);
+      addresses.get(this.owner(slots, slot))?.set(formatHostPort(address), address);
+    }
+    return new Map([...addresses].map(([master, replicas]) => [master, [...replicas.values()]]));
+  }
+
+  async locate(signal: AbortSignal): Promise<(key: Buffer) => ServerNode> {
+    const slots = await this.ranges(signal);
+    return (key) => this.owner(slots, slotOf(key));
+  }
+
   async batch(db: number, commands: readonly KeyCommand[], signal: AbortSignal): Promise<readonly Outcome[]> {
     const outcomes: Outcome[] = new Array(commands.length).fill(null);
     const slots = await this.ranges(signal);
     await this.send(
       db,
-      commands.map(({ key, command }, index) => ({ index, command, node: this.owner(slots, key) })),
+      commands.map(({ key, command }, index) => ({ index, command, node: this.owner(slots, slotOf(key)) })),
       outcomes,
       signal,
     );
@@ -134,8 +154,7 @@ export class ClusterDeployment implements Deployment {
     );
   }
 
-  private owner(slots: readonly SlotRange[], key: Buffer): ServerNode {
-    const slot = slotOf(key);
+  private owner(slots: readonly SlotRange[], slot: number): ServerNode {
     const range = slots.find(({ first, last }) => first <= slot && slot <= last);
     // If a slot has no master, the seed returns the error that says so.
     return range?.node ?? this.seed;
@@ -178,11 +197,14 @@ export class ClusterDeployment implements Deployment {
   }
 
   private nodeAt(endpoint: Reply | undefined): ServerNode {
+    return this.node(this.addressAt(endpoint));
+  }
+
+  private addressAt(endpoint: Reply | undefined): HostPort {
     const [host, port] = arrayIn(endpoint);
     const name = host === null ? "" : textIn(host);
     // A node that does not know its own address has the one that we used.
-    const server = { host: name === "" || name === "?" ? this.origin.host : name, port: numberIn(port) };
-    return this.node(server);
+    return { host: name === "" || name === "?" ? this.origin.host : name, port: numberIn(port) };
   }
 
   private node(server: HostPort): ServerNode {

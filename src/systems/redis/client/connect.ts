@@ -6,7 +6,7 @@ import { formatHostPort, type HostPort, hostMapOf, mapHostPort, textOf } from ".
 import type { Permit } from "../allowed";
 import { Client, type ClientOptions } from "./client";
 import { ClusterDeployment } from "./cluster";
-import { type Deployment, ServerNode, Standalone } from "./deployment";
+import { type Deployment, type KeyAccess, ServerNode, Standalone } from "./deployment";
 import { dialRedis } from "./dial";
 import { failureOf } from "./failures";
 import { HangUps } from "./hang-ups";
@@ -30,6 +30,8 @@ const IDLE_MOST = 4;
 class Connector {
   /** set once the server is known to support CLIENT NO-TOUCH */
   noTouch = false;
+  /** true for a replica in a cluster */
+  readOnly = false;
 
   constructor(
     private readonly values: Values,
@@ -71,13 +73,13 @@ class Connector {
       signal: AbortSignal,
       own: Pick<ClientOptions, "onLost" | "hangUps" | "setupOnly">,
     ) => {
-      const { noTouch, context, hear } = this;
+      const { noTouch, readOnly, context, hear } = this;
       const permit = this.permits?.();
       context.log(`connect to ${hostPort}, database ${db}`);
       try {
         const { sent } = context;
         return await Client.open(
-          { server, hostPort, ...access, db, timeout, noTouch, permit, sent, onMessage: hear, ...own },
+          { server, hostPort, ...access, db, timeout, noTouch, readOnly, permit, sent, onMessage: hear, ...own },
           signal,
         );
       } catch (error) {
@@ -113,6 +115,41 @@ export interface Opened {
   readonly namesOnly: boolean;
 }
 
+/** An `Opened` whose keys may be read from replicas. */
+export type Routed = Omit<Opened, "deployment"> & { readonly deployment: KeyAccess };
+
+function locationOf(values: Values): Location {
+  const location = parseUrl(String(values.url ?? ""));
+  if (isLocation(location)) return location;
+  throw new Failure({ code: "invalid", what: text("The field “{0}” {1}.", "url", location), field: "url" });
+}
+
+export interface ReplicaConnection {
+  readonly node: ServerNode;
+  /** Adapts the connections to the version of the replica, which need not be that of its primary. */
+  prepare(db: number, signal: AbortSignal): Promise<void>;
+}
+
+/** The node for the announced address of a replica, with the login, TLS and address maps of the primary. */
+export function connectReplica(
+  values: Values,
+  context: SessionContext,
+  announced: HostPort,
+  inCluster: boolean,
+): ReplicaConnection {
+  const connector = new Connector(values, locationOf(values), context, (failure) => context.lost(failure));
+  connector.readOnly = inCluster;
+  const node = connector.node(announced);
+  return {
+    node,
+    async prepare(db, signal) {
+      connector.noTouch = false;
+      connector.noTouch = mayNoTouch(await identify(node, db, signal));
+      if (connector.noTouch) await node.batch(db, [["CLIENT", "NO-TOUCH", "ON"]], signal);
+    },
+  };
+}
+
 /**
  * Connects and identifies the server. Leaves no socket open if it rejects.
  * @param permits creates the permit of each connection; absent: only browsing is allowed
@@ -125,9 +162,7 @@ export async function openDeployment(
   permits?: () => Permit,
   hear?: ClientOptions["onMessage"],
 ): Promise<Opened> {
-  const location = parseUrl(String(values.url ?? ""));
-  if (!isLocation(location))
-    throw new Failure({ code: "invalid", what: text("The field “{0}” {1}.", "url", location), field: "url" });
+  const location = locationOf(values);
   const master = textOf(values.master);
   const connector = new Connector(values, location, context, (failure) => context.lost(failure), permits, hear);
   const node = master

@@ -1,6 +1,7 @@
 import { withDeadline } from "../../../core/deadline";
 import { hasCode, isFailure, isUnanswered } from "../../../core/failure";
 import { text } from "../../../core/text";
+import type { HostPort } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
 import type { Command } from "../allowed";
 import type { Client, Outcome } from "./client";
@@ -160,15 +161,28 @@ export interface KeyCommand {
   readonly command: Command;
 }
 
-/** The servers with the keys: one server, or the masters of a cluster. */
-export interface Deployment {
+/** What reading all keys of a shard needs from its node. */
+export type ReadNode = Pick<ServerNode, "scan" | "callAmong" | "sendForKeys">;
+
+/** Reads keys: from the primaries if it is a `Deployment`, otherwise from wherever the profile says. */
+export interface KeyAccess {
   readonly mode: "standalone" | "sentinel" | "cluster";
+  /** one for each shard */
+  nodes(signal: AbortSignal): Promise<readonly ReadNode[]>;
+  /** Sends commands to the servers that have the keys. Returns an outcome for each, in the same order. */
+  batch(db: number, commands: readonly KeyCommand[], signal: AbortSignal): Promise<readonly Outcome[]>;
+}
+
+/** The servers with the keys: one server, or the masters of a cluster. */
+export interface Deployment extends KeyAccess {
   /** all servers that have keys */
   nodes(signal: AbortSignal): Promise<readonly ServerNode[]>;
   /** the other nodes of a cluster */
   replicas?(signal: AbortSignal): Promise<readonly ServerNode[]>;
-  /** Sends commands to the servers that have the keys. Returns an outcome for each, in the same order. */
-  batch(db: number, commands: readonly KeyCommand[], signal: AbortSignal): Promise<readonly Outcome[]>;
+  /** In a cluster: reads the announced addresses of the replicas of each master. */
+  replicaAddresses?(signal: AbortSignal): Promise<ReadonlyMap<ServerNode, readonly HostPort[]>>;
+  /** Returns a function that tells which of `nodes` has a key. */
+  locate(signal: AbortSignal): Promise<(key: Buffer) => ServerNode>;
   /** Describes which server has which slots; undefined while slots are moving. */
   topology(signal: AbortSignal): Promise<string | undefined>;
   close(): void;
@@ -176,7 +190,7 @@ export interface Deployment {
 
 /** Runs one command for one key. Rejects with a `Failure`, also for errors of the server. */
 export async function ask(
-  deployment: Deployment,
+  deployment: KeyAccess,
   db: number,
   key: Buffer,
   command: Command,
@@ -207,6 +221,10 @@ export class Standalone implements Deployment {
       commands.map(({ command }) => command),
       signal,
     );
+  }
+
+  async locate(): Promise<() => ServerNode> {
+    return () => this.node;
   }
 
   async topology(): Promise<string> {

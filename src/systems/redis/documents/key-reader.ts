@@ -5,7 +5,7 @@ import { mayBeKryoNumber } from "../../../decoders/frameworks/place";
 import { DocumentDecoder, isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { aboutKey, type Command } from "../allowed";
-import { answerIn, ask, type Deployment } from "../client/deployment";
+import { answerIn, ask, type KeyAccess } from "../client/deployment";
 import { ifRefused } from "../client/refusals";
 import { bigIn, numberIn, type Reply } from "../client/replies";
 import { decodedMemberJson, MEMBER_MOST, memberJson, type Pair, pairsJson } from "./json-text";
@@ -18,7 +18,7 @@ export class KeyReader {
 
   /** @param decoder decodes binary members; absent: the document shows their exact bytes */
   constructor(
-    private readonly deployment: Deployment,
+    private readonly deployment: KeyAccess,
     private readonly db: number,
     readonly key: Buffer,
     private readonly signal: AbortSignal,

@@ -1,5 +1,6 @@
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { EditSource } from "../../../core/contract/edit";
+import { hasCode } from "../../../core/failure";
 import { editSource } from "../../kit/edits";
 import { allowLooking } from "../allowed";
 import { type Opened, withMaster } from "../client/connect";
@@ -31,11 +32,11 @@ const KINDS: Readonly<Record<string, RedisEditKind>> = {
 };
 
 /**
- * The edits of one connection. Planning uses the session's own connections; applying opens others to the master, and only
+ * The edits of one connection. Planning uses the session's own connections to the master; applying opens others to the master, and only
  * where the profile allows editing may these send changes.
  */
 export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource {
-  const { opened, connection, context } = tree;
+  const { opened, reads, connection, context } = tree;
   const { access } = connection.profile;
   return editSource({
     system: "Redis",
@@ -43,10 +44,18 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
     decoder,
     edits: EDITS_OF_REDIS,
     kinds: KINDS,
-    withContext({ step }, signal, run) {
+    async withContext({ step }, signal, run) {
       const runWith = (opened: Opened) => run({ opened, delimiter: tree.delimiter(), signal });
       const permits = () => (access === "edit" ? allowEdits() : allowLooking);
-      return step === "plan" ? runWith(opened) : withMaster(connection.values, context, permits, signal, runWith);
+      try {
+        if (step === "plan") return await runWith(opened);
+        // Also after a failure, which may have changed something.
+        return await withMaster(connection.values, context, permits, signal, runWith).finally(() => reads.catchUp());
+      } catch (error) {
+        // The user is told to refresh, and must not get the same stale value again.
+        if (hasCode(error, "changed")) reads.catchUp();
+        throw error;
+      }
     },
     forget(changed) {
       for (const address of changed) {

@@ -20,6 +20,9 @@ import { ifRefused } from "../client/refusals";
 import { keyNotFound, readType } from "../documents/document";
 import { MAX_FIELD_BYTES } from "../documents/hash-fields";
 import { elementsAtOnce, KeyReader } from "../documents/key-reader";
+import { withOrigin } from "../replicas/origin";
+import { pinned, unpinned } from "../replicas/pins";
+import type { Reads, Route } from "../replicas/reads";
 import { isCollection, TYPES } from "../tree/keys";
 import { type KeyTarget, requireTarget } from "../tree/target";
 import { type BatchRequest, readBatch, withRanks } from "./batches";
@@ -38,14 +41,29 @@ const LONG_VALUES = text("Values larger than {0} were not searched in full.", si
 export class RedisEntries implements EntrySource {
   constructor(
     private readonly opened: Opened,
+    private readonly reads: Reads,
     private readonly access: Access,
     private readonly decoder: ValueDecoder = UNDECODED,
   ) {}
 
   async read(address: Address, request: EntryRequest, signal: AbortSignal): Promise<EntryPage> {
+    const { position, pin } = unpinned(request.cursor);
+    const readVia = async (route: Route) => {
+      const page = await this.readPage(route, address, { ...request, cursor: position }, signal);
+      return withOrigin({ ...page, cursor: page.cursor && pinned(page.cursor, route.pin) }, route.origin);
+    };
+    return this.reads.key("entries", readVia, pin);
+  }
+
+  private async readPage(
+    route: Route,
+    address: Address,
+    request: EntryRequest,
+    signal: AbortSignal,
+  ): Promise<EntryPage> {
     const target = requireTarget(address);
     if (target.kind !== "key") throw noCollection(address.path.join("/"));
-    const reader = new KeyReader(this.opened.deployment, target.db, target.key, signal);
+    const reader = new KeyReader(route, target.db, target.key, signal);
     const type = await readType(reader);
     if (type === "none") throw keyNotFound(target.key);
     if (!isCollection(type)) throw noCollection(shown(target.key));

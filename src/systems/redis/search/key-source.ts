@@ -5,7 +5,7 @@ import { ShortValues } from "./short-values";
 
 /** The keys of a database or a prefix, for a search. */
 export function keySource(tree: RedisTree): WalkOptions["keys"] {
-  const values = new ShortValues(tree.opened.deployment);
+  const values = new ShortValues((db) => tree.scanRoute(db));
   return (folder) => {
     const target = parseTarget(folder);
     if (target?.kind !== "database" && target?.kind !== "namespace") return undefined;

@@ -2,7 +2,7 @@ import { isFailure } from "../../../core/failure";
 import { ByteList } from "../../kit/names/byte-list";
 import { SHORT_VALUE_BYTES } from "../../kit/search/walk";
 import { aboutKey, type Command } from "../allowed";
-import type { Deployment } from "../client/deployment";
+import type { KeyAccess } from "../client/deployment";
 import { KeyPipeline } from "../client/key-pipeline";
 import { bytesIn } from "../client/replies";
 
@@ -16,7 +16,7 @@ export class ShortValues {
   /** Commands that the server has run. Until then they take the client's usual path, which handles refusals. */
   private readonly accepted = new Set<string>();
 
-  constructor(private readonly deployment: Deployment) {}
+  constructor(private readonly accessTo: (db: number) => KeyAccess) {}
 
   /** A value is empty if it is not a string or could not be read. Reading its document tells why. */
   async read(db: number, keys: ByteList, signal: AbortSignal): Promise<ByteList> {
@@ -36,11 +36,12 @@ export class ShortValues {
 
   private async send(db: number, command: Command, keys: ByteList, signal: AbortSignal): Promise<ByteList> {
     if (keys.length === 0) return ByteList.of([]);
-    const { deployment, accepted } = this;
+    const { accepted } = this;
+    const access = this.accessTo(db);
     // In a cluster, each command may be redirected.
-    if (deployment.mode !== "cluster") {
+    if (access.mode !== "cluster") {
       if (!accepted.has(command[0])) await this.batch(db, command, [keys.at(0)], signal);
-      const [node] = accepted.has(command[0]) ? await deployment.nodes(signal) : [];
+      const [node] = accepted.has(command[0]) ? await access.nodes(signal) : [];
       const replies = await node?.sendForKeys(db, new KeyPipeline(command, keys), signal);
       if (replies) return replies;
     }
@@ -48,7 +49,7 @@ export class ShortValues {
   }
 
   private async batch(db: number, command: Command, keys: readonly Buffer[], signal: AbortSignal): Promise<ByteList> {
-    const outcomes = await this.deployment.batch(
+    const outcomes = await this.accessTo(db).batch(
       db,
       keys.map((key) => ({ key, command: aboutKey(key, command) })),
       signal,

@@ -6,8 +6,8 @@ import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { count, text } from "../../../core/text";
 import { countText, type KeyCount } from "../../kit/names/name-tree";
 import type { Command } from "../allowed";
-import type { Opened } from "../client/connect";
-import type { Deployment } from "../client/deployment";
+import type { Routed } from "../client/connect";
+import type { KeyAccess } from "../client/deployment";
 import { isRefusal, refusalText } from "../client/refusals";
 import { infoIn, numberIn, type Reply } from "../client/replies";
 
@@ -25,7 +25,7 @@ export interface Databases {
 }
 
 /** The databases with keys, over all nodes; or the refusal of INFO. */
-export async function readDatabases({ deployment, home }: Opened, signal: AbortSignal): Promise<Databases | Failure> {
+export async function readDatabases({ deployment, home }: Routed, signal: AbortSignal): Promise<Databases | Failure> {
   const told = await askNodes(deployment, home, ["INFO", "keyspace"], signal);
   if (isFailure(told)) return told;
   const databases = new Map<number, DatabaseFacts>();
@@ -51,7 +51,7 @@ export async function readDatabases({ deployment, home }: Opened, signal: AbortS
  * The number of keys in one database, over all nodes; undefined if DBSIZE is refused, or if a node is
  * missing.
  */
-export async function countKeys({ deployment }: Opened, db: number, signal: AbortSignal): Promise<number | undefined> {
+export async function countKeys({ deployment }: Routed, db: number, signal: AbortSignal): Promise<number | undefined> {
   const told = await askNodes(deployment, db, ["DBSIZE"], signal);
   if (isFailure(told) || told.missing) return undefined;
   return told.replies.map(numberIn).reduce((sum, keys) => sum + keys, 0);
@@ -59,7 +59,7 @@ export async function countKeys({ deployment }: Opened, db: number, signal: Abor
 
 /** Asks every node; returns the failure if the command is refused. Rejects if no node answers. */
 async function askNodes(
-  deployment: Deployment,
+  deployment: KeyAccess,
   db: number,
   command: Command,
   signal: AbortSignal,
@@ -80,7 +80,7 @@ export const unlessRefused = (databases: Databases | Failure): Databases | undef
   isFailure(databases) ? undefined : databases;
 
 /** The row of one database. Rejects with "notFound" if the server does not have this number. */
-export async function findDatabase(opened: Opened, root: Address, db: number, signal: AbortSignal): Promise<Node> {
+export async function findDatabase(opened: Routed, root: Address, db: number, signal: AbortSignal): Promise<Node> {
   const known = unlessRefused(await readDatabases(opened, signal));
   const keys = known?.facts.get(db)?.keys ?? (await countKeys(opened, db, signal));
   return databaseNode(root, db, { keys, atLeast: (known?.missing ?? 0) > 0 });
@@ -105,7 +105,7 @@ function databaseNode(root: Address, db: number, keys: KeyCount): Node {
  * databases stay.
  */
 export async function listDatabases(
-  opened: Opened,
+  opened: Routed,
   root: Address,
   request: PageRequest,
   signal: AbortSignal,

@@ -8,7 +8,7 @@ import { ttlText } from "../../kit/keys/ttl";
 import { javaNameLength, LONG_NAME, labelBelow } from "../../kit/names/name-tree";
 import type { LongNamed } from "../../kit/names/scanner";
 import { aboutKey, type Command, fullName } from "../allowed";
-import type { Deployment, KeyCommand } from "../client/deployment";
+import type { KeyAccess, KeyCommand } from "../client/deployment";
 import { isKeyDenied, isLost, Permissions, refusalText } from "../client/refusals";
 import { bigIn, numberIn, type Reply, textIn } from "../client/replies";
 
@@ -49,8 +49,6 @@ export const whyUnknown = (property: KeyProperty, failure: Failure): Text =>
 export class KeySummaries {
   private permissions = new Permissions();
 
-  constructor(private readonly deployment: Deployment) {}
-
   /** Tries refused commands again, since permissions can change. */
   forgetRefusals(): void {
     this.permissions = new Permissions();
@@ -58,6 +56,7 @@ export class KeySummaries {
 
   /** Reads all keys in one batch. If a server does not answer, its keys have the failure in place of a summary. */
   async read(
+    access: KeyAccess,
     db: number,
     keys: readonly Buffer[],
     wanted: readonly KeyProperty[],
@@ -68,7 +67,7 @@ export class KeySummaries {
     const commands = keys.flatMap((key) =>
       asked.map((name): KeyCommand => ({ key, command: aboutKey(key, QUESTIONS[name]) })),
     );
-    const outcomes = await this.deployment.batch(db, commands, signal);
+    const outcomes = await access.batch(db, commands, signal);
     return keys.map((_, row) => {
       const answers = outcomes.slice(row * asked.length, (row + 1) * asked.length);
       const errors = answers.filter(isFailure);

@@ -1,5 +1,6 @@
 import { type Address, child, root } from "../../../core/address";
 import { shown } from "../../../core/bytes";
+import type { Origin } from "../../../core/contract/origin";
 import type {
   Connection,
   Fact,
@@ -11,6 +12,7 @@ import type {
 } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import { Failure, isFailure, orNothing } from "../../../core/failure";
+import { getOrCreate } from "../../../core/group-by";
 import { count, duration, size, type Text, text, time, verbatim } from "../../../core/text";
 import { ttlText } from "../../kit/keys/ttl";
 import { Keyspace, type KeyspaceOptions, Keyspaces } from "../../kit/names/keyspace";
@@ -18,15 +20,18 @@ import { keyValue } from "../../kit/names/name-address";
 import { javaNameLength, type KnownNames, LONG_NAME, type NamesRequest, NameTree } from "../../kit/names/name-tree";
 import type { Command } from "../allowed";
 import type { Outcome } from "../client/client";
-import type { Opened } from "../client/connect";
+import type { Opened, Routed } from "../client/connect";
 import { isRefusal, refusalText } from "../client/refusals";
-import { bigIn, infoIn, numberIn, textIn } from "../client/replies";
+import { bigIn, infoIn, textIn } from "../client/replies";
 import { mayBrowse } from "../client/rights";
 import { type StreamKey, streamKey } from "../lag/names";
 import { groupsFact } from "../lag/tooltip";
+import { NoReplica } from "../replicas/failures";
+import { FROM_REPLICAS, labelFacts, labelPage, labelRow, NO_IDLE_TIME } from "../replicas/origin";
+import type { Reads, Route } from "../replicas/reads";
+import { shardSource } from "../replicas/shard-source";
 import { countKeys, findDatabase, listDatabases, readDatabases, unlessRefused } from "./databases";
 import { isCollection, KeySummaries, keyNode, longNamesNode, longNamesText, TYPES, whyUnknown } from "./keys";
-import { Scan } from "./scanner";
 import { type KeyTarget, parseTarget, requireTarget, splitTyped } from "./target";
 
 const SCAN_LIMIT = 200_000;
@@ -36,36 +41,47 @@ type KnownGroups = (stream: StreamKey) => readonly Buffer[] | undefined;
 /** The tree of a connection: databases, and the names of keys below each of them. */
 export class RedisTree {
   private readonly root: Address;
-  private readonly summaries: KeySummaries;
+  private readonly summaries = new KeySummaries();
   private readonly keyspaces: Keyspaces;
+  /** the route of the latest scan of each database */
+  private readonly scans = new Map<number, Route>();
 
   constructor(
     readonly opened: Opened,
+    readonly reads: Reads,
     readonly connection: Connection,
     readonly context: SessionContext,
     private readonly knownGroups: KnownGroups = () => undefined,
   ) {
     this.root = root(connection.profile.id, connection.name);
-    this.summaries = new KeySummaries(opened.deployment);
     this.keyspaces = new Keyspaces((db) => this.keyspaceOptions(db));
   }
 
   async children(parent: Address, request: PageRequest, signal: AbortSignal): Promise<Page> {
     const target = requireTarget(parent);
     if (request.refresh) this.summaries.forgetRefusals();
-    if (target.kind !== "root") return this.names(target.db).children(parent, request, signal);
+    if (target.kind !== "root") {
+      const page = await this.names(target.db).children(parent, request, signal);
+      return labelPage(page, this.scanRoute(target.db).origin);
+    }
     if (request.refresh) this.forget();
-    return listDatabases(this.opened, parent, request, signal);
+    const route = this.reads.route("databases");
+    return labelPage(await listDatabases(this.via(route), parent, request, signal), route.origin);
   }
 
   async find(address: Address, signal: AbortSignal): Promise<Node | undefined> {
     const target = parseTarget(address);
     if (!target || target.kind === "root") return undefined;
-    const found =
-      target.kind === "database"
-        ? findDatabase(this.opened, this.root, target.db, signal)
-        : this.names(target.db).find(address, signal);
-    return found.catch(orNothing);
+    const { kind, db } = target;
+    const findVia = async (route: Route) => {
+      const found =
+        kind === "database"
+          ? findDatabase(this.via(route), this.root, db, signal)
+          : this.names(db, route).find(address, signal);
+      const node = await found.catch(orNothing);
+      return node && labelRow(node, (kind === "namespace" ? this.scanRoute(db) : route).origin);
+    };
+    return kind === "key" ? this.reads.key("row", findVia) : findVia(this.reads.route("databases"));
   }
 
   ancestors(address: Address): readonly Address[] {
@@ -78,18 +94,41 @@ export class RedisTree {
     switch (target.kind) {
       case "root":
         return (await Promise.all([this.check(signal), describeServer(this.opened, signal)])).flat();
-      case "database":
-        return describeDatabase(this.opened, target.db, signal);
-      case "namespace":
-        return this.names(target.db).describeNamespace(target.prefix, signal);
+      case "database": {
+        const route = this.reads.route("databases");
+        return labelFacts(await describeDatabase(this.via(route), target.db, signal), route.origin);
+      }
+      case "namespace": {
+        const facts = await this.names(target.db).describeNamespace(target.prefix, signal);
+        return labelFacts(facts, this.scanRoute(target.db).origin);
+      }
       case "key":
         if (target.key.length === LONG_NAME) return [{ label: text("Name"), value: longNamesText() }];
-        return describeKey(this.opened, this.summaries, target, this.knownGroups, signal);
+        return this.reads.key("tooltip", async (route) => {
+          const facts = await describeKey(this.opened, route, this.summaries, target, this.knownGroups, signal);
+          return labelFacts(facts, route.origin);
+        });
     }
   }
 
-  check(signal: AbortSignal): Promise<readonly Fact[]> {
-    return checkServer(this.opened, signal);
+  async check(signal: AbortSignal): Promise<readonly Fact[]> {
+    return [...(await checkServer(this.opened, signal)), ...(await this.reads.facts(signal))];
+  }
+
+  /** The nodes that the names of a database come from. Its rows and a search read from the same ones. */
+  scanRoute(db: number): Route {
+    return getOrCreate(this.scans, db, () => this.reads.route("names"));
+  }
+
+  /** Who has answered the latest scan of a database, or those of all. */
+  scanOrigin(db: number | undefined): Origin | undefined {
+    if (db !== undefined) return this.scanRoute(db).origin;
+    const origins = [...this.scans.values()].flatMap(({ origin }) => origin ?? []);
+    return origins.length > 1 ? FROM_REPLICAS : origins[0];
+  }
+
+  private via(route: Route): Routed {
+    return { ...this.opened, deployment: route };
   }
 
   async suggest(way: string, typed: string, signal: AbortSignal): Promise<readonly Suggestion[]> {
@@ -113,7 +152,7 @@ export class RedisTree {
     try {
       return await this.keyspaces.names(db, request, signal);
     } catch (error) {
-      if (!isFailure(error) || !isRefusal(error)) throw error;
+      if (!isFailure(error) || !(isRefusal(error) || error instanceof NoReplica)) throw error;
       // Otherwise the next listing would show the scan as still running.
       this.forget(db);
       if (request.level !== undefined) throw error;
@@ -126,20 +165,17 @@ export class RedisTree {
     return {
       sources: async (signal) => {
         const nodes = await deployment.nodes(signal);
-        return nodes.map((node) => {
-          const scan = new Scan((command, inner) => node.scan(nodes.length, db, command, inner));
-          return {
-            scan: (cursor, inner) => scan.scanPacked(cursor, inner),
-            size: async (inner) => numberIn(await node.callAmong(nodes.length, db, ["DBSIZE"], inner)),
-          };
-        });
+        const route = this.reads.route("names");
+        this.scans.set(db, route);
+        return nodes.map((node) => shardSource(route, node, nodes.length, db));
       },
       topology: (signal) => deployment.topology(signal),
       limit: this.context.setting("scanLimit", SCAN_LIMIT),
     };
   }
 
-  names(db: number): NameTree {
+  /** @param route for the rows; absent: that of the scan */
+  names(db: number, route?: Route): NameTree {
     const top = child(this.root, `${db}`);
     return new NameTree({
       system: "redis",
@@ -149,7 +185,8 @@ export class RedisTree {
       rows: async (names, above, signal, brief) => {
         // A name of this length is the beginning of a longer one, which can only be opened by typing it completely.
         const whole = names.filter((name) => name.length !== LONG_NAME);
-        const found = brief ? [] : await this.summaries.read(db, whole, ["type", "ttl", "memory"], signal);
+        const access = route ?? this.scanRoute(db);
+        const found = brief ? [] : await this.summaries.read(access, db, whole, ["type", "ttl", "memory"], signal);
         const summaries = new Map(whole.map((name, index) => [name, found[index]]));
         return names.map((name) => {
           if (name.length === LONG_NAME) return longNamesNode(top, name, above, this.keyspaces.longNames(db, name));
@@ -187,6 +224,7 @@ const LENGTHS: Readonly<Record<string, Text>> = {
 /** The tooltip of a key. None of its requests counts as a use of the key. */
 async function describeKey(
   opened: Opened,
+  route: Route,
   summaries: KeySummaries,
   target: Pick<KeyTarget, "db" | "key">,
   knownGroups: KnownGroups,
@@ -194,14 +232,17 @@ async function describeKey(
 ): Promise<readonly Fact[]> {
   const { db, key } = target;
   const wanted = ["type", "ttl", "encoding", opened.countsUses ? "frequency" : "idle", "memory"] as const;
-  const [summary] = await summaries.read(db, [key], wanted, signal);
+  const [summary] = await summaries.read(route, db, [key], wanted, signal);
   if (isFailure(summary)) throw summary;
-  const { type, ttl, encoding, idle, frequency, memory, denied, failures = [] } = summary ?? {};
+  const { type, ttl, encoding, memory, denied, failures = [] } = summary ?? {};
+  const isReplica = route.origin?.isReplica;
+  const { idle, frequency } = (isReplica ? undefined : summary) ?? {};
   if (type === "none") {
     const fix = text("Refresh to see the current keys.");
     throw new Failure({ code: "notFound", what: text("The key {0} no longer exists.", shown(key)), fix });
   }
-  const length = type === undefined ? undefined : await lengthFact(opened, target, type, signal);
+  const length =
+    type === undefined ? undefined : await lengthFact({ ...opened, deployment: route }, target, type, signal);
   const stream = streamKey(db, key);
   // XINFO resets the idle time, which changes nothing while that is 0.
   const mayRead = opened.noTouch || idle === 0;
@@ -230,13 +271,16 @@ async function describeKey(
     ...notShown(
       denied
         ? [text("your user is not authorized to access this key")]
-        : [...failures].map(([property, failure]) => whyUnknown(property, failure)),
+        : [
+            ...[...failures].map(([property, failure]) => whyUnknown(property, failure)),
+            ...(isReplica ? [NO_IDLE_TIME] : []),
+          ],
     ),
   ];
 }
 
 async function lengthFact(
-  { deployment, noTouch }: Opened,
+  { deployment, noTouch }: Routed,
   { db, key }: Pick<KeyTarget, "db" | "key">,
   type: string,
   signal: AbortSignal,
@@ -250,7 +294,7 @@ async function lengthFact(
   return fact(label, type === "string" ? size(bigIn(outcome)) : count(bigIn(outcome)));
 }
 
-async function describeDatabase(opened: Opened, db: number, signal: AbortSignal): Promise<readonly Fact[]> {
+async function describeDatabase(opened: Routed, db: number, signal: AbortSignal): Promise<readonly Fact[]> {
   const databases = await readDatabases(opened, signal);
   const known = unlessRefused(databases);
   const facts = known?.facts.get(db);

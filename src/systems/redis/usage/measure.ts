@@ -6,6 +6,8 @@ import { type Text, text } from "../../../core/text";
 import type { Opened } from "../client/connect";
 import { refusalText } from "../client/refusals";
 import { numberIn } from "../client/replies";
+import { NO_IDLE_TIME } from "../replicas/origin";
+import type { Route } from "../replicas/reads";
 import { type KeySummaries, TYPES, whyUnknown } from "../tree/keys";
 
 const DENIED = text("Your user is not authorized to access them.");
@@ -19,18 +21,20 @@ const MISSING = {
 
 /** Measures one batch of keys. Each key that is left out and each measure that is refused is in a gap. */
 export async function measureKeys(
-  { noTouch, deployment, countsUses }: Opened,
+  { noTouch, countsUses }: Opened,
+  route: Route,
   reader: KeySummaries,
   db: number,
   keys: readonly Buffer[],
   signal: AbortSignal,
 ): Promise<{ readonly entries: readonly UsageEntry[]; readonly gaps: readonly Gap[] }> {
-  const wanted = ["type", "ttl", "memory", ...(countsUses ? [] : ["idle" as const])] as const;
-  const summaries = await reader.read(db, keys, wanted, signal);
+  const lacksIdle = !countsUses && route.origin?.isReplica;
+  const wanted = ["type", "ttl", "memory", ...(countsUses || lacksIdle ? [] : ["idle" as const])] as const;
+  const summaries = await reader.read(route, db, keys, wanted, signal);
   const found: { readonly key: Buffer; entry: UsageEntry }[] = [];
   const skipped = new Map<Text, number>();
   /** by measure and kind of failure */
-  const missing = new Map<string, Text>();
+  const missing = new Map<string, Text>(lacksIdle ? [["idle", MISSING.idle(NO_IDLE_TIME)]] : []);
   for (const [index, key] of keys.entries()) {
     const summary = summaries[index] ?? {};
     if (isFailure(summary) || summary.denied) {
@@ -59,7 +63,7 @@ export async function measureKeys(
     const name = TYPES[row.entry.type ?? ""]?.length;
     return name ? [{ row, name, key: row.key, command: [name, row.key] as const }] : [];
   });
-  const lengths = await deployment.batch(db, requests, signal);
+  const lengths = await route.batch(db, requests, signal);
   for (const [index, { row, name }] of requests.entries()) {
     const length = lengths[index];
     if (!isFailure(length)) row.entry = { ...row.entry, length: numberIn(length) };

@@ -1,13 +1,17 @@
 import { createHash } from "node:crypto";
 import { type Address, child } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
+import type { Origin } from "../../../core/contract/origin";
 import type { UsageEntry, UsageSource, UsageStep } from "../../../core/contract/usage";
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { literal } from "../../kit/keys/deletion";
-import type { Opened } from "../client/connect";
+import type { Opened, Routed } from "../client/connect";
 import { refusalText } from "../client/refusals";
+import { FROM_REPLICAS } from "../replicas/origin";
+import { pinned, unpinned } from "../replicas/pins";
+import type { Reads } from "../replicas/reads";
 import { countKeys, readDatabases } from "../tree/databases";
 import { KeySummaries } from "../tree/keys";
 import { Scan } from "../tree/scanner";
@@ -24,18 +28,19 @@ interface Position {
   at: string;
   /** digest of the slot assignment at the start; empty if slots were moving */
   readonly topology: string;
+  /** of the replica that `at` belongs to */
+  readonly pin?: string;
 }
 
 /** Measures keys by commands that do not count as a use of them. */
 export class RedisUsage implements UsageSource {
-  private readonly summaries: KeySummaries;
+  private readonly summaries = new KeySummaries();
 
   constructor(
     private readonly opened: Opened,
+    private readonly reads: Reads,
     private readonly delimiter: () => Buffer,
-  ) {
-    this.summaries = new KeySummaries(opened.deployment);
-  }
+  ) {}
 
   async measure(address: Address, cursor: string | undefined, signal: AbortSignal): Promise<UsageStep> {
     const { deployment, home } = this.opened;
@@ -44,13 +49,16 @@ export class RedisUsage implements UsageSource {
     const position = cursor === undefined ? await this.start(signal) : parseCursor(cursor);
     const nodes = await deployment.nodes(signal);
     const entries: UsageEntry[] = [];
-    const gaps = cursor === undefined && target.kind === "root" ? [await this.otherDatabases(signal)] : [];
+    const counts = { ...this.opened, deployment: this.reads.route("databases") };
+    const gaps = cursor === undefined && target.kind === "root" ? [await otherDatabases(counts, signal)] : [];
+    let route = this.reads.route("analysis", position.pin);
+    let origin: Origin | undefined;
     const end = performance.now() + STEP;
     do {
       const node = nodes[position.done];
       if (!node) break;
       const scan = new Scan(
-        (command, inner) => node.scan(nodes.length, db, command, inner),
+        (command, inner) => route.at(node).scan(nodes.length, db, command, inner),
         prefix && patternFor(prefix),
       );
       const step = await scan.scan(position.at, signal).catch(orFailure(signal));
@@ -59,23 +67,29 @@ export class RedisUsage implements UsageSource {
         gaps.push(gap(text("Keys on {0} are missing. {1}", node.hostPort, step.what)));
         position.at = "0";
       } else {
-        const measured = await measureKeys(this.opened, this.summaries, db, step.items.map(Buffer.from), signal);
+        const measured = await measureKeys(this.opened, route, this.summaries, db, step.items.map(Buffer.from), signal);
         entries.push(...measured.entries);
         gaps.push(...measured.gaps, step.tooLong && gap(step.tooLong.what));
         position.at = step.cursor;
       }
-      if (position.at === "0") position.done++;
+      origin = route.origin ?? origin;
+      if (position.at === "0") {
+        position.done++;
+        route = this.reads.route("analysis");
+      }
     } while (performance.now() < end);
     const { done, at, topology } = position;
     if (done >= nodes.length && (!topology || topology !== (await this.topology(signal))))
       gaps.push(gap(text("Slots moved between nodes during the scan: keys may be missing. Refresh to scan again.")));
-    const of = prefix ? undefined : await countKeys(this.opened, db, signal);
+    const of = prefix ? undefined : await countKeys(counts, db, signal);
     return {
       top: database,
       delimiter: this.delimiter().toString(),
       entries,
       coverage: { ...coverageOf(entries.length, ...gaps), of },
-      ...(done < nodes.length ? { cursor: `${done} ${at} ${topology}` } : {}),
+      ...(done < nodes.length ? { cursor: pinned(`${done} ${at} ${topology}`, route.pin) } : {}),
+      // The label of a step stands for the whole analysis.
+      ...(origin && { origin: nodes.length > 1 ? FROM_REPLICAS : origin }),
     };
   }
 
@@ -88,28 +102,29 @@ export class RedisUsage implements UsageSource {
     const topology = await this.opened.deployment.topology(signal);
     return topology === undefined ? "" : createHash("sha256").update(topology).digest("base64");
   }
+}
 
-  /** What the analysis of a connection leaves out: it covers the database of the URL. */
-  private async otherDatabases(signal: AbortSignal): Promise<Gap | undefined> {
-    const { home } = this.opened;
-    const databases = await readDatabases(this.opened, signal);
-    if (isFailure(databases)) {
-      const why = refusalText("INFO", databases);
-      return gap(text("Only {0} was analyzed. Other databases may hold keys, too: {1}.", `db${home}`, why));
-    }
-    const others = [...databases.facts].filter(([db, { keys }]) => db !== home && keys > 0);
-    if (!others.length) return undefined;
-    const names = others.map(([db]) => `db${db}`).join(", ");
-    return gap(text("Only {0} was analyzed. For the rest, run “Analyze Keys…” on {1}.", `db${home}`, names), {
-      count: others.reduce((sum, [, { keys }]) => sum + keys, 0),
-      unit: "keys",
-    });
+/** What the analysis of a connection leaves out: it covers the database of the URL. */
+async function otherDatabases(opened: Routed, signal: AbortSignal): Promise<Gap | undefined> {
+  const { home } = opened;
+  const databases = await readDatabases(opened, signal);
+  if (isFailure(databases)) {
+    const why = refusalText("INFO", databases);
+    return gap(text("Only {0} was analyzed. Other databases may hold keys, too: {1}.", `db${home}`, why));
   }
+  const others = [...databases.facts].filter(([db, { keys }]) => db !== home && keys > 0);
+  if (!others.length) return undefined;
+  const names = others.map(([db]) => `db${db}`).join(", ");
+  return gap(text("Only {0} was analyzed. For the rest, run “Analyze Keys…” on {1}.", `db${home}`, names), {
+    count: others.reduce((sum, [, { keys }]) => sum + keys, 0),
+    unit: "keys",
+  });
 }
 
 function parseCursor(cursor: string): Position {
-  const [done, at = "0", topology = ""] = cursor.split(" ");
-  return { done: Number(done), at, topology };
+  const { position = "", pin } = unpinned(cursor);
+  const [done, at = "0", topology = ""] = position.split(" ");
+  return { done: Number(done), at, topology, pin };
 }
 
 function placeOf(target: RedisTarget, address: Address, home: number) {

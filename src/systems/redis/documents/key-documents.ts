@@ -1,0 +1,68 @@
+import { type Address, formatAddress } from "../../../core/address";
+import type { ValueDecoder } from "../../../core/contract/decoding";
+import type { Access, Preview, Range } from "../../../core/contract/system";
+import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import { keyValue } from "../../kit/names/name-address";
+import { RecentCache } from "../../kit/recent-cache";
+import type { Opened } from "../client/connect";
+import { readEntry } from "../entries/document";
+import { parseEntry } from "../entries/target";
+import { withOrigin } from "../replicas/origin";
+import { pinParts, unpinnedPart } from "../replicas/pins";
+import type { Reads, Route } from "../replicas/reads";
+import { requireTarget } from "../tree/target";
+import { readKey } from "./document";
+import { KeyReader } from "./key-reader";
+
+const PIN_TTL_MS = 60_000;
+const MAX_PINS = 64;
+
+/** Reads the documents of keys and of their entries. */
+export class KeyDocuments {
+  /** The node that each document was last read from. Ranges from two replicas could be of two versions of a value. */
+  private readonly pins = new RecentCache<string>(PIN_TTL_MS, MAX_PINS);
+
+  constructor(
+    private readonly opened: Opened,
+    private readonly reads: Reads,
+    private readonly access: Access,
+    private readonly decoder?: ValueDecoder,
+  ) {}
+
+  async read(address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
+    const { position: part, pin } = unpinnedPart(address.part);
+    const name = formatAddress({ ...address, part: undefined });
+    const readVia = async (route: Route) => {
+      const preview = await this.readVia(route, { ...address, part }, range, signal);
+      if (route.pin) this.pins.set(name, route.pin);
+      return preview;
+    };
+    return this.reads.key("document", readVia, pin ?? (part || range.offset ? this.pins.get(name) : undefined));
+  }
+
+  /** Like `read`, from the nodes of a scan. */
+  readAlong(scan: Route, address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
+    const { position: part, pin } = unpinnedPart(address.part);
+    return this.readVia(scan.fork(pin), { ...address, part }, range, signal);
+  }
+
+  private async readVia(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
+    const { writable, ...preview } = await this.readContent(route, address, range, signal);
+    const allowed = writable && this.access === "edit" ? { ...preview, writable } : preview;
+    return withOrigin(pinParts(allowed, route.pin), route.origin);
+  }
+
+  private async readContent(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
+    const { decoder } = this;
+    const entry = parseEntry(address);
+    if (entry) return readEntry(new KeyReader(route, entry.db, entry.key, signal), address, entry, range);
+    const target = requireTarget(address);
+    if (target.kind !== "key") throw new Failure({ code: "invalid", what: text("Only keys can be opened.") });
+    const reader = new KeyReader(route, target.db, target.key, signal, range.decoded ? decoder : undefined);
+    const { writable, ...read } = await readKey(reader, address.part, range, this.opened.namesOnly);
+    const thing = keyValue(target.key);
+    const decodable = read.decodable || (read.language !== undefined && decoder?.hasRule(thing));
+    return { ...read, thing, writable: writable && !range.decoded, ...(decodable ? { decodable } : {}) };
+  }
+}

@@ -1,0 +1,42 @@
+import type { Gap } from "../../../core/contract/coverage";
+import { gap } from "../../../core/coverage";
+import type { Source } from "../../kit/names/scanner";
+import type { ServerNode } from "../client/deployment";
+import { numberIn } from "../client/replies";
+import { Scan } from "../tree/scanner";
+import { NoReplica, ScanInterrupted } from "./failures";
+import type { Route } from "./reads";
+import { failureText } from "./replica";
+
+/**
+ * Lists the keys of one shard. If the replica that it scans fails, it starts over on another one; the index of names
+ * drops the duplicates.
+ * @param shards their number
+ */
+export function shardSource(route: Route, primary: ServerNode, shards: number, db: number): Source {
+  let node = route.fork().at(primary);
+  let startsOver = false;
+  let skipped: Gap | undefined;
+  const scan = new Scan((command, signal) => node.scan(shards, db, command, signal));
+  return {
+    async scan(cursor, signal) {
+      for (;;) {
+        try {
+          const step = await scan.scanPacked(startsOver ? "0" : cursor, signal);
+          startsOver = false;
+          return step;
+        } catch (error) {
+          if (error instanceof NoReplica && shards > 1) {
+            skipped = gap(failureText(error));
+            return { cursor: "0", items: [] };
+          }
+          if (!(error instanceof ScanInterrupted)) throw error;
+          node = route.fork().at(primary);
+          startsOver = true;
+        }
+      }
+    },
+    size: async (signal) => numberIn(await node.callAmong(shards, db, ["DBSIZE"], signal)),
+    verify: async () => skipped,
+  };
+}

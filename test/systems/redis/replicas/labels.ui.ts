@@ -1,0 +1,85 @@
+// @needs own:redis
+
+import { SearchPanel } from "../../../ui/search-panel";
+import { type OpenedWorkbench, openWorkbench } from "../../../workbench/browser";
+import { screenshotOnFailure } from "../../../workbench/screenshot-on-failure";
+import type { TreeView } from "../../../workbench/tree-view";
+import { type OwnServer, ownServer, writer } from "../own-server";
+import { fromReplica, QUICK, replicaOf, stopAll, synced } from "./replicated";
+
+describe("the label of a replica's answer", function () {
+  this.timeout(300_000);
+  let primary: OwnServer;
+  let replica: OwnServer;
+  let workbench: OpenedWorkbench;
+  let view: TreeView;
+  let panel: SearchPanel;
+
+  before(async () => {
+    primary = await ownServer(QUICK, "primary");
+    replica = await replicaOf(primary.port);
+    const client = writer(primary);
+    await client.mset("text", "hello", "json", '{"id":7}', "binary", Buffer.from([0, 1, 2, 0xff]));
+    await client.xadd("events", "1-1", "state", "paid");
+    client.disconnect();
+    await synced(primary, replica);
+    const connections = [{ system: "redis", url: primary.url, readFrom: "replica" }];
+    const settings = {
+      "clusterObserver.profiles": [{ name: "shop", connections }],
+      "clusterObserver.singleTree": true,
+      "clusterObserver.timeout": 60,
+      "workbench.hover.delay": 600_000,
+    };
+    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    panel = new SearchPanel(workbench);
+    view = await workbench.view("Clusters");
+    await view.expand("shop", "Redis", "db0");
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    await stopAll([primary, replica]);
+  });
+
+  const DATABASE = ["shop", "Redis", "db0"];
+  const click = async (key: string) => (await view.row(...DATABASE, key)).locator(".monaco-icon-label").click();
+  const inPanel = (before: string, after = "") =>
+    panel.frame.getByText(before + fromReplica(replica) + after).waitFor();
+
+  it("is above a text, a decoded value and a hex dump, and in the status bar", async () => {
+    const { page } = workbench;
+    for (const [key, content] of [
+      ["text", "hello"],
+      ["json", '"id": 7'],
+      ["binary", "00 01 02 ff"],
+    ] as const) {
+      await click(key);
+      await page.locator(".view-lines", { hasText: content }).waitFor();
+      await page.locator(".codelens-decoration", { hasText: fromReplica(replica) }).waitFor();
+      await page.locator(".statusbar-item", { hasText: /Read .* · replica/ }).waitFor();
+    }
+    await workbench.screenshot("replica-document");
+  });
+
+  it("is in a table", async () => {
+    await click("events");
+    await inPanel("stream · Entries: 1 · ");
+    await workbench.screenshot("replica-table");
+  });
+
+  it("is in an analysis", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await view.menu(DATABASE, "Analyze Keys…");
+    await inPanel(" · ");
+    await workbench.screenshot("replica-analysis");
+  });
+
+  it("is in a search", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await view.menu(DATABASE, "Search…");
+    await inPanel("", " · Names: 4");
+    await workbench.screenshot("replica-search");
+  });
+});
