@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
 import { java } from "../../scripts/programs.mjs";
 import { fetchLibrary, QUICK_JVM } from "./maven";
-import { type Daemon, freePort, isListening, launch, running, stop, waitUntil } from "./process";
+import { type Daemon, daemonsIn, freePort, isListening, launch, running, stop, waitUntil } from "./process";
 import type { KafkaServer } from "./shared";
 
 /** Kafka's artifacts and their logging library. */
@@ -23,6 +23,10 @@ const LIBRARIES = {
     name: "kafka-3.9.1",
     artifacts: ["org.apache.kafka:kafka_2.13:3.9.1", "org.slf4j:slf4j-reload4j:1.7.36"],
   },
+  "3.6.2": {
+    name: "kafka-3.6.2",
+    artifacts: ["org.apache.kafka:kafka_2.13:3.6.2", "org.slf4j:slf4j-reload4j:1.7.36"],
+  },
 } as const;
 
 /** The folder with the jars of the newest version, to compile plugins against. */
@@ -39,16 +43,28 @@ export interface KafkaStart {
   readonly version?: keyof typeof LIBRARIES;
   /** number of brokers, default 1; all but the first listen on free ports */
   readonly nodes?: number;
+  /** number of KRaft voters, default 1; all but the first listen on free ports */
+  readonly controllers?: number;
+  /**
+   * "combined" (default): the first brokers are also the voters · "dedicated": the voters are processes of their own,
+   * with ids from 101 · "zookeeper": a ZooKeeper server at `controllerPort`, for versions before 4
+   */
+  readonly mode?: "combined" | "dedicated" | "zookeeper";
   /** of each broker, as Java's -Xmx takes it */
   readonly heap?: string;
   /** more options for the JVM of each broker */
   readonly javaOptions?: readonly string[];
   /** more lines of server.properties for every broker; they override those written here */
   readonly properties?: Readonly<Record<string, string>>;
+  /** like `properties`, for one node */
+  readonly propertiesOf?: (id: number) => Readonly<Record<string, string>>;
   readonly log?: (line: string) => void;
 }
 
-/** Starts a KRaft cluster on localhost, or finds the one running in `dir`. Resolves when it knows all brokers. */
+/**
+ * Starts a cluster on localhost, or those nodes of the one in `dir` that are not running. Resolves when it knows all
+ * brokers.
+ */
 export async function startKafka(start: KafkaStart): Promise<KafkaServer> {
   const [libs, dir] = [resolve(start.libs), resolve(start.dir)];
   const { version = "4.3.1" } = start;
@@ -56,29 +72,35 @@ export async function startKafka(start: KafkaStart): Promise<KafkaServer> {
   if (!existsSync(join(libs, library.name))) start.log?.(`Fetching Kafka ${version} from Maven Central`);
   const classPath = join(await fetchLibrary(libs, library), "*");
   mkdirSync(dir, { recursive: true });
-  const ports = await choosePorts(dir, start);
-  const server: KafkaServer = { brokers: ports.map((port) => `localhost:${port}`), dir, classPath };
-  const daemons: Daemon[] = [];
-  for (const [index, port] of ports.entries()) {
-    const id = index + 1;
+  const layout = await chooseLayout(dir, start);
+  const server: KafkaServer = {
+    brokers: [...layout.brokers.values()].map((port) => `localhost:${port}`),
+    dir,
+    classPath,
+  };
+  const daemons = start.mode === "zookeeper" ? [await startZooKeeper(server, start.controllerPort)] : [];
+  for (const [id, port] of new Map([...layout.voters, ...layout.brokers])) {
     const found = running(nameOf(id), dir);
     if (!found && (await isListening(port))) throw new Error(`Port ${port} is in use: Kafka cannot start there.`);
-    daemons.push(found ?? (await startBroker(server, id, port, start)));
+    daemons.push(found ?? (await startNode(server, id, layout, start)));
   }
   await Promise.all(daemons.map((daemon) => waitUntil(daemon, () => isReady(server))));
   return server;
 }
 
-/** Stops all brokers in `dir`. Their data stay. */
+/** Stops all nodes in `dir`. Their data stay. */
 export async function stopKafka(dir: string): Promise<void> {
-  const found = Array.from({ length: MOST_NODES }, (_, index) => running(nameOf(index + 1), resolve(dir)));
-  // The first broker is the controller, which the others need for a clean shutdown.
-  const [first, ...others] = found;
-  await Promise.all(others.map((daemon) => daemon && stop(daemon)));
-  if (first) await stop(first);
+  const nodes = nodesIn(resolve(dir));
+  const voters = nodes.filter(isVoter);
+  // Brokers need the controllers for a clean shutdown.
+  await Promise.all(nodes.filter((node) => !voters.includes(node)).map((node) => stop(node)));
+  // The last of several combined nodes would wait in vain for a majority.
+  await Promise.all(voters.map((node) => stop(node, voters.length > 1 ? 5_000 : undefined)));
+  const zooKeeper = running(ZOOKEEPER, resolve(dir));
+  if (zooKeeper) await stop(zooKeeper);
 }
 
-/** The process of one broker, for tests that freeze or kill it. */
+/** The process of one broker or controller, for tests that freeze or kill it. */
 export const brokerProcess = (dir: string, id: number): Daemon | undefined => running(nameOf(id), resolve(dir));
 
 /**
@@ -117,47 +139,94 @@ export function kafkaToolCommand(server: KafkaServer, mainClass: string, args: r
   return { command: java(), args: [...javaOptions("512m"), "-cp", server.classPath, mainClass, ...args], env };
 }
 
-const MOST_NODES = 9;
+const ZOOKEEPER = "kafka-zookeeper";
+const FIRST_DEDICATED_ID = 101;
 const nameOf = (id: number): string => `kafka-${id}`;
+const nodesIn = (dir: string): readonly Daemon[] => daemonsIn(dir).filter(({ name }) => /^kafka-\d+$/.test(name));
 
-/** A running cluster keeps its ports. */
-async function choosePorts(dir: string, { port, nodes = 1 }: KafkaStart): Promise<readonly number[]> {
-  const file = join(dir, "ports.json");
-  if (running(nameOf(1), dir) && existsSync(file)) return JSON.parse(readFileSync(file, "utf8")) as number[];
-  const ports = [port];
-  while (ports.length < nodes) ports.push(await freePort());
-  writeFileSync(file, JSON.stringify(ports));
-  return ports;
+function isVoter({ name, dir }: Daemon): boolean {
+  const file = join(dir, `${name.replace("kafka", "server")}.properties`);
+  return existsSync(file) && /^process\.roles=.*controller/m.test(readFileSync(file, "utf8"));
 }
 
-async function startBroker(server: KafkaServer, id: number, port: number, start: KafkaStart): Promise<Daemon> {
+/** Ports by node id. */
+interface Layout {
+  readonly brokers: ReadonlyMap<number, number>;
+  readonly voters: ReadonlyMap<number, number>;
+}
+
+/** A cluster keeps its ports as long as one of its nodes is running. */
+async function chooseLayout(dir: string, start: KafkaStart): Promise<Layout> {
+  const { port, controllerPort, nodes = 1, controllers = 1, mode } = start;
+  const isRunning = nodesIn(dir).length > 0;
+  const choose = async (name: string, firstId: number, firstPort: number, count: number) => {
+    const file = join(dir, name);
+    const isKept = isRunning && existsSync(file);
+    const ports = isKept ? (JSON.parse(readFileSync(file, "utf8")) as number[]) : [firstPort];
+    while (!isKept && ports.length < count) ports.push(await freePort());
+    writeFileSync(file, JSON.stringify(ports));
+    return new Map(ports.map((chosen, index) => [firstId + index, chosen]));
+  };
+  const brokers = await choose("ports.json", 1, port, nodes);
+  if (mode === "zookeeper") return { brokers, voters: new Map() };
+  const firstVoter = mode === "dedicated" ? FIRST_DEDICATED_ID : 1;
+  return { brokers, voters: await choose("controller-ports.json", firstVoter, controllerPort, controllers) };
+}
+
+/** Runs the ZooKeeper that Kafka's libraries include. */
+async function startZooKeeper({ dir, classPath }: KafkaServer, port: number): Promise<Daemon> {
+  const file = join(dir, "zookeeper.properties");
+  const lines = ["clientPortAddress=127.0.0.1", `clientPort=${port}`, "dataDir=zookeeper", "admin.enableServer=false"];
+  writeFileSync(file, [...lines, "tickTime=500"].join("\n"));
+  const args = [...javaOptions("128m"), "-cp", classPath, "org.apache.zookeeper.server.ZooKeeperServerMain", file];
+  const daemon =
+    running(ZOOKEEPER, dir) ?? (await launch({ name: ZOOKEEPER, dir, command: java(), args, env, cwd: dir }));
+  await waitUntil(daemon, () => isListening(port));
+  return daemon;
+}
+
+async function startNode(server: KafkaServer, id: number, layout: Layout, start: KafkaStart): Promise<Daemon> {
   const { dir } = server;
   const data = join(dir, `data-${id}`);
   const file = join(dir, `server-${id}.properties`);
-  const lines = Object.entries({ ...properties(id, port, data, start), ...start.properties });
+  const own = { ...roleProperties(id, layout, start), ...properties(data, start) };
+  const lines = Object.entries({ ...own, ...start.properties, ...start.propertiesOf?.(id) });
   // In a properties file `\` is an escape character.
   writeFileSync(file, lines.map(([name, value]) => `${name}=${value.replaceAll("\\", "/")}\n`).join(""));
-  if (!existsSync(join(data, "meta.properties"))) {
+  if (start.mode !== "zookeeper" && !existsSync(join(data, "meta.properties"))) {
     start.log?.("Formatting a new cluster");
     // Only this tool enables all features of the version, such as the new group protocol.
     await kafkaTool(server, "kafka.tools.StorageTool", ["format", "-t", clusterId(dir), "-c", file]);
   }
-  start.log?.(start.nodes ? `Starting Kafka broker ${id}` : "Starting Kafka");
+  const role = layout.brokers.has(id) ? "broker" : "controller";
+  start.log?.(start.nodes ? `Starting Kafka ${role} ${id}` : "Starting Kafka");
   const jvm = [...javaOptions(start.heap ?? "512m"), ...(start.javaOptions ?? [])];
   const args = [...jvm, "-cp", server.classPath, "kafka.Kafka", file];
   return launch({ name: nameOf(id), dir, command: java(), args, env, cwd: dir });
 }
 
-function properties(id: number, port: number, data: string, { controllerPort, nodes = 1 }: KafkaStart) {
-  const controller = `CONTROLLER://localhost:${controllerPort}`;
+function roleProperties(id: number, { brokers, voters }: Layout, start: KafkaStart): Record<string, string> {
+  const broker = brokers.has(id) && `PLAINTEXT://localhost:${brokers.get(id)}`;
+  const controller = voters.has(id) && `CONTROLLER://localhost:${voters.get(id)}`;
+  const listeners = {
+    listeners: [broker, controller].filter(Boolean).join(","),
+    ...(broker && { "advertised.listeners": broker }),
+  };
+  if (start.mode === "zookeeper") {
+    return { "broker.id": String(id), "zookeeper.connect": `127.0.0.1:${start.controllerPort}`, ...listeners };
+  }
+  return {
+    "process.roles": [broker && "broker", controller && "controller"].filter(Boolean).join(","),
+    "node.id": String(id),
+    "controller.quorum.voters": [...voters].map(([voter, port]) => `${voter}@localhost:${port}`).join(","),
+    ...listeners,
+    "controller.listener.names": "CONTROLLER",
+  };
+}
+
+function properties(data: string, { nodes = 1 }: KafkaStart) {
   const copies = String(Math.min(nodes, 3));
   return {
-    "process.roles": id === 1 ? "broker,controller" : "broker",
-    "node.id": String(id),
-    "controller.quorum.voters": `1@localhost:${controllerPort}`,
-    listeners: `PLAINTEXT://localhost:${port}${id === 1 ? `,${controller}` : ""}`,
-    "advertised.listeners": `PLAINTEXT://localhost:${port}`,
-    "controller.listener.names": "CONTROLLER",
     "log.dirs": data,
     // Keep records until the folder is deleted.
     "log.retention.hours": "-1",
