@@ -21,6 +21,7 @@ export const ALLOWED: ReadonlySet<ApiName> = new Set<ApiName>([
   "Fetch",
   "ListGroups",
   "ListOffsets",
+  "ListPartitionReassignments",
   "Metadata",
   "OffsetFetch",
   "ShareGroupDescribe",

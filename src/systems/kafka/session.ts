@@ -10,6 +10,7 @@ import { Documents, readValue } from "./documents/document";
 import { RecordDecoder } from "./documents/record-decoder";
 import { kafkaEdits } from "./edits/source";
 import { brokers, tlsIn } from "./fields";
+import { kafkaHealth } from "./health/source";
 import { kafkaLag } from "./lag/source";
 import { chooseMechanism } from "./login/choose-mechanism";
 import { tokenServer } from "./login/fields";
@@ -33,6 +34,7 @@ export async function openSession(connection: Connection, context: SessionContex
     context,
   };
   const cluster = new Cluster(options);
+  const toControllers = cluster.separate();
   const registry = registryOf(values, context);
   const decoder = new RecordDecoder(context.decoder?.(registry));
   const documents = new Documents();
@@ -47,6 +49,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const session = {
     decoder,
     edits: kafkaEdits({ ...base, run, origin, clusterFor: (permit) => new Cluster({ ...options, permit }) }),
+    health: kafkaHealth(run, toControllers),
     lag: kafkaLag(connection, run),
     search: new KafkaSearch(run),
     children: (parent, request, signal) => run(signal, (view) => childrenOf(view, requireTarget(parent), request)),
@@ -69,6 +72,7 @@ export async function openSession(connection: Connection, context: SessionContex
       ]),
     async close() {
       cluster.close();
+      toControllers.close();
       closed.abort();
       registry?.close();
     },

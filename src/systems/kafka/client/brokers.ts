@@ -35,7 +35,7 @@ export async function fetchBrokers(cluster: Cluster, topics: "all" | readonly st
 /** The first version that reports fenced brokers. */
 const WITH_FENCED = 2;
 
-async function fencedBrokers(cluster: Cluster): Promise<readonly Broker[]> {
+export async function fencedBrokers(cluster: Cluster): Promise<readonly Broker[]> {
   if ((cluster.versions("DescribeCluster")?.maxVersion ?? 0) < WITH_FENCED) return [];
   const fields = { includeClusterAuthorizedOperations: false, endpointType: 1, includeFencedBrokers: true };
   const answer = await cluster.ask("DescribeCluster", fields, WITH_FENCED).catch(orFailure(cluster.signal));
@@ -51,13 +51,15 @@ async function fencedBrokers(cluster: Cluster): Promise<readonly Broker[]> {
     }));
 }
 
+/** The fields of DescribeQuorum for the log of the controllers. */
+export const METADATA_LOG = { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] };
+
 /** With KRaft, the controller in the metadata may be any broker. The leader of the quorum is the real one. */
 async function activeController(cluster: Cluster): Promise<number | undefined> {
   if (!cluster.versions("DescribeQuorum")) return undefined;
-  const fields = { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] };
   // A broker forwards this to the controllers, and waits if they are down.
   const answer = await withDeadline(text("The controller quorum"), 3_000, cluster.signal, (inner) =>
-    cluster.with(inner).ask("DescribeQuorum", fields),
+    cluster.with(inner).ask("DescribeQuorum", METADATA_LOG),
   ).catch(orFailure(cluster.signal));
   if (isFailure(answer) || answer.number("errorCode")) return undefined;
   const leader = answer.list("topics")[0]?.list("partitions")[0]?.number("leaderId", -1) ?? -1;
@@ -111,10 +113,12 @@ export interface Release {
 export const releaseText = ({ version, orNewer }: Release): Text =>
   orNewer ? text("Kafka {0} or newer", version) : verbatim(`Kafka ${version}`);
 
+/** The fields of ApiVersions. */
+export const CLIENT_SOFTWARE = { clientSoftwareName: "cluster-observer", clientSoftwareVersion: "1" };
+
 /** No request returns the release of a broker. It is derived from the supported versions, or from the settings. */
 export async function fetchRelease(cluster: Cluster, id: number): Promise<Release | undefined> {
-  const fields = { clientSoftwareName: "cluster-observer", clientSoftwareVersion: "1" };
-  const answer = await cluster.askNode(id, "ApiVersions", fields);
+  const answer = await cluster.askNode(id, "ApiVersions", CLIENT_SOFTWARE);
   const feature = answer.list("supportedFeatures").find((known) => known.string("name") === "metadata.version");
   return feature ? releaseOfLevel(feature.number("maxVersion")) : releaseInSettings(cluster, id);
 }

@@ -36,6 +36,8 @@ interface Connections {
   /** the last announced brokers, by id */
   nodes: ReadonlyMap<number, HostPort>;
   closed: boolean;
+  /** the cluster whose brokers are asked, if these are separate connections to them */
+  readonly origin?: Cluster;
 }
 
 /** The brokers of a cluster and the connections to them. All requests end with `signal`. */
@@ -51,6 +53,15 @@ export class Cluster {
   /** The same cluster, with the same connections, for a call that ends when `signal` is aborted. */
   with(signal: AbortSignal): Cluster {
     return new Cluster(this.options, signal, this.shared);
+  }
+
+  /**
+   * The same brokers over separate connections, for `ask` with requests that may hang: a broker handles the requests of
+   * a connection in order. The caller closes it.
+   */
+  separate(): Cluster {
+    const shared = { links: new Map(), throttles: new Map(), nodes: new Map(), closed: false, origin: this };
+    return new Cluster(this.options, this.signal, shared);
   }
 
   /** The ids of the last announced brokers, in order. */
@@ -178,7 +189,7 @@ export class Cluster {
     const announced: Candidate[] = [...this.shared.nodes].map(([id, endpoint]) => ({ endpoint, id }));
     const bootstrap: Candidate[] = this.options.bootstrap.map((endpoint) => ({ endpoint }));
     const candidates = new Map<string, Candidate>();
-    for (const candidate of [...announced, ...bootstrap]) {
+    for (const candidate of this.shared.origin?.candidates() ?? [...announced, ...bootstrap]) {
       const key = formatHostPort(this.dialled(candidate.endpoint));
       if (!candidates.has(key)) candidates.set(key, candidate);
     }

@@ -91,13 +91,33 @@ export async function fetchTopicConfigs(
   topics: readonly string[],
   keys: readonly string[],
 ): Promise<ReadonlyMap<string, readonly ConfigEntry[]>> {
+  const results = await describeTopicConfigs(cluster, topics, keys);
+  return new Map(results.filter(({ error }) => !error).map(({ topic, entries }) => [topic, entries]));
+}
+
+export interface TopicConfigResult {
+  readonly topic: string;
+  /** Kafka's error code, or 0 */
+  readonly error: number;
+  readonly entries: readonly ConfigEntry[];
+}
+
+/** Like `fetchTopicConfigs`, with the error of each topic. */
+export async function describeTopicConfigs(
+  cluster: Cluster,
+  topics: readonly string[],
+  keys: readonly string[],
+): Promise<readonly TopicConfigResult[]> {
   const fields = {
     ...fieldsOf(TOPIC, "", keys),
     resources: topics.map((resourceName) => ({ resourceType: TOPIC, resourceName, configurationKeys: keys })),
   };
   const answer = await cluster.ask("DescribeConfigs", fields);
-  const read = answer.list("results").filter((result) => !result.number("errorCode"));
-  return new Map(read.map((result) => [result.string("resourceName"), readEntries(result)]));
+  return answer.list("results").map((result) => ({
+    topic: result.string("resourceName"),
+    error: result.number("errorCode"),
+    entries: readEntries(result),
+  }));
 }
 
 /**

@@ -68,6 +68,20 @@ export const METADATA_OF_NOTHING = {
  * @param names "all", or [] for none
  */
 export async function fetchMetadata(cluster: Cluster, names: readonly string[] | "all"): Promise<ClusterMetadata> {
+  const { topics, ...rest } = await fetchUnsortedMetadata(cluster, names);
+  return { ...rest, topics: [...topics.values()].sort((one, other) => compareNames(one.name, other.name)) };
+}
+
+export interface UnsortedMetadata extends Omit<ClusterMetadata, "topics"> {
+  /** by name */
+  readonly topics: ReadonlyMap<string, Topic>;
+}
+
+/** Like `fetchMetadata`, without the sort, which blocks the event loop if there are very many topics. */
+export async function fetchUnsortedMetadata(
+  cluster: Cluster,
+  names: readonly string[] | "all",
+): Promise<UnsortedMetadata> {
   const topics = names === "all" ? null : names.map((name) => ({ name, topicId: NO_ID }));
   const fields = { ...METADATA_OF_NOTHING, topics };
   const found = new Map<string, Topic>();
@@ -83,7 +97,7 @@ export async function fetchMetadata(cluster: Cluster, names: readonly string[] |
 
 const NO_ID = Buffer.alloc(16).toString("base64url");
 
-function readMetadata(answer: Fields, topics: ReadonlyMap<string, Topic>): ClusterMetadata {
+function readMetadata(answer: Fields, topics: ReadonlyMap<string, Topic>): UnsortedMetadata {
   return {
     clusterId: answer.optionalString("clusterId"),
     controllerId: answer.number("controllerId", -1),
@@ -93,7 +107,7 @@ function readMetadata(answer: Fields, topics: ReadonlyMap<string, Topic>): Clust
       port: broker.number("port"),
       rack: broker.optionalString("rack"),
     })),
-    topics: [...topics.values()].sort((one, other) => compareNames(one.name, other.name)),
+    topics,
   };
 }
 

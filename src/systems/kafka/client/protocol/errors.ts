@@ -18,6 +18,7 @@ export const ErrorCode = {
   groupDenied: 30,
   clusterDenied: 31,
   unsupportedVersion: 35,
+  storageError: 56,
   groupNotFound: 69,
   fencedLeaderEpoch: 74,
   unknownLeaderEpoch: 75,

@@ -1,0 +1,86 @@
+import type { MissingHealth } from "../../../core/contract/health";
+import { type Failure, isFailure, isUnanswered } from "../../../core/failure";
+import { count, type Text, text } from "../../../core/text";
+import { reasonOf } from "../../kit/health";
+import { logDirsOf } from "./brokers";
+import type { PartitionSurvey, UnknownMinIsr } from "./partitions";
+import type { Readings } from "./readings";
+
+const NOT_YET = text("Not read yet. Large clusters are read over several refreshes.");
+
+/** All requests that are explained with this need the same permission. */
+const whyOf = (failure: Failure): Text =>
+  failure.code === "denied" ? text("Requires the Describe permission on the cluster.") : reasonOf(failure);
+
+const topicsText = (topics: number): Text => (topics === 1 ? text("1 topic") : text("{0} topics", count(topics)));
+
+/** @param lacksBrokers whether a broker is down */
+export function missingParts(
+  readings: Readings,
+  survey: PartitionSurvey,
+  lacksBrokers: boolean,
+): readonly MissingHealth[] {
+  const { reassignments, listed, contacts } = readings;
+  const missing = [...missingQuorum(readings), ...missingMinIsr(readings, survey), ...missingLogDirs(readings)];
+  if (listed.some((id) => logDirsOf(readings, id)?.hasHiddenTopics)) {
+    const why = text("Requires the Describe permission on all topics.");
+    missing.push({ what: text("Topics that your user may not see"), why, hides: lacksBrokers ? "state" : "tolerance" });
+  }
+  if (survey.undescribed) {
+    const why = text("Kafka lists them without partitions. They may be being created or deleted.");
+    missing.push({ what: text("The partitions of {0}", topicsText(survey.undescribed)), why, hides: "tolerance" });
+  }
+  if (isFailure(reassignments)) missing.push({ what: text("The list of reassignments"), why: whyOf(reassignments) });
+  if (contacts.size < listed.length) {
+    const why = text("Only the first {0} brokers are contacted.", count(contacts.size));
+    missing.push({ what: text("The reachability and size of some brokers"), why });
+  }
+  return missing;
+}
+
+function missingQuorum({ controllers }: Readings): readonly MissingHealth[] {
+  const what = text("The controller quorum");
+  switch (controllers.is) {
+    case "unread": {
+      // Any response from a controller, even a refusal, shows that the quorum has a leader.
+      const { failure } = controllers;
+      return [{ what, why: whyOf(failure), hides: isUnanswered(failure) ? "state" : "tolerance" }];
+    }
+    case "hidden":
+      return [{ what, why: text("This cluster does not report it. Only failures of brokers are counted.") }];
+    case "zookeeper": {
+      const why = text(
+        "Kafka does not report it. Only failures of brokers are counted; add a ZooKeeper connection to see it.",
+      );
+      return [{ what: text("The ZooKeeper ensemble"), why }];
+    }
+    default:
+      return [];
+  }
+}
+
+function missingMinIsr({ minIsr }: Readings, { unknownMinIsr }: PartitionSurvey): readonly MissingHealth[] {
+  const reasons: Readonly<Record<UnknownMinIsr, Text>> = {
+    denied: text("Requires the DescribeConfigs permission on each topic."),
+    unreported: text("This cluster does not report the setting."),
+    unread: minIsr.failure ? reasonOf(minIsr.failure) : NOT_YET,
+  };
+  return [...unknownMinIsr].map(([cause, { topics, hidesOutage }]) => ({
+    what: text("min.insync.replicas of {0}", topicsText(topics)),
+    why: reasons[cause],
+    hides: hidesOutage ? "state" : "tolerance",
+  }));
+}
+
+function missingLogDirs(readings: Readings): readonly MissingHealth[] {
+  const { contacts, logDirs } = readings;
+  const unknown = [...contacts.keys()].filter((id) => !logDirsOf(readings, id));
+  const [first] = unknown;
+  if (first === undefined) return [];
+  const failure = [logDirs.get(first), contacts.get(first)].find(isFailure);
+  const what =
+    unknown.length === 1
+      ? text("The log directories of broker {0}", first)
+      : text("The log directories of {0} brokers", count(unknown.length));
+  return [{ what, why: failure ? whyOf(failure) : NOT_YET }];
+}

@@ -1,0 +1,127 @@
+import type { Requirement } from "../../../core/contract/health";
+import { isFailure } from "../../../core/failure";
+import { type Text, text } from "../../../core/text";
+import { isLed, type Partition, type Topic } from "../client/metadata";
+import { isInternal } from "../tree/topic-nodes";
+import type { Status } from "./nodes";
+import type { Readings } from "./readings";
+import { type Condition, TopicProblems } from "./topic-problems";
+
+/** Partitions between two yields. */
+const BATCH = 500;
+
+/** What the topics of users, or the internal ones, require and suffer from. */
+export interface TopicGroup {
+  readonly requirements: Requirement[];
+  readonly problems: TopicProblems;
+}
+
+export type UnknownMinIsr = "denied" | "unreported" | "unread";
+
+/** Everything that follows from the partitions, collected in one pass. */
+export class PartitionSurvey {
+  readonly user: TopicGroup = { requirements: [], problems: new TopicProblems() };
+  readonly internal: TopicGroup = { requirements: [], problems: new TopicProblems() };
+  readonly withReplicas = new Set<number>();
+  /** by broker id */
+  readonly leaders = new Map<number, number>();
+  /** by id of a listed broker: its replicas that are offline, which means that their log directory is */
+  readonly offlineReplicas = new Map<number, number>();
+  /** by cause: the topics whose minimum is unknown, and whether one of them lacks a replica and so may be below it */
+  readonly unknownMinIsr = new Map<UnknownMinIsr, { readonly topics: number; readonly hidesOutage: boolean }>();
+  /** topics that the metadata lists without partitions */
+  undescribed = 0;
+  private seen = 0;
+
+  constructor(
+    private readonly readings: Readings,
+    private readonly listed: ReadonlyMap<number, Status>,
+  ) {}
+
+  /** Run it with `inSlices`. */
+  *run(): Generator<void, this> {
+    for (const topic of this.readings.topics.values()) {
+      if (topic.partitions.length) yield* this.addTopic(topic);
+      else if (++this.undescribed % BATCH === 0) yield;
+    }
+    return this;
+  }
+
+  private *addTopic(topic: Topic): Generator<void> {
+    const { minIsr, capsMinIsr, reassignments } = this.readings;
+    const { requirements, problems } = isInternal(topic) ? this.internal : this.user;
+    const setting = minIsr.values.get(topic.name)?.value ?? "unread";
+    const configured = typeof setting === "number" ? setting : undefined;
+    const adding = isFailure(reassignments) ? undefined : reassignments.get(topic.name);
+    const what = text("writes to {0}", topic.name);
+    let tightest: Replication | undefined;
+    let lacksReplicas = false;
+    for (const partition of topic.partitions) {
+      if (++this.seen % BATCH === 0) yield;
+      this.countPerBroker(partition);
+      const replication = this.replicationOf(partition, configured ?? 1, adding?.get(partition.index));
+      const condition = conditionOf(replication, configured !== undefined);
+      const { inSync, needed, wanted } = replication;
+      const evidence = { topic, partition: partition.index, inSync: inSync.length, replicas: wanted, minIsr: needed };
+      if (condition) problems.add(condition, evidence);
+      if (capsMinIsr && configured && configured > needed)
+        problems.add("min-isr-capped", { ...evidence, minIsr: configured });
+      lacksReplicas ||= inSync.length < partition.replicas.length;
+      // Partitions with spare replicas name no critical node, so the tightest one stands for all of them.
+      if (inSync.length <= needed) requirements.push(requirementOf(what, replication));
+      else if (!tightest || spareOf(replication) < spareOf(tightest)) tightest = replication;
+    }
+    if (tightest) requirements.push(requirementOf(what, tightest));
+    if (typeof setting === "number") return;
+    const { topics = 0, hidesOutage = false } = this.unknownMinIsr.get(setting) ?? {};
+    this.unknownMinIsr.set(setting, { topics: topics + 1, hidesOutage: hidesOutage || lacksReplicas });
+  }
+
+  private countPerBroker({ leader, replicas, offline }: Partition): void {
+    for (const id of replicas) this.withReplicas.add(id);
+    increment(this.leaders, leader);
+    for (const id of offline) if (this.listed.has(id)) increment(this.offlineReplicas, id);
+  }
+
+  private replicationOf(partition: Partition, minIsr: number, adding: readonly number[] = []): Replication {
+    const { replicas, inSync } = partition;
+    return {
+      // The last in-sync replica of an offline partition stays in the list, also if its broker is down.
+      inSync: isLed(partition) ? inSync.filter((id) => (this.listed.get(id)?.status ?? "down") !== "down") : [],
+      needed: Math.max(1, this.readings.capsMinIsr ? Math.min(minIsr, replicas.length) : minIsr),
+      wanted: replicas.length - adding.length,
+      isMoving: adding.length > 0,
+    };
+  }
+}
+
+interface Replication {
+  /** the in-sync replicas whose brokers are not down */
+  readonly inSync: readonly number[];
+  /** for a write with acks=all */
+  readonly needed: number;
+  /** the replication factor, without the replicas that a reassignment is adding */
+  readonly wanted: number;
+  readonly isMoving: boolean;
+}
+
+function conditionOf(
+  { inSync: { length }, needed, wanted, isMoving }: Replication,
+  knowsMinIsr: boolean,
+): Condition | undefined {
+  if (length === 0) return "partition-offline";
+  if (length < needed) return needed > wanted ? "min-isr-unreachable" : "under-min-isr";
+  if (length < wanted) return length === needed && knowsMinIsr ? "at-min-isr" : "under-replicated";
+  if (isMoving) return "reassigning";
+  return length === needed ? "no-redundancy" : undefined;
+}
+
+const spareOf = ({ inSync, needed }: Replication): number => inSync.length - needed;
+
+const requirementOf = (what: Text, { inSync, needed }: Replication): Requirement => ({
+  what,
+  nodes: inSync.map(String),
+  needed,
+});
+
+const increment = (counts: Map<number, number>, id: number): void => void counts.set(id, (counts.get(id) ?? 0) + 1);

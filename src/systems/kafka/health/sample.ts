@@ -1,0 +1,41 @@
+import type { HealthSample, Requirement } from "../../../core/contract/health";
+import { text } from "../../../core/text";
+import { balanceOf, brokerFindings } from "./brokers";
+import { missingParts } from "./missing";
+import { listedBrokers, nodeSamples } from "./nodes";
+import { PartitionSurvey } from "./partitions";
+import { controllerFindings, progressOf, quorumRequirements, quorumSamples } from "./quorum";
+import type { Readings } from "./readings";
+import { topicFindings } from "./topic-findings";
+
+/** Builds a sample in time linear to the number of partitions. Run it with `inSlices`. */
+export function* buildSample(readings: Readings): Generator<void, HealthSample> {
+  const { takenAt, root } = readings;
+  const progress = progressOf(readings.controllers);
+  const listed = listedBrokers(readings, progress);
+  const up = readings.listed.filter((id) => listed.get(id)?.status === "up");
+  const survey = yield* new PartitionSurvey(readings, listed).run();
+  const { user, internal, withReplicas } = survey;
+  const brokers = new Set([...listed.keys(), ...readings.fenced, ...withReplicas]).size;
+  const hasPartitions = user.requirements.length + internal.requirements.length > 0;
+  const anyBroker: Requirement = { what: text("all reads and writes"), nodes: up.map(String), needed: 1 };
+  return {
+    takenAt,
+    nodes: nodeSamples(readings, listed, progress, withReplicas),
+    quorums: quorumSamples(readings, progress),
+    // The summary names the first subject and the first cause, so the topics of users come before internal ones.
+    requirements: user.requirements.concat(
+      quorumRequirements(readings, progress),
+      internal.requirements,
+      hasPartitions ? [] : anyBroker,
+    ),
+    findings: [
+      ...controllerFindings(readings),
+      ...brokerFindings(readings, up, survey),
+      ...topicFindings(user.problems, root, brokers),
+      ...topicFindings(internal.problems, root, brokers),
+    ],
+    balance: balanceOf(readings, up, survey),
+    missing: missingParts(readings, survey, up.length < brokers),
+  };
+}
