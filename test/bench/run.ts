@@ -21,6 +21,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   "sort-parquet": () => import("./decode/sort-parquet"),
   entries: () => import("./entries"),
   streams: () => import("./streams"),
+  health: () => import("./health"),
 };
 
 async function main(args: readonly string[]): Promise<void> {

@@ -9,7 +9,7 @@ describe("npm run bench", function () {
   this.timeout(600_000);
 
   // Not "decode" and "neighbours": installing and starting what they need takes a minute, and their parts have tests of their own.
-  for (const name of ["redis", "hdfs", "kafka", "lag", "locks", "search", "tunnel", "streams", "entries"]) {
+  for (const name of ["redis", "hdfs", "kafka", "lag", "locks", "search", "tunnel", "streams", "entries", "health"]) {
     it(`${name} --smoke prints its figures as JSON`, async () => {
       const args = ["scripts/bench.mjs", name, "--smoke"];
       const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 16 * 1024 * 1024 });

@@ -60,7 +60,7 @@ export function describeAllGroups(server: KafkaServer, dir: string): Promise<Des
 }
 
 /** bin/kafka-run-class.sh */
-const TOOL_OPTIONS = [
+export const TOOL_OPTIONS = [
   ...["-Xmx1g", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35"],
   ...["-XX:+ExplicitGCInvokesConcurrent", "-XX:MaxInlineLevel=15", "-Djava.awt.headless=true"],
 ];
