@@ -21,8 +21,13 @@ export type Operation = keyof typeof LOOKS | keyof typeof EDITS;
 /** Their last byte says whether to set a watch. */
 const WATCHING: ReadonlySet<Operation> = new Set(["exists", "getChildren2", "getData"]);
 
+/** The four-letter words that are sent. They need no session. */
+const WORDS = ["conf", "mntr", "srvr"] as const;
+
+export type FourLetterWord = (typeof WORDS)[number];
+
 export const allowed: readonly AllowedRequests[] = [
-  { names: ["createSession", "srvr", ...Object.keys(LOOKS)] },
+  { names: ["createSession", ...WORDS, ...Object.keys(LOOKS)] },
   { when: `in an edit ${MAY_EDIT}`, names: Object.keys(EDITS) },
 ];
 

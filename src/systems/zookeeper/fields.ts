@@ -16,6 +16,9 @@ const declared = declareServers("ZooKeeper", servers);
 
 export const serversOf = declared.servers;
 
+/** The servers as the profile lists them, before its host map. */
+export const listedServersOf = servers.of;
+
 const chroot: Field = {
   name: "chroot",
   type: "text",

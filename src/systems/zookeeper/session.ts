@@ -6,6 +6,7 @@ import { verified } from "../kit/verified-session";
 import { Client } from "./client/client";
 import { getData } from "./client/requests";
 import { zooKeeperEdits } from "./edits/source";
+import { ZooKeeperHealth } from "./health/source";
 import { zooKeeperLocks } from "./locks/source";
 import { ensembleFacts, identityFacts } from "./tree/ensemble";
 import { requireTarget } from "./tree/target";
@@ -20,6 +21,7 @@ export async function openSession(connection: Connection, context: SessionContex
     ...tree,
     decoder,
     edits: zooKeeperEdits(client, connection.profile.access, decoder),
+    health: new ZooKeeperHealth(client, connection.values, context),
     locks: zooKeeperLocks(client, connection),
     describe: async (address, signal) =>
       address.path.length ? tree.describe(address, signal) : ensembleFacts(client, signal),

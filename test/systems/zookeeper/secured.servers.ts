@@ -11,6 +11,7 @@ import type { Values } from "../../../src/core/contract/system";
 import { isComplete } from "../../../src/core/coverage";
 import { english, renderAll } from "../../../src/core/text";
 import { zookeeper } from "../../../src/systems/zookeeper/system";
+import { healthOf } from "../../support/health";
 import { facts, NEVER, openSystem, say, using } from "../../support/session";
 import { assertSurvivesRotation } from "../kit/rotation";
 import { zkCli } from "./tools";
@@ -78,6 +79,7 @@ describe("a ZooKeeper with TLS and logins", function () {
     await using(open(tls), async (session) => {
       assert.equal(facts(await session.check(NEVER)).Version, "3.9.4");
       assert.equal((await session.children(ROOT, { limit: 9 }, NEVER)).nodes.length, 3);
+      assert.deepEqual((await healthOf(session)).critical, ["0"]);
     });
     await assert.rejects(open({ ...tls, ca: "" }), { code: "tls" });
     await assert.rejects(open({ ...tls, serverName: "elsewhere" }), { code: "tls" });
@@ -135,6 +137,14 @@ describe("a ZooKeeper with TLS and logins", function () {
       assert.match(facts((await session.rights?.(NEVER)) ?? [])["Logged in as"] ?? "", /sasl:observer/);
     });
     await assert.rejects(open(login, "wrong"), { code: "authentication" });
+  });
+
+  it("has no health after a refused login, so that polling does not repeat it", async () => {
+    await using(open({ user: "rotating", sasl: "digest-md5" }, "unused"), async (session) => {
+      await stopIn(server.dir);
+      await start(server, "another");
+      await assert.rejects(healthOf(session), { code: "authentication" });
+    });
   });
 
   it("reconnects through a host map with a rotated password", () =>

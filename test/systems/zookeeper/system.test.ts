@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { createServer, type Socket } from "node:net";
 import fc from "fast-check";
+import { freePort } from "../../../dev/servers/process";
 import { child, formatAddress, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import { isFailure } from "../../../src/core/failure";
@@ -168,7 +169,7 @@ describe("ZooKeeper", () => {
     const garbage = { code: "protocol", message: /another program may be using it: check the field “servers”/ };
     await answering(never, (server) => assert.rejects(open(server), garbage), Buffer.alloc(64, 0x80));
     await met("", "timeout", 100);
-    await assert.rejects(open("127.0.0.1:1"), { name: "Failure", code: "refused" });
+    await assert.rejects(open(`127.0.0.1:${await freePort()}`), { name: "Failure", code: "refused" });
     let timeout = 10_000;
     await answering(never, (server) =>
       using(open(server, { timeout: () => timeout }), async (session) => {

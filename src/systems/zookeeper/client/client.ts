@@ -1,13 +1,15 @@
 import type { Server } from "../../../core/contract/server";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { cancelled, throwIfAborted, withDeadline } from "../../../core/deadline";
-import { Failure, hasCode, isFailure } from "../../../core/failure";
+import { Failure, hasCode, isFailure, orUnknown } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { type SecretSource, secretSource } from "../../kit/connection/secret-source";
 import { formatHostPort, textOf } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
 import { chrootOf, serversOf } from "../fields";
 import { askStatus, Connection, type ConnectionOptions, type Login } from "./connection";
+import { noQuorum } from "./failures";
+import { hasQuorum, parseSrvr } from "./four-letter-words";
 import { exists, type Request } from "./requests";
 
 /** Milliseconds without a request after which the session is ended; the next request opens another one. */
@@ -51,7 +53,13 @@ export class Client {
 
   /** Connects, and checks that the chroot exists. */
   async verify(signal: AbortSignal): Promise<void> {
-    await this.connected(signal);
+    await this.connected(signal).catch(async (error: unknown) => {
+      // A server hangs up for several reasons, and only `srvr` tells an outage from the others.
+      const response = hasCode(error, "closed") ? await this.status(signal).catch(orUnknown) : undefined;
+      // In read-only mode too, unless localSessionsEnabled is set.
+      const status = parseSrvr(response ?? "");
+      throw status && !hasQuorum(status) ? noQuorum(this.name) : error;
+    });
     const [root] = this.chroot ? await this.ask([exists("/")], signal) : [];
     if (!hasCode(root, "notFound")) return;
     throw new Failure({
@@ -79,7 +87,7 @@ export class Client {
   status(signal: AbortSignal): Promise<string> {
     const server = this.server(this.current);
     return withDeadline(this.name, this.timeout() / 4, signal, (inner) =>
-      askStatus({ ...this.options, server }, inner),
+      askStatus({ ...this.options, server }, "srvr", inner),
     );
   }
 
@@ -152,9 +160,12 @@ export class Client {
     // Fetched first, so that a slow password command does not use up a server's share of the timeout.
     const login = account && { ...account, password: await password(signal) };
     const failures: Failure[] = [];
+    let candidates = this.servers.map((_, offset) => (this.current + offset) % this.servers.length);
     for (const readOnly of [false, true]) {
-      for (const _ of this.servers) {
-        const server = this.server(this.current);
+      const hungUp: number[] = [];
+      for (const index of candidates) {
+        this.current = index;
+        const server = this.server(index);
         const open = (inner: AbortSignal) => Connection.open({ ...this.options, server, login, readOnly }, inner);
         try {
           const patience = this.timeout() / this.servers.length;
@@ -163,11 +174,13 @@ export class Client {
           throwIfAborted(signal);
           if (!isFailure(error) || hasCode(error, "authentication") || hasCode(error, "cancelled")) throw error;
           failures.push(error);
-          this.current = (this.current + 1) % this.servers.length;
+          if (hasCode(error, "closed")) hungUp.push(index);
         }
       }
-      // A server without a quorum hangs up.
-      if (!failures.some((failure) => hasCode(failure, "closed"))) break;
+      this.current = hungUp[0] ?? candidates[0] ?? 0;
+      // A server without a quorum hangs up. Waiting for the silent ones again would use up the timeout.
+      if (!hungUp.length) break;
+      candidates = hungUp;
     }
     throw failures.find((failure) => hasCode(failure, "closed")) ?? failures[0];
   }

@@ -7,7 +7,7 @@ import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, protocolIn, requestFailure } from "../../kit/network-failure";
-import { type Operation, typeOf } from "../allowed";
+import { type FourLetterWord, type Operation, typeOf } from "../allowed";
 import { refusal } from "./failures";
 import { buffer, Frames, flag, int, JuteReader, long } from "./jute";
 import { digestAnswer } from "./login";
@@ -288,26 +288,27 @@ const dialledServer = (server: Server): DialledServer => ({
   fields: server.fields,
 });
 
-/** bytes */
-const STATUS_MOST = 65_536;
+/** `mntr` has some lines for each top-level znode. */
+const MAX_STATUS_BYTES = 1 << 20;
 
-/** The answer to the command `srvr`, which needs no session. A server may refuse it in words of its own. */
+/** The response to a four-letter word, which needs no session. A server may refuse it in words of its own. */
 export async function askStatus(
   { server, dial, sent }: Pick<ConnectionOptions, "server" | "dial" | "sent">,
+  word: FourLetterWord,
   signal: AbortSignal,
 ): Promise<string> {
   throwIfAborted(signal);
-  const ended = sent?.begin(formatHostPort(server), "srvr");
+  const ended = sent?.begin(formatHostPort(server), word);
   let socket: Socket | undefined;
   const end = () => socket?.destroy();
   signal.addEventListener("abort", end, { once: true });
   let said = "";
   try {
     socket = await dial(server, signal);
-    socket.setEncoding("utf8").write("srvr");
+    socket.setEncoding("utf8").write(word);
     for await (const chunk of socket) {
       said += chunk;
-      if (said.length > STATUS_MOST) break;
+      if (said.length > MAX_STATUS_BYTES) break;
     }
     return said;
   } catch (error) {

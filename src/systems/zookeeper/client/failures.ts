@@ -61,3 +61,14 @@ export function refusal(number: number, path: string, server: Argument): Failure
   const [code, what, fix] = explain?.(path, server) ?? ["unknown", text("{0} refused a request.", server)];
   return new Failure({ code, what, why: verbatim(name), fix });
 }
+
+export const RESTORE_QUORUM = text(
+  "Start a majority of the voting servers, and check that they can reach each other's quorum and election ports.",
+);
+
+export const noQuorum = (server: Argument): Failure =>
+  new Failure({
+    code: "unavailable",
+    what: text("{0} has no quorum or is still starting, so it opens no sessions.", server),
+    fix: RESTORE_QUORUM,
+  });
