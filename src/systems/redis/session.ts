@@ -4,7 +4,6 @@ import { count, text } from "../../core/text";
 import { readPiece } from "../kit/document-part";
 import { pageOf } from "../kit/paging";
 import { withChannels } from "./channels/session";
-import { openDeployment } from "./client/connect";
 import { tryCommands } from "./client/rights";
 import { clusterServers } from "./client/servers";
 import { KeyDocuments } from "./documents/key-documents";
@@ -13,6 +12,8 @@ import { redisEdits } from "./edits/source";
 import { findEntry } from "./entries/document";
 import { RedisEntries } from "./entries/source";
 import { parseEntry } from "./entries/target";
+import { openDuringOutage } from "./health/open-during-outage";
+import { redisHealth } from "./health/source";
 import { StreamLag } from "./lag/source";
 import { RedisLocks } from "./locks/source";
 import { readsFromReplicas } from "./replicas/read-fields";
@@ -26,13 +27,14 @@ import { RedisTree } from "./tree/redis-tree";
 import { RedisUsage } from "./usage/source";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
-  const opened = await openDeployment(connection.values, context, opening);
+  const opened = await openDuringOutage(connection, context, opening);
   const top = root(connection.profile.id, connection.name);
   const lag = new StreamLag(opened, top);
   const reads = readsFromReplicas(connection.values)
     ? new ReplicaReads(opened, connection.values, context)
     : primaryReads(opened.deployment);
   const tree = new RedisTree(opened, reads, connection, context, (stream) => lag.knownGroups(stream));
+  const health = redisHealth(opened, connection, context);
   const locks = new RedisLocks(connection, context, opened.home);
   const decoder = context.decoder?.();
   const { access } = connection.profile;
@@ -40,6 +42,7 @@ export async function openSession(connection: Connection, context: SessionContex
 
   const session = {
     decoder,
+    health,
     lag,
     locks,
     edits: redisEdits(tree, decoder),
@@ -63,6 +66,7 @@ export async function openSession(connection: Connection, context: SessionContex
     servers: async (signal) => clusterServers(connection.values, await opened.deployment.nodes(signal)),
     async close() {
       tree.forget();
+      health.close();
       locks.close();
       reads.close();
       opened.deployment.close();

@@ -1,0 +1,17 @@
+import type { Connection } from "../../../core/contract/system";
+import { getOrCreate } from "../../../core/group-by";
+import type { HostPort } from "../../kit/fields";
+import { Counters } from "./counters";
+
+/** What earlier samples of a connection have found. */
+export interface History {
+  readonly counters: Counters;
+  /** announced addresses of cluster nodes that responded, for when the node in the URL does not */
+  fallbacks: readonly HostPort[];
+}
+
+/** Not part of a session, since a failing node ends the session. Editing a profile replaces its `Connection`. */
+const histories = new WeakMap<Connection, History>();
+
+export const historyOf = (connection: Connection): History =>
+  getOrCreate(histories, connection, () => ({ counters: new Counters(), fallbacks: [] }));

@@ -1,0 +1,63 @@
+import type { Connection, SessionContext } from "../../../core/contract/system";
+import { Failure, isFailure, isUnanswered, orFailure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import { formatHostPort, textOf } from "../../kit/fields";
+import { probe } from "../../kit/health";
+import { type Opened, openDeployment } from "../client/connect";
+import { isLocation, parseUrl } from "../client/servers";
+import { historyOf } from "./history";
+import { locationOf, urlOf } from "./peers";
+import { redisHealth } from "./source";
+
+/**
+ * Like `openDeployment`, but asks other nodes if the server does not respond. A cluster is opened at a node that
+ * responded to the last health sample. A master that its Sentinels report as down gives a failure "unavailable".
+ */
+export async function openDuringOutage(
+  connection: Connection,
+  context: SessionContext,
+  signal: AbortSignal,
+): Promise<Opened> {
+  const opened = await openDeployment(connection.values, context, signal).catch(orFailure(signal));
+  if (!isFailure(opened)) return opened;
+  if (!isUnanswered(opened)) throw opened;
+  if (textOf(connection.values.master)) throw (await masterDown(connection, context, signal)) ?? opened;
+  const other = await openAtFallback(connection, context, signal);
+  if (!other) throw opened;
+  return other;
+}
+
+async function masterDown(
+  connection: Connection,
+  context: SessionContext,
+  signal: AbortSignal,
+): Promise<Failure | undefined> {
+  const health = redisHealth(undefined, connection, context);
+  try {
+    const sample = await health.sample(signal).catch(orFailure(signal));
+    const finding = isFailure(sample) ? undefined : sample.findings.find(({ rule }) => rule === "master-down");
+    return finding && new Failure({ code: "unavailable", what: finding.text, fix: finding.fix });
+  } finally {
+    health.close();
+  }
+}
+
+async function openAtFallback(
+  connection: Connection,
+  context: SessionContext,
+  signal: AbortSignal,
+): Promise<Opened | undefined> {
+  const { values } = connection;
+  const origin = parseUrl(String(values.url ?? ""));
+  if (!isLocation(origin)) return undefined;
+  for (const address of historyOf(connection).fallbacks) {
+    const location = locationOf(address, origin, values);
+    const open = (inner: AbortSignal) => openDeployment({ ...values, url: urlOf(location) }, context, inner);
+    const opened = await probe(text("Redis at {0}", formatHostPort(location)), context, signal, open);
+    if (isFailure(opened)) continue;
+    if (opened.identity.cluster) return opened;
+    // Another server has taken over the address.
+    opened.deployment.close();
+  }
+  return undefined;
+}

@@ -1,0 +1,40 @@
+import type { Finding, HealthSample, MissingHealth } from "../../../core/contract/health";
+import { groupBy } from "../../../core/group-by";
+import { count, text } from "../../../core/text";
+
+export type SampleParts = Partial<Omit<HealthSample, "takenAt">>;
+
+/** Of one rule, and of what is missing. */
+const MAX_LISTED = 20;
+
+export function assemble(takenAt: number, parts: readonly SampleParts[]): HealthSample {
+  const findings = parts.flatMap(({ findings = [] }) => findings);
+  return {
+    takenAt,
+    nodes: parts.flatMap(({ nodes = [] }) => nodes),
+    quorums: parts.flatMap(({ quorums = [] }) => quorums),
+    requirements: parts.flatMap(({ requirements = [] }) => requirements),
+    findings: [...groupBy(findings, ({ rule, severity }) => `${rule} ${severity}`).values()].flatMap(boundFindings),
+    balance: parts.flatMap(({ balance = [] }) => balance),
+    missing: [
+      ...groupBy(
+        parts.flatMap(({ missing = [] }) => missing),
+        ({ hides }) => hides,
+      ).values(),
+    ].flatMap(boundMissing),
+  };
+}
+
+function boundFindings(all: readonly Finding[]): readonly Finding[] {
+  const next = all[MAX_LISTED];
+  if (!next) return all;
+  const rest = text("Further findings of this rule: {0}.", count(all.length - MAX_LISTED));
+  return [...all.slice(0, MAX_LISTED), { ...next, text: rest }];
+}
+
+function boundMissing(all: readonly MissingHealth[]): readonly MissingHealth[] {
+  const next = all[MAX_LISTED];
+  if (!next) return all;
+  const what = text("Further parts ({0})", count(all.length - MAX_LISTED));
+  return [...all.slice(0, MAX_LISTED), { ...next, what, why: text("the first of them: {0}", next.why) }];
+}

@@ -1,0 +1,102 @@
+import type { NodeSample, QuorumMember } from "../../../../core/contract/health";
+import { isFailure } from "../../../../core/failure";
+import { text } from "../../../../core/text";
+import { formatHostPort } from "../../../kit/fields";
+import { majorityOf, reasonOf } from "../../../kit/health";
+import type { ServerInfo } from "../info";
+import { isResponse, known, type Reading } from "../reading";
+import { lagOf } from "../replicas";
+import { nodeName } from "../subject";
+import { announcedId, type SentinelReading } from "./answers";
+import { type Instance, isFlaggedDown, type SentinelView } from "./view";
+
+/** A master with its replicas and Sentinels. */
+export interface Group {
+  readonly master: NodeSample;
+  /** whether the Sentinel flags the master as down, whatever it does for us */
+  readonly isSuspected: boolean;
+  readonly replicas: readonly GroupReplica[];
+  readonly sentinels: readonly NodeSample[];
+  readonly quorum: number;
+  /** Sentinels for a failover: the quorum detects the failure, and a majority of all elects the one that acts. */
+  readonly needed: number;
+}
+
+export interface GroupReplica extends NodeSample, Pick<QuorumMember, "lag"> {
+  readonly isInSync: boolean;
+  /** false with `replica-priority 0` */
+  readonly isPromotable: boolean;
+  /** whether a Sentinel would promote it now */
+  readonly canTakeOver: "yes" | "no" | "maybe";
+}
+
+/** @param reporter the profile's address of the Sentinel that reports `view` */
+export function groupOf({ answers, address, reading }: SentinelReading, reporter: string, view: SentinelView): Group {
+  const id = formatHostPort(address);
+  // Until a failover is complete, the promoted replica is listed as a replica, and the old master as the master.
+  const servers = distinct([view.master, ...view.replicas]);
+  const master = servers.find((server) => server.id === id) ?? view.master;
+  const self = { id: announcedId(reporter, view, answers), flags: new Set<string>() };
+  const sentinels = distinct([self, ...view.others]).sort((one, other) => (one.id < other.id ? -1 : 1));
+  const { quorum } = view.master;
+  return {
+    master: { id, name: nodeName("master", id), ...masterStatus(master, reading) },
+    isSuspected: isFlaggedDown(master),
+    replicas: replicasOf(
+      servers.filter((server) => server !== master),
+      known(reading.info),
+    ),
+    sentinels: sentinels.map((one) => ({ id: one.id, name: text("Sentinel {0}", one.id), ...statusOf(one) })),
+    quorum,
+    needed: Math.max(quorum, majorityOf(sentinels.length)),
+  };
+}
+
+const distinct = (all: readonly Instance[]): Instance[] => [...new Map(all.map((one) => [one.id, one])).values()];
+
+/** Sentinels only vote on masters, so `s_down` is final for the other nodes. */
+function statusOf(instance: Instance): Pick<NodeSample, "status" | "why"> {
+  if (instance.flags.has("o_down"))
+    return { status: "down", why: text("A quorum of Sentinels has flagged it “o_down”.") };
+  if (isFlaggedDown(instance)) return { status: "down", why: text("A Sentinel has flagged it “s_down”.") };
+  if (!instance.flags.has("disconnected")) return { status: "up" };
+  return { status: "unknown", why: text("A Sentinel has no connection to it, but has not flagged it as down yet.") };
+}
+
+function masterStatus(master: Instance, { info }: Reading): Pick<NodeSample, "status" | "why"> {
+  if (!isFailure(info) || isResponse(info)) return { status: "up" };
+  const reported = statusOf(master);
+  return reported.status === "unknown" ? { status: "unreachable", why: reasonOf(info) } : reported;
+}
+
+function replicasOf(instances: readonly Instance[], master: ServerInfo | undefined): GroupReplica[] {
+  const connected = new Map(master?.replicas.map((replica) => [replica.id, replica]));
+  const monitored = instances.map((instance): GroupReplica => {
+    const { id, priority, isLinked } = instance;
+    const { status, why } = statusOf(instance);
+    const listed = connected.get(id);
+    connected.delete(id);
+    const isInSync = listed?.isInSync ?? isLinked === true;
+    const isPromotable = priority !== 0;
+    const isExcluded = status === "down" || !isInSync || !isPromotable;
+    const canTakeOver = isExcluded ? "no" : status === "up" ? "yes" : "maybe";
+    const lag = lagOf(master?.offset, listed?.offset);
+    return { id, name: nodeName("replica", id), status, why, isInSync, isPromotable, canTakeOver, lag };
+  });
+  // A Sentinel finds new replicas within 10 seconds, and hides those with `replica-announced no`. If it lists as many as
+  // the master does, it only knows them under other addresses.
+  const inSync = monitored.filter(({ status, isInSync }) => status !== "down" && isInSync).length;
+  if (!master || master.replicas.length <= inSync) return monitored;
+  const hidden = [...connected.values()].map(
+    ({ id, isInSync, offset }): GroupReplica => ({
+      id,
+      name: nodeName("replica", id),
+      status: "up",
+      isInSync,
+      isPromotable: true,
+      canTakeOver: isInSync ? "maybe" : "no",
+      lag: lagOf(master.offset, offset),
+    }),
+  );
+  return [...monitored, ...hidden];
+}

@@ -1,0 +1,73 @@
+import { root } from "../../../core/address";
+import type { HealthSample, HealthSource } from "../../../core/contract/health";
+import type { Connection, SessionContext } from "../../../core/contract/system";
+import { Failure, isFailure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import { type HostPort, parseHostPort, textOf } from "../../kit/fields";
+import { SharedTask } from "../../kit/recent-cache";
+import type { Opened } from "../client/connect";
+import { isRefusal } from "../client/refusals";
+import { isLocation, otherSentinels, parseUrl } from "../client/servers";
+import { readCluster } from "./cluster/read";
+import { clusterParts, loneNodeParts } from "./cluster/sample";
+import { historyOf } from "./history";
+import { Peers } from "./peers";
+import { readServer, type Sampling } from "./read-server";
+import { isResponse, symptomOf } from "./reading";
+import { assemble, type SampleParts } from "./sample-parts";
+import { readSentinels } from "./sentinel/read";
+import { sentinelParts } from "./sentinel/sample";
+import { standaloneParts } from "./standalone";
+
+export interface RedisHealth extends HealthSource {
+  /** Closes the connections of the source. It opens none before the first sample. */
+  close(): void;
+}
+
+/** @param opened the session's server; undefined if no session could be opened */
+export function redisHealth(opened: Opened | undefined, connection: Connection, context: SessionContext): RedisHealth {
+  const { values } = connection;
+  const origin = parseUrl(String(values.url ?? ""));
+  if (!isLocation(origin))
+    throw new Failure({ code: "invalid", what: text("The field “{0}” {1}.", "url", origin), field: "url" });
+  const top = root(connection.profile.id, connection.name);
+  const masterName = textOf(values.master);
+  const peers = new Peers(values, origin, context);
+  const history = historyOf(connection);
+  const running = new SharedTask<HealthSample>();
+  let lastMaster: HostPort | undefined = opened && parseHostPort(opened.node.hostPort);
+
+  async function throughSentinels(name: string, sampling: Sampling): Promise<SampleParts[]> {
+    const read = await readSentinels(
+      name,
+      [peers.origin, ...otherSentinels(values, peers.origin)],
+      lastMaster,
+      sampling,
+    );
+    lastMaster = read.address;
+    return sentinelParts(read, top);
+  }
+
+  async function throughSeed(sampling: Sampling): Promise<SampleParts[]> {
+    const seed = peers.seed();
+    const reading = await readServer(seed, sampling, "all");
+    const { info, error, clusterNodes } = reading;
+    const isStandalone = !isFailure(info) && !clusterNodes;
+    const members = isStandalone ? undefined : await readCluster(reading, sampling);
+    if (members) return clusterParts(members, top);
+    if (isFailure(info) && !symptomOf(error) && !(isRefusal(info) && isResponse(info))) throw info;
+    if (isFailure(clusterNodes)) return loneNodeParts(seed.hostPort, reading, clusterNodes, top);
+    return standaloneParts(seed.hostPort, reading, top);
+  }
+
+  async function takeSample(signal: AbortSignal): Promise<HealthSample> {
+    const takenAt = Date.now();
+    const sampling = { peers, history, context, signal };
+    const parts = await (masterName ? throughSentinels(masterName, sampling) : throughSeed(sampling));
+    peers.closeUnused();
+    history.counters.prune(performance.now());
+    return assemble(takenAt, parts);
+  }
+
+  return { sample: (signal) => running.run(signal, () => takeSample(signal)), close: () => peers.close() };
+}
