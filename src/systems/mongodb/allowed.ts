@@ -47,7 +47,10 @@ const LOOKING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ],
   ["authenticate", { fields: ["mechanism"] }],
   ["buildInfo", { fields: [] }],
+  ["connPoolStats", { fields: [] }],
   ["connectionStatus", { fields: [] }],
+  // Without `$ownOps`, the response could contain the queries of other users.
+  ["currentOp", { fields: ["$ownOps", "opid"], accepts: (command) => isTrue(valueAt(command, "$ownOps")) }],
   [
     "find",
     {
@@ -66,10 +69,13 @@ const LOOKING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ],
   ["killCursors", { fields: ["cursors"] }],
   ["listCollections", { fields: ["filter", "nameOnly", "authorizedCollections", "cursor", "maxTimeMS"] }],
-  ["listDatabases", { fields: ["nameOnly"] }],
+  ["listDatabases", { fields: ["nameOnly", "maxTimeMS"] }],
   ["listIndexes", { fields: ["cursor", "maxTimeMS"] }],
+  ["replSetGetConfig", { fields: [] }],
+  ["replSetGetStatus", { fields: [] }],
   ["saslContinue", { fields: ["conversationId", "payload"] }],
   ["saslStart", { fields: ["mechanism", "payload", "options", "autoAuthorize"] }],
+  ["serverStatus", { fields: ["locks", "metrics", "tcmalloc", "wiredTiger"] }],
 ]);
 
 /** Commands that change one document. */

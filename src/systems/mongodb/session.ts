@@ -1,7 +1,7 @@
 import { root } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { Connection, Fact, Session, SessionContext, Suggestion } from "../../core/contract/system";
-import { Failure } from "../../core/failure";
+import { Failure, hasCode } from "../../core/failure";
 import { matcher } from "../../core/matcher";
 import { count, text } from "../../core/text";
 import { serverAt } from "../kit/connection/declare-servers";
@@ -19,6 +19,7 @@ import { withUrlFacts } from "./client/url-facts";
 import { Documents, findDocument } from "./documents/documents";
 import { idText, parseId } from "./documents/id";
 import { mongodbEdits } from "./edits/source";
+import { MongodbHealth } from "./health/source";
 import { collectionNodes, collectionsPage, databaseNode, databasesPage } from "./tree/collections";
 import { documentNode, documentsPage } from "./tree/documents";
 import { collectionFacts, documentFacts } from "./tree/facts";
@@ -44,9 +45,11 @@ export async function openSession(connection: Connection, context: SessionContex
   const client = new Client({ ...options, permit: allowLooking, writes: false });
   const queries = new Queries(client, options.timeout);
   const documents = new Documents(queries, profile.access === "edit", decoder);
+  const health = new MongodbHealth(options);
 
   const session = {
     decoder,
+    health,
     edits: mongodbEdits(queries, profile.access, options, decoder),
     async children(parent, request, signal) {
       const { db, collection, id } = requireTarget(parent);
@@ -109,15 +112,21 @@ export async function openSession(connection: Connection, context: SessionContex
       return suggestions.slice(0, SUGGESTIONS);
     },
 
-    check: async (signal) => withUrlFacts(await serverFacts(queries, signal), location, options.hasRoute),
+    check: async (signal) =>
+      withUrlFacts(await serverFacts(queries, options.timeout(), signal), location, options.hasRoute),
     rights: (signal) => rightsOf(queries, signal),
     async close() {
       client.close();
+      health.close();
     },
   } satisfies Session;
   const search = new WalkSearch(session, {
     unreadable: ({ kind }) =>
       kind === "mongodb.document" ? text("Documents without an _id cannot be searched.") : undefined,
   });
-  return verified({ ...session, search }, session.check(opening));
+  // Members that respond but cannot serve this connection, as during an election, can still report their health.
+  const firstRequest = session.check(opening).catch((error: unknown) => {
+    if (!hasCode(error, "unavailable")) throw error;
+  });
+  return verified({ ...session, search }, firstRequest);
 }

@@ -10,6 +10,7 @@ import { type OwnNeighbour, startOwn, stopIn } from "../../../dev/servers/neighb
 import { root } from "../../../src/core/address";
 import type { Values } from "../../../src/core/contract/system";
 import { mongodb } from "../../../src/systems/mongodb/system";
+import { healthOf } from "../../support/health";
 import { facts, NEVER, openSystem, type SessionOptions, using } from "../../support/session";
 import { assertSurvivesRotation } from "../kit/rotation";
 import { DnsServer } from "./dns-server";
@@ -70,6 +71,11 @@ describeMongodb("a MongoDB with users and TLS", () => {
     const certificate = { cert: authority.file("reader.crt"), key: authority.file("reader.key") };
     const values = { ...tls, ...certificate, url: `${url}?tls=true&authMechanism=MONGODB-X509` };
     assert.deepEqual(await rights(values), { User: "CN=reader ($external)", Roles: "read (shop)" });
+    const { state, missing } = await using(open(values), healthOf);
+    assert.deepEqual(
+      [state, ...missing.map(({ why }) => why)],
+      ["available", "The command serverStatus requires the role clusterMonitor."],
+    );
   });
 
   it("accepts authMechanism=DEFAULT, and applies SASLprep to the password", async () => {
@@ -114,6 +120,17 @@ describeMongodb("a MongoDB with users and TLS", () => {
     after(() => {
       dns.setServers(systemServers);
       records.stop();
+    });
+
+    it("has a health", async () => {
+      const values = {
+        url: `mongodb+srv://${NAME}`,
+        user: "ann",
+        ca: authority.file("ca.crt"),
+        serverName: "localhost",
+      };
+      const { critical, missing } = await using(open(values, ann), healthOf);
+      assert.deepEqual([critical, missing], [[`127.0.0.1:${server.port}`], []]);
     });
 
     const user = async (address: string) => {

@@ -9,6 +9,7 @@ import { child, root } from "../../../src/core/address";
 import type { Session } from "../../../src/core/contract/system";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { keepsTheContract } from "../../support/contract";
+import { healthOf } from "../../support/health";
 import { facts, NEVER, openSystem, using } from "../../support/session";
 
 const SHOP = child(root("p", "mongodb"), "shop");
@@ -58,6 +59,11 @@ suite("MongoDB 4.2", () => {
     const content = Buffer.from(Buffer.from(bytes).toString().replace("王芳", "王方"));
     const outcome = await (await session.edits?.write?.(target, content, bytes, NEVER))?.apply(() => {}, NEVER);
     assert.deepEqual([outcome?.done.length, outcome?.failed], [1, []]);
+  });
+
+  it("has a health", async () => {
+    const { summary, missing } = await healthOf(session);
+    assert.deepEqual([summary, missing], ["Available, tolerates 0 failures", []]);
   });
 
   it("takes the login of a user", async () => {

@@ -4,7 +4,7 @@ import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/nei
 import { isTrue, valueAt } from "../../../src/systems/mongodb/bson/elements";
 
 /** Calls `suite` if a MongoDB can be started here; otherwise the suite is skipped and says why. */
-export function describeMongodb(title: string, suite: () => void): void {
+export function describeMongodb(title: string, suite: (this: Mocha.Suite) => void): void {
   const problem = mongodbProblem();
   if (problem)
     describe.skip(`${title} (${problem})`, suite); // no mongod, and no conda to install one
@@ -12,7 +12,7 @@ export function describeMongodb(title: string, suite: () => void): void {
 }
 
 /** Options of a member of a replica set. When it ends, it does not wait for clients to find another one. */
-const memberOf = (name: string) => [
+export const memberOf = (name: string) => [
   ...["--replSet", name, "--oplogSize", "64"],
   ...["--setParameter", "shutdownTimeoutMillisForSignaledShutdown=0"],
 ];

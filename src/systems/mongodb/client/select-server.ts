@@ -13,7 +13,7 @@ import { parseReadPreference, type ReadPreference, rank } from "./read-preferenc
 import { resolveLocation } from "./srv";
 
 /** A replica set has at most 50 members, each of which may also have another name in the URL. */
-const MAX_SERVERS = 100;
+export const MAX_SERVERS = 100;
 
 export interface SelectionOptions extends Omit<DriverOptions, "credentials"> {
   readonly location: Location;
@@ -86,7 +86,7 @@ export async function selectServer(options: SelectionOptions, signal: AbortSigna
   return { driver, preference: server?.type === "Mongos" ? preference : { mode: "primaryPreferred" } };
 }
 
-const wrongReplicaSet = (host: HostPort, name: string): Failure =>
+export const wrongReplicaSet = (host: HostPort, name: string): Failure =>
   new Failure({
     code: "invalid",
     what: text("{0} is not a member of the replica set {1}.", dialledServer(host).server, name),

@@ -3,13 +3,19 @@ import type { Fact } from "../../../core/contract/system";
 import { hasCode } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import { documentsIn, isTrue, textIn, valueAt } from "../bson/elements";
+import { ServerFailure } from "./failures";
 import { ADMIN, type Queries } from "./queries";
 
+/** MaxTimeMSExpired and FailedToSatisfyReadPreference */
+const SHARD_UNAVAILABLE = [50, 133];
+
 /** Who answers: product, version, and the role of this server. */
-export async function serverFacts(queries: Queries, signal: AbortSignal): Promise<readonly Fact[]> {
-  // The others are answered without a login, too.
-  const names = await queries.ask(ADMIN, { listDatabases: 1, nameOnly: true }, signal).catch((error: unknown) => {
-    if (!hasCode(error, "denied")) throw error;
+export async function serverFacts(queries: Queries, timeout: number, signal: AbortSignal): Promise<readonly Fact[]> {
+  // The others are answered without a login, too. A router would wait 15 s for a shard without a primary.
+  const command = { listDatabases: 1, nameOnly: true, maxTimeMS: Math.ceil(timeout / 2) };
+  const names = await queries.ask(ADMIN, command, signal).catch((error: unknown) => {
+    const isIncomplete = error instanceof ServerFailure && SHARD_UNAVAILABLE.includes(error.serverCode);
+    if (!hasCode(error, "denied") && !isIncomplete) throw error;
   });
   const build = await queries.askOptional(ADMIN, { buildInfo: 1 }, signal);
   const hello = await queries.askOptional(ADMIN, { hello: 1 }, signal);

@@ -1,0 +1,102 @@
+import type { Finding, HealthSample, MissingHealth, QuorumMember } from "../../../core/contract/health";
+import { isFailure } from "../../../core/failure";
+import { type Text, text } from "../../../core/text";
+import { majorityOf } from "../../kit/health";
+import {
+  isUnauthorized,
+  majorityFindings,
+  majorityLagFinding,
+  missingCommand,
+  missingDetails,
+  noPrimaryFinding,
+  serverFindings,
+} from "./findings";
+import { MAX_LAG_MS, membersOf, type SetMember } from "./members";
+import type { SetReading } from "./reading";
+import { configuredRequirements, electableRequirement, type SetRequirements, writesTo } from "./requirements";
+
+export const PROTOCOL = "Replica set";
+
+const NO_REQUIREMENTS: SetRequirements = { elections: [] };
+
+export const memberName = (id: string): Text => text("member {0}", id);
+
+export function replicaSetSample(reading: SetReading): HealthSample {
+  const { takenAt, status, reporter } = reading;
+  const { setName, me = reporter.address } = reporter.hello;
+  const members = membersOf(reading);
+  const leader = members.find(({ state }) => state === "primary");
+  const up = members.filter((member) => member.status === "up");
+  const { elections, majorityWrites } = leader ? requirementsOf(reading, members) : NO_REQUIREMENTS;
+  return {
+    takenAt,
+    nodes: members.map(({ id, status, why }) => ({ id, name: memberName(id), status, why })),
+    quorums: [
+      {
+        name: setName,
+        protocol: PROTOCOL,
+        leader: leader?.id,
+        term: isFailure(status) ? leader && reporter.hello.term : status.term,
+        members: members.map(quorumMember),
+      },
+    ],
+    requirements: majorityWrites ? [majorityWrites, ...elections] : elections,
+    findings: [
+      ...(leader ? [] : [noPrimaryFinding(setName, up.length, members.length)]),
+      ...(majorityWrites ? majorityFindings(setName, majorityWrites) : []),
+      ...(isConfigured(reading, members) ? [] : majorityLag(reading)),
+      ...serverFindings(reading, memberName(me)),
+    ],
+    balance: [],
+    missing: [...missingParts(reading, members), ...missingDetails(reading)],
+  };
+}
+
+function quorumMember({ id, state, isArbiter, lagMs, isBehind, config }: SetMember): QuorumMember {
+  const special = config?.delayMs ? "delayed" : config?.isHidden ? "hidden" : undefined;
+  return {
+    id,
+    role: (state === "secondary" && special) || (state ?? (isArbiter ? "arbiter" : "member")),
+    lag: lagMs === undefined ? undefined : { value: BigInt(Math.round(lagMs)), unit: "ms" },
+    isBehind,
+  };
+}
+
+/** Status and configuration are two responses, between which the members may have changed. */
+const isConfigured = ({ status, config }: SetReading, members: readonly SetMember[]): boolean =>
+  !isFailure(status) && !isFailure(config) && config.length === members.length && members.every((one) => one.config);
+
+function requirementsOf(reading: SetReading, members: readonly SetMember[]): SetRequirements {
+  const { status, config, reporter } = reading;
+  const { setName, hosts } = reporter.hello;
+  if (!isFailure(status) && isConfigured(reading, members))
+    return configuredRequirements(setName, members, status.voters);
+  // A service that lacks these commands may have any number of servers behind the one host that it announces.
+  if ([status, config].some((part) => isFailure(part) && !isUnauthorized(part))) return NO_REQUIREMENTS;
+  const electable = members.filter(({ id, state }) => hosts.includes(id) || state === "primary");
+  return { elections: [electableRequirement(writesTo(setName), electable)] };
+}
+
+/** Shows without any privilege that too few members acknowledge writes. */
+function majorityLag({ reporter: { hello } }: SetReading): readonly Finding[] {
+  const { role, setName, lastWrite, majorityWrite } = hello;
+  if (role !== "primary" || lastWrite === undefined || majorityWrite === undefined) return [];
+  return lastWrite - majorityWrite > MAX_LAG_MS ? [majorityLagFinding(setName, lastWrite - majorityWrite)] : [];
+}
+
+function missingParts(reading: SetReading, members: readonly SetMember[]): readonly MissingHealth[] {
+  const { status, config } = reading;
+  if (isConfigured(reading, members)) return [];
+  // Without arbiters, the majority that keeps a primary in office also has the data.
+  const withData = members.filter(({ isArbiter }) => !isArbiter);
+  const current = withData.filter((member) => member.status === "up" && !member.isBehind);
+  const mayLackMajority =
+    withData.length < members.length && current.length < Math.min(majorityOf(members.length), withData.length);
+  const hides = mayLackMajority ? "state" : "tolerance";
+  const votes = text("The votes of the members");
+  const missing = [
+    ...(isFailure(status) ? [missingCommand(text("The state of the members"), "replSetGetStatus", status, hides)] : []),
+    ...(isFailure(config) ? [missingCommand(votes, "replSetGetConfig", config, hides)] : []),
+  ];
+  return missing.length ? missing : [{ what: votes, why: text("The configuration is changing."), hides }];
+}

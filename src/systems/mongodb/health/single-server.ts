@@ -1,0 +1,26 @@
+import type { Finding, HealthSample } from "../../../core/contract/health";
+import { text } from "../../../core/text";
+import { missingDetails, serverFindings } from "./findings";
+import type { ServerReading } from "./reading";
+
+/** A standalone server, or one that waits for the configuration of its replica set. */
+export function singleServerSample(reading: ServerReading): HealthSample {
+  const { address: id, hello } = reading.reporter;
+  const name = text("server {0}", id);
+  const unconfigured: Finding = {
+    rule: "no-replica-set-config",
+    severity: "error",
+    text: text("The option replSet is set on {0}, but it is not a member of an initiated replica set.", name),
+    fix: text("Run rs.initiate() on it, or rs.add() on the primary. If it was a member, check its host name."),
+    impact: { state: "unavailable", clause: text("{0} is not a member of an initiated replica set", name) },
+  };
+  return {
+    takenAt: reading.takenAt,
+    nodes: [{ id, name, status: "up" }],
+    quorums: [],
+    requirements: [{ what: text("all reads and writes"), nodes: [id], needed: 1 }],
+    findings: hello.kind === "unconfigured" ? [unconfigured] : serverFindings(reading, name),
+    balance: [],
+    missing: missingDetails(reading),
+  };
+}
