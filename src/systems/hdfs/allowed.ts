@@ -2,13 +2,15 @@ import type { AllowedRequests } from "../../core/contract/system";
 import { allowOnly, MAY_EDIT } from "../kit/allowed";
 
 /**
- * Everything that is sent to a cluster for browsing: reads of WebHDFS, and the NameNode's JMX page.
+ * Everything that is sent to a cluster for browsing: reads of WebHDFS, the nodes' JMX pages, and single
+ * settings from the NameNode's page /conf.
  *
  * GETFILEBLOCKLOCATIONS and GETFILECHECKSUM are left out on purpose: the NameNode counts them as an access and updates
  * the file's access time. OPEN does the same, so it is only used when the user wants to see the content.
  */
 const looking = {
   names: [
+    "GET CONF",
     "GET GETACLSTATUS",
     "GET GETCONTENTSUMMARY",
     "GET GETFILESTATUS",

@@ -17,6 +17,9 @@ import { Transport } from "./client/transport";
 import { hdfsDiskUsage } from "./disk-usage";
 import { OpenedFiles, readDocument } from "./documents/document";
 import { hdfsEdits } from "./edits/source";
+import { orStandby } from "./health/read/open";
+import { Servlets } from "./health/read/servlets";
+import { HdfsHealth } from "./health/source";
 import { searchFiles } from "./search";
 import { Directory } from "./tree/directory";
 import { describeCluster, describePath, describeRights, nodeOf } from "./tree/nodes";
@@ -25,7 +28,8 @@ import { parseTarget, requireTarget } from "./tree/target";
 /** Connects with a status of `/`, which checks address, protocol, user and the active NameNode in one request. */
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values, profile, name } = connection;
-  const namenodes = new NameNodes(endpointsOf(values));
+  const endpoints = endpointsOf(values);
+  const namenodes = new NameNodes(endpoints);
   const authenticator =
     values.auth === "kerberos"
       ? new KerberosAuthenticator(context)
@@ -38,11 +42,13 @@ export async function openSession(connection: Connection, context: SessionContex
   const call = (signal: AbortSignal) => startCall(context.timeout(), signal);
   const check = async (signal: AbortSignal) => describeCluster(client, call(signal));
   const forget = (path: Path) => directory.forget(path);
+  const servlets = new Servlets(client, context);
 
   const session = {
     decoder: context.decoder?.(),
     edits: hdfsEdits({ client, access: profile.access, timeout: context.timeout, transport, forget }),
     diskUsage: hdfsDiskUsage(client, lister, call),
+    health: new HdfsHealth(servlets, endpoints, root(profile.id, name)),
     children: async (parent, request, signal) => directory.page(parent, requireTarget(parent), request, call(signal)),
     async find(address, signal) {
       const path = parseTarget(address);
@@ -72,5 +78,6 @@ export async function openSession(connection: Connection, context: SessionContex
       client.transport.close();
     },
   } satisfies Session;
-  return verified({ ...session, search: searchFiles(session) }, client.status([], call(opening)));
+  const firstRequest = orStandby(client.status([], call(opening)), servlets, endpoints, call(opening));
+  return verified({ ...session, search: searchFiles(session) }, firstRequest);
 }

@@ -12,14 +12,14 @@ export interface AuthRequest {
   /** as the profile names it, before the host map */
   readonly endpoint: Endpoint;
   readonly method: string;
-  /** of WebHDFS, or "JMX" */
+  /** of WebHDFS, or "JMX" or "CONF" */
   readonly operation: string;
 }
 
 /** The credentials of one attempt, and callbacks for its outcome. */
 export interface Authorization {
   readonly headers?: OutgoingHttpHeaders;
-  /** not added to JMX requests, nor to the target of a redirect */
+  /** not added to the target of a redirect; JMX and CONF requests get at most the user name */
   readonly query?: Readonly<Record<string, string>>;
   /** Called with every response, before its body is read. */
   onResponse?(response: Pick<IncomingMessage, "statusCode" | "headers">): void;

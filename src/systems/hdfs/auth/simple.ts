@@ -29,8 +29,8 @@ export class SimpleAuthenticator implements Authenticator {
         if (password.value && statusCode < 400) cookies.update(endpoint, headers);
       },
       async onRejected({ code }, canRetry) {
-        // JMX may be closed to valid credentials.
-        if (code !== "authentication" || operation === "JMX") return false;
+        // These pages may be closed to valid credentials.
+        if (code !== "authentication" || operation === "JMX" || operation === "CONF") return false;
         cookies.delete(endpoint);
         password.forget();
         token.forget();

@@ -28,21 +28,23 @@ export async function dataNodes(client: Client, values: Values, call: Call) {
   return Object.entries(live)
     .slice(0, MOST)
     .flatMap(([name, node]): Server[] => {
-      const origin = webOrigin(name, string(object(node)?.[protocol === "https:" ? "infoSecureAddr" : "infoAddr"]));
+      const origin = webOrigin(name, node, protocol);
       if (!origin) return [];
       const announced = formatHostPort(origin);
       const destination = dataNodeDestination(mapOrigin(origin, client.hostMap), origin.host, values);
       const role = text("The DataNode {0}", announced);
       return [{ role, ...destination, announced, fields: { map: "hostMap", ca: "ca" } }];
     });
+}
 
-  /**
-   * The address that redirects contain: host name and web port. The web server may listen at `0.0.0.0:9864`, which
-   * lacks the host.
-   */
-  function webOrigin(name: string, address: string | undefined): Origin | undefined {
-    const host = /^(.+?)(?::\d+)?$/.exec(name)?.[1];
-    const port = Number(/:(\d+)$/.exec(address ?? "")?.[1] ?? Number.NaN);
-    return host && Number.isInteger(port) ? { protocol, host, port } : undefined;
-  }
+/**
+ * The address that redirects contain: host name and web port. The web server may listen at `0.0.0.0:9864`, which
+ * lacks the host.
+ * @param name and `node`: an entry of `LiveNodes`
+ */
+export function webOrigin(name: string, node: unknown, protocol: Origin["protocol"]): Origin | undefined {
+  const address = string(object(node)?.[protocol === "https:" ? "infoSecureAddr" : "infoAddr"]);
+  const host = /^(.+?)(?::\d+)?$/.exec(name)?.[1];
+  const port = Number(/:(\d+)$/.exec(address ?? "")?.[1] ?? Number.NaN);
+  return host && Number.isInteger(port) ? { protocol, host, port } : undefined;
 }

@@ -102,7 +102,7 @@ export class Transport {
  */
 function operationIn(target: string): string | undefined {
   const [path = "", query] = target.split("?", 2);
-  if (!/\/(webhdfs\/(data\/)?v1\/|jmx$)/.test(path)) return path;
+  if (!/\/(webhdfs\/(data\/)?v1\/|(jmx|conf)$)/.test(path)) return path;
   return new URLSearchParams(query).get("op")?.toUpperCase();
 }
 
