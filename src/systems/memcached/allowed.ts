@@ -24,6 +24,7 @@ const LOOKS = {
   mg: new RegExp(`^mg ${META_KEY} v u f t c$`),
   stats: /^stats$/,
   "stats items": /^stats items$/,
+  "stats settings": /^stats settings$/,
   "stats slabs": /^stats slabs$/,
   version: /^version *$/,
 };

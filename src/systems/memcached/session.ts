@@ -15,6 +15,7 @@ import { gone, Items, type ItemValue, isPlain } from "./client/items";
 import { clockOf, readStats, serverFacts, versionIn } from "./client/stats";
 import { memcachedEdits } from "./edits/source";
 import { server } from "./fields";
+import { MemcachedHealth } from "./health/source";
 import { keyFacts, keyNode, namesOf } from "./tree/keys";
 import { listSlabs, readSlabs, slabFacts, slabNode, slabsNode } from "./tree/slabs";
 import { parseTarget, requireTarget, slabsAt } from "./tree/target";
@@ -55,6 +56,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const session = {
     decoder,
     edits: memcachedEdits(connection.profile.access, editContext, () => keyspaces.forget(), decoder),
+    health: new MemcachedHealth(client, top, context),
     usage: new MemcachedUsage(client, delimiter, context.timeout, now),
     suggest: (way, typed, signal) => tree.suggest(way, typed, signal),
     async children(parent, request, signal) {

@@ -94,6 +94,11 @@ export class Answers {
       return new Failure({ code: "tooLarge", what: text("The value is larger than {0} accepts.", server), why });
     if (line.startsWith("SERVER_ERROR out of memory"))
       return new Failure({ code: "unavailable", what: text("{0} is out of memory.", server), why });
+    if (line.startsWith("ERROR Too many open connections")) {
+      const what = text("{0} has reached its connection limit.", server);
+      const fix = text("Look for clients that leak connections, or restart Memcached with a higher limit (-c).");
+      return new Failure({ code: "unavailable", what, why, fix });
+    }
     if (/^ERROR\b/.test(line))
       return new Failure({ code: "unsupported", what: text("{0} does not recognize this request.", server), why });
     return new Failure({ code: "protocol", what: text("{0} sent an unexpected response.", server), why });

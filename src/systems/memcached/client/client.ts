@@ -32,7 +32,7 @@ interface Link {
 /** Each request has a connection for itself, so that a cancelled one does not disturb the others. */
 export class Client {
   readonly dialled: DialledServer;
-  private readonly hostPort: string;
+  readonly hostPort: string;
   private readonly idle = new Set<Link>();
   private isClosed = false;
   /** true once the server was found to be a Memcached */

@@ -10,7 +10,11 @@ const STAT = /^STAT ([^ ]+) ?(.*)$/;
 /** No server has so many; another one could send them without end. */
 const STATS_MOST = 20_000;
 
-export async function readStats(client: Client, about: "" | "items" | "slabs", signal: AbortSignal): Promise<Stats> {
+export async function readStats(
+  client: Client,
+  about: "" | "items" | "settings" | "slabs",
+  signal: AbortSignal,
+): Promise<Stats> {
   return client.ask([{ line: `stats ${about}`.trim() }], signal, async (answers) => {
     const stats = new Map<string, string>();
     for (let stat = await answers.match(STAT, "END"); stat; stat = await answers.match(STAT, "END")) {

@@ -1,0 +1,31 @@
+import type { Failure } from "../../../core/failure";
+import type { Stats } from "../client/stats";
+
+export interface Counters {
+  readonly takenAt: number;
+  readonly stats: Stats;
+}
+
+export interface Readings extends Counters {
+  readonly settings: Stats | Failure;
+  /** only read if evictions are off */
+  readonly slabs?: Stats | Failure;
+  /** of a recent sample, to tell what is happening from what has happened since the start */
+  readonly previous?: Counters;
+}
+
+function counterIn(stats: Stats, name: string): bigint | undefined {
+  const value = stats.get(name) ?? "";
+  return /^\d{1,20}$/.test(value) ? BigInt(value) : undefined;
+}
+
+/** How much a counter has grown since the previous sample. Undefined if it has not, or if that is unknown. */
+export function growthOf({ stats, previous }: Readings, name: string): bigint | undefined {
+  const [now, before] = [counterIn(stats, name), previous && counterIn(previous.stats, name)];
+  return now !== undefined && before !== undefined && now > before ? now - before : undefined;
+}
+
+/** Milliseconds since the previous sample. */
+export const intervalOf = ({ takenAt, previous }: Readings): number => takenAt - (previous?.takenAt ?? takenAt);
+
+export const evictsNothing = (settings: Stats): boolean => settings.get("evictions") === "off";
