@@ -44,6 +44,15 @@ export interface RabbitOptions {
   readonly memory?: string;
   /** further lines of rabbitmq.conf */
   readonly configuration?: readonly string[];
+  /** set for a node of a cluster */
+  readonly member?: Member;
+}
+
+/** The nodes of a cluster find each other through one port mapper, and share the cookie in its folder. */
+export interface Member {
+  /** `rabbit-1@localhost` */
+  readonly name: string;
+  readonly epmd: { readonly dir: string; readonly port: number };
 }
 
 /** The ports beside that of the management API, which stay the same as long as the folder does, and its commands. */
@@ -52,6 +61,7 @@ interface Node {
   readonly epmd: number;
   readonly node: number;
   readonly bin: string;
+  readonly member?: Member;
 }
 
 const fileOf = (dir: string): string => join(dir, "node.json");
@@ -59,23 +69,23 @@ const fileOf = (dir: string): string => join(dir, "node.json");
 const nodeIn = (dir: string): Node => JSON.parse(readFileSync(fileOf(dir), "utf8"));
 
 /** Programs look for the usual server at its usual port. */
-async function chooseNode({ dir, port }: Place, bin: string): Promise<Node> {
+async function chooseNode({ dir, port }: Place, bin: string, member?: Member): Promise<Node> {
   if (existsSync(fileOf(dir))) return { ...nodeIn(dir), bin };
   const isUsual = port === rabbitmq.port && !(await isListening(AMQP));
   const amqp = isUsual ? AMQP : await freePort();
-  return { amqp, epmd: await freePort(), node: await freePort(), bin };
+  return { amqp, epmd: member?.epmd.port ?? (await freePort()), node: await freePort(), bin, member };
 }
 
 /** All that belongs to a node is in its folder, also its port mapper: otherwise, Erlang leaves one running for ever. */
-function environment(dir: string, { epmd, node, bin }: Node): NodeJS.ProcessEnv {
+function environment(dir: string, { epmd, node, bin, member }: Node): NodeJS.ProcessEnv {
   const { PATH, LANG = "C.UTF-8" } = process.env;
   return {
     PATH: `${bin}:${PATH}`,
     LANG,
-    HOME: dir,
+    HOME: member?.epmd.dir ?? dir,
     ERL_EPMD_PORT: `${epmd}`,
     ERL_EPMD_ADDRESS: "127.0.0.1",
-    RABBITMQ_NODENAME: `${NAME}@localhost`,
+    RABBITMQ_NODENAME: member?.name ?? `${NAME}@localhost`,
     RABBITMQ_DIST_PORT: `${node}`,
     RABBITMQ_MNESIA_BASE: join(dir, "data"),
     RABBITMQ_LOG_BASE: join(dir, "logs"),
@@ -94,9 +104,9 @@ function environment(dir: string, { epmd, node, bin }: Node): NodeJS.ProcessEnv 
 
 export async function startRabbit(place: Place, options: RabbitOptions = {}): Promise<void> {
   const { dir, port } = place;
-  const { bin = installed(), memory = "512MB", configuration = [] } = options;
+  const { bin = installed(), memory = "512MB", configuration = [], member } = options;
   mkdirSync(dir, { recursive: true });
-  const node = await chooseNode(place, bin);
+  const node = await chooseNode(place, bin, member);
   writeFileSync(fileOf(dir), JSON.stringify(node));
   writeFileSync(join(dir, "enabled_plugins"), "[rabbitmq_management].\n");
   writeFileSync(
@@ -112,18 +122,23 @@ export async function startRabbit(place: Place, options: RabbitOptions = {}): Pr
   );
   const env = environment(dir, node);
   const epmd = existsSync(join(bin, "epmd")) ? join(bin, "epmd") : "epmd";
-  if (!running("epmd", dir)) await launch({ name: "epmd", dir, command: epmd, args: [], env });
+  const epmdDir = member?.epmd.dir ?? dir;
+  if (!running("epmd", epmdDir)) await launch({ name: "epmd", dir: epmdDir, command: epmd, args: [], env });
   const daemon =
     running(NAME, dir) ?? (await launch({ name: NAME, dir, command: join(bin, "rabbitmq-server"), args: [], env }));
   await waitUntil(daemon, async () => (await isListening(port)) && (await isListening(node.amqp)));
 }
 
 /** What `rabbitmqctl` prints as JSON about a server in this folder. */
-export async function rabbitmqctl(dir: string, ...args: readonly string[]): Promise<unknown> {
+export const rabbitmqctl = async (dir: string, ...args: readonly string[]): Promise<unknown> =>
+  JSON.parse(await runRabbitTool(dir, "rabbitmqctl", "--formatter", "json", ...args));
+
+/** The output of a command line tool, such as `rabbitmq-queues`, for the server in this folder. */
+export async function runRabbitTool(dir: string, tool: string, ...args: readonly string[]): Promise<string> {
   const node = nodeIn(dir);
-  const { stdout } = await promisify(execFile)(join(node.bin, "rabbitmqctl"), ["-q", "--formatter", "json", ...args], {
+  const { stdout } = await promisify(execFile)(join(node.bin, tool), ["-q", ...args], {
     env: environment(dir, node),
     maxBuffer: 64 * 1024 * 1024,
   });
-  return JSON.parse(stdout);
+  return stdout;
 }

@@ -20,6 +20,10 @@ export const LOOKING = [
   "GET /api/connections/{connection}/channels",
   "GET /api/channels/{channel}",
   "GET /api/consumers",
+  "GET /api/nodes",
+  "GET /api/feature-flags",
+  "GET /api/health/checks/alarms",
+  "GET /api/queues/quorum/{vhost}/{queue}/status",
 ] as const;
 
 /** `get` is a POST since it marks the messages as redelivered. */

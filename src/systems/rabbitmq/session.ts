@@ -7,6 +7,7 @@ import { EDITING, LOOKING } from "./allowed";
 import { createApi, openAmqp } from "./client/connect";
 import { readDocument } from "./documents/document";
 import { rabbitEdits } from "./edits/source";
+import { RabbitHealth } from "./health/source";
 import { rabbitLag } from "./lag/source";
 import { factsOf, rightsOf, serverFacts } from "./tree/facts";
 import { parseTarget, requireTarget } from "./tree/target";
@@ -24,6 +25,7 @@ export async function openSession(connection: Connection, context: SessionContex
 
   const session = {
     decoder,
+    health: new RabbitHealth(api, top, context),
     lag: rabbitLag(api, top),
     edits: rabbitEdits(profile.access, decoder, (step, signal) => {
       const own = step === "apply" ? api.allowing(profile.access === "edit" ? [...LOOKING, ...EDITING] : LOOKING) : api;

@@ -10,6 +10,7 @@ import { freePort } from "../../../dev/servers/process";
 import { browses } from "./browsing";
 import { losesNoMessages } from "./data-loss";
 import { edits } from "./editing";
+import { isHealthyAlone } from "./health/single-node";
 import { logsIn, type SecuredRabbit } from "./login";
 
 // The one that is installed (Debian 12: 3.10), and a new one.
@@ -45,6 +46,7 @@ for (const version of [undefined, "4.2.5"]) {
       authority?.remove();
     });
 
+    describe("when its health is read", () => isHealthyAlone(() => server));
     describe("when it is browsed", () => browses(() => server));
     describe("when it is edited", () => edits(() => server));
     describe("when an edit could lose messages", () => losesNoMessages(() => server));

@@ -144,6 +144,7 @@ describe("a management API that", () => {
             };
             await askEverything(session, addresses, asks);
             await asks(session.lag?.sample({ describe: "all" }, NEVER));
+            await asks(session.health?.sample(NEVER));
             await asks(session.suggest?.("goToQueue", "a\ud800", NEVER));
           }),
       );

@@ -1,4 +1,5 @@
 import { shown } from "../../../core/bytes";
+import { inSlices } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
@@ -6,6 +7,7 @@ import { isDecodeError } from "../../../decoders/budget";
 import { parseJson } from "../../../decoders/values/json";
 import type { HttpClient, RequestOptions } from "../../kit/http/client";
 import type { RabbitRequest } from "../allowed";
+import { parseArray } from "./parse-array";
 
 /** A JSON object as the server has written it: any field may be absent or of another type. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -30,6 +32,22 @@ export class Api {
     const answer = await this.http.json(request, addressable(names), signal, { query });
     if (Array.isArray(answer)) return answer.filter(isFields);
     throw this.http.unexpected(JSON.stringify(answer));
+  }
+
+  /** A list that may have megabytes. It is parsed in slices, and only what `parse` returns is kept. */
+  async longList<T>(
+    request: RabbitRequest,
+    signal: AbortSignal,
+    options: RequestOptions,
+    parse: (fields: Fields) => T,
+  ): Promise<readonly T[]> {
+    const response = await this.http.send(request, [], signal, options);
+    const items = await inSlices(
+      parseArray(response.text, (item) => parse(fieldsIn(item))),
+      signal,
+    );
+    if (items) return items;
+    throw this.http.unexpected(response.text);
   }
 
   /** The answer with every digit of its numbers, for documents. */
@@ -85,6 +103,12 @@ export const fieldsIn = (value: unknown): Fields => (isFields(value) ? value : {
 export function textIn(fields: Fields, name: string): string {
   const value = fields[name];
   return typeof value === "string" ? value : "";
+}
+
+/** The strings of a field that is a list; undefined if it is none. */
+export function textsIn(fields: Fields, name: string): readonly string[] | undefined {
+  const value = fields[name];
+  return Array.isArray(value) ? value.filter((item) => typeof item === "string") : undefined;
 }
 
 /** A number, also of a field within others: `message_stats.publish_details.rate`. Undefined if it is not known. */

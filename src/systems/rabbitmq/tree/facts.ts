@@ -4,6 +4,7 @@ import { orUnknown } from "../../../core/failure";
 import { age, count, size, type Text, text, verbatim } from "../../../core/text";
 import { type Api, type Fields, numberIn, pairsIn, textIn } from "../client/api";
 import { needQueue, queueIn } from "../client/queues";
+import { canMonitor, tagsIn } from "../client/tags";
 import { NO_MESSAGES, NO_STREAM } from "../documents/document";
 import { connectionLabel, exchangeLabel } from "./nodes";
 import type { RabbitTarget } from "./target";
@@ -135,10 +136,8 @@ const channelFacts = (fields: Fields): readonly Fact[] => [
 /** What the user may do, as far as the server tells. */
 export async function rightsOf(api: Api, signal: AbortSignal): Promise<readonly Fact[]> {
   const fields = await api.object("GET /api/whoami", [], signal);
-  const { tags } = fields;
-  // Before 3.9, they were one text.
-  const known = Array.isArray(tags) ? tags.map(String) : String(tags ?? "").split(",");
-  const sees = known.some((tag) => tag === "administrator" || tag === "monitoring");
+  const known = tagsIn(fields);
+  const sees = canMonitor(known);
   return [
     ...words(text("User"), textIn(fields, "name")),
     ...words(text("Tags"), known.join(", ")),

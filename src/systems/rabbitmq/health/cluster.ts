@@ -1,0 +1,62 @@
+import type { NodeSample } from "../../../core/contract/health";
+import { type Failure, isFailure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import { majorityOf } from "../../kit/health";
+import { nodeIds } from "./node-ids";
+import type { NodeReading, Readings } from "./readings";
+
+/** The nodes as the one that serves the API sees them. Keys are RabbitMQ's node names. */
+export interface Cluster {
+  readonly nodes: ReadonlyMap<string, NodeSample>;
+  /** empty if neither the nodes nor the virtual hosts could be read */
+  readonly running: ReadonlySet<string>;
+  /** on the other side of a network partition: listed as not running, but they may be */
+  readonly cutOff: ReadonlySet<string>;
+  readonly drained: ReadonlySet<string>;
+  /** of the cluster's own members: a queue may still name a node that was removed */
+  readonly majority: number;
+  idOf(name: string): string;
+}
+
+export const orUndefined = <T>(reading: T | Failure): T | undefined => (isFailure(reading) ? undefined : reading);
+
+export const listedNodes = ({ user }: Readings): readonly NodeReading[] | undefined => orUndefined(user)?.nodes;
+
+/**
+ * A user who may not list the nodes still sees the running ones in each virtual host, and others as members of queues.
+ * @param ports the last known AMQP port of each node
+ */
+export function* clusterOf(readings: Readings, ports: ReadonlyMap<string, number>): Generator<void, Cluster> {
+  const listed = listedNodes(readings);
+  const [vhost] = orUndefined(readings.vhosts) ?? [];
+  const running = new Set(
+    listed
+      ? listed.flatMap(({ name, isRunning }) => (isRunning ? name : []))
+      : [...(vhost?.states ?? [])].flatMap(([name, state]) => (state === "nodedown" ? [] : name)),
+  );
+  const names = new Set([...running, ...(listed?.map(({ name }) => name) ?? ports.keys())]);
+  for (const { id, leader, members = [], mirrors = [] } of orUndefined(readings.queues) ?? []) {
+    for (const name of [leader, ...members, ...mirrors, ...(readings.streamMembers?.get(id) ?? [])])
+      if (name) names.add(name);
+    yield;
+  }
+  const cutOff = new Set(
+    listed
+      ?.flatMap(({ name, partitions = [] }) => (partitions.length ? [name, ...partitions] : []))
+      .filter((name) => !running.has(name)),
+  );
+  const statusOf = (name: string): Pick<NodeSample, "status" | "why"> => {
+    if (running.has(name)) return { status: "up" };
+    if (cutOff.has(name)) return { status: "unknown", why: text("It is on the other side of a network partition.") };
+    return { status: running.size ? "down" : "unknown" };
+  };
+  const ids = nodeIds([...names].sort(), ports);
+  return {
+    nodes: new Map([...ids].map(([name, id]) => [name, { id, name: text("node {0}", name), ...statusOf(name) }])),
+    running,
+    cutOff,
+    drained: new Set(listed?.flatMap(({ name, isDrained }) => (isDrained && running.has(name) ? name : []))),
+    majority: majorityOf(listed?.length ?? names.size),
+    idOf: (name) => ids.get(name) ?? name,
+  };
+}

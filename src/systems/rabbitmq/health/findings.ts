@@ -1,0 +1,24 @@
+import type { Finding } from "../../../core/contract/health";
+import { count, text } from "../../../core/text";
+
+const MAX_PER_RULE = 20;
+
+/** Keeps the first findings of each rule, and counts the rest. */
+export class BoundedFindings {
+  private readonly rules = new Map<string, { readonly first: Finding[]; total: number }>();
+
+  add(finding: Finding): void {
+    const rule = this.rules.get(finding.rule) ?? { first: [], total: 0 };
+    this.rules.set(finding.rule, rule);
+    if (rule.total++ < MAX_PER_RULE) rule.first.push(finding);
+  }
+
+  list(): Finding[] {
+    return [...this.rules.values()].flatMap(({ first, total }) => {
+      const [model] = first;
+      if (!model || total === first.length) return first;
+      const { rule, severity, fix } = model;
+      return [...first, { rule, severity, fix, text: text("{0} more are not listed.", count(total - first.length)) }];
+    });
+  }
+}
