@@ -9,6 +9,14 @@ export const OPCODES = { STARTUP: 0x01, QUERY: 0x07, AUTH_RESPONSE: 0x0f } as co
 
 /** One replica answers. With more of them, the servers would repair what differs, which writes. */
 export const ONE = 0x0001;
+/** Only for `COUNT_REPLICAS`. */
+export const ALL = 0x0005;
+
+/**
+ * At consistency ALL, the coordinator either gets a response from every replica of the token, or says how many of them
+ * are alive. No trace has the given token, except by a chance of 1 in 2^64 each, so there is nothing to repair.
+ */
+export const COUNT_REPLICAS = 'SELECT "session_id" FROM "system_traces"."sessions" WHERE TOKEN("session_id") = ?';
 
 /** Flags of a QUERY: what follows in its body. */
 export const FLAGS = { values: 0x01, skipMetadata: 0x02, pageSize: 0x04, pagingState: 0x08 } as const;
@@ -30,7 +38,7 @@ export const allowed: readonly AllowedRequests[] = [
 
 /**
  * The name of an allowed message. Throws a failure "forbidden" for all others: also for a query that asks more than one
- * replica, is traced, or has no limit.
+ * replica for data, is traced, or has no limit.
  * @param frame as it is written to the socket
  */
 export function operationOf(frame: Buffer): string {
@@ -41,7 +49,10 @@ export function operationOf(frame: Buffer): string {
   if (name !== "QUERY") return name;
   const end = 13 + frame.readInt32BE(9);
   const query = frame.toString("utf8", 13, end);
-  const isLimited = frame.readUInt16BE(end) === ONE && ((frame[end + 2] ?? 0) & FLAGS.pageSize) !== 0;
+  const consistency = frame.readUInt16BE(end);
+  const hasLimit = ((frame[end + 2] ?? 0) & FLAGS.pageSize) !== 0;
+  if (hasLimit && consistency === ALL && query === COUNT_REPLICAS) return "QUERY SELECT";
+  const isLimited = hasLimit && consistency === ONE;
   const found = Object.keys(STATEMENTS).find((known) => isLimited && STATEMENTS[known]?.test(query));
   if (found === undefined) throw notAllowed("Cassandra", `QUERY ${query.split(/\s/, 1)[0]}`);
   return found;

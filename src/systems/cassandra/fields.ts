@@ -1,7 +1,9 @@
-import type { ConnectionSchema } from "../../core/contract/system";
+import type { ConnectionSchema, Values } from "../../core/contract/system";
 import { LOCK_CONVENTIONS, lockSettingsProblem } from "../../core/lock-settings";
 import { text } from "../../core/text";
+import { BALANCE_FIELDS, checkBalance, weightsOf } from "../kit/connection/balance-fields";
 import { declareServers, serverList } from "../kit/connection/declare-servers";
+import { type FieldProblem, formatHostPort } from "../kit/fields";
 
 export const servers = serverList(
   "servers",
@@ -14,10 +16,23 @@ const declared = declareServers("Cassandra", servers);
 
 export const serversOf = declared.servers;
 
+/** The servers as the profile names them, before `hostMap`, in the order of `serversOf`. */
+export const serverNames = (values: Values): readonly string[] => servers.of(values).map(formatHostPort);
+
+/** Only listed servers are coordinators, so a weight for any other node would silently do nothing. */
+function checkWeights(values: Values): FieldProblem {
+  const [names, weights] = [serverNames(values), weightsOf(values)];
+  const unlisted = [...weights.keys()].find((name) => !names.includes(name));
+  if (unlisted) return { field: "weights", why: text("names {0}, which is not in “servers”", unlisted) };
+  if (names.some((name) => weights.get(name) !== 0)) return undefined;
+  return { field: "weights", why: text("must give at least one server a weight above 0") };
+}
+
 export const connectionSchema: ConnectionSchema = {
   ...declared,
   fields: [
     ...declared.fields,
+    ...BALANCE_FIELDS,
     {
       name: LOCK_CONVENTIONS,
       type: "map",
@@ -27,5 +42,6 @@ export const connectionSchema: ConnectionSchema = {
       advanced: true,
     },
   ],
-  check: (values) => declared.check(values) ?? lockSettingsProblem(values),
+  check: (values) =>
+    declared.check(values) ?? checkBalance(values) ?? checkWeights(values) ?? lockSettingsProblem(values),
 };

@@ -6,10 +6,11 @@ import { secretSource } from "../kit/connection/secret-source";
 import { textOf } from "../kit/fields";
 import { WalkSearch } from "../kit/search/walk-search";
 import { verified } from "../kit/verified-session";
-import { Client } from "./client/client";
+import { Coordinators } from "./client/coordinators";
 import { Schema } from "./client/schema";
 import { readCql, readRows } from "./documents/document";
-import { serversOf } from "./fields";
+import { serverNames, serversOf } from "./fields";
+import { CassandraHealth } from "./health/source";
 import { cassandraLocks } from "./locks/source";
 import { clusterFacts, findNode, nodeFacts, nodePage } from "./tree/nodes";
 import { findRow, rowPage, timeFacts } from "./tree/rows";
@@ -21,19 +22,22 @@ const SUGGESTIONS = 20;
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values, profile, name } = connection;
-  const client = new Client({
+  const options = {
     servers: serversOf(values),
     dial: context.dial,
     user: textOf(values.user),
     password: secretSource(context, "password"),
     timeout: context.timeout,
     sent: context.sent,
-  });
+  };
+  const client = new Coordinators(options, values);
   const view = { top: root(profile.id, name), client, schema: new Schema(client) };
+  const health = new CassandraHealth(options, serverNames(values), view.top);
   const decoder = context.decoder?.();
 
   const session = {
     decoder,
+    health,
     locks: cassandraLocks(view, values),
     async children(parent, request, signal) {
       const target = requireTarget(parent);
@@ -100,6 +104,7 @@ export async function openSession(connection: Connection, context: SessionContex
     check: (signal) => clusterFacts(view, signal),
     async close() {
       client.close();
+      health.close();
     },
   } satisfies Session;
   const search = new WalkSearch(session, { together: 4, repeats: ({ kind }) => kind === "cassandra.partition" });

@@ -6,7 +6,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
-import type { Client } from "cassandra-driver";
+import { type Client, types } from "cassandra-driver";
 import { Authority } from "../../../dev/servers/certificates";
 import {
   cassandraProblem,
@@ -24,6 +24,7 @@ import { LockMonitor, type LockMonitorParts } from "../../../src/features/locks/
 import { filterOf } from "../../../src/features/search/filter";
 import { cassandra } from "../../../src/systems/cassandra/system";
 import { keepsTheContract } from "../../support/contract";
+import { healthOf } from "../../support/health";
 import { pagedLabels } from "../../support/pages";
 import { facts, NEVER, openSystem, type SessionOptions, say, using } from "../../support/session";
 import { assertSurvivesRotation } from "../kit/rotation";
@@ -236,6 +237,28 @@ describe("a real Cassandra", function () {
     assert.equal(node?.label, `127.0.0.1:${server.port}`);
     assert.match(renderAll(node?.detail, english()) ?? "", /^datacenter1 \/ rack1 · [\d.]+ KB · 100\.0% of tokens$/);
     assert.equal(facts(await session.check(NEVER)).Server, "Cassandra 5.0.6");
+  });
+
+  it("is available as a single node, without an alarm, until a keyspace needs more nodes for QUORUM", async () => {
+    const { state, tolerates, critical, findings, missing, balance } = await healthOf(session);
+    const node = `127.0.0.1:${server.port}`;
+    assert.deepEqual([state, tolerates, critical, findings, missing], ["available", 0, [node], [], []]);
+    assert.deepEqual(balance, [{ what: "ownership", shares: [{ node, value: 2 ** 64 }] }]);
+    await tell(async (client) => {
+      await client.execute(
+        "CREATE KEYSPACE wide WITH replication = { 'class': 'SimpleStrategy', 'replication_factor': 3 }",
+      );
+      try {
+        await client.execute("CREATE TABLE wide.t (id int PRIMARY KEY)");
+        const write = client.execute("INSERT INTO wide.t (id) VALUES (1)", [], {
+          consistency: types.consistencies.quorum,
+        });
+        await assert.rejects(write, /Not enough replicas/);
+        assert.equal((await healthOf(session)).summary, "Unavailable: wide has too few nodes for QUORUM");
+      } finally {
+        await client.execute("DROP KEYSPACE wide");
+      }
+    });
   });
 
   it("leaves nothing at the server: no write, no trace, no prepared statement, no connection", async () => {

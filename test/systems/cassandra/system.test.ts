@@ -8,7 +8,7 @@ import { withDeadline } from "../../../src/core/deadline";
 import { isFailure } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
 import { LimitError } from "../../../src/decoders/budget";
-import { operationOf } from "../../../src/systems/cassandra/allowed";
+import { ALL, COUNT_REPLICAS, operationOf } from "../../../src/systems/cassandra/allowed";
 import { login, queryFrame, rowsIn, startup } from "../../../src/systems/cassandra/client/frames";
 import { keyText, keyValues } from "../../../src/systems/cassandra/client/keys";
 import { parseType } from "../../../src/systems/cassandra/client/types";
@@ -16,6 +16,7 @@ import { decodeCell } from "../../../src/systems/cassandra/client/values";
 import { cassandra } from "../../../src/systems/cassandra/system";
 import { sharesOf } from "../../../src/systems/cassandra/tree/nodes";
 import { askEverything } from "../../support/contract";
+import { healthOf } from "../../support/health";
 import { facts, NEVER, openSystem, say, using } from "../../support/session";
 
 const ROOT = root("p", "cassandra");
@@ -107,6 +108,11 @@ describe("Cassandra", () => {
       changed((bytes, end) => bytes.writeUInt8(0x02, end + 2)), // no limit
     ];
     for (const ask of spoiled) assert.throws(ask, { code: "forbidden" });
+
+    const atAll = (statement: string) => () => operationOf(queryFrame({ statement, limit: 1, consistency: ALL }));
+    assert.equal(atAll(COUNT_REPLICAS)(), "QUERY SELECT");
+    for (const statement of [...allowed, COUNT_REPLICAS.replace(" = ", " > "), COUNT_REPLICAS.replace("system_", "")])
+      assert.throws(atAll(statement), { code: "forbidden" }, statement);
   });
 
   it("writes every key so that it can be read back", () => {
@@ -222,6 +228,9 @@ describe("Cassandra", () => {
       Buffer.from("HTTP/1.1 400 Bad Request\r\n\r\n"),
       Buffer.from([0x15, 3, 1, 0, 2, 2, 40, 0, 0]),
     ];
+    const settle = async (call: Promise<unknown> | undefined) => {
+      await call?.catch((error: unknown) => assert.ok(isFailure(error), String(error)));
+    };
     const everything = async (answer: (statement: string) => Uint8Array) => {
       let first = true;
       const later = (statement: string) => {
@@ -230,11 +239,7 @@ describe("Cassandra", () => {
         return told;
       };
       await answering(later, (port) =>
-        using(open(port), (session) =>
-          askEverything(session, addresses, async (call) => {
-            await call?.catch((error: unknown) => assert.ok(isFailure(error), String(error)));
-          }),
-        ),
+        using(open(port), (session) => askEverything(session, addresses, settle).then(() => settle(healthOf(session)))),
       );
     };
     for (const told of answers) await everything(() => told);
@@ -293,14 +298,14 @@ describe("Cassandra", () => {
   it("browses a server that reports 3.x, and names a schema table that it may not read", async () => {
     const error = (code: number) => frame(0x00, int(code), Buffer.alloc(2));
     const host = (last: number) => Uint8Array.of(10, 0, 0, last);
-    const node = ["dc", "rack", "3.0.8", null, null];
+    const node = ["dc", "rack", "3.0.8", null, null, null];
     const responses: readonly (readonly [RegExp, Buffer])[] = [
       [/^DESCRIBE/, error(0x2000)],
       [/virtual|system_views|peers_v2|rpc_port|"types"/, error(0x2200)],
       [/"views"/, error(0x2100)],
       [/cluster_name/, rows(3, "3.0.8", "c", "dc")],
-      [/"local"/, rows(8, host(1), host(1), ...node, "")],
-      [/"peers"/, rows(7, int(0), host(2), ...node)],
+      [/"local"/, rows(9, host(1), host(1), ...node, "")],
+      [/"peers"/, rows(8, int(0), host(2), ...node)],
       [/"keyspaces"/, rows(2, "k", int(0))],
       [/"tables"/, rows(3, "k", "t", "")],
       [/"columns"/, rows(5, "id", "partition_key", int(0), "text", "none", "at", "clustering", int(0), "int", "desc")],

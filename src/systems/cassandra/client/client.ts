@@ -39,11 +39,19 @@ export interface ClientOptions {
   readonly sent: SentLog | undefined;
 }
 
+/** Sends queries to a coordinator. */
+export interface Querier {
+  /** @param columns that the statement selects */
+  query(query: Query, columns: number, signal: AbortSignal): Promise<Rows>;
+}
+
 /**
  * Asks one server at a time, which asks the others. Each call has a connection to itself, so that cancelling it ends the
  * connection and disturbs no other.
  */
-export class Client {
+export class Client implements Querier {
+  /** the class that the server named at the last login; absent if it asked for none */
+  authenticator?: string;
   private idle: Link[] = [];
   /** index of the server that answered last */
   private current = 0;
@@ -51,7 +59,10 @@ export class Client {
 
   constructor(private readonly options: ClientOptions) {}
 
-  /** @param columns that the statement selects */
+  get isConnected(): boolean {
+    return this.idle.at(-1)?.isUsable ?? false;
+  }
+
   async query(query: Query, columns: number, signal: AbortSignal): Promise<Rows> {
     throwIfAborted(signal);
     const kept = this.idle.pop();
@@ -126,6 +137,7 @@ export class Client {
         if (opcode === ANSWERS.authenticate) return stringIn(new Reader(body));
         throw unexpectedAnswer(link.dialled);
       });
+      this.authenticator = asked;
       if (asked === undefined) return link;
       if (user === undefined) throw loginMissing(link.dialled, asked);
       await link.send(login(user, password), signal, ({ opcode }) => {

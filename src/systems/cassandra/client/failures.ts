@@ -10,7 +10,29 @@ export const ANSWER_MOST = 64 * 1024 * 1024;
 /** The server lacks the statement, or a table or column that it names. */
 class UnknownStatement extends Failure {}
 
+/** The coordinator sent the request to no replica, because its failure detector has marked too many of them as down. */
+export class TooFewReplicas extends Failure {
+  constructor(
+    parts: FailureParts,
+    readonly consistency: number,
+    readonly required: number,
+    readonly alive: number,
+  ) {
+    super(parts);
+  }
+}
+
+/** A replica that the coordinator considers alive did not respond to it. */
+export class ReplicaTimeout extends Failure {}
+
+/** The server cannot read the user's role. Connections that are logged in may still work. */
+export class LoginUnavailable extends Failure {}
+
+const [BAD_CREDENTIALS, UNAVAILABLE, READ_TIMEOUT, UNAUTHORIZED] = [0x0100, 0x1000, 0x1200, 0x2100];
 const [SYNTAX_ERROR, INVALID, CONFIG_ERROR] = [0x2000, 0x2200, 0x2300];
+
+/** Cassandra reports that it cannot read `system_auth` with the codes for a wrong password and a missing permission. */
+const AUTH_UNREADABLE = /^Unable to perform auth.*(?:Cannot achieve consistency level|Operation timed out)/s;
 
 /** For `catch` after a query that not all servers support. `release_version` does not tell: ScyllaDB reports 3.0.8. */
 export function orUnsupported(error: unknown): undefined {
@@ -21,7 +43,18 @@ export function orUnsupported(error: unknown): undefined {
 export function errorFailure(body: Reader, dialled: DialledServer): Failure {
   const code = body.int32();
   const said = stringIn(body);
+  if ([BAD_CREDENTIALS, UNAUTHORIZED].includes(code) && AUTH_UNREADABLE.test(said)) {
+    return new LoginUnavailable({
+      code: "unavailable",
+      what: text("{0} cannot check your login: too few replicas of system_auth are available.", dialled.server),
+      why: serverWords(said),
+      fix: text("“nodetool status” shows which nodes are down."),
+    });
+  }
   const parts = { ...explain(code, said, dialled), why: serverWords(said) };
+  if (code === UNAVAILABLE && body.left >= 10)
+    return new TooFewReplicas(parts, body.uint16(), body.int32(), body.int32());
+  if (code === READ_TIMEOUT) return new ReplicaTimeout(parts);
   return [SYNTAX_ERROR, INVALID, CONFIG_ERROR].includes(code) ? new UnknownStatement(parts) : new Failure(parts);
 }
 
@@ -34,13 +67,13 @@ function explain(code: number, said: string, { server }: DialledServer): Pick<Fa
         code: "protocol",
         what: text("{0} does not support the native protocol of Cassandra 2.2 and later.", server),
       };
-    case 0x0100:
+    case BAD_CREDENTIALS:
       return {
         code: "authentication",
         what: text("{0} rejected the username or password.", server),
         fix: text("Correct the user in the profile, or re-enter the password with “Edit Profile”."),
       };
-    case 0x1000:
+    case UNAVAILABLE:
       return {
         code: "unavailable",
         what: text("No replica for these rows is available."),
@@ -53,7 +86,7 @@ function explain(code: number, said: string, { server }: DialledServer): Pick<Fa
         what: text("{0} is overloaded or still starting.", server),
         fix: text("Try again in a moment."),
       };
-    case 0x1200:
+    case READ_TIMEOUT:
       return {
         code: "unavailable",
         what: text("The replica for these rows did not respond to {0} in time.", server),
@@ -65,7 +98,7 @@ function explain(code: number, said: string, { server }: DialledServer): Pick<Fa
         what: text("The replica for these rows could not read them."),
         fix: text("Check its log. A common cause is too many tombstones."),
       };
-    case 0x2100:
+    case UNAUTHORIZED:
       return {
         code: "denied",
         what: text("{0} does not allow your user to do this.", server),

@@ -16,6 +16,10 @@ export interface Query {
   readonly limit: number;
   /** the `next` of the previous answer to the same statement */
   readonly after?: Uint8Array;
+  /** the default is ONE */
+  readonly consistency?: number;
+  /** true: every coordinator gives the same rows, so that `balance` may choose one */
+  readonly isBalanced?: boolean;
 }
 
 /** A column of a row, as the server keeps it. */
@@ -57,13 +61,13 @@ export const startup = (): Buffer =>
 export const login = (user: string, password: string): Buffer =>
   frame(OPCODES.AUTH_RESPONSE, ...longBytes(Buffer.from(`\0${user}\0${password}`)));
 
-export function queryFrame({ statement, values = [], limit, after }: Query): Buffer {
+export function queryFrame({ statement, values = [], limit, after, consistency = ONE }: Query): Buffer {
   const flags =
     FLAGS.skipMetadata | FLAGS.pageSize | (values.length ? FLAGS.values : 0) | (after ? FLAGS.pagingState : 0);
   return frame(
     OPCODES.QUERY,
     ...longBytes(Buffer.from(statement)),
-    short(ONE),
+    short(consistency),
     Uint8Array.of(flags),
     ...(values.length ? [short(values.length), ...values.flatMap(longBytes)] : []),
     int(limit),

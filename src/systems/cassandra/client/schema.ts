@@ -1,10 +1,11 @@
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
+import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { count, size, text } from "../../../core/text";
 import { RecentCache } from "../../kit/recent-cache";
-import type { Client } from "./client";
+import type { Querier } from "./client";
 import { orUnsupported } from "./failures";
 import { quoted, select } from "./select";
 import { type CqlType, type OwnTypes, parseType } from "./types";
@@ -58,7 +59,7 @@ const WHOLE = { rows: 100_000, bytes: 32 * 1024 * 1024 };
 
 /** Reads a table of the server's own. @param columns their names and types */
 export async function readSystem(
-  client: Client,
+  client: Querier,
   name: `${string}.${string}`,
   columns: Readonly<Record<string, string>>,
   signal: AbortSignal,
@@ -78,7 +79,23 @@ export async function readSystem(
     );
     throw new Failure({ code: "tooLarge", what });
   }
-  return rows.map((row) => types.map((type, index) => decodeCell(row[index] ?? null, type, NO_TYPES)));
+  // The peers of a large ring have hundreds of thousands of tokens.
+  const slice = new TimeSlice();
+  const decoded: Decoded[][] = [];
+  for (const row of rows) {
+    decoded.push(types.map((type, index) => decodeCell(row[index] ?? null, type, NO_TYPES)));
+    if (slice.isOver) await slice.next(signal);
+  }
+  return decoded;
+}
+
+/** The keyspaces that are stored, without the virtual ones. */
+export async function readKeyspaces(client: Querier, signal: AbortSignal): Promise<readonly Keyspace[]> {
+  const columns = { keyspace_name: "text", replication: "map<text, text>" };
+  return (await readSystem(client, "system_schema.keyspaces", columns, signal)).map(([name, replication]) => ({
+    name: String(name),
+    ...(replication instanceof Map ? { replication } : {}),
+  }));
 }
 
 /** Reads a table that a listing can do without. If it exists but cannot be read, the reason is added to `gaps`. */
@@ -105,12 +122,11 @@ const FRESH = 1_000;
 export class Schema {
   private readonly known = new RecentCache<Columns>(FRESH, 200);
 
-  constructor(private readonly client: Client) {}
+  constructor(private readonly client: Querier) {}
 
   async keyspaces(signal: AbortSignal, gaps: Gap[] = []): Promise<readonly Keyspace[]> {
     const { client } = this;
-    const columns = { keyspace_name: "text", replication: "map<text, text>" };
-    const real = await readSystem(client, "system_schema.keyspaces", columns, signal);
+    const real = await readKeyspaces(client, signal);
     const virtual = await readOptional(
       gaps,
       client,
@@ -118,10 +134,7 @@ export class Schema {
       { keyspace_name: "text" },
       signal,
     );
-    return [...real, ...virtual].map(([name, replication]) => ({
-      name: String(name),
-      ...(replication instanceof Map ? { replication } : {}),
-    }));
+    return [...real, ...virtual.map(([name]) => ({ name: String(name) }))];
   }
 
   /** @param keyspace absent: the tables of all keyspaces */

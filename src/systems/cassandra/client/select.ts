@@ -1,5 +1,5 @@
 import { hasCode } from "../../../core/failure";
-import type { Client } from "./client";
+import type { Querier } from "./client";
 import type { Rows } from "./frames";
 
 export interface Select {
@@ -11,7 +11,15 @@ export interface Select {
   readonly where?: readonly (readonly [column: string, value: Uint8Array])[];
   /** true: one row for each partition */
   readonly isDistinct?: boolean;
+  /** true: `balance` does not apply, so that repeated reads come from one coordinator */
+  readonly isPinned?: boolean;
 }
+
+/** Cassandra's own keyspaces, and those of ScyllaDB and DSE. Many of their tables differ from node to node. */
+export const isInternal = (keyspace: string): boolean =>
+  /^(?:system(?:_(?:auth|schema|distributed|traces|views|virtual_schema|metrics|cluster_metadata|accord|replicated_keys|multiregion_info|backups)(?:_\w+)?)?|dse_\w+)$/.test(
+    keyspace,
+  );
 
 /** How many rows, and about how many bytes, are read at most. */
 export interface Most {
@@ -30,8 +38,8 @@ const FIRST = 50;
  * @param after the `next` of the rows before
  */
 export async function select(
-  client: Client,
-  { keyspace, table, columns, where = [], isDistinct }: Select,
+  client: Querier,
+  { keyspace, table, columns, where = [], isDistinct, isPinned }: Select,
   most: Most,
   signal: AbortSignal,
   after?: Uint8Array,
@@ -40,12 +48,13 @@ export async function select(
   const conditions = where.map(([column]) => `${quoted(column)} = ?`).join(" AND ");
   const statement = `SELECT ${what} FROM ${quoted(keyspace)}.${quoted(table)}${conditions && ` WHERE ${conditions}`}`;
   const values = where.map(([, value]) => value);
+  const isBalanced = !isPinned && !isInternal(keyspace);
   const rows: Rows["rows"][number][] = [];
   let bytes = 0;
   let next = after;
   for (let fitting = FIRST; ; ) {
     const limit = Math.max(1, Math.min(most.rows - rows.length, fitting));
-    const query = { statement, values, limit, after: next };
+    const query = { statement, values, limit, after: next, isBalanced };
     const answer = await client.query(query, columns.length, signal).catch((error: unknown) => {
       if (!hasCode(error, "tooLarge") || limit === 1) throw error;
     });

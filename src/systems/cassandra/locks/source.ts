@@ -112,6 +112,7 @@ async function readEntry(view: View, name: Uint8Array, signal: AbortSignal): Pro
       table: target.table,
       columns: [...shown.map((column) => quoted(column.name)), ...times],
       where: whereOf(columns, target.partition, target.is === "row" ? target.row : undefined),
+      isPinned: true,
     },
     { rows: 1, bytes: VALUE_LIMIT },
     signal,

@@ -5,22 +5,14 @@ import { coverageOf, gap } from "../../../core/coverage";
 import type { Decoded } from "../../../core/decoded";
 import { Failure, orUnknown } from "../../../core/failure";
 import { size, type Text, text, verbatim } from "../../../core/text";
-import { formatHostPort } from "../../kit/fields";
 import { pageOf, pieceOf } from "../../kit/paging";
-import { orUnsupported } from "../client/failures";
+import { type RingNode, readRing } from "../client/ring";
 import { readSystem } from "../client/schema";
 import { NODES } from "./target";
 import type { View } from "./view";
 
 /** A node of the cluster, as the one that is asked knows it. */
-export interface ClusterNode {
-  /** `host:port` for clients; only the host before Cassandra 4.0 */
-  readonly name: string;
-  readonly datacenter: string;
-  readonly rack: string;
-  readonly version: string;
-  readonly id: string;
-  readonly tokens: readonly string[];
+export interface ClusterNode extends RingNode {
   /** the part of all tokens that it is responsible for, 0 to 1; absent where the tokens are not numbers */
   readonly share?: number;
   /** `NORMAL`, `LEAVING`; not whether it is up. Absent in Cassandra 4.0 */
@@ -29,55 +21,28 @@ export interface ClusterNode {
   readonly load?: number;
 }
 
-const COMMON = { data_center: "text", rack: "text", release_version: "text", host_id: "uuid", tokens: "set<text>" };
-
-/** Rows of the node that is asked and of its peers: host, port, and the `COMMON` columns. */
-async function readRing({ client }: View, signal: AbortSignal) {
-  const local = { ...COMMON, partitioner: "text" };
-  const read = (table: string, columns: Readonly<Record<string, string>>) =>
-    readSystem(client, `system.${table}`, columns, signal);
-  // Tables of Cassandra 3 have no ports, and may have the wildcard address that a node listens on.
-  const readOld = async (table: string, internal: string, columns: typeof COMMON) =>
-    (await read(table, { rpc_address: "inet", [internal]: "inet", ...columns })).map(
-      ([host = null, other = null, ...rest]) => [host === "0.0.0.0" || host === "::" ? other : host, null, ...rest],
-    );
-  const own = await read("local", { rpc_address: "inet", rpc_port: "int", ...local }).catch(orUnsupported);
-  const others = await read("peers_v2", { native_address: "inet", native_port: "int", ...COMMON }).catch(orUnsupported);
-  return {
-    own: own ?? (await readOld("local", "broadcast_address", local)),
-    others: others ?? (await readOld("peers", "peer", COMMON)),
-  };
-}
-
 async function readNodes(
   view: View,
   signal: AbortSignal,
 ): Promise<{ readonly nodes: readonly ClusterNode[]; readonly unnamed: number }> {
   const { client } = view;
   const gossiped = { address: "inet", status_with_port: "text", load: "text", host_id: "text" };
-  const { own, others } = await readRing(view, signal);
+  const ring = await readRing(client, signal);
   // Cassandra 4.0 does not have it, and not every user may read it.
   const gossip = (await readSystem(client, "system_views.gossip_info", gossiped, signal).catch(orUnknown)) ?? [];
-  // Of a node that is about to join or has just left, only a part of its row may be there.
-  const known = [...own, ...others].filter(([host]) => host !== null);
-  const nodes = known.map(([host, port, datacenter, rack, version, id, tokens]) => {
-    const [, status, load] = gossip.find((row) => row[3] === id) ?? [];
+  const nodes = ring.nodes.map((node) => {
+    const [, status, load] = gossip.find((row) => row[3] === node.id) ?? [];
     return {
-      name: port === null ? String(host) : formatHostPort({ host: String(host), port: Number(port) }),
-      datacenter: String(datacenter),
-      rack: String(rack),
-      version: String(version),
-      id: String(id),
-      tokens: Array.isArray(tokens) ? tokens.map(String) : [],
+      ...node,
       ...(status ? { status: String(status).replace(/,.*$/s, "") } : {}),
       ...(load ? { load: Number(load) } : {}),
     };
   });
-  const shares = String(own[0]?.at(-1)).endsWith(".Murmur3Partitioner") ? sharesOf(nodes) : undefined;
+  const shares = ring.partitioner === "Murmur3Partitioner" ? sharesOf(nodes) : undefined;
   const sorted = nodes
     .map((node) => (shares ? { ...node, share: shares.get(node) ?? 0 } : node))
     .sort((one, other) => (one.name < other.name ? -1 : 1));
-  return { nodes: sorted, unnamed: own.length + others.length - known.length };
+  return { nodes: sorted, unnamed: ring.unnamed };
 }
 
 const ALL_TOKENS = 2n ** 64n;

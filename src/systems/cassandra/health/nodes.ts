@@ -1,0 +1,42 @@
+import { type Address, child } from "../../../core/address";
+import type { NodeSample } from "../../../core/contract/health";
+import { isFailure, isUnanswered } from "../../../core/failure";
+import { count, type Text, text, verbatim } from "../../../core/text";
+import { reasonOf } from "../../kit/health";
+import { NODES } from "../tree/target";
+import { suspectsOf } from "./liveness";
+import type { Member } from "./members";
+import type { Reading } from "./reading";
+
+const MAX_NAMES = 3;
+
+/** "a, b, c (and 4 more)" */
+export function namesText(names: readonly string[]): Text {
+  const first = verbatim(names.slice(0, MAX_NAMES).join(", "));
+  return names.length > MAX_NAMES ? text("{0} (and {1} more)", first, count(names.length - MAX_NAMES)) : first;
+}
+
+export const nodeAddress = (top: Address, { name }: Member): Address => child(top, NODES, name);
+
+export function nodesOf({ top, members, liveness: { states, counts }, direct }: Reading): readonly NodeSample[] {
+  const coordinator = members[0]?.id ?? "";
+  const suspects = suspectsOf(counts, states);
+  const statusOf = (id: string): Pick<NodeSample, "status" | "why"> => {
+    const [isUp, result] = [states.get(id), direct.get(id)];
+    if (isUp) return { status: "up" };
+    if (isUp === false) return { status: "down", why: text("Node {0} has marked it as down.", coordinator) };
+    if (isFailure(result) && isUnanswered(result)) return { status: "unreachable", why: reasonOf(result) };
+    const why = suspects.has(id)
+      ? text("A read from it through node {0} timed out, but it is not marked as down.", coordinator)
+      : text("Node {0} did not tell whether it is up.", coordinator);
+    return { status: "unknown", why };
+  };
+  return members
+    .map((member) => ({
+      id: member.id,
+      name: text("node {0}", member.id),
+      address: nodeAddress(top, member),
+      ...statusOf(member.id),
+    }))
+    .sort((one, other) => (one.id < other.id ? -1 : 1));
+}
