@@ -1,6 +1,7 @@
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { Client, types } from "cassandra-driver";
 import { java, javaVersion } from "../../../scripts/programs.mjs";
@@ -28,12 +29,16 @@ export interface CassandraStart {
   readonly version?: string;
   /** further lines of its `cassandra.yaml` */
   readonly settings?: Readonly<Record<string, unknown>>;
+  /** further options of its JVM */
+  readonly jvm?: readonly string[];
+  /** false: it is ready when it listens, for a node that may be unable to check a login yet */
+  readonly awaitsLogin?: boolean;
 }
 
 /** Starts one node, as small as it can be. */
 export async function startCassandra(
   { dir, libs, port, log }: Place,
-  { version = LATEST, settings }: CassandraStart = {},
+  { version = LATEST, settings, jvm = [], awaitsLogin = true }: CassandraStart = {},
 ): Promise<void> {
   let daemon = running(NAME, dir);
   if (!daemon) {
@@ -57,6 +62,7 @@ export async function startCassandra(
       ...OPTIONS,
       ...manager,
       ...options,
+      ...jvm,
       "-cp",
       join(jars, "*"),
       "org.apache.cassandra.service.CassandraDaemon",
@@ -64,7 +70,17 @@ export async function startCassandra(
     daemon = await launch({ name: NAME, dir, command: java(), args, cwd: dir });
   }
   // The first login is possible a moment later.
-  await waitUntil(daemon, async () => (await isListening(port)) && withCql(port, async () => true), 240_000);
+  const isReady = async () => (await isListening(port)) && (!awaitsLogin || withCql(port, async () => true));
+  await waitUntil(daemon, isReady, 240_000);
+}
+
+/** Runs `nodetool` against a node that was started with `-Dcassandra.jmx.local.port`. Returns its output. */
+export async function nodetool({ libs, dir }: Place, jmxPort: number, ...args: readonly string[]): Promise<string> {
+  const tool = ["-cp", join(libs, `cassandra-${LATEST}`, "*"), "org.apache.cassandra.tools.NodeTool"];
+  const node = ["-h", "127.0.0.1", "-p", `${jmxPort}`];
+  // It formats numbers by the locale, and keeps a history in the home folder.
+  const options = ["-Duser.language=en", "-Duser.country=US", `-Duser.home=${dir}`];
+  return (await promisify(execFile)(java(), [...OPTIONS, ...options, ...tool, ...node, ...args])).stdout;
 }
 
 const versionOfJava = (): number =>
