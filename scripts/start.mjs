@@ -2,6 +2,7 @@
 //   --no-open          only prints where VS Code is
 //   --browser          VS Code in the browser, even where there is one on the desktop
 //   --with NAME,NAME   adds other servers: zookeeper, rabbitmq, …; all adds every one that is known
+//   --nodes N          adds a Redis and a Kafka of N nodes each, in the profile "replicated"
 import { spawn } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -15,6 +16,7 @@ const OPTIONS = /** @type {const} */ ({
   "no-open": { type: "boolean", default: false },
   browser: { type: "boolean", default: false },
   with: { type: "string" },
+  nodes: { type: "string" },
 });
 
 await run(async () => {
@@ -23,7 +25,7 @@ await run(async () => {
   await install();
   await build();
   const { start } = await load("dev/demo/start.ts");
-  await start({ show: !options["no-open"], browser: options.browser, neighbours: options.with });
+  await start({ show: !options["no-open"], browser: options.browser, neighbours: options.with, nodes: options.nodes });
 });
 
 async function build() {

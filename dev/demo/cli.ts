@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { clusterStatus, SetupProblem, SYSTEMS, startCluster, stopCluster } from "../servers/cluster";
 import { CLUSTER, LIBS, LOCAL } from "../servers/folders";
 import { chosenNeighbours, neighbourStatus, startNeighbours, stopNeighbours } from "../servers/neighbours/neighbours";
@@ -7,11 +8,14 @@ import { signalGroup } from "../servers/process";
 import { SERVERS_VARIABLE } from "../servers/shared";
 import { isShuttingDown, shutDownOnSignal } from "../servers/shutdown";
 import { fillExamples, startLiveExamples, startRegistryExamples } from "./examples";
+import { parseNodes, replicatedNodes, startReplicated, stopNode, stopReplicated } from "./replicated";
 import { makeDesktopWorkspace } from "./window";
 
 const USAGE = `npm run servers -- up       starts Redis, Kafka and HDFS on the tutorial's ports; they run until
-                            (up --with zookeeper,rabbitmq adds these, --with all every one that is known)
+                            (up --with zookeeper,rabbitmq adds these, --with all every one that is known;
+                            up --nodes 3 adds a replicated Redis and Kafka, or starts their stopped nodes)
 npm run servers -- down     ends them; their data stay in .local/cluster
+npm run servers -- stop NODE   stops one replicated node, such as kafka-3
 npm run servers -- status   says what runs
 npm run servers -- run COMMAND …   runs a command beside servers of its own, on free ports`;
 
@@ -23,6 +27,10 @@ export async function runServers(args: readonly string[]): Promise<number> {
       return up(rest);
     case "down":
       return down();
+    case "stop":
+      await stopNode(rest[0]);
+      console.log(`Stopped ${rest[0]}.`);
+      return 0;
     case "status":
       return status();
     case "run":
@@ -32,8 +40,17 @@ export async function runServers(args: readonly string[]): Promise<number> {
   }
 }
 
-async function up([option, names]: readonly string[]): Promise<number> {
-  if (option !== undefined && (option !== "--with" || names === undefined)) throw new SetupProblem([USAGE]);
+function upOptions(args: readonly string[]): { readonly with?: string; readonly nodes?: string } {
+  try {
+    return parseArgs({ args: [...args], options: { with: { type: "string" }, nodes: { type: "string" } } }).values;
+  } catch {
+    throw new SetupProblem([USAGE]);
+  }
+}
+
+async function up(args: readonly string[]): Promise<number> {
+  const { with: names, nodes: typed } = upOptions(args);
+  const nodes = parseNodes(typed);
   const neighbours = names === undefined ? [] : chosenNeighbours(names);
   const before = (await clusterStatus(CLUSTER)).filter(({ pids }) => pids.length).map(({ name }) => name);
   shutDownOnSignal(async () => {
@@ -46,14 +63,17 @@ async function up([option, names]: readonly string[]): Promise<number> {
   const cluster = await startCluster({ dir: CLUSTER, libs: LIBS, ports: "tutorial", progress: console.log });
   await fillExamples(cluster, console.log);
   await startLiveExamples(cluster, console.log);
-  makeDesktopWorkspace({ ...cluster, neighbours: await adding }, console.log);
+  const replicated = nodes === undefined ? undefined : await startReplicated(nodes, console.log);
+  makeDesktopWorkspace({ ...cluster, neighbours: await adding, replicated: replicated?.connections }, console.log);
   await startRegistryExamples(cluster, console.log);
+  if (replicated) console.log(replicated.instructions);
   console.log("They run until: npm run servers -- down");
   return 0;
 }
 
 async function down(): Promise<number> {
-  const ended = (await Promise.all([stopCluster(CLUSTER), stopNeighbours(CLUSTER)])).flat();
+  const replicated = stopReplicated().then((wasRunning) => (wasRunning ? ["the replicated nodes"] : []));
+  const ended = (await Promise.all([stopCluster(CLUSTER), stopNeighbours(CLUSTER), replicated])).flat();
   console.log(ended.length ? `Ended: ${ended.join(", ")}` : "Nothing was running.");
   return 0;
 }
@@ -66,6 +86,7 @@ async function status(): Promise<number> {
     const where = answers ? `localhost:${port}` : pids.length ? `does not answer on port ${port}` : "";
     console.log(`${name.padEnd(9)} ${what}${where && `, ${where}`}`);
   }
+  for (const { name, pid } of replicatedNodes()) console.log(`${name.padEnd(9)} pid ${pid}`);
   return all.every(({ answers }) => answers) ? 0 : 1;
 }
 

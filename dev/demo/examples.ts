@@ -20,13 +20,25 @@ export async function fillExamples(
 ): Promise<void> {
   const now = Date.now();
   const orders = ordersUntil(now);
-  const { redis, kafka, hdfs } = servers;
+  const { kafka, hdfs } = servers;
   await Promise.all([
-    redis && once("Redis", join(redis.dir, "examples-are-in"), () => fillRedis(redis, orders, now), progress),
-    kafka && once("Kafka", join(kafka.dir, "examples-are-in"), () => fillKafka(kafka, orders), progress),
+    fillOrders(servers, progress, now),
     kafka &&
       once("Kafka's groups", join(kafka.dir, "troubles-are-in"), () => fillTroubles(kafka, orders, now), progress),
     hdfs && once("HDFS", join(hdfs.dir, "examples-are-in"), () => fillHdfs(hdfs, orders, now), progress),
+  ]);
+}
+
+/** The part of the examples in Redis and in the topic of orders. */
+export async function fillOrders(
+  { redis, kafka }: Partial<Servers>,
+  progress: (line: string) => void,
+  now = Date.now(),
+): Promise<void> {
+  const orders = ordersUntil(now);
+  await Promise.all([
+    redis && once("Redis", join(redis.dir, "examples-are-in"), () => fillRedis(redis, orders, now), progress),
+    kafka && once("Kafka", join(kafka.dir, "examples-are-in"), () => fillKafka(kafka, orders), progress),
   ]);
 }
 

@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import { nested } from "../../src/connections/profile";
 import { registryUrl } from "../servers/registry";
 import type { Servers } from "../servers/shared";
+import { REPLICATED } from "./replicated";
 
 const SETTING = "clusterObserver.profiles";
 const NAME = "local";
@@ -28,22 +29,32 @@ export function localProfile({ redis, kafka, hdfs, registry, neighbours = [] }: 
 }
 
 /**
- * Adds the profile to a settings.json. If the user has changed a profile of that name, it
+ * Adds the profiles of the servers to a settings.json. If the user has changed a profile of that name, it
  * stays until the servers' addresses differ from those last written, which the file `memory` records.
  * Returns a line to print if the file could not be changed.
  */
 export function writeLocalProfile(settingsFile: string, servers: Servers, memory: string): string | undefined {
-  const profile = localProfile(servers);
+  const problem = writeProfile(settingsFile, localProfile(servers), memory);
+  if (problem || !servers.replicated) return problem;
+  const replicated = { name: REPLICATED, access: "observe", color: "purple", connections: servers.replicated };
+  return writeProfile(settingsFile, replicated, memory.replace(/(\.json)?$/, `-${REPLICATED}$1`));
+}
+
+function writeProfile(
+  settingsFile: string,
+  profile: { readonly name: string; readonly connections: readonly unknown[] },
+  memory: string,
+): string | undefined {
   const addresses = `${JSON.stringify(profile.connections)}\n`;
   let settings: Record<string, unknown> = {};
   try {
     if (existsSync(settingsFile)) settings = JSON.parse(readFileSync(settingsFile, "utf8")) as Record<string, unknown>;
   } catch {
-    return `The profile “${NAME}” is not written: ${settingsFile} has comments or is not JSON. Its connections are ${addresses.trim()}`;
+    return `The profile “${profile.name}” is not written: ${settingsFile} has comments or is not JSON. Its connections are ${addresses.trim()}`;
   }
   const known = settings[SETTING];
   const profiles: unknown[] = Array.isArray(known) ? known : [];
-  const present = profiles.findIndex((entry) => nameOf(entry) === NAME);
+  const present = profiles.findIndex((entry) => nameOf(entry) === profile.name);
   const same = existsSync(memory) && readFileSync(memory, "utf8") === addresses;
   if (present >= 0 && same) return undefined;
   const kept = present < 0 ? {} : (profiles[present] as object);

@@ -7,6 +7,7 @@ import { isShuttingDown, shutDownOnSignal } from "../servers/shutdown";
 import { isRunning, readRecord, removeRecord, writeRecord } from "../servers/start-record";
 import type { LiveExamples } from "../shop/live-consumers";
 import { fillExamples, startLiveExamples, startRegistryExamples } from "./examples";
+import { parseNodes, REPLICATED, replicatedNodes, startReplicated, stopReplicated } from "./replicated";
 import { chooseWindow } from "./window";
 
 const RECORD = join(DATA, "start.json");
@@ -18,15 +19,18 @@ export interface StartOptions {
   readonly browser: boolean;
   /** the servers to add: `zookeeper,rabbitmq`, or `all` */
   readonly neighbours?: string;
+  /** the size of a replicated Redis and Kafka to add, as typed */
+  readonly nodes?: string;
 }
 
 /** `npm start` after the build: starts the cluster, writes the example data and opens VS Code. Ends with Ctrl-C. */
-export async function start({ show, browser, neighbours: names }: StartOptions): Promise<void> {
+export async function start({ show, browser, neighbours: names, nodes: typed }: StartOptions): Promise<void> {
+  const nodes = parseNodes(typed);
   const neighbours = names === undefined ? [] : chosenNeighbours(names);
   const progress = (line: string) => {
     if (!isShuttingDown()) console.log(line);
   };
-  const owns = await findOwned(neighbours);
+  const owns = await findOwned(neighbours, nodes !== undefined);
   const window = chooseWindow(browser);
   const stopping = new AbortController();
   let preparing: Promise<void> = Promise.resolve();
@@ -42,6 +46,7 @@ export async function start({ show, browser, neighbours: names }: StartOptions):
         SYSTEMS.filter((name) => owns.includes(name)),
       ),
       stopNeighbours(CLUSTER, owns),
+      owns.includes(REPLICATED) && stopReplicated(),
     ]);
     removeRecord(RECORD);
   };
@@ -56,10 +61,14 @@ export async function start({ show, browser, neighbours: names }: StartOptions):
     if (problem) throw new SetupProblem([problem]);
     writeRecord(RECORD, { owns });
     preparing = window.prepare(stopping.signal, progress);
-    const [servers] = await Promise.all([startServers(neighbours, progress), preparing]);
+    const [single] = await Promise.all([startServers(neighbours, progress), preparing]);
+    // Afterwards, since so many JVMs that start at once can miss their timeouts on a small machine.
+    const replicated = nodes === undefined ? undefined : await startReplicated(nodes, progress);
+    const servers = { ...single, replicated: replicated?.connections };
     liveExamples = startLiveExamples(servers, progress);
     const [{ line, url }] = await Promise.all([window.open(servers, show, progress), liveExamples]);
     writeRecord(RECORD, { owns, url });
+    if (replicated) progress(`\n${replicated.instructions}`);
     progress(`\n${line}\nCtrl-C stops everything.`);
     // It stops with Kafka, and so it is started by who has started Kafka.
     if (owns.includes("Kafka")) void startRegistryExamples(servers, progress);
@@ -95,7 +104,7 @@ async function startServers(neighbours: readonly Neighbour[], progress: (line: s
 }
 
 /** The servers that stop with this start: those it starts, and those left by a start that was killed. */
-async function findOwned(neighbours: readonly Neighbour[]): Promise<string[]> {
+async function findOwned(neighbours: readonly Neighbour[], isReplicated: boolean): Promise<string[]> {
   const former = readRecord(RECORD);
   if (former && isRunning(former)) {
     const where = former.url ? ` at ${former.url}` : "";
@@ -107,7 +116,9 @@ async function findOwned(neighbours: readonly Neighbour[]): Promise<string[]> {
   const systems = status.map(({ name, pids }) => ({ name, runs: pids.length > 0 }));
   const running = runningNeighbours(CLUSTER);
   const added = neighbours.map((neighbour) => ({ name: neighbour.title, runs: running.includes(neighbour) }));
-  return [...systems, ...added]
+  const replicated =
+    isReplicated || former?.owns.includes(REPLICATED) ? [{ name: REPLICATED, runs: replicatedNodes().length > 0 }] : [];
+  return [...systems, ...added, ...replicated]
     .filter(({ name, runs }) => !runs || former?.owns.includes(name))
     .map(({ name }) => name);
 }

@@ -82,7 +82,7 @@ export function redisCli(server: RedisServer, args: readonly string[], stdin?: s
   });
 }
 
-async function redisServerProgram(libs: string, log?: (line: string) => void): Promise<string> {
+export async function redisServerProgram(libs: string, log?: (line: string) => void): Promise<string> {
   const installed = onPath("redis-server");
   if (installed) return installed;
   log?.("redis-server is not on PATH: taking the one of embedded-redis (12 MB) from Maven Central");

@@ -41,6 +41,8 @@ export interface Servers {
   readonly registry?: RegistryPlace;
   /** connections to what `--with` has added */
   readonly neighbours?: readonly NeighbourConnection[];
+  /** connections to what `--nodes` has added, which get a profile of their own */
+  readonly replicated?: readonly NeighbourConnection[];
 }
 
 /** The environment variable with `Servers` as JSON while a test stage runs. */
