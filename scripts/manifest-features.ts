@@ -53,16 +53,39 @@ export const featureTitleItems = (): Entry[] =>
   features.flatMap((feature) =>
     offering(feature).flatMap((system) => [
       ...viewCommandsOf(feature, [system]).map(({ id }) => item(id, `view == ${viewId(system)}`, "navigation@0")),
-      ...(feature.watches ? [item(feature.watches.stop, `view == ${viewId(system)}`, "4_show@9")] : []),
+      ...(feature.watches && !feature.perProfile
+        ? [item(feature.watches.stop, `view == ${viewId(system)}`, "4_show@9")]
+        : []),
     ]),
   );
 
 /** On connections, on the rows of the feature, and on those around them. */
 export const featureRowItems = (): Entry[] =>
-  features.flatMap((feature) => offering(feature).flatMap((system) => rowItems(feature, system)));
+  features.flatMap((feature) =>
+    feature.perProfile ? connectionItems(feature) : offering(feature).flatMap((system) => rowItems(feature, system)),
+  );
+
+/** A feature of whole profiles is on every connection. The row has a button while it is in trouble. */
+function connectionItems({ id, show, menuOrder, watches }: Feature): Entry[] {
+  const on = (pattern: string) => `view =~ /^${ID}\\./ && viewItem =~ /^connection\\.${pattern}/`;
+  return [
+    item(show, on(`.*\\b${id}:trouble\\b`), "inline@2"),
+    item(show, on(""), `1_panel@${menuOrder}`),
+    item(show, `view == ${ID}.profilesView && viewItem =~ /^profileConnection /`, `2_panel@${menuOrder}`),
+    ...(watches
+      ? [
+          item(watches.watch, on(`.*\\b${id}:unwatched\\b`), "1_panel@4"),
+          item(watches.unwatch, on(`.*\\b${id}:watched\\b`), "1_panel@4"),
+        ]
+      : []),
+  ];
+}
 
 export const featureProfileItems = (when: string): Entry[] =>
-  features.flatMap(({ showProfile }) => (showProfile ? [item(showProfile, when, "1_profile@2")] : []));
+  features.flatMap(({ show, showProfile, perProfile }) => [
+    ...(perProfile ? ["inline@0", "1_profile@2"].map((group) => item(show, when, group)) : []),
+    ...(showProfile ? [item(showProfile, when, "1_profile@2")] : []),
+  ]);
 
 export function rowItems(feature: Feature, system: System): Entry[] {
   const { id, show, showRow = show, menuOrder, needsRow, inline, polling, watches, edits = {} } = feature;

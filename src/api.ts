@@ -34,6 +34,12 @@ export interface ClusterObserverApi {
   describe(uri: Uri, options?: { readonly signal?: AbortSignal }): Promise<readonly ApiFact[]>;
 
   /**
+   * Whether the cluster of a connection works, and how many more of its nodes may fail, from one new reading. A cluster
+   * that cannot be reached or read is no error: its state is "unknown", and `missing` says why.
+   */
+  health(uri: Uri, options?: { readonly signal?: AbortSignal }): Promise<ApiHealth>;
+
+  /**
    * How far consumer groups are behind, and what is thought of it, as the Consumer Lag panel sees it: one reading,
    * together with the history that the panel has collected. `uri` is that of a connection to Kafka, or of one of its
    * groups; `groups` are ids, all if absent. Members and the exact times of records are read of the groups that are

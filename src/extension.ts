@@ -77,6 +77,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     ...features.start(),
     new ProfilesView(
       services,
+      views,
       () => void expandFirstViews(pool, context.workspaceState).catch((error) => report(error, log)),
     ),
     new SingleTree(views, services),

@@ -33,6 +33,8 @@ export interface FailureParts {
   readonly fix?: Text;
   /** true: a change was sent, and it is unknown whether the server has made or will keep it */
   readonly unconfirmed?: boolean;
+  /** true: the system itself says that it cannot serve, unlike a proxy, a gateway or a login service */
+  readonly outage?: boolean;
   /** the field of the connection to correct, which Test Connection offers to edit */
   readonly field?: string;
   readonly cause?: unknown;
@@ -47,10 +49,11 @@ export class Failure extends Error implements FailureParts {
   readonly why?: Text;
   readonly fix?: Text;
   readonly unconfirmed: boolean;
+  readonly outage: boolean;
   readonly field?: string;
   readonly [BRAND] = true;
 
-  constructor({ code, cause, field, unconfirmed = false, ...said }: FailureParts) {
+  constructor({ code, cause, field, unconfirmed = false, outage = false, ...said }: FailureParts) {
     const reader = english();
     const what = textWithoutSecrets(said.what);
     const why = said.why && textWithoutSecrets(said.why);
@@ -66,6 +69,7 @@ export class Failure extends Error implements FailureParts {
     this.fix = fix;
     this.field = field;
     this.unconfirmed = unconfirmed;
+    this.outage = outage;
   }
 }
 

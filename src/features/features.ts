@@ -14,6 +14,8 @@ export interface Feature {
   readonly showRow?: string;
   /** true: the panel shows one marked row, never a whole connection */
   readonly needsRow?: boolean;
+  /** true: one panel shows all connections of a profile */
+  readonly perProfile?: boolean;
   /** a command on a whole profile */
   readonly showProfile?: string;
   /** its position among the panels in a row's menu */
@@ -90,7 +92,22 @@ export const entries = {
   needsRow: true,
 } satisfies Feature;
 
-export const features: readonly Feature[] = [lag, locks, search, usage, diskUsage, entries];
+export const health = {
+  id: "health",
+  icon: "heart",
+  show: "showHealth",
+  perProfile: true,
+  menuOrder: 2,
+  polling: { refresh: "refreshHealth", interval: { fallback: 10, min: 1 } },
+  watches: {
+    watch: "watchHealth",
+    unwatch: "unwatchHealth",
+    stop: "stopWatchingHealth",
+    interval: { fallback: 30, min: 5 },
+  },
+} satisfies Feature;
+
+export const features: readonly Feature[] = [lag, locks, search, usage, diskUsage, entries, health];
 
 interface FeatureCommand {
   readonly id: string;
@@ -122,8 +139,8 @@ export function commandsOf({
 }
 
 /** The icon in the title of a view has a command for each system, since VS Code does not say which view was clicked. */
-export function viewCommandsOf({ id, show, polling }: Feature, systems: readonly System[]) {
-  const offering = polling ? systems.filter(({ offers }) => offers?.[id]) : [];
+export function viewCommandsOf({ id, show, polling, perProfile }: Feature, systems: readonly System[]) {
+  const offering = polling && !perProfile ? systems.filter(({ offers }) => offers?.[id]) : [];
   return offering.map((system) => ({ id: `${system.id}.${show}`, system }));
 }
 

@@ -70,6 +70,7 @@ export function createExports(services: Services, features: FeatureLoader): Clus
       return facts.map(({ label, value }) => ({ label: render(label, reader), value: render(value, reader) }));
     },
 
+    health: async (uri, { signal = never() } = {}) => (await features.load()).health.api(addressOfUri(uri), signal),
     lag: async (uri, options = {}) => (await features.load()).lag.api(addressOfUri(uri), options),
     locks: async (uri, options = {}) => (await features.load()).locks.api(addressOfUri(uri), options),
     search: async (uri, options = {}) => (await features.load()).search.api(uri, options),

@@ -1,14 +1,22 @@
 // @needs own:kafka own:hdfs @alone
 
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
+import { promisify } from "node:util";
 import { Redis } from "ioredis";
 import { Kafka, logLevel } from "kafkajs";
 import { REPOSITORY } from "../../dev/servers/folders";
 import { freePort, signalGroup } from "../../dev/servers/process";
+import { settingsFile } from "../../dev/workbench/settings";
+import type { System, Values } from "../../src/core/contract/system";
+import { kafka } from "../../src/systems/kafka/system";
+import { redis } from "../../src/systems/redis/system";
+import { healthOf } from "../support/health";
+import { openSystem, using } from "../support/session";
+import { eventually } from "../workbench/eventually";
 
 /** Programs that may be missing: `npm start` must work without them. */
 const ABSENT = /^(redis|valkey|chrom|google-chrome|microsoft-edge|code$)/;
@@ -30,26 +38,23 @@ describe("npm start, without Redis, Chromium and VS Code on the machine", functi
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("opens VS Code on three servers with example data, and leaves nothing running after Ctrl-C", async () => {
+  it("opens VS Code on single and replicated servers with example data, and leaves nothing running after Ctrl-C", async () => {
     const ports = {
       redis: await freePort(),
       kafka: await freePort(),
       hdfs: await freePort(),
       window: await freePort(),
     };
-    const child = spawn("npm", ["start", "--", "--no-open"], {
-      cwd: REPOSITORY,
-      detached: true,
-      env: {
-        ...process.env,
-        PATH: barePath(join(dir, "bin")),
-        CLUSTER_OBSERVER_DATA: dir,
-        CLUSTER_OBSERVER_REDIS_PORT: `${ports.redis}`,
-        CLUSTER_OBSERVER_KAFKA_PORT: `${ports.kafka}`,
-        CLUSTER_OBSERVER_HDFS_PORT: `${ports.hdfs}`,
-        CLUSTER_OBSERVER_PORT: `${ports.window}`,
-      },
-    });
+    const env = {
+      ...process.env,
+      PATH: barePath(join(dir, "bin")),
+      CLUSTER_OBSERVER_DATA: dir,
+      CLUSTER_OBSERVER_REDIS_PORT: `${ports.redis}`,
+      CLUSTER_OBSERVER_KAFKA_PORT: `${ports.kafka}`,
+      CLUSTER_OBSERVER_HDFS_PORT: `${ports.hdfs}`,
+      CLUSTER_OBSERVER_PORT: `${ports.window}`,
+    };
+    const child = spawn("npm", ["start", "--", "--no-open", "--nodes", "3"], { cwd: REPOSITORY, detached: true, env });
     start = child;
     const ended = new Promise((resolve) => child.once("close", resolve));
     const said = outputOf(child);
@@ -64,11 +69,33 @@ describe("npm start, without Redis, Chromium and VS Code on the machine", functi
     const topics = await kafkaTopics(ports.kafka);
     assert.ok(topics.includes("orders-avro") && topics.includes("orders-protobuf"), topics.join(" "));
 
+    await followInstructions(printed, dir, env);
+
     signalGroup(child.pid ?? 0, "SIGINT");
     await ended;
     assert.deepEqual(processesWith(dir), []);
   });
 });
+
+/** Runs the printed commands that stop two nodes and start them again, and watches the profile that was written. */
+async function followInstructions(printed: string, dir: string, env: NodeJS.ProcessEnv) {
+  const settings = JSON.parse(readFileSync(settingsFile(join(dir, "browser", "user-data")), "utf8"));
+  const [redisValues, kafkaValues] = settings["clusterObserver.profiles"].at(-1).connections;
+  const stateOf = async (system: System, values: Values) => {
+    const { state, tolerates } = await using(openSystem(system, system.id, values, {}), healthOf);
+    return `${state} ${tolerates}`;
+  };
+  const states = () => Promise.all([stateOf(redis, redisValues), stateOf(kafka, kafkaValues)]);
+  const reaches = (wanted: string) => eventually(wanted, states, (seen) => seen.join(", ") === wanted);
+  const commands = [...printed.matchAll(/^ {2}npm (run servers -- .+?) {2}/gm)].map(([, args = ""]) => args.split(" "));
+  const run = (args: string[] = []) => promisify(execFile)("npm", args, { cwd: REPOSITORY, env });
+  assert.equal(commands.length, 3, printed);
+  await reaches("available 2, available 1");
+  await Promise.all(commands.slice(0, 2).map(run));
+  await reaches("degraded 1, degraded 0");
+  await run(commands[2]);
+  await reaches("available 2, available 1");
+}
 
 /** A PATH with all programs of this machine except those that may be missing. */
 function barePath(folder: string): string {

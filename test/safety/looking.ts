@@ -1,6 +1,7 @@
 import { type Address, root } from "../../src/core/address";
 import type { SentLog } from "../../src/core/contract/sent";
 import type { Session, System, Values } from "../../src/core/contract/system";
+import { healthOf } from "../support/health";
 import { NEVER, openSystem } from "../support/session";
 
 export { NEVER };
@@ -21,13 +22,14 @@ export interface Look {
   readonly sent?: SentLog;
 }
 
-/** Opens a connection in `observe` and looks at everything: facts, rights, servers, and every page, row, tooltip and document. */
+/** Opens a connection in `observe` and looks at everything: facts, rights, servers, health, and every page, row, tooltip and document. */
 export async function lookAtEverything(system: System, values: Values, look: Look = {}): Promise<Looked> {
   const session = await openSystem(system, system.id, values, { secrets: look.secrets, sent: look.sent });
   try {
     await session.check(NEVER);
     await session.rights?.(NEVER);
     await session.servers?.(NEVER);
+    await healthOf(session);
     const looked = await walk(session, root("p", system.id), look, look.only);
     await look.panels?.(session);
     return looked;

@@ -81,4 +81,5 @@ export async function askEverything(
   await asked(session.check(NEVER));
   await asked(session.rights?.(NEVER));
   await asked(session.servers?.(NEVER));
+  await asked(session.health?.sample(NEVER));
 }

@@ -75,7 +75,10 @@ export interface Requirement {
    * object, by which they are grouped.
    */
   readonly what: Text;
-  /** distinct ids of the nodes that count now: up, and not behind */
+  /**
+   * distinct ids of the nodes that count now: up, and not behind. An id that is not in the sample's `nodes` stands for
+   * one that the cluster counts without naming it.
+   */
   readonly nodes: readonly string[];
   /** the number of further nodes that may count, but whose state is unknown */
   readonly uncertain?: number;
@@ -109,8 +112,10 @@ export interface Balance {
   readonly what: "leaders" | "bytes" | "slots" | "keys" | "space" | "queues" | "ownership" | "connections";
   /** "Leaders per broker" */
   readonly title: Text;
-  /** "percent" is shown as a part of the sum; the values are still counts */
+  /** "percent" is shown as a part of `whole`; the values are still counts */
   readonly unit: "count" | "bytes" | "percent";
+  /** absent: the sum of the shares */
+  readonly whole?: number;
   /** includes nodes that are up and have nothing; leaves out those whose value is unknown */
   readonly shares: readonly { readonly node: string; readonly value: number }[];
   /** what to do about an outlier */

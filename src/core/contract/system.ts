@@ -285,6 +285,9 @@ export interface Node {
   readonly role?: Text;
 }
 
+/** The `kind` of a connection's own row, for features that show their state there. */
+export const CONNECTION_KIND = "connection";
+
 export type Tone = "muted" | "warning" | "error" | "success";
 
 export interface Fact {
@@ -350,6 +353,7 @@ export interface Preview {
  * and the exports are derived from it. An open session has the source of the same name: `session.lag`, `session.locks`.
  */
 export interface Offers {
+  readonly health?: FeatureRows<unknown>;
   readonly lag?: LagOffer | (LagOffer & FeatureRows<LagTarget>);
   readonly locks?: FeatureRows<LockTarget>;
   readonly search?: SearchOffer;

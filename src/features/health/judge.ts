@@ -18,11 +18,14 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
   const state = stateOf(sample, findings, tolerance);
   const tolerates = toleratedFailures(sample, state, tolerance);
   const nodes = sample.nodes.map((node) => ({ ...node, stops: subjectsOf(tolerance.stops.get(node.id)) }));
+  const critical = nodes.filter(({ stops }) => stops.total > 0).map(({ id }) => id);
+  const hasUnnamed = tolerance.stops.size > critical.length;
   return {
     takenAt: sample.takenAt,
     state,
     tolerates,
-    critical: nodes.filter(({ stops }) => stops.total > 0).map(({ id }) => id),
+    critical,
+    isCriticalComplete: !hasUnnamed && !tolerance.hasUncertainRisk && !sample.missing.some(({ hides }) => hides),
     summary: summarize({ state, tolerates, findings }, tolerance, sample),
     nodes,
     quorums: sample.quorums,

@@ -1,3 +1,4 @@
+import type { Address } from "../../core/address";
 import type { Balance, Finding, HealthSample, NodeSample } from "../../core/contract/health";
 import type { Text } from "../../core/text";
 
@@ -12,12 +13,28 @@ export interface Health extends Pick<HealthSample, "takenAt" | "quorums" | "miss
   readonly tolerates?: number;
   /** ids of the nodes whose failure alone stops some reads or writes */
   readonly critical: readonly string[];
+  /** false: further nodes may be critical, since some information is missing */
+  readonly isCriticalComplete: boolean;
   /** "Degraded: broker 3 is down; the next failure stops writes to orders" */
   readonly summary: Text;
   readonly nodes: readonly NodeHealth[];
   /** the most severe first */
   readonly findings: readonly Finding[];
   readonly balance: readonly JudgedBalance[];
+}
+
+export interface HealthSnapshot extends Health {
+  readonly connection: Address;
+  /** the newest first */
+  readonly events: readonly HealthEvent[];
+}
+
+/** A change between two samples. */
+export interface HealthEvent {
+  /** when it was noticed, in milliseconds since 1970 */
+  readonly at: number;
+  readonly text: Text;
+  readonly severity: Finding["severity"] | "ok";
 }
 
 export interface NodeHealth extends NodeSample {

@@ -32,8 +32,11 @@ export function summarize(
     }
     case "unknown":
       return text("Unknown: {0}", unknownCause(sample));
-    case "available":
-      return text("Available, {0}", toleranceText(tolerates));
+    case "available": {
+      const line = text("Available, {0}", toleranceText(tolerates));
+      const unreachable = unreachableNodes(sample);
+      return unreachable ? text("{0}; {1}", line, unreachable) : line;
+    }
   }
 }
 
@@ -49,14 +52,15 @@ function causeOf(findings: readonly Finding[], state: "unavailable" | "degraded"
   return firstOf(new Set((down.length ? down : causes).flatMap(({ impact }) => impact?.clause ?? [])));
 }
 
-function unknownCause({ missing, nodes }: HealthSample): Text {
-  const hidden = missing.find(({ hides }) => hides === "state");
+function unknownCause(sample: HealthSample): Text {
+  const hidden = sample.missing.find(({ hides }) => hides === "state");
   if (hidden) return text("{0}: {1}", hidden.what, hidden.why);
+  return unreachableNodes(sample) ?? text("the state of some nodes could not be read");
+}
+
+function unreachableNodes({ nodes }: HealthSample): Text | undefined {
   const unreachable = nodes.filter(({ status }) => status === "unreachable");
-  return (
-    firstOf(new Set(unreachable.map(({ name }) => text("{0} is unreachable from here", name)))) ??
-    text("the state of some nodes could not be read")
-  );
+  return firstOf(new Set(unreachable.map(({ name }) => text("{0} is unreachable from here", name))));
 }
 
 function firstOf(all: ReadonlySet<Text>): Text | undefined {

@@ -12,6 +12,8 @@ export interface Tolerance {
   readonly unmet: ReadonlySet<Text>;
   /** the subjects that one more failure certainly can stop */
   readonly atRisk: ReadonlySet<Text>;
+  /** true: whether one more failure stops something else depends on nodes of unknown state */
+  readonly hasUncertainRisk: boolean;
   /** by node id: the subjects that its failure alone certainly stops */
   readonly stops: ReadonlyMap<string, ReadonlySet<Text>>;
 }
@@ -23,12 +25,15 @@ const BATCH = 1_000;
 export function* toleranceOf(requirements: readonly Requirement[]): Generator<void, Tolerance> {
   let [min, max] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
   const [unmet, atRisk] = [new Set<Text>(), new Set<Text>()];
+  let hasUncertainRisk = false;
   const stops = new Map<string, Set<Text>>();
   for (const [index, requirement] of requirements.entries()) {
     if (index % BATCH === 0) yield;
     const { what, nodes, uncertain = 0, toReplace } = requirement;
     const spare = spareNodes(requirement, nodes.length + uncertain);
-    min = Math.min(min, spareNodes(requirement, nodes.length));
+    const certainSpare = spareNodes(requirement, nodes.length);
+    hasUncertainRisk ||= certainSpare <= 0 && spare > 0;
+    min = Math.min(min, certainSpare);
     max = Math.min(max, spare);
     if (spare < 0) unmet.add(what);
     if (spare !== 0) continue;
@@ -36,7 +41,7 @@ export function* toleranceOf(requirements: readonly Requirement[]): Generator<vo
     for (const node of toReplace === undefined ? nodes : [toReplace])
       getOrCreate(stops, node, () => new Set()).add(what);
   }
-  return { min, max, unmet, atRisk, stops };
+  return { min, max, unmet, atRisk, hasUncertainRisk, stops };
 }
 
 /** Losing the means of a failover costs nothing until the node that it would replace fails as well. */

@@ -1,5 +1,6 @@
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
+import { HEALTH_OFFER } from "../kit/health-offer";
 import { allowed } from "./allowed";
 import { connectionSchema } from "./fields";
 import { lockRows } from "./locks/offer";
@@ -10,6 +11,7 @@ export const cassandra: System = {
   title: "Cassandra",
   ...connectionSchema,
   offers: {
+    health: HEALTH_OFFER,
     locks: lockRows,
     search: { menu: ["cassandra.keyspace", "cassandra.table", "cassandra.partition"] },
   },

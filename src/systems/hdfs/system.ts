@@ -1,5 +1,6 @@
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
+import { HEALTH_OFFER } from "../kit/health-offer";
 import { allowed } from "./allowed";
 import { EDITS_OF_HDFS } from "./edits/list";
 import { connectionSchema } from "./fields";
@@ -19,7 +20,11 @@ export const hdfs: System = {
       parse: parseTyped,
     },
   ],
-  offers: { search: { menu: ["hdfs.directory"], hasTimes: true }, diskUsage: { menu: ["hdfs.directory"] } },
+  offers: {
+    health: HEALTH_OFFER,
+    search: { menu: ["hdfs.directory"], hasTimes: true },
+    diskUsage: { menu: ["hdfs.directory"] },
+  },
   allowed,
   edits: EDITS_OF_HDFS,
   open: async (...options) => (await import("./session")).openSession(...options),

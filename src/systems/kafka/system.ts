@@ -1,5 +1,6 @@
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
+import { HEALTH_OFFER } from "../kit/health-offer";
 import { allowed } from "./allowed";
 import { EDITS_OF_KAFKA } from "./edits/list";
 import { connectionSchema } from "./fields";
@@ -38,6 +39,7 @@ export const kafka: System = {
     },
   ],
   offers: {
+    health: HEALTH_OFFER,
     lag: { row: "kafka.group", list: "kafka.groups", menu: ["kafka.topic", "kafka.topics"], target: lagTargetOf },
     search: {
       hasTimes: true,

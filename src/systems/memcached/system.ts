@@ -1,5 +1,6 @@
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
+import { HEALTH_OFFER } from "../kit/health-offer";
 import { declareKeys } from "../kit/names/name-address";
 import { allowed } from "./allowed";
 import { EDITS_OF_MEMCACHED } from "./edits/list";
@@ -10,6 +11,7 @@ export const memcached: System = {
   title: "Memcached",
   ...connectionSchema,
   offers: {
+    health: HEALTH_OFFER,
     search: { menu: ["memcached.namespace"] },
     usage: {
       menu: ["memcached.namespace"],

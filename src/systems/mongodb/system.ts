@@ -1,5 +1,6 @@
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
+import { HEALTH_OFFER } from "../kit/health-offer";
 import { allowed } from "./allowed";
 import { EDITS_OF_MONGODB } from "./edits/list";
 import { connectionSchema } from "./fields";
@@ -11,7 +12,10 @@ export const mongodb: System = {
   ...connectionSchema,
   allowed,
   edits: EDITS_OF_MONGODB,
-  offers: { search: { menu: ["mongodb.database", "mongodb.collection", "mongodb.view"] } },
+  offers: {
+    health: HEALTH_OFFER,
+    search: { menu: ["mongodb.database", "mongodb.collection", "mongodb.view"] },
+  },
   filter: text("Filter Collections or Documents…"),
   filterHelp: text(
     "Part of a collection's name, or a query for documents: {0}. Leave it empty to show everything.",

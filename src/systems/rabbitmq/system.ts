@@ -1,5 +1,6 @@
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
+import { HEALTH_OFFER } from "../kit/health-offer";
 import { allowed } from "./allowed";
 import { EDITS_OF_RABBITMQ } from "./edits/list";
 import { connectionSchema } from "./fields";
@@ -29,6 +30,7 @@ export const rabbitmq: System = {
     },
   ],
   offers: {
+    health: HEALTH_OFFER,
     lag: {
       row: "rabbitmq.queue",
       list: "rabbitmq.queues",

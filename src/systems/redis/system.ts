@@ -1,5 +1,6 @@
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
+import { HEALTH_OFFER } from "../kit/health-offer";
 import { declareKeys } from "../kit/names/name-address";
 import { listenShortcut, parseChannel } from "./channels/target";
 import { EDITS_OF_REDIS } from "./edits/list";
@@ -15,6 +16,7 @@ export const redis: System = {
   ...connectionSchema,
   allowed,
   offers: {
+    health: HEALTH_OFFER,
     entries: {
       menu: [],
       onMarkedRows: true,

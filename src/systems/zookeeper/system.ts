@@ -1,5 +1,6 @@
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
+import { HEALTH_OFFER } from "../kit/health-offer";
 import { allowed } from "./allowed";
 import { EDITS_OF_ZOOKEEPER } from "./edits/list";
 import { connectionSchema } from "./fields";
@@ -11,6 +12,7 @@ export const zookeeper: System = {
   title: "ZooKeeper",
   ...connectionSchema,
   offers: {
+    health: HEALTH_OFFER,
     locks: lockRows,
     search: { menu: ["zookeeper.znode"], hasTimes: true },
   },

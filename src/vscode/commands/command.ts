@@ -1,5 +1,5 @@
 import { commands, type Disposable, l10n, type QuickPickItem, type QuickPickOptions, window } from "vscode";
-import type { Address } from "../../core/address";
+import { type Address, root } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import type { Text } from "../../core/text";
 import { systemOf } from "../../systems/index";
@@ -58,6 +58,18 @@ export async function pickConnection(
   if (first && all.length === 1) return connectionAddress(first);
   const chosen = await pickOne(all.map(connectionItem), { ...question, placeHolder: l10n.t("Select an environment") });
   return chosen && connectionAddress(chosen.connection);
+}
+
+/** The address of one of the profiles that these connections belong to. */
+export async function pickProfile(
+  all: readonly Connection[],
+  question: { readonly title: string; readonly none: string },
+): Promise<Address | undefined> {
+  const names = new Map(all.map(({ profile }) => [profile.id, profile.name]));
+  const items = [...names].map(([id, name]) => ({ label: escapeMarkup(name), id }));
+  const chosen =
+    items.length === 1 ? items[0] : await pickOne(items, { ...question, placeHolder: l10n.t("Select an environment") });
+  return chosen && root(chosen.id, "");
 }
 
 export const connectionItem = (connection: Connection) => ({

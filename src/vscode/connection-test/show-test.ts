@@ -14,6 +14,8 @@ interface TestSubject {
   readonly connection: Connection;
   /** secrets that were typed and are not stored yet */
   readonly secrets?: (field: string) => string | undefined;
+  /** true: the connection is in the settings, so that its health can be shown */
+  readonly isSaved?: boolean;
 }
 
 interface TestResult {
@@ -30,7 +32,7 @@ export async function showConnectionTest(services: Services, subject: TestSubjec
   const box = new StepsBox(title, services.interruptions);
   let result: TestResult;
   try {
-    const next = await box.run(tested);
+    const next = await box.run(tested, subject.isSaved);
     if (next.do === "copy") await copy(report(title, box.steps), l10n.t("Test report copied."));
     result = { steps: box.steps, next };
   } finally {
@@ -69,7 +71,7 @@ class StepsBox implements Disposable {
   }
 
   /** Resolves with what the user does next. */
-  async run(tested: TestedConnection): Promise<Next> {
+  async run(tested: TestedConnection, isSaved = false): Promise<Next> {
     const { box, steps, running } = this;
     const { signal } = this.closing;
     const begin = performance.now();
@@ -89,7 +91,7 @@ class StepsBox implements Disposable {
     if (signal.aborted) return this.chosen;
     box.busy = false;
     box.placeholder = verdict(steps, localize(duration(performance.now() - begin)));
-    const next = nextItems(steps, tested.system);
+    const next = nextItems(steps, tested.system, isSaved);
     box.items = [...steps.flatMap(stepItems), ...next];
     box.activeItems = next.filter((item) => item.next).slice(0, 1);
     return this.chosen;
@@ -118,7 +120,7 @@ function verdict(steps: readonly Step[], time: string): string {
 
 export type Next =
   | { readonly do: "correct"; readonly fix: FieldFix }
-  | { readonly do: "again" | "copy" | "edit" | "done" | "close" };
+  | { readonly do: "again" | "copy" | "edit" | "health" | "done" | "close" };
 
 interface StepItem extends QuickPickItem {
   /** what happens when it is accepted; absent for information only */
@@ -147,7 +149,7 @@ const runningItem = (title: Step["title"]): StepItem => ({
 });
 
 /** What the user can do about the findings, the most likely first. */
-function nextItems(steps: readonly Step[], system: System): StepItem[] {
+function nextItems(steps: readonly Step[], system: System, isSaved: boolean): StepItem[] {
   const troubled = steps.filter(({ problem }) => problem);
   const failed = steps.some(({ state }) => state === "failed");
   const items = troubled.flatMap(({ fixes = [] }) => fixes).flatMap((fix) => fixItem(fix, system));
@@ -156,12 +158,18 @@ function nextItems(steps: readonly Step[], system: System): StepItem[] {
     { label: troubled.length ? l10n.t("What to do") : l10n.t("Next"), kind: QuickPickItemKind.Separator },
     ...once,
     ...(failed ? [] : [action("check", l10n.t("Done"), { do: "done" })]),
+    ...(isSaved && !failed ? [healthItem()] : []),
     action("refresh", l10n.t("Test Again"), { do: "again" }),
     action("edit", l10n.t("Edit Profile…"), { do: "edit" }),
     action("copy", l10n.t("Copy Report"), { do: "copy" }),
     ...(failed ? [action("close", l10n.t("Close"), { do: "close" })] : []),
   ];
 }
+
+const healthItem = (): StepItem => ({
+  ...action("heart", l10n.t("Show Cluster Health"), { do: "health" }),
+  description: l10n.t("Whether the cluster accepts reads and writes"),
+});
 
 const isSame = (one: StepItem, other: StepItem): boolean =>
   one.label === other.label && one.description === other.description;

@@ -1,8 +1,12 @@
+import { commands } from "vscode";
 import type { FieldFix, Step } from "../../connections/connection-test/steps";
 import type { Connection } from "../../core/contract/system";
+import { health } from "../../features/features";
 import { systemOf } from "../../systems/index";
+import { uriOf } from "../documents/uris";
 import { wizardFor } from "../profiles/wizard/profile-wizard";
 import type { Services } from "../services";
+import { SECTION } from "../settings";
 import { connectionAddress } from "../tree/rows";
 import { showConnectionTest } from "./show-test";
 
@@ -11,7 +15,9 @@ export async function testConnection(services: Services, connection: Connection)
   const system = systemOf(connection.system);
   if (!system) return [];
   services.consent.assertAllowed(connection);
-  const { steps, next } = await showConnectionTest(services, { system, connection });
+  const { steps, next } = await showConnectionTest(services, { system, connection, isSaved: true });
+  if (next.do === "health")
+    await commands.executeCommand(`${SECTION}.${health.show}`, uriOf(connectionAddress(connection)));
   if (next.do === "edit") await wizardFor(services, connection.profile.id)?.run();
   if (next.do === "correct" && (await correctField(services, connection, next.fix))) {
     const corrected = services.pool.connection(connectionAddress(connection));

@@ -58,6 +58,7 @@ export class FeatureOverlay<S, R> implements Overlay {
     const { id, row } = found;
     const isWatched = watches?.isWatched(node.address, id);
     const marks = [
+      ...(row && feature.perProfile && isTrouble(this.tree.tone(row)) ? [`${feature.id}:trouble`] : []),
       ...(row && service.mayEdit(node.address) ? [`${feature.id}:edit`] : []),
       ...(watches ? [`${feature.id}:${isWatched ? "watched" : "unwatched"}`] : []),
     ].join(" ");

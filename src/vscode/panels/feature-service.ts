@@ -20,7 +20,7 @@ type RunOnSource<K extends FeatureId> = <T>(
 interface ServiceParts<K extends FeatureId, M> {
   readonly feature: K;
   readonly pool: SessionPool;
-  monitor(parts: { readonly run: RunOnSource<K> } & Omit<MonitorParts<never>, "read">): M;
+  monitor(parts: { readonly run: RunOnSource<K> } & Omit<MonitorParts<never>, "read">, connection: Address): M;
   /** the message for a connection whose system does not offer the feature */
   unsupported(connection: Text): Text;
   report(error: unknown): void;
@@ -146,11 +146,14 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
     if (found) return found;
     const address = root(of.profile, of.connection);
     const { pool, report } = this.parts;
-    const monitor = this.parts.monitor({
-      run: (signal, call) => this.run(address, signal, call),
-      report,
-      changed: () => this.listeners.fire(address),
-    });
+    const monitor = this.parts.monitor(
+      {
+        run: (signal, call) => this.run(address, signal, call),
+        report,
+        changed: () => this.listeners.fire(address),
+      },
+      address,
+    );
     const connection = pool.connection(address);
     const { state } = connection ? pool.state(connection) : { state: "closed" };
     const entry: Entry<K, M> = { address, monitor, connection, state };

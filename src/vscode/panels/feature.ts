@@ -1,13 +1,20 @@
 // The parts of a feature in the editor. Each feature adds a panel; polling, tree rows and watches are optional.
 import { l10n, Uri, window, workspace } from "vscode";
 import { watchesKey } from "../../connections/stored";
-import type { Address } from "../../core/address";
+import { type Address, root } from "../../core/address";
 import type { FeatureId } from "../../core/contract/system";
 import { type Text, verbatim } from "../../core/text";
 import { type Feature, type FeatureWith, shortcutsOf, treeRowsOf, viewCommandsOf } from "../../features/features";
 import type { Monitor } from "../../features/monitor";
 import { offering, systems } from "../../systems/index";
-import { addressOfTarget, pickConnection, stopWatching, type Target, type WatchWords } from "../commands/command";
+import {
+  addressOfTarget,
+  pickConnection,
+  pickProfile,
+  stopWatching,
+  type Target,
+  type WatchWords,
+} from "../commands/command";
 import { askPlace } from "../commands/go-to";
 import { addressOfUri } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
@@ -48,13 +55,12 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
   );
   const { pool } = context.services;
   const pick = (system?: string) =>
-    pickConnection(
+    (feature.perProfile ? pickProfile : pickConnection)(
       offering(id, pool.connections()).filter((connection) => system === undefined || connection.system === system),
       { title: localize(pickTitle), none: localize(noConnection) },
     );
   const open = (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target | Uri) => {
-    const given = target instanceof Uri ? { ...addressOfUri(target), part: undefined } : addressOfTarget(target);
-    const address = given ?? (await pick(system));
+    const address = givenAddress(target) ?? (await pick(system));
     if (address) panels.show(address, await wanted?.(address));
   };
   context.addCommands({ [show]: open(), [showRow]: open(options.wanted) });
@@ -82,11 +88,16 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
   return panels;
 }
 
+function givenAddress(target: Target | Uri | undefined): Address | undefined {
+  if (target instanceof Uri) return { ...addressOfUri(target), part: undefined };
+  return target?.type === "profile" ? root(target.profile.id, "") : addressOfTarget(target);
+}
+
 /** Adds the refresh command, and restarts the monitors of connections whose settings change. */
-export function addPolling<S>(
+export function addPolling<S, P>(
   { extension, services, addCommands }: FeatureContext,
   { polling }: FeatureWith<"polling">,
-  { service, panels }: { readonly service: Service<S>; readonly panels: Panels<S> },
+  { service, panels }: { readonly service: Service<S>; readonly panels: Panels<P> },
 ): void {
   addCommands({ [polling.refresh]: () => (panels.active ?? service).refresh() });
   extension.subscriptions.push(

@@ -2,6 +2,7 @@ import type { FeatureId } from "../../core/contract/system";
 import type { FeatureContext } from "./context";
 import { activateDiskUsage } from "./disk-usage/disk-usage";
 import { activateEntries } from "./entries/entries";
+import { activateHealth } from "./health/health";
 import { activateLag } from "./lag/lag";
 import { activateLocks } from "./locks/locks";
 import { activateSearch } from "./search/search";
@@ -11,6 +12,7 @@ import { activateUsage } from "./usage/usage";
 export function activateFeatures(context: FeatureContext) {
   const search = activateSearch(context);
   return {
+    health: activateHealth(context),
     lag: activateLag(context, search.open),
     locks: activateLocks(context),
     search,

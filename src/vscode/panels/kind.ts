@@ -27,6 +27,8 @@ export interface PanelKind<S> {
   readonly title: Text;
   /** true: there is a panel for each address, not for each connection */
   readonly perAddress?: boolean;
+  /** true: there is a panel for each profile, whose address has no connection */
+  readonly perProfile?: boolean;
   /** the message in the details if the open row is no longer in the snapshot */
   readonly gone: Text;
   /** Columns, actions and the message for an empty table. @param snapshot absent until there is one */

@@ -36,7 +36,12 @@ export class Panels<S> implements Disposable {
 
   /** Opens the panel of a connection, or brings it to the front. */
   show(connection: Address, wanted: InitialChoices = {}): void {
-    const root = { ...connection, path: this.kind.perAddress ? connection.path : [], part: undefined };
+    const { perAddress, perProfile } = this.kind;
+    const root = {
+      profile: connection.profile,
+      connection: perProfile ? "" : connection.connection,
+      path: perAddress ? connection.path : [],
+    };
     const known = this.open.get(formatAddress(root));
     if (known) {
       known.show(wanted);

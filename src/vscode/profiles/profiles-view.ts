@@ -13,13 +13,15 @@ import {
 import type { Problem, Profile } from "../../connections/profile";
 import type { ConnectionState } from "../../connections/session-pool";
 import type { Connection } from "../../core/contract/system";
+import { same } from "../../core/same";
 import { duration } from "../../core/text";
 import { systemOf } from "../../systems/index";
 import { localize } from "../localize";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
-import { connectionIcon, failureTooltip, stateWords } from "../tree/items";
-import { connectionAddress } from "../tree/rows";
+import type { ClusterView } from "../tree/cluster-view";
+import { connectionIcon, connectionVerdict, failureTooltip, stateWords } from "../tree/items";
+import { connectionAddress, type Extra, nodeOf } from "../tree/rows";
 
 export type ProfileRow =
   | { readonly type: "profile"; readonly profile: Profile }
@@ -34,11 +36,13 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
   private readonly changed = new EventEmitter<undefined>();
   readonly onDidChangeTreeData = this.changed.event;
   private readonly subscriptions: readonly Disposable[];
+  private shownExtras: readonly (Extra | undefined)[] = [];
   private checkTimer: NodeJS.Timeout | undefined;
 
   /** @param onShown called when the view becomes visible, and when the profiles change while it is */
   constructor(
     private readonly services: Services,
+    private readonly views: readonly ClusterView[],
     onShown: () => void,
   ) {
     const { pool, profiles } = services;
@@ -47,6 +51,7 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
     this.subscriptions = [
       view,
       { dispose: pool.onDidChange(refresh) },
+      ...views.map(({ overlay }) => ({ dispose: overlay.onDidChange(() => this.repaint()) })),
       profiles.onDidChange(refresh),
       profiles.onDidChange(() => view.visible && onShown()),
       view.onDidChangeVisibility(({ visible }) => {
@@ -65,7 +70,24 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
   }
 
   getTreeItem(row: ProfileRow): TreeItem {
-    return profileTreeItem(row, this.services.pool);
+    return profileTreeItem(
+      row,
+      this.services.pool,
+      row.type === "profileConnection" ? this.extraOf(row.connection) : undefined,
+    );
+  }
+
+  private extraOf(connection: Connection): Extra | undefined {
+    const view = this.views.find(({ system }) => system.id === connection.system);
+    return view?.overlay.of(nodeOf({ type: "connection", connection }));
+  }
+
+  /** Overlays change at every poll, but rarely for a connection. */
+  private repaint(): void {
+    const extras = this.services.pool.connections().map((connection) => this.extraOf(connection));
+    if (same(extras, this.shownExtras)) return;
+    this.shownExtras = extras;
+    this.changed.fire(undefined);
   }
 
   private setVisible(visible: boolean): void {
@@ -94,30 +116,38 @@ export const profileRows = ({ all, problems }: Services["profiles"]): ProfileRow
   ...problems.map((problem) => ({ type: "problem" as const, problem })),
 ];
 
-export function profileTreeItem(row: ProfileRow, pool: Services["pool"]): TreeItem {
+export function profileTreeItem(row: ProfileRow, pool: Services["pool"], extra?: Extra): TreeItem {
   switch (row.type) {
     case "profile":
       return profileItem(row.profile);
     case "profileConnection":
-      return connectionItem(row.connection, row.profile, pool.state(row.connection));
+      return connectionItem(row.connection, row.profile, pool.state(row.connection), extra);
     case "problem":
       return problemItem(row.problem);
   }
 }
 
-function connectionItem(connection: Connection, { id, color, production }: Profile, state: ConnectionState): TreeItem {
+function connectionItem(
+  connection: Connection,
+  { id, color, production }: Profile,
+  state: ConnectionState,
+  extra?: Extra,
+): TreeItem {
   const { name, values } = connection;
   const system = systemOf(connection.system);
   const item = new TreeItem(name === connection.system ? (system?.title ?? name) : name);
-  const said = stateWords(state);
+  const verdict = connectionVerdict(state, extra);
+  const said = verdict.line ?? stateWords(state);
   item.id = `${id}/${name}`;
   const endpoint = system?.endpoint(values) ?? "";
-  item.description = state.state === "closed" ? endpoint : `${endpoint} · ${said}`;
-  item.iconPath = stateIcon(state.state) ?? connectionIcon({ state, color, production });
+  const parts = verdict.line ? [said, endpoint] : [endpoint, said];
+  item.description = state.state === "closed" ? endpoint : parts.join(" · ");
+  item.iconPath = verdict.icon ?? stateIcon(state.state) ?? connectionIcon({ state, color, production });
   item.contextValue = `profileConnection ${state.state} ${connection.system}`;
   item.tooltip = said;
   if (state.state === "failed") item.tooltip = failureTooltip(state.failure);
-  if (state.state === "connected") item.tooltip = l10n.t("Connected in {0}.", localize(duration(state.latency)));
+  if (state.state === "connected")
+    item.tooltip = verdict.line ?? l10n.t("Connected in {0}.", localize(duration(state.latency)));
   item.accessibilityInformation = { label: `${name}, ${endpoint} · ${said}` };
   return item;
 }

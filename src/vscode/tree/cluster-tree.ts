@@ -14,6 +14,7 @@ import {
   connectionOf,
   type Extra,
   isParent,
+  nodeOf,
   type Overlay,
   type ParentRow,
   type Row,
@@ -29,9 +30,12 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   /** the connections that the window started with */
   private readonly initial: ReadonlySet<Connection>;
   private visible = true;
+  /** number of running calls of `withoutRepaint` */
+  private revealing = 0;
   private filterText: string | undefined;
   /** the overlay last shown for each row */
   private readonly shownExtras = new WeakMap<Row, Extra>();
+  private readonly connected = new WeakSet<ConnectionRow>();
   private readonly stopListening: readonly (() => void)[];
 
   constructor(
@@ -43,7 +47,9 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     this.initial = new Set(pool.connections());
     const repaintConnection = (connection: Connection) => {
       const row = this.connections.get(formatAddress(connectionAddress(connection)));
-      if (row) this.changed.fire(row);
+      if (!row) return;
+      this.changed.fire(row);
+      this.reportExpanded();
     };
     this.stopListening = [pool.onDidChange(repaintConnection), overlay.onDidChange(() => this.repaint())];
   }
@@ -58,7 +64,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   }
 
   getTreeItem(row: Row): TreeItem {
-    const extra = row.type === "node" ? this.overlay.of(row.node) : undefined;
+    const extra = isParent(row) ? this.overlay.of(nodeOf(row)) : undefined;
     if (extra) this.shownExtras.set(row, extra);
     else this.shownExtras.delete(row);
     return itemOf(row, (parent) => this.look(connectionOf(parent)), extra);
@@ -144,6 +150,17 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       parent = row;
     }
     return parent;
+  }
+
+  /** Delays the repaints of overlays. VS Code loses a row that it is revealing if a row above it changes meanwhile. */
+  async withoutRepaint(reveal: () => PromiseLike<void>): Promise<void> {
+    this.revealing++;
+    try {
+      await reveal();
+    } finally {
+      this.revealing--;
+      this.repaint();
+    }
   }
 
   /** Reloads on the next showing. A refresh also clears the session's cache, once, at the topmost row. */
@@ -238,8 +255,16 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const seen: Node[] = [];
     if (this.visible)
       for (const row of this.branches.keys())
-        if (row.type === "node" && this.isVisiblyExpanded(row)) seen.push(row.node);
+        if (this.isVisiblyExpanded(row) && (row.type === "node" || this.hasConnected(row))) seen.push(nodeOf(row));
     this.overlay.seen(seen);
+  }
+
+  /** Polling for a connection's row never makes the first attempt to connect, but continues through failures. */
+  private hasConnected(row: ConnectionRow): boolean {
+    const { state } = this.pool.state(row.connection);
+    if (state === "connected") this.connected.add(row);
+    if (state === "closed") this.connected.delete(row);
+    return this.connected.has(row);
   }
 
   /** Whether the row and all rows above it are expanded. */
@@ -251,11 +276,14 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   /** Repaints the rows whose overlay has changed, without a request to the server. */
   private repaint(): void {
-    const rows: Row[] = [];
+    if (this.revealing) return;
+    const isStale = (row: Row): boolean =>
+      isParent(row) && !same(this.shownExtras.get(row), this.overlay.of(nodeOf(row)));
+    const rows: Row[] = [...this.connections.values()].filter(isStale);
     for (const [parent, { level }] of this.branches) {
       if (!this.isVisiblyExpanded(parent)) continue;
       for (const row of level.rows()) {
-        if (row.type === "node" && !same(this.shownExtras.get(row), this.overlay.of(row.node))) rows.push(row);
+        if (isStale(row)) rows.push(row);
       }
     }
     if (rows.length) this.changed.fire(rows);

@@ -40,7 +40,7 @@ export class ClusterView implements Disposable {
       this.tree,
       ...this.showIn(this.view),
       profiles.onDidChange(() => this.tree.reload()),
-      { dispose: overlay.onDidChange(() => this.setBadge(overlay.badge())) },
+      { dispose: overlay.onDidChange(() => this.setBadge(settings.singleTree() ? undefined : overlay.badge())) },
     ];
   }
 
@@ -107,7 +107,7 @@ export class ClusterView implements Disposable {
   /** Reveals the row of an address and expands its parents. Rejects with a `Failure` if nothing is there. */
   async reveal(address: Address, signal: AbortSignal): Promise<Row> {
     const row = await this.tree.locate(address, signal);
-    await this.host.reveal(row, { select: true, focus: true, expand: false });
+    await this.tree.withoutRepaint(() => this.host.reveal(row, { select: true, focus: true, expand: false }));
     return row;
   }
 

@@ -13,6 +13,7 @@ import {
   type Extra,
   type Note,
   type NoteRow,
+  nodeOf,
   type ParentRow,
   type Row,
   rowId,
@@ -39,7 +40,7 @@ const TONES: Record<Tone, string> = {
 export function itemOf(row: Row, look: (row: ParentRow) => ConnectionLook, extra?: Extra): TreeItem {
   const item =
     row.type === "connection"
-      ? connectionItem(look(row), editable(row))
+      ? connectionItem(look(row), editable(row), extra)
       : row.type === "node"
         ? nodeItem(row.node, editable(row), extra)
         : noteItem(row);
@@ -50,17 +51,30 @@ export function itemOf(row: Row, look: (row: ParentRow) => ConnectionLook, extra
 /** Marks rows that may be changed, for the `when` clauses of menus. */
 const editable = (row: Row): string => (connectionOf(row).profile.access === "edit" ? " editable" : "");
 
-function connectionItem(look: ConnectionLook, mark: string): TreeItem {
+function connectionItem(look: ConnectionLook, mark: string, extra: Extra = {}): TreeItem {
   const { Expanded, Collapsed } = TreeItemCollapsibleState;
   const item = new TreeItem(look.label, look.isExpanded ? Expanded : Collapsed);
-  item.iconPath = connectionIcon(look);
+  const verdict = connectionVerdict(look.state, extra);
+  item.iconPath = verdict.icon ?? connectionIcon(look);
   // Only states that need attention are shown.
   const said = look.state.state === "failed" || look.state.state === "connecting" ? stateWords(look.state) : "";
-  const parts = [look.endpoint, look.production ? l10n.t("production") : "", said];
+  const parts = [verdict.line, look.endpoint, look.production ? l10n.t("production") : "", said];
   item.description = parts.filter(Boolean).join(" · ");
-  item.contextValue = `connection.${look.state.state}${mark}`;
+  item.contextValue = `connection.${look.state.state}${mark} ${extra.marks ?? ""}`.trimEnd();
   item.accessibilityInformation = { label: l10n.t("connection {0}, {1}", look.label, item.description) };
   return item;
+}
+
+/** What an overlay says about a connection. Unless it is an error, a failed connection has its own, shorter words. */
+export function connectionVerdict(
+  { state }: ConnectionState,
+  { detail, icon, tone }: Extra = {},
+): { readonly line?: string; readonly icon?: ThemeIcon } {
+  if (state !== "connected" && tone !== "error") return {};
+  return {
+    line: localizeAll(detail),
+    icon: icon ? new ThemeIcon(icon, tone && new ThemeColor(TONES[tone])) : undefined,
+  };
 }
 
 /** The colour stands for the profile, a lock for production, a warning for a failure. */
@@ -223,10 +237,11 @@ export async function tooltipOf(
   const address = addressOfRow(row);
   try {
     const facts = await pool.run(address, signal, (session, inner) => session.describe(address, inner));
+    const verdict = more(nodeOf(row));
     if (row.type === "connection") {
-      return factsTooltip(`${row.connection.profile.name} › ${row.connection.name}`, facts, CONNECTION);
+      const title = `${row.connection.profile.name} › ${row.connection.name}`;
+      return factsTooltip(title, [...verdict, ...facts], CONNECTION + verdict.length);
     }
-    const verdict = more(row.node);
     const title = row.node.name ?? row.node.label;
     return factsTooltip(title, [...verdict, ...facts], DECISIVE + (verdict.length ? VERDICT : 0));
   } catch (error) {

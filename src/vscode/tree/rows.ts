@@ -1,6 +1,6 @@
 import { type Address, formatAddress, root } from "../../core/address";
 import type { Gap } from "../../core/contract/coverage";
-import type { Connection, Fact, Node, Tone } from "../../core/contract/system";
+import { CONNECTION_KIND, type Connection, type Fact, type Node, type Tone } from "../../core/contract/system";
 import type { Failure } from "../../core/failure";
 import type { Text } from "../../core/text";
 
@@ -44,6 +44,13 @@ export const isRow = (row: { readonly type: string }): row is Row => ["connectio
 export const isParent = (row: Row): row is ParentRow => row.type !== "note";
 
 export const connectionAddress = (connection: Connection): Address => root(connection.profile.id, connection.name);
+
+/** What an overlay sees of a row. */
+export function nodeOf(row: ParentRow): Node {
+  if (row.type === "node") return row.node;
+  const address = connectionAddress(row.connection);
+  return { address, kind: CONNECTION_KIND, label: address.connection, icon: "", expandable: true, readable: false };
+}
 
 /** The address of a row; for a note, that of its parent. */
 export function addressOfRow(row: Row): Address {

@@ -12,7 +12,7 @@ import {
 import { same } from "../../core/same";
 import { type ProfileRow, profileRows, profileTreeItem } from "../profiles/profiles-view";
 import type { Services } from "../services";
-import { SECTION } from "../settings";
+import { SECTION, settings } from "../settings";
 import type { ClusterView } from "./cluster-view";
 import { combinedBadge } from "./overlays";
 import { connectionOf, isRow, type Row } from "./rows";
@@ -45,7 +45,8 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
       view.description = filtered
         .map(({ system, tree }) => l10n.t("{0} filter: {1}", system.title, `${tree.filter}`))
         .join(", ");
-      const badge = combinedBadge(views.map(({ overlay }) => overlay));
+      // The activity bar adds up the badges of hidden views, too.
+      const badge = settings.singleTree() ? combinedBadge(views.map(({ overlay }) => overlay)) : undefined;
       if (!same(badge, view.badge)) view.badge = badge;
     };
     this.subscriptions = [

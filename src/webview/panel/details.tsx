@@ -5,6 +5,7 @@ import { Folding, hasIcon, Icon, IconButton, Skeleton } from "../shared/controls
 import { figure, visibleText } from "../shared/text";
 import { Legend, Shapes } from "./cell";
 import { ChartSection } from "./chart";
+import { DiagramSection } from "./diagram";
 import { moment } from "./format";
 import { usePanel } from "./hooks";
 import { cellText, linesOf } from "./lines";
@@ -87,7 +88,7 @@ function SectionView({ section, scroller, theme, onAction }: SectionProps) {
     case "sentences":
       return (
         <Folding title={section.title}>
-          <Sentences lines={section.lines} />
+          <Sentences lines={section.lines} onAction={onAction} />
         </Folding>
       );
     case "facts":
@@ -113,6 +114,8 @@ function SectionView({ section, scroller, theme, onAction }: SectionProps) {
       return <TableSection section={section} scroller={scroller} onAction={onAction} />;
     case "chart":
       return <ChartSection section={section} scroller={scroller} theme={theme} />;
+    case "diagram":
+      return <DiagramSection section={section} />;
     case "timeline":
       return (
         <Folding title={section.title}>
@@ -123,13 +126,25 @@ function SectionView({ section, scroller, theme, onAction }: SectionProps) {
   }
 }
 
-const Sentences = ({ lines }: { readonly lines: readonly Sentence[] }) => (
+const Sentences = ({ lines, onAction }: { readonly lines: readonly Sentence[] } & Pick<SectionProps, "onAction">) => (
   <ul class="sentences">
-    {lines.map(({ text, tone }, index) => (
+    {lines.map(({ text, tone, note, tag, link }, index) => (
       // Sentences change from one refresh to the next, so their index is the key.
       <li key={`${index + 1}`} class={tone ? "toned" : ""}>
         {tone ? <Icon name={tone} /> : null}
-        <span>{text}</span>
+        <span>
+          {text}
+          {note ? (
+            <span class="sentence-note muted">
+              {note} {tag ? <code>{tag}</code> : null}{" "}
+              {link ? (
+                <button type="button" class="link" onClick={() => onAction(link.action, link.row)}>
+                  {link.label}
+                </button>
+              ) : null}
+            </span>
+          ) : null}
+        </span>
       </li>
     ))}
   </ul>

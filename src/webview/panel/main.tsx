@@ -16,6 +16,7 @@ import { Table } from "./table";
 import { VisibleRowsReporter } from "./visible-rows-reporter";
 import "uplot/dist/uPlot.min.css";
 import "../../../media/panel.css";
+import "../../../media/diagram.css";
 import "../../../media/search.css";
 
 const vscode = acquireVsCodeApi<FromPanel, SavedState>();
@@ -54,7 +55,7 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
   const width = useWidth(top);
   const theme = useTheme();
   const { frame, choices, taken } = state;
-  const side = width >= WIDE ? "beside" : "below";
+  const side = width >= WIDE && !frame?.hasFewRows ? "beside" : "below";
   const { open } = choices;
 
   const close = useMemo(
@@ -81,7 +82,11 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
   if (!frame) return null;
   return (
     <MenuContext.Provider value={setMenu}>
-      <main class={`panel ${side}`} ref={top} aria-label={frame.title}>
+      <main
+        class={`panel ${side} ${frame.hasFewRows && open !== undefined ? "few-rows" : ""}`}
+        ref={top}
+        aria-label={frame.title}
+      >
         <Header model={model} state={state} frame={frame} lines={lines} />
         <ProblemStrip status={state.status} takenAt={taken?.at} onRetry={() => model.post({ type: "now" })} />
         <MissingStrip missing={taken?.missing ?? []} />
@@ -91,7 +96,7 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
           </div>
           {open === undefined ? null : (
             <Details
-              sash={<Sash side={side} label={frame.words.resize} kept={vscode} />}
+              sash={frame.hasFewRows ? null : <Sash side={side} label={frame.words.resize} kept={vscode} />}
               key={open}
               row={state.store.byId.get(open)}
               message={state.details}

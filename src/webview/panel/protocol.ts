@@ -166,7 +166,32 @@ export type Section =
       readonly title: string;
       readonly note?: string;
       readonly events: readonly TimelineEvent[];
+    }
+  | {
+      readonly kind: "diagram";
+      readonly id: string;
+      readonly title: string;
+      readonly note: string;
+      readonly groups: readonly DiagramGroup[];
     };
+
+/** Boxes that belong together. The leader stands above the others, with a line to each. */
+export interface DiagramGroup {
+  readonly id: string;
+  readonly title: string;
+  readonly nodes: readonly DiagramNode[];
+  readonly note?: string;
+}
+
+export interface DiagramNode {
+  readonly id: string;
+  readonly label: string;
+  readonly lines: readonly string[];
+  readonly tone: Tone;
+  readonly isLeader?: boolean;
+  /** shown below the group while the node is selected */
+  readonly note: string;
+}
 
 /** The progress of the scan that finds the rows. */
 export interface Scan {
@@ -179,6 +204,10 @@ export interface Scan {
 export interface Sentence {
   readonly text: string;
   readonly tone?: Tone;
+  /** only in the details: a second line, an id after it, and a link that sends "action" */
+  readonly note?: string;
+  readonly tag?: string;
+  readonly link?: { readonly label: string; readonly action: string; readonly row: string };
 }
 
 /** `values` has one number for each of the chart's `times` (milliseconds since 1970), or null if it is unknown. */
@@ -300,6 +329,8 @@ export interface Frame {
   readonly finds?: boolean;
   /** ways to see the same data, the first by default: single keys, or keys by their pattern */
   readonly views?: readonly { readonly id: string; readonly label: string }[];
+  /** true: the table has a few long rows, so the details are always below it and take the remaining height */
+  readonly hasFewRows?: boolean;
   /** true: it reads everything once, and not at intervals */
   readonly readsOnce?: boolean;
   /** true: there are too many rows to send all, so that the host filters and sorts them */

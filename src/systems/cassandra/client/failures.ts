@@ -46,6 +46,7 @@ export function errorFailure(body: Reader, dialled: DialledServer): Failure {
   if ([BAD_CREDENTIALS, UNAUTHORIZED].includes(code) && AUTH_UNREADABLE.test(said)) {
     return new LoginUnavailable({
       code: "unavailable",
+      outage: true,
       what: text("{0} cannot check your login: too few replicas of system_auth are available.", dialled.server),
       why: serverWords(said),
       fix: text("“nodetool status” shows which nodes are down."),

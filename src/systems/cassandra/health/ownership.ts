@@ -8,7 +8,7 @@ import type { Reading } from "./reading";
  * The tokens that each node has a replica of: “Owns (effective)” in `nodetool status`. Data centers that have their own
  * replication factors are compared separately.
  */
-export function* ownershipOf({ members, layout: { main } }: Reading): Generator<void, readonly Balance[]> {
+export function* ownershipOf({ members, layout: { main, space } }: Reading): Generator<void, readonly Balance[]> {
   if (!main) return [];
   const owned = new Map<string, bigint>();
   for (const { nodes, tokens } of main.sets) {
@@ -29,6 +29,7 @@ export function* ownershipOf({ members, layout: { main } }: Reading): Generator<
     what: "ownership",
     title: titleOf(datacenter),
     unit: "percent",
+    whole: space && Number(space.size),
     shares: nodes.map(({ id }) => ({ node: id, value: Number(owned.get(id) ?? 0n) })),
     fix: text(
       "Give all racks the same number of nodes, and add nodes with “allocate_tokens_for_local_replication_factor”.",

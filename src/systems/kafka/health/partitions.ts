@@ -1,6 +1,7 @@
 import type { Requirement } from "../../../core/contract/health";
 import { isFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
+import { compareNames } from "../../kit/paging";
 import { isLed, type Partition, type Topic } from "../client/metadata";
 import { isInternal } from "../tree/topic-nodes";
 import type { Status } from "./nodes";
@@ -9,6 +10,9 @@ import { type Condition, TopicProblems } from "./topic-problems";
 
 /** Partitions between two yields. */
 const BATCH = 500;
+
+/** Sorting more would block the event loop. */
+const MAX_SORTED_TOPICS = 10_000;
 
 /** What the topics of users, or the internal ones, require and suffer from. */
 export interface TopicGroup {
@@ -40,7 +44,7 @@ export class PartitionSurvey {
 
   /** Run it with `inSlices`. */
   *run(): Generator<void, this> {
-    for (const topic of this.readings.topics.values()) {
+    for (const topic of inStableOrder(this.readings.topics)) {
       if (topic.partitions.length) yield* this.addTopic(topic);
       else if (++this.undescribed % BATCH === 0) yield;
     }
@@ -93,6 +97,12 @@ export class PartitionSurvey {
       isMoving: adding.length > 0,
     };
   }
+}
+
+/** Brokers list topics in different orders, which must not change the one that the summary names. */
+function inStableOrder(topics: ReadonlyMap<string, Topic>): Iterable<Topic> {
+  if (topics.size > MAX_SORTED_TOPICS) return topics.values();
+  return [...topics.values()].sort((one, other) => compareNames(one.name, other.name));
 }
 
 interface Replication {

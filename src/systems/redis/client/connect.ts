@@ -230,7 +230,7 @@ async function findMaster(
   for (const server of sentinels) {
     const node = connector.sentinelAt(server);
     try {
-      const found = await ask(node, master, signal);
+      const found = await ask(node, master, sentinels.length, signal);
       if (found) return found;
       failure ??= unknownMaster(master, node.hostPort);
     } catch (error) {
@@ -243,8 +243,14 @@ async function findMaster(
   throw failure;
 }
 
-async function ask(node: ServerNode, master: string, signal: AbortSignal): Promise<HostPort | undefined> {
-  const reply = await node.call(0, ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", master], signal);
+/** One of several Sentinels gets a share of the timeout, so that a frozen one leaves time for the next. */
+async function ask(
+  node: ServerNode,
+  master: string,
+  sentinels: number,
+  signal: AbortSignal,
+): Promise<HostPort | undefined> {
+  const reply = await node.callAmong(sentinels, 0, ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", master], signal);
   if (reply === null) return undefined;
   const [host, port] = arrayIn(reply).map(textIn);
   return host && port ? { host, port: Number(port) } : undefined;

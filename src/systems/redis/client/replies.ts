@@ -93,7 +93,8 @@ export function replyFailure(said: string, server: Message): Failure {
   const why = verbatim(clip(shown(words), 300));
   const reason = words.replace(/^EXECABORT Transaction discarded because of: /, "");
   for (const [code, meanings] of Object.entries(meaningsAt(server)) as [FailureCode, readonly Meaning[]][])
-    for (const [pattern, what, fix] of meanings) if (pattern.test(reason)) return new Failure({ code, what, why, fix });
+    for (const [pattern, what, fix] of meanings)
+      if (pattern.test(reason)) return new Failure({ code, what, why, fix, outage: code === "unavailable" });
   return new Failure({ code: "unknown", what: text("{0} refused a command.", server), why });
 }
 

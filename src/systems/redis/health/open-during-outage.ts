@@ -36,7 +36,7 @@ async function masterDown(
   try {
     const sample = await health.sample(signal).catch(orFailure(signal));
     const finding = isFailure(sample) ? undefined : sample.findings.find(({ rule }) => rule === "master-down");
-    return finding && new Failure({ code: "unavailable", what: finding.text, fix: finding.fix });
+    return finding && new Failure({ code: "unavailable", outage: true, what: finding.text, fix: finding.fix });
   } finally {
     health.close();
   }

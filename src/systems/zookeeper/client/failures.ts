@@ -69,6 +69,7 @@ export const RESTORE_QUORUM = text(
 export const noQuorum = (server: Argument): Failure =>
   new Failure({
     code: "unavailable",
+    outage: true,
     what: text("{0} has no quorum or is still starting, so it opens no sessions.", server),
     fix: RESTORE_QUORUM,
   });

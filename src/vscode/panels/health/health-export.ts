@@ -1,9 +1,12 @@
 import type { ApiHealth } from "../../../api";
-import type { Address } from "../../../core/address";
+import { type Address, formatAddress } from "../../../core/address";
 import type { NodeSample } from "../../../core/contract/health";
-import { english, render } from "../../../core/text";
+import { coverageOf, gap, missingGap } from "../../../core/coverage";
+import { english, render, text } from "../../../core/text";
+import type { ProfileHealth } from "../../../features/health/profile-subscription";
 import type { Health } from "../../../features/health/snapshot";
 import { apiMissing } from "../exported-rows";
+import type { ExportedRows } from "../kind";
 
 const IS_UP: Readonly<Record<NodeSample["status"], boolean | null>> = {
   up: true,
@@ -44,4 +47,25 @@ export function apiHealth<Link>(health: Health, linkTo: (address: Address) => Li
     balance: health.balance.map(({ what, shares }) => ({ what, shares })),
     missing: apiMissing(health.missing),
   };
+}
+
+const HEADER = ["connection", "system", "time", "state", "tolerates", "critical", "summary"];
+const FINDING_HEADER = ["rule", "severity", "finding", "fix", "uri"];
+
+/** CSV has one line for each finding, and one for a connection without any. JSON has the API's result. */
+export function exportedHealth({ connections }: ProfileHealth, names: readonly string[]): ExportedRows {
+  const rows = names.flatMap((name) => connections.find(({ connection }) => connection.name === name) ?? []);
+  const json = rows.flatMap(({ connection: { name, system }, health }) =>
+    health ? [{ connection: name, system, ...apiHealth(health, formatAddress) }] : [],
+  );
+  const lines = json.flatMap(({ connection, system, takenAt, state, tolerates, critical, summary, findings }) => {
+    const own = [connection, system, new Date(takenAt).toISOString(), state, tolerates, critical.join(" "), summary];
+    const found = findings.map(({ rule, severity, text, fix, uri }) => [...own, rule, severity, text, fix, uri]);
+    return found.length ? found : [[...own, ...FINDING_HEADER.map(() => undefined)]];
+  });
+  const gaps = rows.flatMap(
+    ({ connection, health }) =>
+      health?.missing.map(missingGap) ?? gap(text("{0} has not been read yet.", connection.name)),
+  );
+  return { header: [...HEADER, ...FINDING_HEADER], lines, json, coverage: coverageOf(json.length, ...gaps) };
 }

@@ -9,10 +9,9 @@ import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/running-search";
 import { offering, systemOf } from "../../../systems/index";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
-import { type Command, pickOne, type Target } from "../../commands/command";
+import { type Command, pickProfile, type Target } from "../../commands/command";
 import { copyValueAt } from "../../commands/copy-value";
 import { uriOf } from "../../documents/uris";
-import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { copy } from "../../notifications";
 import { SECTION, settings } from "../../settings";
@@ -47,7 +46,9 @@ export function activateSearch(context: FeatureContext) {
   const open: OpenSearch = (address, wanted) => panels.show(address, initialChoices(address, wanted));
 
   const findEverywhere: Command = async (target?: Target) => {
-    const profile = target?.type === "profile" ? target.profile.id : await pickProfile();
+    const searchable = offering(feature.id, services.pool.connections());
+    const question = { title: l10n.t("Find Everywhere"), none: localize(noConnection) };
+    const profile = target?.type === "profile" ? target.profile.id : (await pickProfile(searchable, question))?.profile;
     if (profile === undefined) return;
     const editor = window.activeTextEditor;
     const selected = editor?.document.getText(editor.selection).trim() ?? "";
@@ -63,17 +64,6 @@ export function activateSearch(context: FeatureContext) {
     if (places)
       panels.show(root(profile, ""), { search: { ...EVERYTHING, text: wanted, places: places.map(formatAddress) } });
   };
-
-  async function pickProfile(): Promise<string | undefined> {
-    const searchable = offering(feature.id, services.pool.connections());
-    const ids = new Map(searchable.map(({ profile }) => [profile.id, profile.name]));
-    if (ids.size === 1) return [...ids.keys()][0];
-    const items = [...ids].map(([id, name]) => ({ label: escapeMarkup(name), id }));
-    const none = localize(noConnection);
-    return (
-      await pickOne(items, { none, title: l10n.t("Find Everywhere"), placeHolder: l10n.t("Select an environment") })
-    )?.id;
-  }
 
   context.addCommands({ [feature.showProfile]: findEverywhere });
   /** The search of the active panel, with a name to suggest for it. */

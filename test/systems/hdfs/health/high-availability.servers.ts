@@ -206,7 +206,10 @@ describe("the health of HDFS with two NameNodes, three JournalNodes and three Da
 
   it("notices a JournalNode that dies while nothing is written, and its return", async () => {
     await cluster.kill("jn3");
-    const idle = await untilSummary(session, "Available, failure tolerance unknown");
+    const idle = await untilSummary(
+      session,
+      `Available, failure tolerance unknown; JournalNode ${idOf("jn3")} is unreachable from here`,
+    );
     assert.equal(memberOf(idle, idOf("jn3"))?.up, null);
     await writeAndRead();
     const down = `Degraded: JournalNode ${idOf("jn3")} is down; the next failure stops all reads and writes`;

@@ -30,7 +30,10 @@ describe("the health of NameNodes", () => {
 
   it("does not know the tolerance while the standby is unreachable", async () => {
     const health = await judged([nameNode(0, "active"), silent(1)]);
-    assert.deepEqual([health.summary, health.critical], ["Available, failure tolerance unknown", []]);
+    assert.deepEqual(
+      [health.summary, health.critical],
+      ["Available, failure tolerance unknown; NameNode nn1:9870 is unreachable from here", []],
+    );
   });
 
   it("does not conclude from a lone standby that none is active, if the others cannot be listed", async () => {

@@ -1,0 +1,36 @@
+import { type Failure, isUnanswered } from "../../core/failure";
+import { joinSentences, type Text, text } from "../../core/text";
+import type { Health } from "./snapshot";
+
+/** The verdict if no sample could be read. It is "unavailable" only if a server has said so. */
+export function healthAfter(failure: Failure, takenAt: number): Health {
+  const { what, why, fix = text("Use “Test Connection” to find the cause.") } = failure;
+  const reason = why ? joinSentences(what, why) : what;
+  const isUnavailable = failure.outage;
+  const rule = isUnavailable ? "not-serving" : isUnreachable(failure) ? "unreachable" : "connection-failed";
+  return {
+    takenAt,
+    state: isUnavailable ? "unavailable" : "unknown",
+    tolerates: isUnavailable ? 0 : undefined,
+    critical: [],
+    isCriticalComplete: false,
+    summary: summaryOf(failure),
+    nodes: [],
+    quorums: [],
+    findings: [{ rule, severity: isUnavailable ? "error" : "warning", text: reason, fix }],
+    balance: [],
+    missing: [{ what: text("The cluster's nodes"), why: reason }],
+  };
+}
+
+/** Whether the failure may end by itself, and asking again does no harm. A repeated wrong login can lock an account. */
+export const isTransient = (failure: Failure): boolean => isUnreachable(failure) || failure.code === "unavailable";
+
+const isUnreachable = (failure: Failure): boolean => isUnanswered(failure) && failure.code !== "tls";
+
+function summaryOf(failure: Failure): Text {
+  if (failure.outage) return text("Unavailable: {0}", failure.what);
+  return isUnreachable(failure)
+    ? text("Unknown: unreachable from here. {0}", failure.what)
+    : text("Unknown: {0}", failure.what);
+}

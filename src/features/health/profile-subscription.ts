@@ -1,0 +1,133 @@
+import { type Address, root } from "../../core/address";
+import type { Connection } from "../../core/contract/system";
+import type { MonitorState, SubscribeOptions, Subscription } from "../subscription";
+import { healthAfter } from "./failed";
+import { HEALTH_STATES, type HealthSnapshot } from "./snapshot";
+
+export interface ProfileHealth {
+  /** of the newest verdict */
+  readonly takenAt: number;
+  /** the worst first */
+  readonly connections: readonly ConnectionHealth[];
+}
+
+export interface ConnectionHealth {
+  readonly connection: Connection;
+  /** absent until the first read has ended */
+  readonly health?: HealthSnapshot;
+}
+
+interface ProfileSource {
+  connections(): readonly Connection[];
+  subscribe(connection: Address, options: SubscribeOptions<HealthSnapshot>): Subscription<HealthSnapshot>;
+  /** Called when `connections` may have changed. Returns a function that removes the listener. */
+  onDidChange(listener: () => void): () => void;
+}
+
+interface Member {
+  readonly subscription: Subscription<HealthSnapshot>;
+  health?: HealthSnapshot;
+  failure?: unknown;
+}
+
+/** Joins the monitors of a profile's connections. Each reads at its own pace, so a dead server delays no other row. */
+export class ProfileSubscription implements Subscription<ProfileHealth> {
+  state: MonitorState<ProfileHealth> = { status: "waiting" };
+  private readonly members = new Map<string, Member>();
+  private readonly stopListening: () => void;
+  private settings: { readonly intervalMs: number; readonly paused: boolean };
+
+  constructor(
+    private readonly source: ProfileSource,
+    private readonly options: SubscribeOptions<ProfileHealth>,
+  ) {
+    this.settings = { intervalMs: options.intervalMs, paused: false };
+    this.stopListening = source.onDidChange(() => this.connectionsChanged());
+    this.connectionsChanged();
+  }
+
+  set({ intervalMs = this.settings.intervalMs, paused = this.settings.paused }): void {
+    this.settings = { intervalMs, paused };
+    for (const { subscription } of this.members.values()) subscription.set(this.settings);
+    this.update();
+  }
+
+  /** Every sample has all details. */
+  setVisibleRows(): void {}
+
+  /** Only fills empty rows: opening the details of a row needs no request. */
+  read(): void {
+    for (const { subscription, health } of this.members.values()) {
+      if (!health && this.settings.paused) subscription.read();
+    }
+  }
+
+  refresh(): void {
+    for (const { subscription } of this.members.values()) subscription.refresh();
+  }
+
+  dispose(): void {
+    this.stopListening();
+    for (const { subscription } of this.members.values()) subscription.dispose();
+    this.members.clear();
+  }
+
+  private connectionsChanged(): void {
+    const connections = this.source.connections();
+    for (const [name, { subscription }] of this.members) {
+      if (connections.some((connection) => connection.name === name)) continue;
+      this.members.delete(name);
+      subscription.dispose();
+    }
+    for (const { profile, name } of connections) {
+      if (!this.members.has(name)) this.add(root(profile.id, name));
+    }
+    this.update();
+  }
+
+  private add(address: Address): void {
+    const listener = (state: MonitorState<HealthSnapshot>) => {
+      const member = this.members.get(address.connection);
+      if (!member) return;
+      member.health = healthIn(state, member, address);
+      member.failure = state.failure;
+      this.update();
+    };
+    const subscription = this.source.subscribe(address, { intervalMs: this.settings.intervalMs, listener });
+    this.members.set(address.connection, { subscription });
+    if (!this.settings.paused) return;
+    subscription.set(this.settings);
+    subscription.read();
+  }
+
+  private update(): void {
+    const connections = this.source
+      .connections()
+      .map((connection) => ({ connection, health: this.members.get(connection.name)?.health }))
+      .sort((one, other) => rank(one) - rank(other) || tolerated(one) - tolerated(other));
+    const times = connections.flatMap(({ health }) => health?.takenAt ?? []);
+    const next = [...this.members.values()].flatMap(({ subscription }) => subscription.state.nextAt ?? []);
+    const isWaiting = connections.length > 0 && times.length === 0;
+    this.state = {
+      status: this.settings.paused ? "paused" : isWaiting ? "waiting" : "live",
+      snapshot: isWaiting ? undefined : { takenAt: times.length ? Math.max(...times) : Date.now(), connections },
+      nextAt: next.length ? Math.min(...next) : undefined,
+    };
+    // The subscriber does not have this object yet while the constructor runs.
+    queueMicrotask(() => this.options.listener(this.state));
+  }
+}
+
+/** After a failure, the last good verdict is no longer true. */
+function healthIn(
+  { snapshot, failure }: MonitorState<HealthSnapshot>,
+  before: Member,
+  connection: Address,
+): HealthSnapshot | undefined {
+  if (!failure) return snapshot;
+  if (failure === before.failure) return before.health;
+  return { ...healthAfter(failure, Date.now()), connection, events: snapshot?.events ?? [] };
+}
+
+const rank = ({ health }: ConnectionHealth): number => HEALTH_STATES.indexOf(health?.state ?? "unknown");
+const tolerated = ({ health }: ConnectionHealth): number => health?.tolerates ?? -1;

@@ -1,0 +1,66 @@
+import type { QuorumSample } from "../../core/contract/health";
+import { type Text, text, verbatim } from "../../core/text";
+import type { Health, HealthEvent, HealthState } from "./snapshot";
+
+const MAX_EVENTS = 200;
+
+const SEVERITY: Readonly<Record<HealthState, HealthEvent["severity"]>> = {
+  unavailable: "error",
+  degraded: "warning",
+  unknown: "info",
+  available: "ok",
+};
+
+type Change = Omit<HealthEvent, "at">;
+
+/** The changes of state, nodes and leaders between successive verdicts on one connection. */
+export class Timeline {
+  private events: readonly HealthEvent[] = [];
+  private last?: Health;
+  /** the last verdict that had nodes, so that an election during a lost connection is still noticed */
+  private lastRead?: Health;
+
+  /** Returns all events, the newest first. */
+  add(health: Health): readonly HealthEvent[] {
+    const { last, lastRead } = this;
+    const isSame = !last || (last.state === health.state && last.tolerates === health.tolerates);
+    const changes: Change[] = [
+      ...(isSame ? [] : [{ text: health.summary, severity: SEVERITY[health.state] }]),
+      ...(lastRead ? [...leaderChanges(lastRead, health), ...nodeChanges(lastRead, health)] : []),
+    ];
+    this.last = health;
+    if (health.nodes.length) this.lastRead = health;
+    const added = changes.map((change) => ({ ...change, at: health.takenAt }));
+    this.events = [...added, ...this.events].slice(0, MAX_EVENTS);
+    return this.events;
+  }
+}
+
+function nodeChanges(before: Health, now: Health): Change[] {
+  const statuses = new Map(before.nodes.map(({ id, status }) => [id, status]));
+  return now.nodes.flatMap(({ id, name, status }): Change[] => {
+    const previous = statuses.get(id);
+    if (status === "down" && previous !== "down") return [{ text: text("Down: {0}", name), severity: "warning" }];
+    return status === "up" && previous === "down" ? [{ text: text("Up again: {0}", name), severity: "ok" }] : [];
+  });
+}
+
+function leaderChanges(before: Health, now: Health): Change[] {
+  const quorums = new Map(before.quorums.map((quorum) => [quorum.name, quorum]));
+  return now.quorums.flatMap((quorum): Change[] => {
+    const previous = quorums.get(quorum.name);
+    const said = previous && leaderChange(previous, quorum);
+    if (!said) return [];
+    if (quorum.leader === undefined) return [{ text: said, severity: "warning" }];
+    return [{ text: quorum.term === undefined ? said : text("{0} (term {1})", said, quorum.term), severity: "info" }];
+  });
+}
+
+function leaderChange(before: QuorumSample, { name, leader, term }: QuorumSample): Text | undefined {
+  const subject = verbatim(name);
+  if (leader === undefined) return before.leader === undefined ? undefined : text("{0}: no leader is known", subject);
+  if (before.leader === undefined) return text("{0}: the leader is {1}", subject, leader);
+  if (leader !== before.leader) return text("{0}: the leader changed from {1} to {2}", subject, before.leader, leader);
+  const isNewTerm = term !== undefined && before.term !== undefined && term > before.term;
+  return isNewTerm ? text("{0}: {1} leads in a new term", subject, leader) : undefined;
+}

@@ -1,0 +1,122 @@
+import { formatAddress } from "../../../core/address";
+import type { Finding } from "../../../core/contract/health";
+import { count, type LocaleContext, size, type Text, text, verbatim } from "../../../core/text";
+import type { ConnectionHealth } from "../../../features/health/profile-subscription";
+import type { Health, HealthSnapshot, JudgedBalance } from "../../../features/health/snapshot";
+import type { Row, Section, Sentence } from "../../../webview/panel/protocol";
+import type { Details } from "../kind";
+import { TableWriter } from "../table-writer";
+import { healthDiagram } from "./health-diagram";
+import { connectionLabel, criticalNodes, STATES } from "./health-rows";
+
+const MAX_FINDINGS = 100;
+
+export function healthDetails(
+  { connection, health }: ConnectionHealth,
+  reader: LocaleContext,
+  actions: readonly string[],
+): Details {
+  const write = new TableWriter(reader);
+  const loading: Section = { kind: "sentences", id: "verdict", lines: [{ text: write.say(text("Loading…")) }] };
+  return { title: connectionLabel(connection), sections: health ? sectionsOf(health, write) : [loading], actions };
+}
+
+function sectionsOf(health: HealthSnapshot, write: TableWriter): Section[] {
+  const { state, summary, findings, missing, nodes, balance } = health;
+  const critical = criticalNodes(health);
+  const verdict: Sentence = {
+    text: write.say(summary),
+    tone: STATES[state].tone,
+    ...(critical && { note: write.say(text("Critical nodes: {0}", critical)) }),
+  };
+  return [
+    { kind: "sentences", id: "verdict", lines: [verdict] },
+    ...(findings.length ? [write.sentences("findings", text("Findings"), findingLines(findings, write))] : []),
+    // Without nodes, the only finding already says why nothing was read.
+    ...(missing.length && nodes.length ? [write.sentences("missing", text("Not Read"), write.missing(missing))] : []),
+    ...(nodes.length ? [healthDiagram(health, write)] : []),
+    ...balance
+      .filter(({ shares }) => shares.length > 1)
+      .map((one, index) => balanceTable(`balance-${index}`, one, health, write)),
+    timeline(health, write),
+  ];
+}
+
+function findingLines(findings: readonly Finding[], write: TableWriter): Sentence[] {
+  const lines = findings.slice(0, MAX_FINDINGS).map(
+    ({ rule, severity, text: found, fix, address }): Sentence => ({
+      text: write.say(found),
+      tone: severity,
+      note: write.say(fix),
+      tag: rule,
+      ...(address && {
+        link: { label: write.say(text("Show in Tree")), action: "revealFinding", row: formatAddress(address) },
+      }),
+    }),
+  );
+  const left = findings.length - lines.length;
+  return left ? [...lines, { text: write.say(text("{0} more are in the export.", count(left))) }] : lines;
+}
+
+function balanceTable(
+  id: string,
+  { title, unit, whole, shares, outlier }: JudgedBalance,
+  { nodes }: Health,
+  write: TableWriter,
+): Section {
+  const names = new Map(nodes.map(({ id, name }) => [id, name]));
+  const sum = shares.reduce((all, { value }) => all + value, 0);
+  const max = shares.reduce((largest, { value }) => Math.max(largest, value), 0) || 1;
+  const mean = sum / shares.length;
+  const percent = new Intl.NumberFormat(write.reader.locale, { style: "percent", minimumFractionDigits: 1 });
+  const tenths = new Intl.NumberFormat(write.reader.locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 });
+  const figure = (value: number): Text =>
+    unit === "percent"
+      ? verbatim(percent.format(value / (whole ?? (sum || 1))))
+      : (unit === "bytes" ? size : count)(value);
+  const meanMark = {
+    at: mean / max,
+    label: write.say(text("Mean: {0}", figure(Math.round(mean * 10) / 10))),
+    legend: write.say(text("Mean")),
+    shape: "dot",
+  } as const;
+  const rows = shares.map(({ node, value }): Row => {
+    const tone = node === outlier?.node ? "warning" : undefined;
+    const factor = mean ? value / mean : 1;
+    return {
+      id: node,
+      cells: {
+        node: write.cell(names.get(node) ?? verbatim(node)),
+        bar: {
+          kind: "bar",
+          marks: [meanMark],
+          fill: [0, value / max],
+          title: write.say(figure(value)),
+          tone,
+          sort: value,
+        },
+        value: write.figure(figure(value), value),
+        factor: write.cell(text("{0} ×", tenths.format(factor)), { tone, sort: factor }),
+      },
+    };
+  });
+  const columns = [
+    write.column("node", text("Node"), { grow: 3, minWidth: 110 }),
+    write.column("bar", text("Share"), { grow: 3, minWidth: 80 }),
+    write.figures("value", text("Value"), 70),
+    write.figures("factor", text("Of Mean"), 70),
+  ];
+  return write.table(id, title, columns, rows);
+}
+
+const timeline = ({ events }: HealthSnapshot, write: TableWriter): Section => ({
+  kind: "timeline",
+  id: "timeline",
+  title: write.say(text("Timeline")),
+  note: write.say(
+    events.length
+      ? text("Changes of leaders, nodes and state, with the time of the refresh that noticed them.")
+      : text("No change of leaders, nodes or state has been noticed yet."),
+  ),
+  events: events.map(({ at, text: said, severity }) => ({ at, text: write.say(said), tone: severity })),
+});

@@ -1,0 +1,121 @@
+import type { QuorumMember, QuorumSample } from "../../../core/contract/health";
+import { count, joinSentences, type Text, text, verbatim } from "../../../core/text";
+import { lagText } from "../../../features/health/findings";
+import type { Health, NodeHealth } from "../../../features/health/snapshot";
+import type { DiagramGroup, DiagramNode, Section, Tone } from "../../../webview/panel/protocol";
+import type { TableWriter } from "../table-writer";
+import { listText } from "./health-rows";
+
+/** Beyond these, a diagram is no longer small. Those in trouble are kept. */
+const MAX_QUORUMS = 12;
+const MAX_NODES = 48;
+
+const STATUS: Readonly<Record<NodeHealth["status"], { readonly word?: Text; readonly tone: Tone }>> = {
+  up: { tone: "ok" },
+  down: { word: text("down"), tone: "error" },
+  unreachable: { word: text("unreachable from here"), tone: "muted" },
+  unknown: { word: text("unknown"), tone: "muted" },
+};
+
+interface Box {
+  readonly node: NodeHealth;
+  readonly member?: QuorumMember;
+  readonly isLeader?: boolean;
+}
+
+/** Each quorum with its leader and members, then the nodes that are in none. */
+export function healthDiagram(health: Health, write: TableWriter): Section {
+  const byId = new Map(health.nodes.map((node) => [node.id, node]));
+  const boxesOf = ({ members, leader }: QuorumSample): Box[] =>
+    members.flatMap((member) => {
+      const node = byId.get(member.id);
+      return node ? [{ node, member, isLeader: member.id === leader }] : [];
+    });
+  const quorums = keepWorst(health.quorums, MAX_QUORUMS, (quorum) => boxesOf(quorum).some(isInTrouble));
+  const drawn = new Set(quorums.flatMap(({ members }) => members.map(({ id }) => id)));
+  const others = health.nodes.filter(({ id }) => !drawn.has(id)).map((node) => ({ node }));
+  const group = (id: string, title: Text | undefined, boxes: readonly Box[]): DiagramGroup => {
+    const kept = keepWorst(boxes, MAX_NODES, (box) => box.isLeader || isInTrouble(box) || box.node.stops.total > 0);
+    const left = boxes.length - kept.length;
+    return {
+      id,
+      title: title ? write.say(title) : "",
+      nodes: kept.map((box) => diagramNode(box, health, write)),
+      ...(left > 0 && { note: write.say(text("{0} more nodes are not drawn.", count(left))) }),
+    };
+  };
+  const left = health.quorums.length - quorums.length;
+  const hint = text("Select a node to see what stops if it fails.");
+  return {
+    kind: "diagram",
+    id: "consensus",
+    title: write.say(quorums.length ? text("Consensus") : text("Nodes")),
+    note: write.say(left ? joinSentences(hint, text("{0} more are in the export.", count(left))) : hint),
+    groups: [
+      ...quorums.map((quorum) => group(`quorum ${quorum.name}`, quorumTitle(quorum), boxesOf(quorum))),
+      ...(others.length ? [group("others", quorums.length ? text("Other nodes") : undefined, others)] : []),
+    ],
+  };
+}
+
+const isInTrouble = ({ node, member }: Box): boolean => node.status !== "up" || member?.isBehind === true;
+
+/** At most `max` items in their order, preferring those that matter. */
+function keepWorst<T>(items: readonly T[], max: number, matters: (item: T) => boolean): readonly T[] {
+  if (items.length <= max) return items;
+  const kept = new Set(items.filter(matters).slice(0, max));
+  for (const item of items) if (kept.size < max) kept.add(item);
+  return items.filter((item) => kept.has(item));
+}
+
+function quorumTitle({ name, protocol, leader, term, isLeaderless }: QuorumSample): Text {
+  const parts = [
+    verbatim(protocol),
+    ...(term === undefined ? [] : [text("term {0}", term)]),
+    ...(leader === undefined && !isLeaderless ? [text("no leader is known")] : []),
+  ];
+  return parts.reduce<Text>((all, part) => text("{0} · {1}", all, part), verbatim(name));
+}
+
+function diagramNode(box: Box, health: Health, write: TableWriter): DiagramNode {
+  const { node, member, isLeader } = box;
+  const { word, tone } = STATUS[node.status];
+  const lag = member?.lag && !isLeader ? text("lag {0}", lagText(member.lag)) : undefined;
+  const lines = [
+    member && verbatim(member.role),
+    word ?? lag ?? (member?.isBehind ? text("not in sync") : undefined),
+    node.stops.total ? text("critical") : undefined,
+  ];
+  return {
+    id: node.id,
+    // The name of a member would repeat its role, but a number alone says too little.
+    label: write.say(member && !/^\d+$/.test(node.id) ? verbatim(node.id) : node.name),
+    lines: lines.flatMap((line) => (line ? write.say(line) : [])),
+    tone: node.status === "up" && member?.isBehind ? "warning" : tone,
+    ...(isLeader && { isLeader }),
+    note: write.say(consequence(box, health)),
+  };
+}
+
+/** What stops if a node fails. */
+function consequence(
+  { node: { name, status, why, stops }, isLeader }: Box,
+  { state, isCriticalComplete }: Health,
+): Text {
+  if (status !== "up") {
+    const known =
+      status === "down"
+        ? text("The cluster reports that {0} is down.", name)
+        : text("The state of {0} is unknown.", name);
+    return why ? joinSentences(known, why) : known;
+  }
+  const stopped = listText(stops.first, stops.total);
+  if (stopped) return text("If {0} fails, this stops: {1}.", name, stopped);
+  if (state === "unavailable")
+    return text("Some reads or writes fail already. Nothing else is known to depend on {0} alone.", name);
+  if (!isCriticalComplete)
+    return text("What stops if {0} fails is unknown, because some information is missing.", name);
+  return isLeader
+    ? text("If {0} fails, all data can be read and written again once another node has taken over.", name)
+    : text("If {0} fails, all data can still be read and written.", name);
+}

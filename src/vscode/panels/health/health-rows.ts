@@ -1,0 +1,127 @@
+import type { Connection, Fact } from "../../../core/contract/system";
+import { count, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
+import type { ConnectionHealth, ProfileHealth } from "../../../features/health/profile-subscription";
+import { HEALTH_STATES, type Health, type HealthSnapshot, type HealthState } from "../../../features/health/snapshot";
+import { systemOf } from "../../../systems/index";
+import type { Row } from "../../../webview/panel/protocol";
+import type { FrameParts, Table } from "../kind";
+import { NONE, type StateWord, TableWriter } from "../table-writer";
+import type { WatchMessage } from "../watches";
+
+export const STATES: Readonly<Record<HealthState, StateWord>> = {
+  unavailable: { word: text("Unavailable"), tone: "error" },
+  degraded: { word: text("Degraded"), tone: "warning" },
+  unknown: { word: text("Unknown"), tone: "muted" },
+  available: { word: text("Available"), tone: "ok" },
+};
+
+/** Nodes that are named in one line. */
+const MAX_NAMES = 8;
+
+export const connectionLabel = ({ name, system }: Connection): string =>
+  name === system ? (systemOf(system)?.title ?? name) : name;
+
+export function healthFrame(reader: LocaleContext): FrameParts {
+  const write = new TableWriter(reader);
+  const tolerates = text(
+    "Further node failures, in the worst case, after which all data can still be read and written.",
+  );
+  return {
+    hasFewRows: true,
+    columns: [
+      write.column("connection", text("Connection"), { grow: 1, minWidth: 100 }),
+      write.column("health", text("Health"), { grow: 8, minWidth: 220 }),
+      write.figures("tolerates", text("Tolerates"), 80, tolerates),
+      write.figures("nodes", text("Nodes Up"), 80),
+      write.figures("findings", text("Findings"), 75),
+    ],
+    actions: [
+      { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
+      { id: "watch", label: write.say(text("Watch Health")), icon: "eye" },
+      { id: "unwatch", label: write.say(text("Stop Watching Health")), icon: "eye-closed" },
+      { id: "test", label: write.say(text("Test Connection")), icon: "check" },
+    ],
+    noRows: write.say(text("This profile has no connections.")),
+  };
+}
+
+export function healthTable(
+  { takenAt, connections }: ProfileHealth,
+  reader: LocaleContext,
+  actionsOf: (connection: Connection) => readonly string[],
+): Table {
+  const write = new TableWriter(reader);
+  return {
+    rows: connections.map((row) => ({ ...tableRow(row, write), actions: actionsOf(row.connection) })),
+    facets: [],
+    takenAt,
+    summary: write.say(headline(connections)),
+    missing: [],
+  };
+}
+
+/** The line of the worst connection. */
+function headline([worst, other]: readonly ConnectionHealth[]): Text {
+  if (!worst) return text("Cluster Health");
+  const summary = worst.health?.summary ?? text("Loading…");
+  return other ? text("{0} · {1}", connectionLabel(worst.connection), summary) : summary;
+}
+
+function tableRow({ connection, health }: ConnectionHealth, write: TableWriter): Row {
+  const label = connectionLabel(connection);
+  if (!health) return { id: connection.name, cells: { connection: label, health: write.muted(text("Loading…")) } };
+  const { state, summary, tolerates, nodes, findings } = health;
+  const { tone } = STATES[state];
+  const up = nodes.filter(({ status }) => status === "up").length;
+  const isExact = nodes.every(({ status }) => status === "up" || status === "down");
+  const nodesUp = text("{0} of {1}", isExact ? count(up) : text("≥ {0}", count(up)), count(nodes.length));
+  const severity = findings[0]?.severity;
+  return {
+    id: connection.name,
+    cells: {
+      connection: label,
+      health: write.state({ word: summary, tone }, { sort: HEALTH_STATES.indexOf(state) }),
+      tolerates: write.figure(toleranceFigure(health), tolerates),
+      nodes: nodes.length ? write.figure(nodesUp, up) : write.figure(NONE, undefined),
+      findings: write.cell(count(findings.length), {
+        sort: findings.length,
+        tone: severity === "info" ? undefined : (severity ?? "muted"),
+      }),
+    },
+    search: [connection.system, ...findings.map(({ rule }) => rule), ...nodes.map(({ id }) => id)].join("\n"),
+    tone,
+  };
+}
+
+const toleranceFigure = ({ tolerates }: Health): Text => (tolerates === undefined ? text("unknown") : count(tolerates));
+
+/** "a, b, c (and 7 more)" */
+export function listText(first: readonly Text[], total = first.length): Text | undefined {
+  const shown = first.slice(0, MAX_NAMES);
+  if (!shown.length) return undefined;
+  const list = shown.reduce((all, next) => text("{0}, {1}", all, next));
+  return total > shown.length ? text("{0} (and {1} more)", list, count(total - shown.length)) : list;
+}
+
+export const criticalNodes = ({ nodes }: Health): Text | undefined =>
+  listText(nodes.filter(({ stops }) => stops.total > 0).map(({ name }) => name));
+
+export function treeFacts(health: Health): readonly Fact[] {
+  const critical = criticalNodes(health);
+  return [
+    { label: text("Health"), value: health.summary },
+    ...(critical ? [{ label: text("Critical nodes"), value: critical }] : []),
+  ];
+}
+
+/** A watch reports each change of the state, and trouble that it finds at the start. */
+export function noticeOf(
+  told: HealthState | undefined,
+  { state, summary, connection }: HealthSnapshot,
+): { readonly told: HealthState; readonly message: WatchMessage } | undefined {
+  if (state === (told ?? "available")) return undefined;
+  const name = verbatim(`${connection.profile} › ${connection.connection}`);
+  const isWarning = state !== "available";
+  const said = isWarning ? text("{0} · {1}", name, summary) : text("{0} has recovered. {1}", name, summary);
+  return { told: state, message: { text: said, isWarning } };
+}

@@ -1,0 +1,45 @@
+import { useState } from "preact/hooks";
+import { Folding, Icon } from "../shared/controls";
+import { visibleText } from "../shared/text";
+import type { DiagramGroup, DiagramNode, Section } from "./protocol";
+
+export const DiagramSection = ({ section }: { readonly section: Extract<Section, { kind: "diagram" }> }) => (
+  <Folding title={section.title}>
+    <p class="muted">{section.note}</p>
+    {section.groups.map((group) => (
+      <Group key={group.id} group={group} />
+    ))}
+  </Folding>
+);
+
+function Group({ group: { title, nodes, note } }: { readonly group: DiagramGroup }) {
+  const [selected, select] = useState<string>();
+  const leader = nodes.find(({ isLeader }) => isLeader);
+  const others = nodes.filter((node) => node !== leader);
+  const box = (node: DiagramNode) => (
+    <li key={node.id}>
+      <button
+        type="button"
+        class={`diagram-node node-${node.tone}`}
+        aria-pressed={node.id === selected}
+        title={node.label}
+        onClick={() => select(node.id)}
+      >
+        <span class="diagram-label">
+          <Icon name={node.tone} />
+          <span class="text">{visibleText(node.label)}</span>
+        </span>
+        <span class="muted">{node.lines.join(" · ")}</span>
+      </button>
+    </li>
+  );
+  return (
+    <figure class={`diagram ${leader && others.length ? "diagram-led" : ""}`}>
+      {title ? <figcaption>{title}</figcaption> : null}
+      {leader ? <ul class="diagram-leader">{box(leader)}</ul> : null}
+      {others.length ? <ul class="diagram-members">{others.map(box)}</ul> : null}
+      {note ? <p class="muted">{note}</p> : null}
+      <output>{nodes.find(({ id }) => id === selected)?.note}</output>
+    </figure>
+  );
+}

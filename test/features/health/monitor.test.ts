@@ -1,0 +1,147 @@
+import assert from "node:assert/strict";
+import { root } from "../../../src/core/address";
+import type { HealthSample } from "../../../src/core/contract/health";
+import type { Connection } from "../../../src/core/contract/system";
+import { Failure, type FailureCode, isFailure } from "../../../src/core/failure";
+import { getOrCreate } from "../../../src/core/group-by";
+import { Listeners } from "../../../src/core/listeners";
+import { verbatim } from "../../../src/core/text";
+import { HealthMonitor } from "../../../src/features/health/monitor";
+import { ProfileSubscription } from "../../../src/features/health/profile-subscription";
+import { ManualClock } from "../../support/manual-clock";
+import { NEVER, say } from "../../support/session";
+import { degraded, quorum, sample } from "./samples";
+
+const failure = (code: FailureCode) => new Failure({ code, what: verbatim(`It is ${code}.`) });
+
+/** A profile whose connections respond with what `responses` has at that moment; undefined: never. */
+function profileOf(responses: Record<string, HealthSample | Failure | undefined>) {
+  const clock = new ManualClock();
+  const reads: string[] = [];
+  const monitors = new Map<string, HealthMonitor>();
+  const changes = new Listeners();
+  const respond = async (name: string) => {
+    reads.push(name);
+    const response = responses[name] ?? (await new Promise<never>(() => {}));
+    if (isFailure(response)) throw response;
+    return response;
+  };
+  const monitor = (name: string) =>
+    getOrCreate(
+      monitors,
+      name,
+      () => new HealthMonitor({ clock, connection: root("p", name), sample: () => respond(name) }),
+    );
+  const connections = () =>
+    Object.keys(responses).map(
+      (name): Connection => ({ profile: { id: "p", name: "p", access: "observe" }, name, system: "kafka", values: {} }),
+    );
+  const subscribe = () =>
+    new ProfileSubscription(
+      {
+        connections,
+        subscribe: ({ connection }, options) => monitor(connection).subscribe(options),
+        onDidChange: changes.add,
+      },
+      { intervalMs: 1_000, listener: () => {} },
+    );
+  return { responses, clock, reads, monitor, changes, subscribe };
+}
+
+const rowsOf = ({ state }: ProfileSubscription) =>
+  state.snapshot?.connections.map(({ connection, health }) => `${connection.name} ${health?.state}`);
+
+describe("the health monitor", () => {
+  it("records changes of leader, nodes and state, also across a lost connection", async () => {
+    const { responses, monitor } = profileOf({});
+    const steps = [
+      sample({ quorums: [quorum("3", 1n)] }),
+      sample({ quorums: [quorum("3", 1n)] }),
+      failure("refused"),
+      degraded({ quorums: [quorum("1", 2n)] }),
+      degraded({ quorums: [quorum("1", 3n)] }),
+      sample({ quorums: [quorum("1", 3n)] }),
+    ];
+    for (responses.a of steps) await monitor("a").once(NEVER);
+    assert.deepEqual(
+      monitor("a").last?.events.map(({ text }) => say(text)),
+      [
+        "Available, tolerates 1 failure",
+        "Up again: broker 3",
+        "controllers: 1 leads in a new term (term 3)",
+        "Degraded: broker 3 is down; the next failure stops writes to orders",
+        "controllers: the leader changed from 3 to 1 (term 2)",
+        "Down: broker 3",
+        "Unknown: unreachable from here. It is refused.",
+      ],
+    );
+    monitor("a").reset();
+    assert.deepEqual((await monitor("a").once(NEVER)).events, []);
+  });
+
+  it("says Unavailable only if the system itself does, not a proxy", async () => {
+    const outage = new Failure({ code: "unavailable", outage: true, what: verbatim("No quorum.") });
+    const { monitor } = profileOf({ own: outage, proxy: failure("unavailable") });
+    const summaries = await Promise.all(
+      ["own", "proxy"].map(async (name) => (await monitor(name).once(NEVER)).summary),
+    );
+    assert.deepEqual(summaries.map(say), ["Unavailable: No quorum.", "Unknown: It is unavailable."]);
+  });
+
+  it("keeps polling an unreachable cluster, but backs off after a rejected login", async () => {
+    const { clock, reads, subscribe } = profileOf({ away: failure("refused"), login: failure("authentication") });
+    subscribe();
+    await clock.pass(8_500);
+    assert.deepEqual(
+      ["away", "login"].map((name) => reads.filter((read) => read === name).length),
+      [9, 3],
+    );
+  });
+});
+
+describe("the health of a profile", () => {
+  it("lists the worst first, without waiting for a silent server", async () => {
+    const { clock, subscribe } = profileOf({ well: sample(), silent: undefined, weak: degraded() });
+    const subscription = subscribe();
+    assert.equal(subscription.state.status, "waiting");
+    await clock.pass(0);
+    assert.deepEqual(rowsOf(subscription), ["weak degraded", "silent undefined", "well available"]);
+  });
+
+  it("replaces a good verdict when reading fails", async () => {
+    const { clock, responses, subscribe } = profileOf({ a: sample() });
+    const subscription = subscribe();
+    await clock.pass(0);
+    responses.a = failure("denied");
+    await clock.pass(1_000);
+    assert.deepEqual(rowsOf(subscription), ["a unknown"]);
+  });
+
+  it("reads nothing while paused, except on request, and nothing after it ends", async () => {
+    const { clock, reads, responses, subscribe } = profileOf({ a: sample() });
+    const subscription = subscribe();
+    await clock.pass(0);
+    subscription.set({ paused: true });
+    responses.a = degraded();
+    await clock.pass(10_000);
+    assert.deepEqual([reads.length, subscription.state.status, rowsOf(subscription)], [1, "paused", ["a available"]]);
+    subscription.refresh();
+    await clock.pass(0);
+    assert.deepEqual(rowsOf(subscription), ["a degraded"]);
+    subscription.set({ paused: false });
+    subscription.dispose();
+    await clock.pass(10_000);
+    assert.equal(reads.length, 2);
+  });
+
+  it("follows connections that are added and removed", async () => {
+    const { clock, reads, responses, changes, subscribe } = profileOf({ a: sample() });
+    const subscription = subscribe();
+    await clock.pass(0);
+    delete responses.a;
+    responses.b = degraded();
+    changes.fire();
+    await clock.pass(1_500);
+    assert.deepEqual([rowsOf(subscription), reads], [["b degraded"], ["a", "b", "b"]]);
+  });
+});

@@ -1,0 +1,107 @@
+// @needs own:redis @core
+
+import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
+import { freePort } from "../../dev/servers/process";
+import { redisCli } from "../../dev/servers/redis";
+import { type OwnServer, ownServer } from "../systems/redis/own-server";
+import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
+import { eventually } from "../workbench/eventually";
+import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { HealthPanel } from "./health-panel";
+
+const AVAILABLE = "Available, tolerates 0 failures";
+const FULL = "Unavailable: Redis is out of memory and refuses writes";
+
+describe("Cluster Health", function () {
+  this.timeout(300_000);
+  let redis: OwnServer;
+  let workbench: OpenedWorkbench;
+  let panel: HealthPanel;
+
+  before(async () => {
+    redis = await ownServer();
+    const connections = [
+      { system: "redis", name: "cache", url: redis.url },
+      { system: "redis", name: "away", url: `redis://127.0.0.1:${await freePort()}` },
+    ];
+    const settings = {
+      "clusterObserver.profiles": [{ name: "mine", connections }],
+      "clusterObserver.health.interval": 1,
+      "clusterObserver.health.watchInterval": 5,
+      "workbench.hover.delay": 600_000,
+    };
+    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    panel = new HealthPanel(workbench);
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    await redis?.stop();
+  });
+
+  const setMaxMemory = (bytes: string) => redisCli(redis, ["CONFIG", "SET", "maxmemory", bytes]);
+  const inTree = (view: string, line: string) =>
+    workbench.page.locator(".pane", { hasText: view }).locator(".monaco-list-row", { hasText: line }).first().waitFor();
+  const commands = async () =>
+    Number(/total_commands_processed:(\d+)/.exec(await redisCli(redis, ["INFO", "stats"]))?.[1]);
+
+  /** Waits for three polling intervals in which the server gets no command but this test's own. */
+  async function fallsSilent() {
+    const foreignCommands = async () => {
+      const before = await commands();
+      await sleep(3_000);
+      return (await commands()) - before - 1;
+    };
+    await eventually("silence", foreignCommands, (count) => count === 0);
+  }
+
+  it("has one line on an expanded connection, and polls only while it is expanded", async () => {
+    const view = await workbench.view("Redis");
+    await view.expand("mine › cache");
+    await inTree("Redis", AVAILABLE);
+    await setMaxMemory("1");
+    assert.match(await redisCli(redis, ["SET", "a", "b"]), /^OOM/);
+    await inTree("Redis", FULL);
+    await inTree("Profiles", FULL);
+    await workbench.page.locator(".activitybar .badge-content").getByText("1", { exact: true }).waitFor();
+    await view.collapse("mine › cache");
+    await fallsSilent();
+  });
+
+  it("is reached from Test Connection, and shows the profile's connections, worst first", async () => {
+    await (await workbench.view("Redis")).menu("mine › cache", "Test Connection");
+    await workbench.page.getByPlaceholder(/^Connected/).waitFor();
+    await workbench.page.getByRole("option", { name: /Show Cluster Health/ }).click();
+    await panel.shows(new RegExp(`^cache \\| ${FULL}`), /^away \| Unknown: unreachable from here/);
+    await panel.frame.getByRole("heading", { name: `cache · ${FULL}` }).waitFor();
+    await panel.details.getByText("out-of-memory").waitFor();
+    await workbench.screenshotInBothThemes("health-unavailable");
+  });
+
+  it("keeps its verdicts and sends nothing while paused", async () => {
+    await panel.press("Pause");
+    await fallsSilent();
+    await setMaxMemory("0");
+    await panel.shows(/^cache \| Unavailable/);
+    await panel.press("Refresh Now");
+    await panel.shows(/^away/, new RegExp(`^cache \\| ${AVAILABLE}`));
+    await panel.select(new RegExp(`${redis.port}`), /fails, this stops/);
+    await panel.press("Resume");
+  });
+
+  it("returns after a reload, and notifies a watcher when the panel is closed", async () => {
+    await panel.details.getByRole("button", { name: "Watch Health" }).click();
+    await panel.details.getByRole("button", { name: "Stop Watching Health" }).waitFor();
+    await workbench.reload();
+    await panel.shows(/^away/, /^cache \| Available/);
+    await workbench.runCommand("View: Close All Editors");
+    await setMaxMemory("1");
+    await workbench.dismiss(`mine › cache · ${FULL}`);
+    await setMaxMemory("0");
+    await workbench.dismiss("mine › cache has recovered", "Stop Watching");
+    await fallsSilent();
+  });
+});

@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { root } from "../../../src/core/address";
+import type { HealthSample } from "../../../src/core/contract/health";
+import { english, verbatim } from "../../../src/core/text";
+import { judgeHealth } from "../../../src/features/health/judge";
+import { healthDetails } from "../../../src/vscode/panels/health/health-details";
+import { exportedHealth } from "../../../src/vscode/panels/health/health-export";
+import { noticeOf } from "../../../src/vscode/panels/health/health-rows";
+import { degraded, node, quorum, requirement, sample } from "../../features/health/samples";
+import { NEVER, say } from "../../support/session";
+
+async function rowOf(given: HealthSample, name = "kafka") {
+  const connection = { profile: { id: "p", name: "P", access: "observe" }, name, system: "kafka", values: {} } as const;
+  return { connection, health: { ...(await judgeHealth(given, NEVER)), connection: root("p", name), events: [] } };
+}
+
+async function groupsOf(given: HealthSample) {
+  const section = healthDetails(await rowOf(given), english(), []).sections.find(({ kind }) => kind === "diagram");
+  assert.equal(section?.kind, "diagram");
+  return section.groups;
+}
+
+const notesOf = async (given: HealthSample) => (await groupsOf(given))[0]?.nodes.map(({ note }) => note);
+
+describe("the Cluster Health panel", () => {
+  it("says for each node what stops if it fails", async () => {
+    assert.deepEqual((await notesOf(sample({ quorums: [quorum("1", 4n)] })))?.slice(0, 2), [
+      "If broker 1 fails, all data can be read and written again once another node has taken over.",
+      "If broker 2 fails, all data can still be read and written.",
+    ]);
+    assert.deepEqual((await notesOf(degraded()))?.slice(1), [
+      "If broker 2 fails, this stops: writes to orders.",
+      "The cluster reports that broker 3 is down.",
+    ]);
+  });
+
+  it("does not call a node dispensable if information is missing", async () => {
+    const missing = [{ what: verbatim("Topics"), why: verbatim("denied"), hides: "tolerance" } as const];
+    const uncertain = [requirement("a", ["1"], 1), requirement("b", ["2"], 1, { uncertain: 1 })];
+    for (const given of [sample({ missing }), sample({ requirements: uncertain })]) {
+      assert.match((await notesOf(given))?.[1] ?? "", /^What stops if broker 2 fails is unknown/);
+    }
+  });
+
+  it("draws the nodes in trouble of a large cluster, and counts the rest", async () => {
+    const nodes = Array.from({ length: 200 }, (_, id) => node(`${id}`, id === 199 ? "down" : "up"));
+    const [group] = await groupsOf(sample({ nodes }));
+    assert.deepEqual([group?.nodes.at(-1)?.id, group?.note], ["199", "152 more nodes are not drawn."]);
+  });
+
+  it("exports a line for each finding, and says what was not read", async () => {
+    const [weak, well] = [await rowOf(degraded(), "weak"), await rowOf(sample(), "well")];
+    const connections = [weak, well, { connection: { ...well.connection, name: "slow" } }];
+    const { header, lines, coverage } = exportedHealth({ takenAt: 0, connections }, ["well", "weak", "slow"]);
+    const fields = ["connection", "state", "tolerates", "critical", "rule"].map((name) => header.indexOf(name));
+    assert.deepEqual(
+      lines.map((line) => fields.map((at) => line[at])),
+      [
+        ["well", "available", 1, "", undefined],
+        ["weak", "degraded", 0, "1 2", "node-down"],
+      ],
+    );
+    assert.deepEqual(
+      coverage?.gaps.map(({ why }) => say(why)),
+      ["slow has not been read yet."],
+    );
+  });
+
+  it("notifies a watcher once for each change of state", async () => {
+    const [weak, well] = [(await rowOf(degraded())).health, (await rowOf(sample())).health];
+    assert.deepEqual([noticeOf(undefined, well), noticeOf("degraded", weak)], [undefined, undefined]);
+    assert.equal(noticeOf(undefined, weak)?.message.isWarning, true);
+    assert.equal(
+      say(noticeOf("degraded", well)?.message.text),
+      "p › kafka has recovered. Available, tolerates 1 failure",
+    );
+  });
+});
