@@ -1,5 +1,7 @@
 import { type Address, root } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
+import { type Clock, systemClock } from "../../core/deadline";
+import { Failure } from "../../core/failure";
 import type { MonitorState, SubscribeOptions, Subscription } from "../subscription";
 import { healthAfter } from "./failed";
 import { HEALTH_STATES, type HealthSnapshot } from "./snapshot";
@@ -27,26 +29,33 @@ interface ProfileSource {
 interface Member {
   readonly subscription: Subscription<HealthSnapshot>;
   health?: HealthSnapshot;
-  failure?: unknown;
+  failure?: Failure;
 }
+
+/** A verdict from longer than this before the panel was shown is not presented as live. */
+const MAX_AGE_MS = 30_000;
 
 /** Joins the monitors of a profile's connections. Each reads at its own pace, so a dead server delays no other row. */
 export class ProfileSubscription implements Subscription<ProfileHealth> {
   state: MonitorState<ProfileHealth> = { status: "waiting" };
   private readonly members = new Map<string, Member>();
   private readonly stopListening: () => void;
+  private liveSince: number;
   private settings: { readonly intervalMs: number; readonly paused: boolean };
 
   constructor(
     private readonly source: ProfileSource,
     private readonly options: SubscribeOptions<ProfileHealth>,
+    private readonly clock: Clock = systemClock,
   ) {
+    this.liveSince = clock.now();
     this.settings = { intervalMs: options.intervalMs, paused: false };
     this.stopListening = source.onDidChange(() => this.connectionsChanged());
     this.connectionsChanged();
   }
 
   set({ intervalMs = this.settings.intervalMs, paused = this.settings.paused }): void {
+    if (this.settings.paused && !paused) this.liveSince = this.clock.now();
     this.settings = { intervalMs, paused };
     for (const { subscription } of this.members.values()) subscription.set(this.settings);
     this.update();
@@ -89,7 +98,7 @@ export class ProfileSubscription implements Subscription<ProfileHealth> {
     const listener = (state: MonitorState<HealthSnapshot>) => {
       const member = this.members.get(address.connection);
       if (!member) return;
-      member.health = healthIn(state, member, address);
+      member.health = this.healthIn(state, member, address);
       member.failure = state.failure;
       this.update();
     };
@@ -108,25 +117,32 @@ export class ProfileSubscription implements Subscription<ProfileHealth> {
     const times = connections.flatMap(({ health }) => health?.takenAt ?? []);
     const next = [...this.members.values()].flatMap(({ subscription }) => subscription.state.nextAt ?? []);
     const isWaiting = connections.length > 0 && times.length === 0;
+    // Rows that are shown must be replaced, also by empty ones.
+    const hasRows = !isWaiting || this.state.snapshot !== undefined;
     this.state = {
       status: this.settings.paused ? "paused" : isWaiting ? "waiting" : "live",
-      snapshot: isWaiting ? undefined : { takenAt: times.length ? Math.max(...times) : Date.now(), connections },
+      snapshot: hasRows ? { takenAt: times.length ? Math.max(...times) : this.clock.now(), connections } : undefined,
       nextAt: next.length ? Math.min(...next) : undefined,
     };
     // The subscriber does not have this object yet while the constructor runs.
     queueMicrotask(() => this.options.listener(this.state));
   }
-}
 
-/** After a failure, the last good verdict is no longer true. */
-function healthIn(
-  { snapshot, failure }: MonitorState<HealthSnapshot>,
-  before: Member,
-  connection: Address,
-): HealthSnapshot | undefined {
-  if (!failure) return snapshot;
-  if (failure === before.failure) return before.health;
-  return { ...healthAfter(failure, Date.now()), connection, events: snapshot?.events ?? [] };
+  private healthIn(
+    { snapshot, failure }: MonitorState<HealthSnapshot>,
+    before: Member,
+    connection: Address,
+  ): HealthSnapshot | undefined {
+    if (!failure) {
+      const isStale = !this.settings.paused && snapshot && snapshot.takenAt < this.liveSince - MAX_AGE_MS;
+      return isStale ? undefined : snapshot;
+    }
+    if (failure === before.failure) return before.health;
+    // The monitor turns network failures into snapshots, so "closed" is the user's Disconnect here.
+    const { what, why, fix } = failure;
+    const health = healthAfter(new Failure({ code: "unknown", what, why, fix }), this.clock.now());
+    return { ...health, connection, events: snapshot?.events ?? [] };
+  }
 }
 
 const rank = ({ health }: ConnectionHealth): number => HEALTH_STATES.indexOf(health?.state ?? "unknown");

@@ -24,7 +24,7 @@ function profileOf(responses: Record<string, HealthSample | Failure | undefined>
     reads.push(name);
     const response = responses[name] ?? (await new Promise<never>(() => {}));
     if (isFailure(response)) throw response;
-    return response;
+    return { ...response, takenAt: clock.now() };
   };
   const monitor = (name: string) =>
     getOrCreate(
@@ -44,6 +44,7 @@ function profileOf(responses: Record<string, HealthSample | Failure | undefined>
         onDidChange: changes.add,
       },
       { intervalMs: 1_000, listener: () => {} },
+      clock,
     );
   return { responses, clock, reads, monitor, changes, subscribe };
 }
@@ -132,6 +133,26 @@ describe("the health of a profile", () => {
     subscription.dispose();
     await clock.pass(10_000);
     assert.equal(reads.length, 2);
+  });
+
+  it("does not show an old verdict as live while the server is silent", async () => {
+    const { clock, responses, subscribe } = profileOf({ a: sample() });
+    const subscription = subscribe();
+    await clock.pass(0);
+    subscription.set({ paused: true });
+    responses.a = undefined;
+    await clock.pass(3_600_000);
+    assert.deepEqual(rowsOf(subscription), ["a available"]);
+    subscription.set({ paused: false });
+    assert.deepEqual(rowsOf(subscription), ["a undefined"]);
+  });
+
+  it("does not call a connection unreachable that the user has closed", async () => {
+    const { clock, monitor, subscribe } = profileOf({ a: sample() });
+    const subscription = subscribe();
+    await clock.pass(0);
+    monitor("a").setDisconnected(failure("closed"));
+    assert.equal(say(subscription.state.snapshot?.connections[0]?.health?.summary), "Unknown: It is closed.");
   });
 
   it("follows connections that are added and removed", async () => {

@@ -53,7 +53,7 @@ export function activateHealth(context: FeatureContext) {
     noConnection: text("No profile has a connection yet."),
     async wanted({ profile, connection }) {
       const connections = connectionsOf(service, profile);
-      for (const one of connections) await consent.request(one);
+      for (const one of connections) if (!(await consent.request(one))) break;
       const open = connection || (connections.length === 1 ? connections[0]?.name : undefined);
       return open === undefined ? {} : { open, filter: "" };
     },
