@@ -119,20 +119,29 @@ export class TreeView {
 
   /** Chooses an entry of a row's context menu. */
   async menu(path: string | readonly string[], entry: string): Promise<void> {
-    const menu = this.page.locator(".monaco-menu").first();
-    // A row that is being redrawn ignores the click.
-    const open = async () => {
-      if (await menu.isVisible()) return;
-      await (await this.row(...[path].flat())).locator(".monaco-icon-label").click({ button: "right" });
-      await menu.waitFor({ timeout: 5_000 });
-    };
-    await eventually(`the menu with ${entry}`, open, () => true);
+    await this.openMenu([path].flat());
     await chooseFromMenu(this.page, entry);
+  }
+
+  /** A row that is being redrawn ignores the click, or its element is reused for another row, which then gets it. */
+  private async openMenu(path: readonly string[]): Promise<void> {
+    const menu = this.page.locator(".monaco-menu").first();
+    const open = async () => {
+      if (await menu.isVisible()) {
+        await this.page.keyboard.press("Escape");
+        await menu.waitFor({ state: "hidden", timeout: 5_000 });
+      }
+      const row = await this.row(...path);
+      await row.locator(".monaco-icon-label").click({ button: "right" });
+      await menu.waitFor({ timeout: 5_000 });
+      return row.and(this.page.locator(".focused")).count();
+    };
+    await eventually(`the menu of ${path.join(" › ")}`, open, (focused) => focused === 1);
   }
 
   /** Opens a row's context menu, returns its entries and closes it. */
   async entries(...path: string[]): Promise<string[]> {
-    await (await this.row(...path)).locator(".monaco-icon-label").click({ button: "right" });
+    await this.openMenu(path);
     const labels = this.page.locator(".monaco-menu .action-label:visible");
     await labels.first().waitFor();
     const entries = await labels.allInnerTexts();
