@@ -115,12 +115,14 @@ export class ProfileSubscription implements Subscription<ProfileHealth> {
       .map((connection) => ({ connection, health: this.members.get(connection.name)?.health }))
       .sort((one, other) => rank(one) - rank(other) || tolerated(one) - tolerated(other));
     const times = connections.flatMap(({ health }) => health?.takenAt ?? []);
-    const next = [...this.members.values()].flatMap(({ subscription }) => subscription.state.nextAt ?? []);
+    const states = [...this.members.values()].map(({ subscription }) => subscription.state);
+    const next = states.flatMap(({ nextAt }) => nextAt ?? []);
+    const isThrottled = states.some(({ status }) => status === "backingOff");
     const isWaiting = connections.length > 0 && times.length === 0;
     // Rows that are shown must be replaced, also by empty ones.
     const hasRows = !isWaiting || this.state.snapshot !== undefined;
     this.state = {
-      status: this.settings.paused ? "paused" : isWaiting ? "waiting" : "live",
+      status: this.settings.paused ? "paused" : isWaiting ? "waiting" : isThrottled ? "backingOff" : "live",
       snapshot: hasRows ? { takenAt: times.length ? Math.max(...times) : this.clock.now(), connections } : undefined,
       nextAt: next.length ? Math.min(...next) : undefined,
     };

@@ -1,6 +1,6 @@
 import type { QuorumSample } from "../../core/contract/health";
 import { type Text, text, verbatim } from "../../core/text";
-import type { Health, HealthEvent, HealthState } from "./snapshot";
+import type { Health, HealthEvent, HealthState, NodeHealth } from "./snapshot";
 
 const MAX_EVENTS = 200;
 
@@ -19,6 +19,8 @@ export class Timeline {
   private last?: Health;
   /** the last verdict that had nodes, so that an election during a lost connection is still noticed */
   private lastRead?: Health;
+  /** ids of the nodes that were down, and have not been seen up since */
+  private down: ReadonlySet<string> = new Set();
 
   /** Returns all events, the newest first. */
   add(health: Health): readonly HealthEvent[] {
@@ -26,22 +28,25 @@ export class Timeline {
     const isSame = !last || (last.state === health.state && last.tolerates === health.tolerates);
     const changes: Change[] = [
       ...(isSame ? [] : [{ text: health.summary, severity: SEVERITY[health.state] }]),
-      ...(lastRead ? [...leaderChanges(lastRead, health), ...nodeChanges(lastRead, health)] : []),
+      ...(lastRead ? [...leaderChanges(lastRead, health), ...nodeChanges(this.down, health)] : []),
     ];
     this.last = health;
-    if (health.nodes.length) this.lastRead = health;
+    if (health.nodes.length) {
+      this.lastRead = health;
+      const isDown = ({ id, status }: NodeHealth): boolean =>
+        status === "down" || (status !== "up" && this.down.has(id));
+      this.down = new Set(health.nodes.filter(isDown).map(({ id }) => id));
+    }
     const added = changes.map((change) => ({ ...change, at: health.takenAt }));
     this.events = [...added, ...this.events].slice(0, MAX_EVENTS);
     return this.events;
   }
 }
 
-function nodeChanges(before: Health, now: Health): Change[] {
-  const statuses = new Map(before.nodes.map(({ id, status }) => [id, status]));
-  return now.nodes.flatMap(({ id, name, status }): Change[] => {
-    const previous = statuses.get(id);
-    if (status === "down" && previous !== "down") return [{ text: text("Down: {0}", name), severity: "warning" }];
-    return status === "up" && previous === "down" ? [{ text: text("Up again: {0}", name), severity: "ok" }] : [];
+function nodeChanges(wereDown: ReadonlySet<string>, { nodes }: Health): Change[] {
+  return nodes.flatMap(({ id, name, status }): Change[] => {
+    if (wereDown.has(id)) return status === "up" ? [{ text: text("Up again: {0}", name), severity: "ok" }] : [];
+    return status === "down" ? [{ text: text("Down: {0}", name), severity: "warning" }] : [];
   });
 }
 

@@ -3,17 +3,35 @@ import { Folding, Icon } from "../shared/controls";
 import { visibleText } from "../shared/text";
 import type { DiagramGroup, DiagramNode, Section } from "./protocol";
 
-export const DiagramSection = ({ section }: { readonly section: Extract<Section, { kind: "diagram" }> }) => (
-  <Folding title={section.title}>
-    <p class="muted">{section.note}</p>
-    {section.groups.map((group) => (
-      <Group key={group.id} group={group} />
-    ))}
-  </Folding>
-);
+interface Selection {
+  readonly group: string;
+  readonly node: string;
+}
 
-function Group({ group: { title, nodes, note } }: { readonly group: DiagramGroup }) {
-  const [selected, select] = useState<string>();
+export function DiagramSection({ section }: { readonly section: Extract<Section, { kind: "diagram" }> }) {
+  const [selection, select] = useState<Selection>();
+  return (
+    <Folding title={section.title}>
+      <p class="muted">{section.note}</p>
+      {section.groups.map((group) => (
+        <Group
+          key={group.id}
+          group={group}
+          selected={selection?.group === group.id ? selection.node : undefined}
+          select={(node) => select({ group: group.id, node })}
+        />
+      ))}
+    </Folding>
+  );
+}
+
+interface GroupProps {
+  readonly group: DiagramGroup;
+  readonly selected: string | undefined;
+  readonly select: (node: string) => void;
+}
+
+function Group({ group: { title, nodes, note }, selected, select }: GroupProps) {
   const leader = nodes.find(({ isLeader }) => isLeader);
   const others = nodes.filter((node) => node !== leader);
   const box = (node: DiagramNode) => (

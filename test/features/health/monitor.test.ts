@@ -10,7 +10,7 @@ import { HealthMonitor } from "../../../src/features/health/monitor";
 import { ProfileSubscription } from "../../../src/features/health/profile-subscription";
 import { ManualClock } from "../../support/manual-clock";
 import { NEVER, say } from "../../support/session";
-import { degraded, quorum, sample } from "./samples";
+import { degraded, node, quorum, sample } from "./samples";
 
 const failure = (code: FailureCode) => new Failure({ code, what: verbatim(`It is ${code}.`) });
 
@@ -61,6 +61,7 @@ describe("the health monitor", () => {
       failure("refused"),
       degraded({ quorums: [quorum("1", 2n)] }),
       degraded({ quorums: [quorum("1", 3n)] }),
+      degraded({ quorums: [quorum("1", 3n)], nodes: [node("1"), node("2", "down"), node("3", "unknown")] }),
       sample({ quorums: [quorum("1", 3n)] }),
     ];
     for (responses.a of steps) await monitor("a").once(NEVER);
@@ -68,7 +69,9 @@ describe("the health monitor", () => {
       monitor("a").last?.events.map(({ text }) => say(text)),
       [
         "Available, tolerates 1 failure",
+        "Up again: broker 2",
         "Up again: broker 3",
+        "Down: broker 2",
         "controllers: 1 leads in a new term (term 3)",
         "Degraded: broker 3 is down; the next failure stops writes to orders",
         "controllers: the leader changed from 3 to 1 (term 2)",

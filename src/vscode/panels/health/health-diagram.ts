@@ -4,7 +4,7 @@ import { lagText } from "../../../features/health/findings";
 import type { Health, NodeHealth } from "../../../features/health/snapshot";
 import type { DiagramGroup, DiagramNode, Section, Tone } from "../../../webview/panel/protocol";
 import type { TableWriter } from "../table-writer";
-import { listText } from "./health-rows";
+import { isCritical, listText } from "./health-rows";
 
 /** Beyond these, a diagram is no longer small. Those in trouble are kept. */
 const MAX_QUORUMS = 12;
@@ -49,10 +49,12 @@ export function healthDiagram(health: Health, write: TableWriter): Section {
   return {
     kind: "diagram",
     id: "consensus",
-    title: write.say(quorums.length ? text("Consensus") : text("Nodes")),
+    title: write.say(quorums.length && health.nodes.length > 1 ? text("Consensus") : text("Nodes")),
     note: write.say(left ? joinSentences(hint, text("{0} more are in the export.", count(left))) : hint),
     groups: [
-      ...quorums.map((quorum) => group(`quorum ${quorum.name}`, quorumTitle(quorum), boxesOf(quorum))),
+      ...quorums.map((quorum) =>
+        group(`quorum ${quorum.name}`, health.nodes.length > 1 ? quorumTitle(quorum) : undefined, boxesOf(quorum)),
+      ),
       ...(others.length ? [group("others", quorums.length ? text("Other nodes") : undefined, others)] : []),
     ],
   };
@@ -84,7 +86,7 @@ function diagramNode(box: Box, health: Health, write: TableWriter): DiagramNode 
   const lines = [
     member && verbatim(member.role),
     word ?? lag ?? (member?.isBehind ? text("not in sync") : undefined),
-    node.stops.total ? text("critical") : undefined,
+    isCritical(node, health) ? text("critical") : undefined,
   ];
   return {
     id: node.id,
@@ -110,7 +112,8 @@ function consequence(
     return why ? joinSentences(known, why) : known;
   }
   const stopped = listText(stops.first, stops.total);
-  if (stopped) return text("If {0} fails, this stops: {1}.", name, stopped);
+  if (stopped && state !== "unavailable") return text("If {0} fails, this stops: {1}.", name, stopped);
+  if (stopped) return text("Some reads or writes fail already. These also depend on {0}: {1}.", name, stopped);
   if (state === "unavailable")
     return text("Some reads or writes fail already. Nothing else is known to depend on {0} alone.", name);
   if (!isCriticalComplete)

@@ -1,7 +1,13 @@
 import type { Connection, Fact } from "../../../core/contract/system";
 import { count, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
 import type { ConnectionHealth, ProfileHealth } from "../../../features/health/profile-subscription";
-import { HEALTH_STATES, type Health, type HealthSnapshot, type HealthState } from "../../../features/health/snapshot";
+import {
+  HEALTH_STATES,
+  type Health,
+  type HealthSnapshot,
+  type HealthState,
+  type NodeHealth,
+} from "../../../features/health/snapshot";
 import { systemOf } from "../../../systems/index";
 import type { Row } from "../../../webview/panel/protocol";
 import type { FrameParts, Table } from "../kind";
@@ -34,6 +40,7 @@ export function healthFrame(reader: LocaleContext): FrameParts {
       write.figures("tolerates", text("Tolerates"), 80, tolerates),
       write.figures("nodes", text("Nodes Up"), 80),
       write.figures("findings", text("Findings"), 75),
+      write.figures("age", text("Age"), 70, text("Time since this connection was read. A node that hangs delays it.")),
     ],
     actions: [
       { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
@@ -83,6 +90,7 @@ function tableRow({ connection, health }: ConnectionHealth, write: TableWriter):
       health: write.state({ word: summary, tone }, { sort: HEALTH_STATES.indexOf(state) }),
       tolerates: write.figure(toleranceFigure(health), tolerates),
       nodes: nodes.length ? write.figure(nodesUp, up) : write.figure(NONE, undefined),
+      age: { kind: "countup", from: health.takenAt, tone: "muted", sort: -health.takenAt },
       findings: write.cell(count(findings.length), {
         sort: findings.length,
         tone: severity === "info" ? undefined : (severity ?? "muted"),
@@ -103,8 +111,12 @@ export function listText(first: readonly Text[], total = first.length): Text | u
   return total > shown.length ? text("{0} (and {1} more)", list, count(total - shown.length)) : list;
 }
 
-export const criticalNodes = ({ nodes }: Health): Text | undefined =>
-  listText(nodes.filter(({ stops }) => stops.total > 0).map(({ name }) => name));
+/** Where something has stopped already, no node is marked as critical. */
+export const isCritical = ({ stops }: NodeHealth, { state }: Health): boolean =>
+  stops.total > 0 && state !== "unavailable";
+
+export const criticalNodes = (health: Health): Text | undefined =>
+  listText(health.nodes.filter((node) => isCritical(node, health)).map(({ name }) => name));
 
 export function treeFacts(health: Health): readonly Fact[] {
   const critical = criticalNodes(health);

@@ -18,7 +18,6 @@ import { addPanel, addPolling, addTreeRows, addWatches } from "../feature";
 import type { TreeRows } from "../feature-overlay";
 import { FeatureService } from "../feature-service";
 import type { PanelKind } from "../kind";
-import { isTrouble } from "../table-writer";
 import type { Watches } from "../watches";
 import { healthDetails } from "./health-details";
 import { apiHealth, exportedHealth } from "./health-export";
@@ -109,10 +108,16 @@ const withoutConsent = (): Failure =>
     fix: text("Use “Test Connection” to be asked again."),
   });
 
+const TREE_ICONS: Partial<Record<HealthState, string>> = {
+  unavailable: "error",
+  degraded: "warning",
+  unknown: "question",
+};
+
 const treeRows = (service: HealthService): TreeRows<HealthSnapshot> => ({
   at: (address) => ({ id: address.connection, row: service.current(address) }),
   detail: ({ summary }) => [summary],
-  icon: ({ state }) => (isTrouble(STATES[state].tone) ? STATES[state].tone : undefined),
+  icon: ({ state }) => TREE_ICONS[state],
   tone: ({ state }) => STATES[state].tone,
   facts: treeFacts,
   badge: (inTrouble) => text("Degraded or unavailable: {0}", inTrouble),

@@ -4,7 +4,7 @@ import { count, joinSentences, text } from "../../../../core/text";
 import { majorityOf } from "../../../kit/health";
 import { known } from "../reading";
 import { infoAddress, outage } from "../subject";
-import type { Member } from "./members";
+import { isFailing, type Member } from "./members";
 import { SLOTS } from "./nodes";
 import { canTakeOver, type Shard } from "./shards";
 
@@ -63,7 +63,7 @@ function clusterDown(members: readonly Member[], shards: readonly Shard[], hasCa
   const witnesses = reporting(masters).length ? reporting(masters) : reporting(members);
   const refusing = witnesses.find(({ reading }) => known(reading?.clusterState)?.isOk === false);
   if (!refusing) return [];
-  const alive = masters.filter(({ flags }) => !flags.has("fail") && !flags.has("fail?")).length;
+  const alive = masters.filter((master) => !isFailing(master)).length;
   const needed = majorityOf(masters.length);
   const found = text("Redis at {0} reports “cluster_state:fail” and refuses commands with CLUSTERDOWN.", refusing.id);
   const rule = "cluster-down";
@@ -94,7 +94,7 @@ function withoutReplica(shards: readonly Shard[]): Finding[] {
   // A cluster without any replicas was built that way.
   const severity = shards.some(({ replicas }) => replicas.length) ? "warning" : "info";
   return shards
-    .filter(({ master, replicas }) => !master.flags.has("fail") && replicas.every((one) => canTakeOver(one) === "no"))
+    .filter(({ master, replicas }) => !isFailing(master) && replicas.every((one) => canTakeOver(one) === "no"))
     .map(({ label, master }) => ({
       rule: "slots-without-replica",
       severity,

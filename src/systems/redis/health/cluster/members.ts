@@ -45,3 +45,6 @@ export function statusOf({ flags, isConnected, reading }: Member): Pick<NodeSamp
   if (!isFailure(reading?.info)) return { status: "unknown", why: doubt };
   return { status: "unreachable", why: joinSentences(reasonOf(reading.info), doubt) };
 }
+
+/** Whether it has failed or is suspected to have. Without a majority of masters, a suspicion is never confirmed. */
+export const isFailing = ({ flags }: Member): boolean => flags.has("fail") || flags.has("fail?");

@@ -10,7 +10,7 @@ import { serverFindings, serverMissing } from "../server-findings";
 import { nodeName, type Subject } from "../subject";
 import { unreachableAddress } from "../unreachable-address";
 import { clusterFindings } from "./findings";
-import { isMaster, type Member, statusOf } from "./members";
+import { isFailing, isMaster, type Member, statusOf } from "./members";
 import { MAX_NODES, MAX_NODES_FOR_MIGRATIONS } from "./read";
 import { canTakeOver, type Shard, shardsOf } from "./shards";
 
@@ -92,7 +92,12 @@ function shardQuorum({ label, master, replicas }: Shard): QuorumSample {
     term: master.epoch,
     members: [
       { id: master.id, role: "master" },
-      ...replicas.map(({ id, lag, isInSync }) => ({ id, role: "replica", lag, isBehind: isInSync === false })),
+      ...replicas.map(({ id, lag, isInSync }) => ({
+        id,
+        role: "replica",
+        lag,
+        isBehind: isInSync === false && !isFailing(master),
+      })),
     ],
   };
 }
@@ -116,7 +121,8 @@ function shardRequirements({ label, master, replicas }: Shard): Requirement[] {
   const inSync = replicas.filter(({ status, isInSync }) => status === "up" && isInSync).map(({ id }) => id);
   return [
     {
-      what: text("reads and writes of slots {0}", label),
+      // With “cluster-require-full-coverage yes”, the default, one lost shard stops all others.
+      what: text("reads and writes of slots {0}, and by default of all slots", label),
       nodes: [...nodes, ...replicas.filter((replica) => canTakeOver(replica) === "yes").map(({ id }) => id)],
       uncertain: uncertain + replicas.filter((replica) => canTakeOver(replica) === "maybe").length,
       needed: 1,
