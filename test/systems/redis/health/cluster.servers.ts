@@ -167,7 +167,7 @@ describe("the health of a Redis Cluster", function () {
     const degraded = await observer.until("the failover", ({ state }) => state === "degraded");
     assert.equal(
       degraded.summary,
-      `Degraded: master ${idOf(master)} is down; the next failure stops reads and writes of ${before?.name}`,
+      `Degraded: master ${idOf(master)} is down; the next failure stops reads and writes of ${before?.name}, and by default of all slots`,
     );
     const after = degraded.quorums.find(({ name }) => name === before?.name);
     assert.equal(after?.leader, idOf(replica));
