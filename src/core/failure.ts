@@ -1,6 +1,6 @@
 import { type Address, formatAddress } from "./address";
 import { textWithoutSecrets } from "./known-secrets";
-import { english, render, type Text, text, verbatim } from "./text";
+import { english, joinSentences, render, type Text, text, verbatim } from "./text";
 
 /** The kind of a failure, as far as it matters for what the user can do. */
 export type FailureCode =
@@ -91,6 +91,9 @@ export function paragraph(
   const sentences = [what, why, fix].map((part) => (part ? words(part).trim() : "")).filter(Boolean);
   return sentences.map((said, index) => (index < sentences.length - 1 ? ended(said) : said)).join(" ");
 }
+
+/** What happened and why, without the fix. */
+export const reasonOf = ({ what, why }: Failure): Text => (why ? joinSentences(what, why) : what);
 
 const ended = (said: string): string => (/[\p{P}]$/u.test(said) && !/[)\]}"'”’]$/u.test(said) ? said : `${said}.`);
 

@@ -1,11 +1,11 @@
-import { type Failure, isUnanswered } from "../../core/failure";
-import { joinSentences, type Text, text } from "../../core/text";
+import { type Failure, isUnanswered, reasonOf } from "../../core/failure";
+import { type Text, text } from "../../core/text";
 import type { Health } from "./snapshot";
 
 /** The verdict if no sample could be read. It is "unavailable" only if a server has said so. */
 export function healthAfter(failure: Failure, takenAt: number): Health {
-  const { what, why, fix = text("Use “Test Connection” to find the cause.") } = failure;
-  const reason = why ? joinSentences(what, why) : what;
+  const { fix = text("Use “Test Connection” to find the cause.") } = failure;
+  const reason = reasonOf(failure);
   const isUnavailable = failure.outage;
   const rule = isUnavailable ? "not-serving" : isUnreachable(failure) ? "unreachable" : "connection-failed";
   return {

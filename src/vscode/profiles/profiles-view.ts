@@ -15,7 +15,7 @@ import type { ConnectionState } from "../../connections/session-pool";
 import type { Connection } from "../../core/contract/system";
 import { same } from "../../core/same";
 import { duration } from "../../core/text";
-import { systemOf } from "../../systems/index";
+import { connectionLabel, systemOf } from "../../systems/index";
 import { localize } from "../localize";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
@@ -135,7 +135,7 @@ function connectionItem(
 ): TreeItem {
   const { name, values } = connection;
   const system = systemOf(connection.system);
-  const item = new TreeItem(name === connection.system ? (system?.title ?? name) : name);
+  const item = new TreeItem(connectionLabel(connection));
   const verdict = connectionVerdict(state, extra);
   const said = verdict.line ?? stateWords(state);
   item.id = `${id}/${name}`;

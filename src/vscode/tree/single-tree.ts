@@ -10,6 +10,7 @@ import {
   window,
 } from "vscode";
 import { same } from "../../core/same";
+import { connectionLabel } from "../../systems/index";
 import { type ProfileRow, profileRows, profileTreeItem } from "../profiles/profiles-view";
 import type { Services } from "../services";
 import { SECTION, settings } from "../settings";
@@ -89,8 +90,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
     // Menus cannot tell the system from the view here.
     item.contextValue += ` system:${view.system.id}`;
     if (row.type !== "connection") return item;
-    const { name, system } = row.connection;
-    item.label = name === system ? view.system.title : name;
+    item.label = connectionLabel(row.connection);
     item.accessibilityInformation = { label: l10n.t("connection {0}, {1}", item.label, `${item.description}`) };
     item.collapsibleState = TreeItemCollapsibleState.Collapsed;
     return item;

@@ -2,10 +2,10 @@ import { child } from "../../../core/address";
 import type { Finding } from "../../../core/contract/health";
 import { groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
-import { majorityOf } from "../../kit/health";
+import { majorityOf, namesText, withRest } from "../../kit/health";
 import { NODES } from "../tree/target";
 import type { KeyspaceGroup } from "./layout";
-import { namesText, nodeAddress } from "./nodes";
+import { nodeAddress } from "./nodes";
 import type { Reading } from "./reading";
 
 const MAX_FINDINGS_PER_RULE = 20;
@@ -85,10 +85,12 @@ const RAISE_FACTOR = text("Raise the replication factor to 3 with ALTER KEYSPACE
 /** Replaces all but the first findings of each rule with one. */
 export function capped(findings: readonly Finding[]): readonly Finding[] {
   return [...groupBy(findings, ({ rule }) => rule).values()].flatMap((same) => {
-    const next = same[MAX_FINDINGS_PER_RULE];
-    if (!next || same.length === MAX_FINDINGS_PER_RULE + 1) return same;
-    const rest = text("The same applies to {0} more keyspaces.", count(same.length - MAX_FINDINGS_PER_RULE));
-    return [...same.slice(0, MAX_FINDINGS_PER_RULE), { ...next, text: rest, address: undefined }];
+    if (same.length === MAX_FINDINGS_PER_RULE + 1) return same;
+    return withRest(same, MAX_FINDINGS_PER_RULE, (next, left) => ({
+      ...next,
+      text: text("The same applies to {0} more keyspaces.", count(left)),
+      address: undefined,
+    }));
   });
 }
 

@@ -1,10 +1,10 @@
 import type { MissingHealth } from "../../../core/contract/health";
+import { reasonOf } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
+import { namesText } from "../../kit/health";
 import { quoted } from "../client/select";
 import { suspectsOf } from "./liveness";
-import { namesText } from "./nodes";
 import type { Reading } from "./reading";
 
 export function missingOf(reading: Reading): readonly MissingHealth[] {

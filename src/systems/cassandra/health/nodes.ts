@@ -1,20 +1,11 @@
 import { type Address, child } from "../../../core/address";
 import type { NodeSample } from "../../../core/contract/health";
-import { isFailure, isUnanswered } from "../../../core/failure";
-import { count, type Text, text, verbatim } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
+import { isFailure, isUnanswered, reasonOf } from "../../../core/failure";
+import { text } from "../../../core/text";
 import { NODES } from "../tree/target";
 import { suspectsOf } from "./liveness";
 import type { Member } from "./members";
 import type { Reading } from "./reading";
-
-const MAX_NAMES = 3;
-
-/** "a, b, c (and 4 more)" */
-export function namesText(names: readonly string[]): Text {
-  const first = verbatim(names.slice(0, MAX_NAMES).join(", "));
-  return names.length > MAX_NAMES ? text("{0} (and {1} more)", first, count(names.length - MAX_NAMES)) : first;
-}
 
 export const nodeAddress = (top: Address, { name }: Member): Address => child(top, NODES, name);
 

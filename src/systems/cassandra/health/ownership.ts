@@ -1,7 +1,7 @@
 import type { Balance } from "../../../core/contract/health";
 import { groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
-import { namesText } from "./nodes";
+import { namesText } from "../../kit/health";
 import type { Reading } from "./reading";
 
 /**

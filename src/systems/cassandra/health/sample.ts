@@ -1,11 +1,11 @@
 import type { Finding, HealthSample, QuorumSample, Requirement } from "../../../core/contract/health";
 import { groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
-import { majorityOf } from "../../kit/health";
+import { majorityOf, namesText } from "../../kit/health";
 import { capped, keyspaceFinding, type RangeCounts, ringFindings } from "./findings";
 import type { Liveness } from "./liveness";
 import { missingOf } from "./missing";
-import { namesText, nodesOf } from "./nodes";
+import { nodesOf } from "./nodes";
 import { ownershipOf } from "./ownership";
 import type { Reading } from "./reading";
 

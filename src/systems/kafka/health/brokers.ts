@@ -1,8 +1,8 @@
 import { type Address, child } from "../../../core/address";
 import type { Balance, Finding } from "../../../core/contract/health";
-import { isFailure } from "../../../core/failure";
+import { isFailure, reasonOf } from "../../../core/failure";
 import { count, joinSentences, type Text, text } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
+import { withRest } from "../../kit/health";
 import type { PartitionSurvey } from "./partitions";
 import type { LogDirs, Readings } from "./readings";
 import { MAX_FINDINGS } from "./topic-problems";
@@ -21,10 +21,12 @@ export function brokerFindings(readings: Readings, up: readonly number[], survey
 }
 
 function bounded(findings: readonly Finding[], root: Address): readonly Finding[] {
-  const next = findings[MAX_FINDINGS];
-  if (!next || findings.length === MAX_FINDINGS + 1) return findings;
-  const rest = text("The same applies to {0} more brokers.", count(findings.length - MAX_FINDINGS));
-  return [...findings.slice(0, MAX_FINDINGS), { ...next, text: rest, address: child(root, "brokers") }];
+  if (findings.length === MAX_FINDINGS + 1) return findings;
+  return withRest(findings, MAX_FINDINGS, (next, left) => ({
+    ...next,
+    text: text("The same applies to {0} more brokers.", count(left)),
+    address: child(root, "brokers"),
+  }));
 }
 
 function unreachable({ contacts, root }: Readings, id: number): Finding | undefined {

@@ -1,7 +1,6 @@
 import type { MissingHealth } from "../../../core/contract/health";
-import { type Failure, isFailure, isUnanswered } from "../../../core/failure";
+import { type Failure, isFailure, isUnanswered, reasonOf } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
 import { logDirsOf } from "./brokers";
 import type { PartitionSurvey, UnknownMinIsr } from "./partitions";
 import type { Readings } from "./readings";

@@ -1,8 +1,7 @@
 import { child } from "../../../core/address";
 import type { NodeSample } from "../../../core/contract/health";
-import { isFailure } from "../../../core/failure";
+import { isFailure, reasonOf } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
 import { type Progress, votersOf } from "./quorum";
 import type { Readings } from "./readings";
 

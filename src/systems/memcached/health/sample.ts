@@ -1,8 +1,7 @@
 import type { Address } from "../../../core/address";
 import type { HealthSample, MissingHealth } from "../../../core/contract/health";
-import { isFailure } from "../../../core/failure";
+import { isFailure, reasonOf } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
 import { connectionFindings } from "./connections";
 import { memoryFindings } from "./memory";
 import type { Readings } from "./readings";

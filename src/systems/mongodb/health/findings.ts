@@ -1,7 +1,6 @@
 import type { Finding, MissingHealth, Requirement } from "../../../core/contract/health";
-import { type Failure, isFailure } from "../../../core/failure";
+import { type Failure, isFailure, reasonOf } from "../../../core/failure";
 import { count, duration, type Text, text } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
 import { ServerFailure } from "../client/failures";
 import type { ServerReading } from "./reading";
 

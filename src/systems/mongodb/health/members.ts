@@ -1,7 +1,6 @@
 import type { NodeSample } from "../../../core/contract/health";
-import { isFailure } from "../../../core/failure";
+import { isFailure, reasonOf } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
 import { serverWords } from "../../kit/network-failure";
 import type { SetReading } from "./reading";
 import { announcedBy, type Hello, type MemberConfig, type SetStatus } from "./responses";

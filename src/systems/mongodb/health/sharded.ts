@@ -1,6 +1,7 @@
 import type { Finding, HealthSample, NodeSample, QuorumSample, Requirement } from "../../../core/contract/health";
 import { isFailure } from "../../../core/failure";
 import { count, text } from "../../../core/text";
+import { withRest } from "../../kit/health";
 import { missingCommand, missingDetails, noPrimaryFinding, serverFindings } from "./findings";
 import type { RouterReading } from "./reading";
 import { memberName, PROTOCOL } from "./replica-set";
@@ -57,8 +58,8 @@ export function* shardedSample(reading: RouterReading): Generator<void, HealthSa
 }
 
 function bounded(findings: readonly Finding[]): readonly Finding[] {
-  const next = findings[MAX_FINDINGS];
-  if (!next) return findings;
-  const rest = text("Further shards without a primary: {0}.", count(findings.length - MAX_FINDINGS));
-  return [...findings.slice(0, MAX_FINDINGS), { ...next, text: rest }];
+  return withRest(findings, MAX_FINDINGS, (next, left) => ({
+    ...next,
+    text: text("Further shards without a primary: {0}.", count(left)),
+  }));
 }

@@ -1,7 +1,6 @@
 import type { NodeSample } from "../../../core/contract/health";
-import { type Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { majorityOf } from "../../kit/health";
+import { known, majorityOf } from "../../kit/health";
 import { nodeIds } from "./node-ids";
 import type { NodeReading, Readings } from "./readings";
 
@@ -18,9 +17,7 @@ export interface Cluster {
   idOf(name: string): string;
 }
 
-export const orUndefined = <T>(reading: T | Failure): T | undefined => (isFailure(reading) ? undefined : reading);
-
-export const listedNodes = ({ user }: Readings): readonly NodeReading[] | undefined => orUndefined(user)?.nodes;
+export const listedNodes = ({ user }: Readings): readonly NodeReading[] | undefined => known(user)?.nodes;
 
 /**
  * A user who may not list the nodes still sees the running ones in each virtual host, and others as members of queues.
@@ -28,14 +25,14 @@ export const listedNodes = ({ user }: Readings): readonly NodeReading[] | undefi
  */
 export function* clusterOf(readings: Readings, ports: ReadonlyMap<string, number>): Generator<void, Cluster> {
   const listed = listedNodes(readings);
-  const [vhost] = orUndefined(readings.vhosts) ?? [];
+  const [vhost] = known(readings.vhosts) ?? [];
   const running = new Set(
     listed
       ? listed.flatMap(({ name, isRunning }) => (isRunning ? name : []))
       : [...(vhost?.states ?? [])].flatMap(([name, state]) => (state === "nodedown" ? [] : name)),
   );
   const names = new Set([...running, ...(listed?.map(({ name }) => name) ?? ports.keys())]);
-  for (const { id, leader, members = [], mirrors = [] } of orUndefined(readings.queues) ?? []) {
+  for (const { id, leader, members = [], mirrors = [] } of known(readings.queues) ?? []) {
     for (const name of [leader, ...members, ...mirrors, ...(readings.streamMembers?.get(id) ?? [])])
       if (name) names.add(name);
     yield;

@@ -1,8 +1,8 @@
 import type { MissingHealth } from "../../../core/contract/health";
-import { type Failure, isFailure } from "../../../core/failure";
+import { type Failure, isFailure, reasonOf } from "../../../core/failure";
 import { count, joinSentences, type Text, text } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
-import { type Cluster, listedNodes, orUndefined } from "./cluster";
+import { known } from "../../kit/health";
+import { type Cluster, listedNodes } from "./cluster";
 import type { Readings } from "./readings";
 import { MAX_QUORUMS } from "./replicas";
 
@@ -76,8 +76,8 @@ function missingAlarms(readings: Readings): MissingHealth | false {
 function hasHiddenQueues({ user, overview, vhosts, queues }: Readings, totals: QueueTotals): boolean {
   if (isFailure(user) || user.isAdministrator || !user.nodes || isFailure(queues)) return false;
   // The counts alone also differ when a queue is deleted between the two requests.
-  const mayHaveMore = (orUndefined(overview)?.queueCount ?? Number.POSITIVE_INFINITY) > queues.length;
-  return mayHaveMore && (orUndefined(vhosts)?.some(({ name }) => !totals.vhosts.has(name)) ?? true);
+  const mayHaveMore = (known(overview)?.queueCount ?? Number.POSITIVE_INFINITY) > queues.length;
+  return mayHaveMore && (known(vhosts)?.some(({ name }) => !totals.vhosts.has(name)) ?? true);
 }
 
 /** Matters only if the queues alone would survive the loss of the majority of nodes. */
@@ -97,7 +97,7 @@ function missingStatistics(readings: Readings, { nodes }: Cluster): MissingHealt
   return {
     what: nodes.size > 1 ? text("Network partitions and resource usage") : text("Resource usage"),
     why:
-      orUndefined(readings.overview)?.hasStatistics === false
+      known(readings.overview)?.hasStatistics === false
         ? text("RabbitMQ does not report this: its statistics are turned off.")
         : text("A node has not reported statistics yet."),
   };

@@ -1,6 +1,6 @@
 import type { QuorumMember, QuorumSample } from "../../../core/contract/health";
-import { majorityOf } from "../../kit/health";
-import { type Cluster, orUndefined } from "./cluster";
+import { known, majorityOf } from "../../kit/health";
+import type { Cluster } from "./cluster";
 import type { QueueReading, RaftReading, Readings } from "./readings";
 
 /** The copies of one queue, by node name. */
@@ -42,7 +42,7 @@ export function replicasOf(queue: QueueReading, { running, cutOff, drained }: Cl
   }
   const listed = queue.members ?? readings.streamMembers?.get(queue.id);
   const members = listed ?? home;
-  const raft = orUndefined(readings.raft?.get(queue.id));
+  const raft = known(readings.raft?.get(queue.id));
   const rowOf = (name: string) => raft?.find(({ node }) => node === name);
   const voters = members.filter((name) => rowOf(name)?.isVoter ?? true);
   const online = voters.filter(
@@ -73,7 +73,7 @@ export const isComplete = ({ online, members }: Replicas): boolean => online.len
 /** The replicas of every queue that has to survive a failure. Empty if it is unknown which nodes run. */
 export function* allReplicas(cluster: Cluster, readings: Readings): Generator<void, readonly Replicas[]> {
   const all: Replicas[] = [];
-  for (const queue of (cluster.running.size && orUndefined(readings.queues)) || []) {
+  for (const queue of (cluster.running.size && known(readings.queues)) || []) {
     if (!queue.isTemporary) all.push(replicasOf(queue, cluster, readings));
     yield;
   }

@@ -2,7 +2,8 @@ import type { Address } from "../../../core/address";
 import type { Balance, HealthSample } from "../../../core/contract/health";
 import { isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { type Cluster, clusterOf, listedNodes, orUndefined } from "./cluster";
+import { known } from "../../kit/health";
+import { type Cluster, clusterOf, listedNodes } from "./cluster";
 import { missingOf } from "./missing";
 import { nodeFindings } from "./node-findings";
 import { queueFindings, unreplicatedFinding, vhostFindings } from "./queue-findings";
@@ -21,7 +22,7 @@ export function* sampleOf(
 ): Generator<void, HealthSample> {
   const cluster = yield* clusterOf(readings, ports);
   const all = yield* allReplicas(cluster, readings);
-  const { leaders, vhosts } = yield* countQueues(orUndefined(readings.queues) ?? []);
+  const { leaders, vhosts } = yield* countQueues(known(readings.queues) ?? []);
   const { single, firstSingle, ...totals } = yield* countReplicas(all);
   return {
     takenAt: readings.takenAt,
@@ -30,7 +31,7 @@ export function* sampleOf(
     requirements: yield* requirementsOf(all, cluster, readings.usesKhepri === true),
     findings: [
       ...nodeFindings(listedNodes(readings) ?? [], readings.hasAlarm === true),
-      ...(yield* vhostFindings(orUndefined(readings.vhosts) ?? [], top)),
+      ...(yield* vhostFindings(known(readings.vhosts) ?? [], top)),
       ...(yield* queueFindings(all, top)),
       ...(firstSingle !== undefined && cluster.nodes.size > 1 ? [unreplicatedFinding(single, firstSingle)] : []),
     ],

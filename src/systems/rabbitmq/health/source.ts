@@ -4,11 +4,11 @@ import type { SessionContext } from "../../../core/contract/system";
 import { inSlices, withDeadline } from "../../../core/deadline";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { probe } from "../../kit/health";
+import { known, probe } from "../../kit/health";
 import { RecentCache } from "../../kit/recent-cache";
 import { type Api, isDots } from "../client/api";
 import { canMonitor, tagsIn } from "../client/tags";
-import { clusterOf, listedNodes, orUndefined } from "./cluster";
+import { clusterOf, listedNodes } from "./cluster";
 import type { QueueReading, Readings, UserReading } from "./readings";
 import { allReplicas, isComplete, worstReplicas } from "./replicas";
 import {
@@ -89,7 +89,7 @@ export class RabbitHealth implements HealthSource {
   }
 
   private rememberPorts(lists: Readings): void {
-    for (const [node, port] of orUndefined(lists.overview)?.ports ?? []) this.ports.set(node, port);
+    for (const [node, port] of known(lists.overview)?.ports ?? []) this.ports.set(node, port);
     const listed = listedNodes(lists);
     for (const node of this.ports.keys()) if (listed?.every(({ name }) => name !== node)) this.ports.delete(node);
   }
@@ -103,12 +103,12 @@ export class RabbitHealth implements HealthSource {
 
   private async readStreamMembers(lists: Readings, signal: AbortSignal): Promise<Readings["streamMembers"]> {
     const isStream = ({ type }: QueueReading) => type === "stream";
-    const streams = orUndefined(lists.queues)?.filter((queue) => isStream(queue) && !queue.members) ?? [];
+    const streams = known(lists.queues)?.filter((queue) => isStream(queue) && !queue.members) ?? [];
     const isFresh =
       performance.now() - this.streamsReadAt < CACHE_TTL_MS && streams.every(({ id }) => this.streamMembers.has(id));
-    const isUseless = orUndefined(lists.overview)?.hasStatistics === false || listedNodes(lists)?.length === 1;
+    const isUseless = known(lists.overview)?.hasStatistics === false || listedNodes(lists)?.length === 1;
     if (!streams.length || isFresh || isUseless) return this.streamMembers;
-    const statistics = orUndefined(await this.probe(signal, readQueueStatistics));
+    const statistics = known(await this.probe(signal, readQueueStatistics));
     if (!statistics) return this.streamMembers;
     this.streamsReadAt = performance.now();
     this.streamMembers = new Map(
@@ -121,7 +121,7 @@ export class RabbitHealth implements HealthSource {
 
   /** Skips queues with a member that is down: for those, the request hangs or fails with a crash report in the log. */
   private async readRaftOfWorst(lists: Readings, signal: AbortSignal): Promise<Readings["raft"]> {
-    if ((orUndefined(lists.overview)?.version ?? 0) < RAFT_STATUS_VERSION) return undefined;
+    if ((known(lists.overview)?.version ?? 0) < RAFT_STATUS_VERSION) return undefined;
     const cluster = await inSlices(clusterOf(lists, this.ports), signal);
     const worst = await inSlices(worstReplicas(await inSlices(allReplicas(cluster, lists), signal)), signal);
     const queues = worst

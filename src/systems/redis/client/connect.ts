@@ -118,7 +118,7 @@ export interface Opened {
 /** An `Opened` whose keys may be read from replicas. */
 export type Routed = Omit<Opened, "deployment"> & { readonly deployment: KeyAccess };
 
-function locationOf(values: Values): Location {
+export function requireLocation(values: Values): Location {
   const location = parseUrl(String(values.url ?? ""));
   if (isLocation(location)) return location;
   throw new Failure({ code: "invalid", what: text("The field “{0}” {1}.", "url", location), field: "url" });
@@ -137,7 +137,7 @@ export function connectReplica(
   announced: HostPort,
   inCluster: boolean,
 ): ReplicaConnection {
-  const connector = new Connector(values, locationOf(values), context, (failure) => context.lost(failure));
+  const connector = new Connector(values, requireLocation(values), context, (failure) => context.lost(failure));
   connector.readOnly = inCluster;
   const node = connector.node(announced);
   return {
@@ -162,7 +162,7 @@ export async function openDeployment(
   permits?: () => Permit,
   hear?: ClientOptions["onMessage"],
 ): Promise<Opened> {
-  const location = locationOf(values);
+  const location = requireLocation(values);
   const master = textOf(values.master);
   const connector = new Connector(values, location, context, (failure) => context.lost(failure), permits, hear);
   const node = master

@@ -1,6 +1,6 @@
 import type { SessionContext } from "../../../core/contract/system";
 import { type Failure, isFailure } from "../../../core/failure";
-import { probe } from "../../kit/health";
+import { known, probe } from "../../kit/health";
 import { type Command, GET_MIN_REPLICAS } from "../allowed";
 import type { Outcome } from "../client/client";
 import { arrayIn, numberIn, type Reply } from "../client/replies";
@@ -8,7 +8,7 @@ import { parseClusterNodes, parseClusterState, withEndpoints } from "./cluster/n
 import type { History } from "./history";
 import { parseInfo } from "./info";
 import type { Peer, Peers } from "./peers";
-import { known, type Reading, symptomOf } from "./reading";
+import { type Reading, symptomOf } from "./reading";
 
 /** What the reads of one sample share. */
 export interface Sampling {

@@ -1,6 +1,5 @@
-import { type Failure, isFailure } from "../../../core/failure";
+import { type Failure, isFailure, reasonOf } from "../../../core/failure";
 import type { Text } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
 import { isCommandRefused, isLost, refusalText } from "../client/refusals";
 import { wordsOf } from "../client/replies";
 import type { ClusterNode, ClusterState } from "./cluster/nodes";
@@ -19,9 +18,6 @@ export interface Reading {
   readonly clusterState?: ClusterState | Failure;
   readonly clusterNodes?: readonly ClusterNode[] | Failure;
 }
-
-/** A part of a reading, if it was read. */
-export const known = <T>(part: T | Failure | undefined): T | undefined => (isFailure(part) ? undefined : part);
 
 /** An error reply also proves that a server is running. */
 export function isResponse(outcome: unknown): boolean {

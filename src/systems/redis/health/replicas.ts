@@ -1,6 +1,7 @@
 import type { QuorumMember, Requirement } from "../../../core/contract/health";
 import { text } from "../../../core/text";
-import { known, type Reading } from "./reading";
+import { known } from "../../kit/health";
+import type { Reading } from "./reading";
 
 /** The two offsets are read at different moments, so that of the replica may be ahead. */
 export function lagOf(master: bigint | undefined, replica: bigint | undefined): QuorumMember["lag"] {

@@ -1,6 +1,7 @@
 import type { Finding, HealthSample, MissingHealth } from "../../../core/contract/health";
 import { groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
+import { withRest } from "../../kit/health";
 
 export type SampleParts = Partial<Omit<HealthSample, "takenAt">>;
 
@@ -26,15 +27,16 @@ export function assemble(takenAt: number, parts: readonly SampleParts[]): Health
 }
 
 function boundFindings(all: readonly Finding[]): readonly Finding[] {
-  const next = all[MAX_LISTED];
-  if (!next) return all;
-  const rest = text("Further findings of this rule: {0}.", count(all.length - MAX_LISTED));
-  return [...all.slice(0, MAX_LISTED), { ...next, text: rest }];
+  return withRest(all, MAX_LISTED, (next, left) => ({
+    ...next,
+    text: text("Further findings of this rule: {0}.", count(left)),
+  }));
 }
 
 function boundMissing(all: readonly MissingHealth[]): readonly MissingHealth[] {
-  const next = all[MAX_LISTED];
-  if (!next) return all;
-  const what = text("Further parts ({0})", count(all.length - MAX_LISTED));
-  return [...all.slice(0, MAX_LISTED), { ...next, what, why: text("the first of them: {0}", next.why) }];
+  return withRest(all, MAX_LISTED, (next, left) => ({
+    ...next,
+    what: text("Further parts ({0})", count(left)),
+    why: text("the first of them: {0}", next.why),
+  }));
 }

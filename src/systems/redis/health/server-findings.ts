@@ -2,8 +2,9 @@ import { child } from "../../../core/address";
 import type { Finding, MissingHealth } from "../../../core/contract/health";
 import { isFailure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
+import { known } from "../../kit/health";
 import { memoryFindings } from "./memory-findings";
-import { known, type Reading, symptomOf, whyUnread } from "./reading";
+import { type Reading, symptomOf, whyUnread } from "./reading";
 import { infoAddress, outage, type Subject } from "./subject";
 
 /** Share of `maxclients` from which the limit is near. */

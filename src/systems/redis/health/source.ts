@@ -1,13 +1,12 @@
 import { root } from "../../../core/address";
 import type { HealthSample, HealthSource } from "../../../core/contract/health";
 import type { Connection, SessionContext } from "../../../core/contract/system";
-import { Failure, isFailure } from "../../../core/failure";
-import { text } from "../../../core/text";
+import { isFailure } from "../../../core/failure";
 import { type HostPort, parseHostPort, textOf } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
-import type { Opened } from "../client/connect";
+import { type Opened, requireLocation } from "../client/connect";
 import { isRefusal } from "../client/refusals";
-import { isLocation, otherSentinels, parseUrl } from "../client/servers";
+import { otherSentinels } from "../client/servers";
 import { readCluster } from "./cluster/read";
 import { clusterParts, loneNodeParts } from "./cluster/sample";
 import { historyOf } from "./history";
@@ -27,9 +26,7 @@ export interface RedisHealth extends HealthSource {
 /** @param opened the session's server; undefined if no session could be opened */
 export function redisHealth(opened: Opened | undefined, connection: Connection, context: SessionContext): RedisHealth {
   const { values } = connection;
-  const origin = parseUrl(String(values.url ?? ""));
-  if (!isLocation(origin))
-    throw new Failure({ code: "invalid", what: text("The field “{0}” {1}.", "url", origin), field: "url" });
+  const origin = requireLocation(values);
   const top = root(connection.profile.id, connection.name);
   const masterName = textOf(values.master);
   const peers = new Peers(values, origin, context);

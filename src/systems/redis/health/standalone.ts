@@ -1,8 +1,9 @@
 import type { Address } from "../../../core/address";
 import type { Finding, NodeSample } from "../../../core/contract/health";
 import { count, text, verbatim } from "../../../core/text";
+import { known } from "../../kit/health";
 import type { MasterLink, ServerInfo } from "./info";
-import { known, type Reading, symptomOf } from "./reading";
+import { type Reading, symptomOf } from "./reading";
 import { lagOf, minReplicasRequirement } from "./replicas";
 import type { SampleParts } from "./sample-parts";
 import { notInInfo, serverFindings, serverMissing } from "./server-findings";

@@ -1,7 +1,6 @@
 import type { Finding, NodeSample } from "../../../core/contract/health";
-import { isFailure, isUnanswered } from "../../../core/failure";
+import { isFailure, isUnanswered, reasonOf } from "../../../core/failure";
 import { joinSentences, text } from "../../../core/text";
-import { reasonOf } from "../../kit/health";
 import type { Reading } from "./reading";
 
 /** A node that is up for the others, but not for us: typical of Docker and Kubernetes, or of a very recent failure. */

@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { withDeadline } from "../../../core/deadline";
-import { type Failure, isFailure, isUnanswered, unexpected } from "../../../core/failure";
-import { joinSentences, type Text, text } from "../../../core/text";
+import { type Failure, isFailure, isUnanswered, reasonOf, unexpected } from "../../../core/failure";
+import { type Text, text } from "../../../core/text";
 import type { ReplicaConnection } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
 import { ifRefused } from "../client/refusals";
@@ -34,8 +34,6 @@ export const withinShare = <T>(
 export const pinOf = (name: string): string => createHash("sha256").update(name).digest("hex").slice(0, 8);
 
 export const asFailure = (error: unknown): Failure => (isFailure(error) ? error : unexpected(error));
-
-export const failureText = ({ what, why }: Failure): Text => (why ? joinSentences(what, why) : what);
 
 /** One replica, and whether it can be read. */
 export class Replica {
@@ -75,7 +73,7 @@ export class Replica {
   problem(primary: Replication | undefined): Text | undefined {
     const { state, name } = this;
     if (!state) return text("{0} has not been checked yet.", name);
-    if (isFailure(state)) return failureText(state);
+    if (isFailure(state)) return reasonOf(state);
     if (!state.isReplica) return text("{0} is not a replica.", name);
     if (!state.isLinked) return text("{0} is not linked to its primary, or is still loading its data.", name);
     // From here, an announced address may lead to an unrelated server.

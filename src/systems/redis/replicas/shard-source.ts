@@ -1,12 +1,12 @@
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
+import { reasonOf } from "../../../core/failure";
 import type { Source } from "../../kit/names/scanner";
 import type { ServerNode } from "../client/deployment";
 import { numberIn } from "../client/replies";
 import { Scan } from "../tree/scanner";
 import { NoReplica, ScanInterrupted } from "./failures";
 import type { Route } from "./reads";
-import { failureText } from "./replica";
 
 /**
  * Lists the keys of one shard. If the replica that it scans fails, it starts over on another one; the index of names
@@ -27,7 +27,7 @@ export function shardSource(route: Route, primary: ServerNode, shards: number, d
           return step;
         } catch (error) {
           if (error instanceof NoReplica && shards > 1) {
-            skipped = gap(failureText(error));
+            skipped = gap(reasonOf(error));
             return { cursor: "0", items: [] };
           }
           if (!(error instanceof ScanInterrupted)) throw error;

@@ -1,7 +1,7 @@
 import type { HealthSample, MissingHealth, NodeSample, QuorumMember, Requirement } from "../../../core/contract/health";
-import { isFailure } from "../../../core/failure";
+import { isFailure, reasonOf } from "../../../core/failure";
 import { joinSentences, type Text, text } from "../../../core/text";
-import { majorityOf, reasonOf } from "../../kit/health";
+import { majorityOf } from "../../kit/health";
 import { hasQuorum, type ServerStatus } from "../client/four-letter-words";
 import { type Attendance, attendanceOf, isServing, leaderOf, type Peer, peerOf } from "./attendance";
 import { connectionBalance, noQuorumFinding, outstandingFindings, serverName, unsyncedFindings } from "./findings";

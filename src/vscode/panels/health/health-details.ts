@@ -3,11 +3,12 @@ import type { Finding } from "../../../core/contract/health";
 import { count, type LocaleContext, size, type Text, text, verbatim } from "../../../core/text";
 import type { ConnectionHealth } from "../../../features/health/profile-subscription";
 import type { Health, HealthSnapshot, JudgedBalance } from "../../../features/health/snapshot";
+import { connectionLabel } from "../../../systems/index";
 import type { Row, Section, Sentence } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
 import { healthDiagram } from "./health-diagram";
-import { connectionLabel, criticalNodes, STATES } from "./health-rows";
+import { criticalNodes, STATES } from "./health-rows";
 
 const MAX_FINDINGS = 100;
 

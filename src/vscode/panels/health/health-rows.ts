@@ -8,10 +8,10 @@ import {
   type HealthState,
   type NodeHealth,
 } from "../../../features/health/snapshot";
-import { systemOf } from "../../../systems/index";
+import { connectionLabel } from "../../../systems/index";
 import type { Row } from "../../../webview/panel/protocol";
 import type { FrameParts, Table } from "../kind";
-import { NONE, type StateWord, TableWriter } from "../table-writer";
+import { atLeast, NONE, type StateWord, TableWriter } from "../table-writer";
 import type { WatchMessage } from "../watches";
 
 export const STATES: Readonly<Record<HealthState, StateWord>> = {
@@ -23,9 +23,6 @@ export const STATES: Readonly<Record<HealthState, StateWord>> = {
 
 /** Nodes that are named in one line. */
 const MAX_NAMES = 8;
-
-export const connectionLabel = ({ name, system }: Connection): string =>
-  name === system ? (systemOf(system)?.title ?? name) : name;
 
 export function healthFrame(reader: LocaleContext): FrameParts {
   const write = new TableWriter(reader);
@@ -81,7 +78,7 @@ function tableRow({ connection, health }: ConnectionHealth, write: TableWriter):
   const { tone } = STATES[state];
   const up = nodes.filter(({ status }) => status === "up").length;
   const isExact = nodes.every(({ status }) => status === "up" || status === "down");
-  const nodesUp = text("{0} of {1}", isExact ? count(up) : text("≥ {0}", count(up)), count(nodes.length));
+  const nodesUp = text("{0} of {1}", atLeast(up, isExact), count(nodes.length));
   const severity = findings[0]?.severity;
   return {
     id: connection.name,

@@ -1,7 +1,8 @@
 import type { Finding, NodeSample } from "../../../../core/contract/health";
 import { count, duration, joinSentences, size, text } from "../../../../core/text";
+import { namesText } from "../../../kit/health";
 import type { DataNode, Settings } from "../readings";
-import { type Part, someOf } from "./part";
+import type { Part } from "./part";
 
 /** The part of the capacity below which free space is reported. */
 const MIN_FREE = 0.1;
@@ -66,7 +67,7 @@ export function writesPart({ inService }: DataNodeGroups, { blockSize, minReplic
     findings.push({
       rule: "datanodes-full",
       severity: isStopped ? "error" : "warning",
-      text: text("DataNodes without space for a block of {0}: {1}.", size(blockSize), someOf(idsOf(full))),
+      text: text("DataNodes without space for a block of {0}: {1}.", size(blockSize), namesText(idsOf(full))),
       fix,
       impact: isStopped ? { state: "unavailable", clause: text("the DataNodes are full") } : undefined,
     });
@@ -104,7 +105,7 @@ function failedVolumes(up: readonly DataNode[]): Finding[] {
     {
       rule: "failed-volumes",
       severity: "warning",
-      text: text("Failed volumes: {0}, on {1}.", total, someOf(idsOf(affected))),
+      text: text("Failed volumes: {0}, on {1}.", total, namesText(idsOf(affected))),
       fix: text("Replace the disks, then reconfigure or restart those DataNodes."),
     },
   ];
@@ -118,7 +119,7 @@ function outOfService(members: readonly DataNode[]): Finding[] {
     findings.push({
       rule: "decommissioning",
       severity: "info",
-      text: text("DataNodes that are being decommissioned: {0}.", someOf(leaving)),
+      text: text("DataNodes that are being decommissioned: {0}.", namesText(leaving)),
       fix: text("Keep them running until “hdfs dfsadmin -report” shows them as decommissioned."),
     });
   }
@@ -126,7 +127,7 @@ function outOfService(members: readonly DataNode[]): Finding[] {
     findings.push({
       rule: "maintenance",
       severity: "info",
-      text: text("DataNodes in or entering maintenance: {0}.", someOf(inMaintenance)),
+      text: text("DataNodes in or entering maintenance: {0}.", namesText(inMaintenance)),
       fix: text("Return them to service soon: HDFS does not replace all of their replicas meanwhile."),
     });
   }

@@ -1,10 +1,10 @@
 import type { Finding, MissingHealth, NodeSample, QuorumMember } from "../../../../core/contract/health";
-import { type Failure, isFailure, isUnanswered } from "../../../../core/failure";
+import { type Failure, isFailure, isUnanswered, reasonOf } from "../../../../core/failure";
 import { duration, joinSentences, type Text, text } from "../../../../core/text";
-import { reasonOf } from "../../../kit/health";
+import { namesText } from "../../../kit/health";
 import { serverWords } from "../../../kit/network-failure";
 import type { NameNodeInfo, NameNodeReading, Readings, Settings } from "../readings";
-import { EVERYTHING, type Part, someOf } from "./part";
+import { EVERYTHING, type Part } from "./part";
 
 /** A standby normally applies edits every two minutes, when the log is rolled. */
 const MAX_TAIL_DELAY_MS = 600_000;
@@ -113,7 +113,7 @@ const NO_ACTIVE: Finding = {
 const severalActive = (actives: readonly NameNode[]): Finding => ({
   rule: "several-active-namenodes",
   severity: "warning",
-  text: text("Several NameNodes report that they are active: {0}.", someOf(actives.map(({ id }) => id))),
+  text: text("Several NameNodes report that they are active: {0}.", namesText(actives.map(({ id }) => id))),
   fix: text("Stop the one that was active before the failover: it serves outdated data. Then check the fencing."),
   impact: { state: "degraded", clause: text("several NameNodes report that they are active") },
 });
@@ -135,7 +135,7 @@ function findingsOf(nameNode: NameNode, isLeader: boolean): Finding[] {
     findings.push({
       rule: "failed-name-directory",
       severity: "warning",
-      text: text("NameNode {0} cannot write its metadata to {1}.", id, someOf(failedDirectories)),
+      text: text("NameNode {0} cannot write its metadata to {1}.", id, namesText(failedDirectories)),
       fix: text("Repair the disk, then run “hdfs dfsadmin -restoreFailedStorage true” or restart the NameNode."),
       impact: { state: "degraded", clause: text("a storage directory of NameNode {0} has failed", id) },
     });

@@ -1,8 +1,7 @@
 import type { Address } from "../../../../core/address";
 import type { Finding } from "../../../../core/contract/health";
 import { count, joinSentences, text } from "../../../../core/text";
-import { majorityOf } from "../../../kit/health";
-import { known } from "../reading";
+import { known, majorityOf } from "../../../kit/health";
 import { infoAddress, outage } from "../subject";
 import { isFailing, type Member } from "./members";
 import { SLOTS } from "./nodes";

@@ -1,8 +1,7 @@
 import type { NodeSample } from "../../../../core/contract/health";
-import { isFailure } from "../../../../core/failure";
+import { isFailure, reasonOf } from "../../../../core/failure";
 import { joinSentences, text } from "../../../../core/text";
 import { formatHostPort, type HostPort } from "../../../kit/fields";
-import { reasonOf } from "../../../kit/health";
 import { addressOf } from "../parsing";
 import { isResponse, type Reading } from "../reading";
 import type { ClusterNode } from "./nodes";

@@ -1,6 +1,7 @@
 import { TimeSlice } from "../../../../core/deadline";
+import { known } from "../../../kit/health";
 import { readServer, type Sampling } from "../read-server";
-import { isResponse, known, type Reading } from "../reading";
+import { isResponse, type Reading } from "../reading";
 import { type Member, membersOf } from "./members";
 
 /** Each node that is asked keeps a connection open. */

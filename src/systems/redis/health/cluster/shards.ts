@@ -1,6 +1,6 @@
 import type { NodeSample, QuorumMember } from "../../../../core/contract/health";
 import { groupBy } from "../../../../core/group-by";
-import { known } from "../reading";
+import { known } from "../../../kit/health";
 import { lagOf } from "../replicas";
 import { isMaster, type Member, statusOf } from "./members";
 

@@ -1,7 +1,7 @@
 import type { Finding } from "../../../../core/contract/health";
 import { count, type Text, text } from "../../../../core/text";
-import { majorityOf } from "../../../kit/health";
-import { known, type Reading, symptomOf } from "../reading";
+import { known, majorityOf } from "../../../kit/health";
+import { type Reading, symptomOf } from "../reading";
 import { outage } from "../subject";
 import type { Group } from "./group";
 

@@ -1,10 +1,10 @@
 import type { NodeSample, QuorumMember } from "../../../../core/contract/health";
-import { isFailure } from "../../../../core/failure";
+import { isFailure, reasonOf } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import { formatHostPort } from "../../../kit/fields";
-import { majorityOf, reasonOf } from "../../../kit/health";
+import { known, majorityOf } from "../../../kit/health";
 import type { ServerInfo } from "../info";
-import { isResponse, known, type Reading } from "../reading";
+import { isResponse, type Reading } from "../reading";
 import { lagOf } from "../replicas";
 import { nodeName } from "../subject";
 import { announcedId, type SentinelReading } from "./answers";

@@ -3,7 +3,8 @@ import type { MissingHealth, NodeSample, QuorumSample, Requirement } from "../..
 import { isUnanswered } from "../../../../core/failure";
 import { text, verbatim } from "../../../../core/text";
 import { formatHostPort } from "../../../kit/fields";
-import { isResponse, known, type Reading } from "../reading";
+import { known } from "../../../kit/health";
+import { isResponse, type Reading } from "../reading";
 import { minReplicasRequirement } from "../replicas";
 import type { SampleParts } from "../sample-parts";
 import { serverFindings, serverMissing } from "../server-findings";
