@@ -1,8 +1,9 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, connect as tcp } from "node:net";
+import { connect as tcp } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { ownedPorts } from "./port-blocks";
 
 /** A server that this project started in its own process group. Its pid file and log are in `dir`. */
 export interface Daemon {
@@ -137,29 +138,13 @@ function lastLines(daemon: Daemon, lines = 15): string {
   return log.trimEnd().split("\n").slice(-lines).join("\n");
 }
 
-/**
- * Below the ephemeral ports: an outgoing connection could take one of those before the server that it was
- * found for. The cluster bus of Redis listens 10,000 ports higher.
- */
-const [FIRST_PORT, PORTS] = [10_000, 12_000];
-let candidate = Math.floor(Math.random() * PORTS);
+const ports = ownedPorts();
 
-/** A free port on 127.0.0.1. Each call returns another one. */
+/** A free port on 127.0.0.1. Each call returns another one, in this and in other processes. */
 export async function freePort(): Promise<number> {
-  for (let tried = 0; tried < PORTS; tried++) {
-    candidate = (candidate + 1) % PORTS;
-    const port = FIRST_PORT + candidate;
-    if (await canListen(port)) return port;
-  }
-  throw new Error(`Every port from ${FIRST_PORT} to ${FIRST_PORT + PORTS} is in use.`);
-}
-
-function canListen(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once("error", () => resolve(false));
-    server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
-  });
+  const next = await ports.next();
+  if (next.done) throw new Error("Every port from 10,000 to 20,000 is in use.");
+  return next.value;
 }
 
 /** Whether something accepts connections at the port. */
