@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { Kafka, logLevel } from "kafkajs";
 import { java } from "../../scripts/programs.mjs";
 import { fetchLibrary, QUICK_JVM } from "./maven";
@@ -200,9 +201,22 @@ async function startNode(server: KafkaServer, id: number, layout: Layout, start:
   }
   const role = layout.brokers.has(id) ? "broker" : "controller";
   start.log?.(start.nodes ? `Starting Kafka ${role} ${id}` : "Starting Kafka");
-  const jvm = [...javaOptions(start.heap ?? "512m"), ...(start.javaOptions ?? [])];
+  const jvm = [...javaOptions(start.heap ?? "512m"), ...errorLogging(dir, start), ...(start.javaOptions ?? [])];
   const args = [...jvm, "-cp", server.classPath, "kafka.Kafka", file];
   return launch({ name: nameOf(id), dir, command: java(), args, env, cwd: dir });
+}
+
+/** Without a configuration, the logging library of Kafka 3 drops even the reason for a failed start. */
+function errorLogging(dir: string, { version }: KafkaStart): string[] {
+  if (!version?.startsWith("3.")) return [];
+  const file = join(dir, "log4j.properties");
+  const lines = [
+    "log4j.rootLogger=ERROR, out",
+    "log4j.appender.out=org.apache.log4j.ConsoleAppender",
+    "log4j.appender.out.layout=org.apache.log4j.SimpleLayout",
+  ];
+  writeFileSync(file, lines.join("\n"));
+  return [`-Dlog4j.configuration=${pathToFileURL(file)}`];
 }
 
 function roleProperties(id: number, { brokers, voters }: Layout, start: KafkaStart): Record<string, string> {

@@ -135,7 +135,9 @@ export async function waitUntil(daemon: Daemon, ready: () => Promise<boolean>, l
 
 function lastLines(daemon: Daemon, lines = 15): string {
   const log = readFileSync(join(daemon.dir, `${daemon.name}.log`), "utf8");
-  return log.trimEnd().split("\n").slice(-lines).join("\n");
+  // One stack trace of Java would fill the excerpt.
+  const messages = log.split("\n").filter((line) => line.trim() && !/^\s+(at |\.\.\. \d+ more)/.test(line));
+  return messages.slice(-lines).join("\n") || "(its log is empty)";
 }
 
 const ports = ownedPorts();

@@ -8,6 +8,8 @@ const { Base } = Mocha.reporters;
 const REPOSITORY = join(__dirname, "..", "..");
 /** milliseconds that the process may take to end after the last test */
 const GRACE = 30_000;
+const MAX_LINES = 16;
+const MAX_LINE_LENGTH = 300;
 
 /** Ends a process that a forgotten socket or timer keeps alive. Without one, it ends before this. */
 function endSoon(fail) {
@@ -27,6 +29,13 @@ function fileOf(runnable) {
   return outermost.file ? relative(REPOSITORY, outermost.file).replaceAll(sep, "/") : "tests";
 }
 
+/** The start of a message. A first line often only announces the cause: a server's log, a diff, a missing element. */
+function excerpt(error) {
+  const lines = String(error?.message ?? error).split("\n");
+  const kept = lines.filter((line) => line.trim()).slice(0, MAX_LINES);
+  return kept.map((line) => line.slice(0, MAX_LINE_LENGTH)).join("\n    ");
+}
+
 module.exports = class CountingReporter extends Base {
   constructor(runner, options) {
     super(runner, options);
@@ -40,10 +49,7 @@ module.exports = class CountingReporter extends Base {
     runner.on(EVENT_TEST_PASS, (test) => resultOf(test).passed++);
     runner.on(EVENT_TEST_PENDING, (test) => resultOf(test).skipped.push(test.fullTitle()));
     runner.on(EVENT_TEST_FAIL, (test, error) => {
-      const [first, ...details] = String(error?.message ?? error).split("\n");
-      // The first line of a Playwright timeout does not name the element.
-      const message = first + (details.find((line) => line.includes("- waiting for")) ?? "");
-      resultOf(test).failures.push(`${test.fullTitle()}: ${message}`);
+      resultOf(test).failures.push(`${test.fullTitle()}: ${excerpt(error)}`);
       console.log(`\nFailure in ${fileOf(test)}`);
       Base.list([test]);
     });

@@ -2,7 +2,7 @@ export interface Result {
   readonly passed: number;
   /** A line for each skipped test, or one for a file that could not run. */
   readonly skipped: readonly string[];
-  /** A line for each test or hook that failed: its title and the message. */
+  /** An entry for each test or hook that failed: its title and the start of the message. */
   readonly failures: readonly string[];
   /** The failures of the first run, if the file was retried. */
   readonly retried?: readonly string[];

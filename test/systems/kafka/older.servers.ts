@@ -24,6 +24,15 @@ describe("a Kafka 3.9", () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
+  it("reports why it does not start", async () => {
+    const failing = mkdtempSync(join(dir, "failing-"));
+    const controllerPort = Number(tools.server.brokers[0]?.split(":")[1]);
+    await assert.rejects(
+      startKafka({ libs: LIBS, dir: failing, port: await freePort(), controllerPort, version: "3.9.1" }),
+      /ended while starting:[\s\S]*Address already in use/,
+    );
+  });
+
   it("is opened, listed and read", async () => {
     await tools.createTopics({ topic: "orders", numPartitions: 1 });
     await tools.produce("orders", [{ key: "one", value: "hello" }]);
