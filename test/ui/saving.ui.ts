@@ -190,7 +190,7 @@ describe("saving and deleting in the workbench", function () {
     await workbench.quickInput.asks("New Key: Time to live (4/4)");
     await workbench.quickInput.answer("1h");
     assert.match(await workbench.dialog("Create Key"), /Create the key tmp:c\?[\s\S]*It will expire in 1 h/);
-    await view.expand("shop", `db${DB}`, "tmp:");
+    // The new key is revealed. A click on its prefix at that moment would collapse it again.
     await view.find(["shop", `db${DB}`, "tmp:", "c"]);
     assert.equal(await client.get("tmp:c"), "3");
 

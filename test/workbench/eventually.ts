@@ -24,3 +24,22 @@ export async function eventually<T>(what: string, read: () => Promise<T>, accept
     await sleep(100);
   }
 }
+
+const TOGGLE_RETRY_MS = 10_000;
+
+/** Toggles until `isDone`. The workbench itself may toggle the same thing between the check and the click. */
+export async function toggleUntil(
+  what: string,
+  toggle: () => Promise<void>,
+  isDone: () => Promise<boolean>,
+): Promise<void> {
+  let retryAt = 0;
+  const step = async () => {
+    if (await isDone()) return true;
+    if (Date.now() < retryAt) return false;
+    await toggle();
+    retryAt = Date.now() + TOGGLE_RETRY_MS;
+    return isDone();
+  };
+  await eventually(what, step, (done) => done);
+}

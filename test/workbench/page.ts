@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { errors, type FrameLocator, type Locator, type Page } from "playwright-core";
 import { REPOSITORY } from "../../dev/workbench/install";
-import { eventually } from "./eventually";
+import { eventually, toggleUntil } from "./eventually";
 import { restPointer, tooltipOf } from "./pointer";
 import { QuickInput } from "./quick-input";
 import { TreeView } from "./tree-view";
@@ -80,8 +80,8 @@ export class WorkbenchPage {
     const header = pane.locator(".pane-header").first();
     const isOpen = async () => (await header.getAttribute("aria-expanded")) === "true";
     // Clicks at the left end: there may be buttons in the middle.
-    if ((await isOpen()) !== open) await header.click({ position: { x: 30, y: 8 } });
-    await eventually("the view to fold", isOpen, (now) => now === open);
+    const click = () => header.click({ position: { x: 30, y: 8 } });
+    await toggleUntil("the view to fold", click, async () => (await isOpen()) === open);
   }
 
   /**

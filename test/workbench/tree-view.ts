@@ -1,5 +1,5 @@
 import type { Locator, Page } from "playwright-core";
-import { eventually } from "./eventually";
+import { eventually, toggleUntil } from "./eventually";
 import { chooseFromMenu, restPointer, tooltipOf } from "./pointer";
 import { follow, type Row } from "./rows";
 
@@ -84,8 +84,9 @@ export class TreeView {
   private async fold(path: readonly string[], open: boolean): Promise<void> {
     const state = async () => (await this.find(path)).expanded;
     if ((await state()) === undefined) throw new Error(`${path.join(" › ")} cannot be expanded.`);
-    if ((await state()) !== open) await (await this.row(...path)).locator(".monaco-tl-twistie").click();
-    await eventually(`${path.join(" › ")} to be ${open ? "open" : "closed"}`, state, (now) => now === open);
+    const click = async () => (await this.row(...path)).locator(".monaco-tl-twistie").click();
+    const what = `${path.join(" › ")} to be ${open ? "open" : "closed"}`;
+    await toggleUntil(what, click, async () => (await state()) === open);
     await this.idle();
   }
 
