@@ -133,7 +133,13 @@ export interface ReadOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface ApiContent {
+/** For connections with `"readFrom": "replica"`. */
+export interface ApiOrigin {
+  /** set if at least a part was read from a replica, and may be stale */
+  readonly fromReplica?: true;
+}
+
+export interface ApiContent extends ApiOrigin {
   readonly bytes: Uint8Array;
   /** bytes of the whole document, where known */
   readonly total?: number;
@@ -158,7 +164,7 @@ export interface ApiGuess {
   readonly format: readonly string[];
 }
 
-export interface ApiDecoded {
+export interface ApiDecoded extends ApiOrigin {
   /** the outermost first: `["gzip", "csv"]`; `["bytes"]` where nothing fits. Of a Kafka record, that of its value */
   readonly format: readonly string[];
   /** who chose the format: a rule, the schema that the value names, the bytes, or `as`; "guess": other bytes may look the same */
@@ -376,7 +382,7 @@ export type ApiFieldCondition =
 
 export type ApiPosition = number | { readonly offset: number | bigint } | { readonly group: string };
 
-export interface ApiSearch {
+export interface ApiSearch extends ApiOrigin {
   readonly hits: readonly ApiHit[];
   /** Offsets from `from` to before `to` were read, of `of` that were asked for (absent where that is not known); or so many things. */
   readonly searched: readonly ApiSearched[];

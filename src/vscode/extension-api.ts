@@ -2,6 +2,7 @@ import type { Uri } from "vscode";
 import type { ClusterObserverApi, DecodeOptions, ListOptions, ReadOptions } from "../api";
 import { english, render, renderAll } from "../core/text";
 import { apiCoverage } from "./api-coverage";
+import { apiOrigin } from "./api-origin";
 import type { AddressDecoder } from "./data/decode-address";
 import { addressOfUri, uriOf } from "./documents/uris";
 import type { FeatureLoader } from "./panels/feature-loader";
@@ -52,8 +53,10 @@ export function createExports(services: Services, features: FeatureLoader): Clus
     async read(uri: Uri, { offset = 0, length = PIECE, signal = never() }: ReadOptions = {}) {
       const address = addressOfUri(uri);
       const range = { offset: wholeNumber("offset", offset, 0), length: wholeNumber("length", length, 0) };
-      const { bytes, total } = await pool.run(address, signal, (session, inner) => session.read(address, range, inner));
-      return { bytes, total };
+      const { bytes, total, origin } = await pool.run(address, signal, (session, inner) =>
+        session.read(address, range, inner),
+      );
+      return { bytes, total, ...apiOrigin(origin) };
     },
 
     async decode(uri: Uri, { signal = never(), ...options }: DecodeOptions = {}) {

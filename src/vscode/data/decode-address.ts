@@ -9,6 +9,7 @@ import { binaryTable, HEAD, headOf, isUnicodeText, TABLE_FORMATS } from "../../d
 import { type Chain, parseChain } from "../../decoders/rule";
 import type { Table } from "../../decoders/table";
 import { apiDecodeCoverage } from "../api-coverage";
+import { apiOrigin } from "../api-origin";
 import { openClusterFile } from "../decoding/cluster-files";
 import { MAX_VALUE_BYTES } from "../decoding/decode-value";
 import { exportedValue } from "../decoding/exported-value";
@@ -61,7 +62,7 @@ export class AddressDecoder {
       decoder: session.decoder ?? host.decoder?.(address.profile),
     }));
     if (!decoder) throw new Error("Nothing decodes values here.");
-    return exportedValue(preview, as, decoder, signal);
+    return { ...(await exportedValue(preview, as, decoder, signal)), ...apiOrigin(preview.origin) };
   }
 
   /** Whether a file is a table: by the requested format, by its name (also `.csv.gz`), or by its first bytes. */

@@ -106,6 +106,8 @@ export interface ExportedRows {
   readonly jsonLines?: () => string;
   /** of the data that the rows come from; its warning is shown after copy and export */
   readonly coverage?: Coverage;
+  /** true: the rows may be stale, which is also said after copy and export */
+  readonly fromReplica?: boolean;
 }
 
 export type Field = string | number | bigint | Decimal | boolean | null | undefined;

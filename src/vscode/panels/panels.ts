@@ -11,7 +11,7 @@ import {
 } from "vscode";
 import { type Address, formatAddress, parseAddress, shownPath } from "../../core/address";
 import { gapText } from "../../core/coverage";
-import { count, joinSentences, text } from "../../core/text";
+import { count, joinSentences, type Text, text } from "../../core/text";
 import { offering, systemOf } from "../../systems/index";
 import type { Choices } from "../../webview/panel/protocol";
 import { localize, reader } from "../localize";
@@ -211,9 +211,12 @@ function fileName(title: string): string {
 
 type Format = "csv" | "json";
 
+const lineCount = ({ lines }: ExportedRows): Text =>
+  lines.length === 1 ? text("1 line") : text("{0} lines", count(lines.length));
+
 async function copyRows(records: ExportedRows, format: Format): Promise<void> {
   const { content, guarded } = written(records, format);
-  await copy(content, said(text("Copied {0} lines.", count(records.lines.length)), guarded, records));
+  await copy(content, said(text("Copied {0}.", lineCount(records)), guarded, records));
 }
 
 /**
@@ -237,7 +240,7 @@ async function exportRows(records: ExportedRows, format: Format, name: string): 
   );
   const open = l10n.t("Open");
   const chosen = await inform(
-    said(text("Exported {0} lines to {1}.", count(records.lines.length), target.path), guarded, records),
+    said(text("Exported {0} to {1}.", lineCount(records), target.path), guarded, records),
     open,
   );
   if (chosen === open) await window.showTextDocument(target);
@@ -251,7 +254,11 @@ function written(records: ExportedRows, format: Format): { content: string; guar
 }
 
 /** Mentions what the rows lack, and names that were changed so that a spreadsheet does not run them. */
-function said(done: Parameters<typeof localize>[0], guarded: number, { coverage }: ExportedRows): string {
-  const notes = [...(coverage?.gaps.map(gapText) ?? []), ...(guarded ? [markedFields(guarded)] : [])];
+function said(done: Parameters<typeof localize>[0], guarded: number, { coverage, fromReplica }: ExportedRows): string {
+  const notes = [
+    ...(coverage?.gaps.map(gapText) ?? []),
+    ...(fromReplica ? [text("The data is from a replica, and may be stale.")] : []),
+    ...(guarded ? [markedFields(guarded)] : []),
+  ];
   return localize(notes.reduce(joinSentences, done));
 }

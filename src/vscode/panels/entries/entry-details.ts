@@ -7,7 +7,7 @@ import type { Section } from "../../../webview/panel/protocol";
 import { chosenBy } from "../exported-rows";
 import type { Details, ExportedRows, Field, RowView } from "../kind";
 import { MAX_CODE_LENGTH, TableWriter } from "../table-writer";
-import { actionsOf, progressText, timeOf } from "./entry-rows";
+import { actionsOf, type LabeledEntries, progressText, timeOf } from "./entry-rows";
 
 const MAX_FIELD_SECTIONS = 100;
 
@@ -102,7 +102,7 @@ const EXPORTED: Readonly<Record<EntriesSnapshot["type"], Exported>> = {
   stream: { id: ({ id }) => id, fields: (entry) => JSON.stringify(pairsOf(entry)) },
 };
 
-export function exportedEntries(snapshot: EntriesSnapshot, ids: readonly string[]): ExportedRows {
+export function exportedEntries(snapshot: LabeledEntries, ids: readonly string[]): ExportedRows {
   const { type, rest, dropped, query, warning } = snapshot;
   const entries = chosenBy(ids, snapshot.entries, ({ id }) => id);
   const columns = Object.entries(EXPORTED[type]);
@@ -116,6 +116,7 @@ export function exportedEntries(snapshot: EntriesSnapshot, ids: readonly string[
   );
   return {
     coverage,
+    fromReplica: snapshot.origin?.isReplica,
     header: columns.map(([name]) => name),
     lines: entries.map((entry) => columns.map(([, read]) => read(entry))),
     json: entries.map((entry) => ({

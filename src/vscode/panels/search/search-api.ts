@@ -6,6 +6,7 @@ import { Failure } from "../../../core/failure";
 import { english, render, text } from "../../../core/text";
 import { filterOf } from "../../../features/search/filter";
 import { apiCoverage } from "../../api-coverage";
+import { apiOrigin } from "../../api-origin";
 import { addressOfUri, uriOf } from "../../documents/uris";
 import type { Services } from "../../services";
 import { exportedMatch } from "./hit-export";
@@ -37,6 +38,7 @@ export async function search(
     hits: result.hits.map(apiHit),
     searched: result.searched.map(apiSearched),
     ...apiCoverage(result.coverage),
+    ...apiOrigin(result.origin),
     ...(result.cursor === undefined ? {} : { cursor: result.cursor }),
   };
 }

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import type { Coverage } from "../../../core/contract/coverage";
 import { UNITS } from "../../../core/contract/coverage";
+import type { Origin } from "../../../core/contract/origin";
 import type { SearchedRange, SearchHit, SearchStep } from "../../../core/contract/search";
 import { addCoverage, coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
@@ -30,6 +31,8 @@ export interface PlacesResult {
   readonly searched: readonly SearchedRange[];
   readonly coverage: Coverage;
   readonly cursor?: string;
+  /** of a step that a replica has answered */
+  readonly origin?: Origin;
 }
 
 export type PlaceStep = (limit: number, cursor: string | undefined) => Promise<SearchStep>;
@@ -43,6 +46,7 @@ export async function searchPlaces(
   const start = readCursor(cursor, places.length);
   const hits: SearchHit[] = [];
   let searched: readonly SearchedRange[] = [];
+  let origin: Origin | undefined;
   let { finished } = start;
   let unfinished = coverageOf(0);
   const next: OpenPlace[] = [];
@@ -59,6 +63,7 @@ export async function searchPlaces(
     do {
       step = await search(limit - hits.length, step?.cursor ?? open.cursor);
       for (const hit of step.hits) hits.push(hit);
+      if (step.origin?.isReplica) origin = step.origin;
     } while (step.state === "searching" && hits.length < limit);
     searched = searched.concat(step.searched);
     if (step.cursor === undefined) finished = addCoverage(finished, step.coverage);
@@ -72,6 +77,7 @@ export async function searchPlaces(
     searched,
     coverage: addCoverage(finished, unfinished),
     cursor: writeCursor([...next, ...paused], finished),
+    ...(origin && { origin }),
   };
 }
 

@@ -117,6 +117,7 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
     exported: (snapshot, ids) => ({
       ...exportedHits(chosenBy(ids, snapshot.hits, hitId)),
       coverage: exportCoverage(snapshot),
+      fromReplica: snapshot.places.some(({ origin }) => origin?.isReplica),
     }),
     async choosePlaces({ profile, ...address }, places) {
       const own = address.connection ? [{ profile, ...address }] : [];

@@ -44,7 +44,7 @@ const UNFINISHED = gap(text("The analysis has not finished."));
 const HEADER = ["name", "type", "count", "bytes", "length", "ttlMs", "idleMs"] as const;
 
 /** For programs: bytes, and milliseconds; a `ttlMs` of -1 never expires. */
-export function exportedUsage({ table, coverage }: UsageSnapshot, ids: readonly string[]): ExportedRows {
+export function exportedUsage({ table, coverage, origin }: UsageSnapshot, ids: readonly string[]): ExportedRows {
   const lines = ids.flatMap((id) => {
     const known = sumAt(table, id);
     if (known) {
@@ -60,6 +60,7 @@ export function exportedUsage({ table, coverage }: UsageSnapshot, ids: readonly 
   const gaps = coverage.gaps.map((one) => (one.state === "scanning" ? UNFINISHED : one));
   return {
     coverage: { ...coverage, gaps },
+    fromReplica: origin?.isReplica,
     header: HEADER,
     lines,
     json: lines.map((line) => Object.fromEntries(HEADER.map((name, at) => [name, line[at] ?? null]))),

@@ -48,6 +48,13 @@ describe("the label of a replica's answer", function () {
   const inPanel = (before: string, after = "") =>
     panel.frame.getByText(before + fromReplica(replica) + after).waitFor();
 
+  async function afterCopy(lines: string) {
+    await panel.frame.getByRole("button", { name: "More Actions" }).click();
+    await panel.frame.getByRole("menuitem", { name: "Copy as CSV" }).click();
+    const said = new RegExp(`Copied ${lines}\\..* The data is from a replica`);
+    await workbench.page.locator(".statusbar-item", { hasText: said }).waitFor();
+  }
+
   it("is above a text, a decoded value and a hex dump, and in the status bar", async () => {
     const { page } = workbench;
     for (const [key, content] of [
@@ -67,6 +74,7 @@ describe("the label of a replica's answer", function () {
     await click("events");
     await inPanel("stream · Entries: 1 · ");
     await workbench.screenshot("replica-table");
+    await afterCopy("1 line");
   });
 
   it("is in an analysis", async () => {
@@ -74,6 +82,7 @@ describe("the label of a replica's answer", function () {
     await view.menu(DATABASE, "Analyze Keys…");
     await inPanel(" · ");
     await workbench.screenshot("replica-analysis");
+    await afterCopy("\\d+ lines");
   });
 
   it("is in a search", async () => {
@@ -81,5 +90,6 @@ describe("the label of a replica's answer", function () {
     await view.menu(DATABASE, "Search…");
     await inPanel("", " · Names: 4");
     await workbench.screenshot("replica-search");
+    await afterCopy("\\d+ lines");
   });
 });
