@@ -19,18 +19,22 @@ export class Timeline {
   private last?: Health;
   /** the last verdict that had nodes, so that an election during a lost connection is still noticed */
   private lastRead?: Health;
+  /** the last verdict that listed all nodes */
+  private lastListed?: Health;
   /** ids of the nodes that were down, and have not been seen up since */
   private down: ReadonlySet<string> = new Set();
 
   /** Returns all events, the newest first. */
   add(health: Health): readonly HealthEvent[] {
-    const { last, lastRead } = this;
+    const { last, lastRead, lastListed } = this;
     const isSame = !last || (last.state === health.state && last.tolerates === health.tolerates);
     const changes: Change[] = [
       ...(isSame ? [] : [{ text: health.summary, severity: SEVERITY[health.state] }]),
       ...(lastRead ? [...leaderChanges(lastRead, health), ...nodeChanges(this.down, health)] : []),
+      ...(lastListed && listsAllNodes(health) ? memberChanges(lastListed, health) : []),
     ];
     this.last = health;
+    if (listsAllNodes(health)) this.lastListed = health;
     if (health.nodes.length) {
       this.lastRead = health;
       const isDown = ({ id, status }: NodeHealth): boolean =>
@@ -48,6 +52,22 @@ function nodeChanges(wereDown: ReadonlySet<string>, { nodes }: Health): Change[]
     if (wereDown.has(id)) return status === "up" ? [{ text: text("Up again: {0}", name), severity: "ok" }] : [];
     return status === "down" ? [{ text: text("Down: {0}", name), severity: "warning" }] : [];
   });
+}
+
+const listsAllNodes = ({ nodes, missing }: Health): boolean => nodes.length > 0 && !missing.some(({ hides }) => hides);
+
+/** Some clusters forget a node that fails, as a Redis master does its replica. Nothing else shows that it is gone. */
+function memberChanges(before: Health, now: Health): Change[] {
+  const onlyIn = (one: Health, other: Health): readonly NodeHealth[] => {
+    const ids = new Set(other.nodes.map(({ id }) => id));
+    return one.nodes.filter(({ id }) => !ids.has(id));
+  };
+  return [
+    ...onlyIn(now, before).map(({ name }): Change => ({ text: text("Now listed: {0}", name), severity: "info" })),
+    ...onlyIn(before, now).map(
+      ({ name }): Change => ({ text: text("No longer listed: {0}", name), severity: "warning" }),
+    ),
+  ];
 }
 
 function leaderChanges(before: Health, now: Health): Change[] {

@@ -83,6 +83,19 @@ describe("the health monitor", () => {
     assert.deepEqual((await monitor("a").once(NEVER)).events, []);
   });
 
+  it("records nodes that the cluster adds or forgets, but not those that a partial sample lacks", async () => {
+    const { responses, monitor } = profileOf({});
+    const listing = (...ids: string[]) => sample({ nodes: ids.map((id) => node(id)) });
+    const missing = [{ what: verbatim("The members"), why: verbatim("Denied."), hides: "tolerance" as const }];
+    const steps = [listing("1", "2", "3"), { ...listing("1"), missing }, listing("1", "2", "4")];
+    for (responses.a of steps) await monitor("a").once(NEVER);
+    const events = monitor("a").last?.events.map(({ text }) => say(text));
+    assert.deepEqual(
+      events?.filter((event) => event.includes("listed")),
+      ["Now listed: broker 4", "No longer listed: broker 3"],
+    );
+  });
+
   it("says Unavailable only if the system itself does, not a proxy", async () => {
     const outage = new Failure({ code: "unavailable", outage: true, what: verbatim("No quorum.") });
     const { monitor } = profileOf({ own: outage, proxy: failure("unavailable") });
