@@ -45,7 +45,8 @@ export class QuickInput {
 
   /** Waits until the message or one of the items contains this. */
   async says(text: string): Promise<void> {
-    await this.widget.getByText(text).first().waitFor();
+    // A reused row keeps the hidden text of an earlier list.
+    await this.widget.getByText(text).filter({ visible: true }).first().waitFor();
   }
 
   /** The text that is in the box. */
