@@ -141,6 +141,10 @@ const UNANSWERED: ReadonlySet<FailureCode> = new Set([
 /** Whether the server did not answer at all, so that further requests on this connection would fail as well. */
 export const isUnanswered = (error: unknown): boolean => isFailure(error) && UNANSWERED.has(error.code);
 
+/** Of several servers, one that rejects the login or the settings says more than one that is silent. */
+export const mostTelling = (failures: readonly Failure[]): Failure | undefined =>
+  failures.find((failure) => !isUnanswered(failure)) ?? failures[0];
+
 const OUTCOME_UNKNOWN: ReadonlySet<FailureCode> = new Set([
   "timeout",
   "closed",

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import type { Document } from "mongodb";
+import { freePort } from "../../../dev/servers/process";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session, Values } from "../../../src/core/contract/system";
 import { mongodb } from "../../../src/systems/mongodb/system";
@@ -106,6 +107,12 @@ describeMongodb("the health of a MongoDB replica set of three", function () {
     const hostMap = { [primary]: `127.0.0.1:${closed.port}`, [second]: `127.0.0.1:${closed.port}` };
     const health = await using(open(first, { hostMap }), healthOf);
     assert.deepEqual([health.summary, health.quorums[0]?.leader], ["Available, tolerates 1 failure", primary]);
+  });
+
+  it("names a wrong replica set rather than a listed server that is down", async () => {
+    const { first } = await roles();
+    const opening = open(`127.0.0.1:${await freePort()},${first}/?replicaSet=other`);
+    await assert.rejects(using(opening, healthOf), /not a member of the replica set/);
   });
 
   it("shows a restricted user the members, and names the missing role", async () => {

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Address } from "../../../core/address";
 import type { HealthSample, HealthSource } from "../../../core/contract/health";
 import { inSlices } from "../../../core/deadline";
-import { type Failure, hasCode, isFailure, isUnanswered } from "../../../core/failure";
+import { type Failure, hasCode, isFailure, mostTelling } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { parseHostPort } from "../../kit/fields";
 import { probe } from "../../kit/health";
@@ -132,10 +132,6 @@ const titleOf = ({ name }: ListedServer): Text => text("Cassandra at {0}", name)
 
 const memberAt = ({ name, hostId }: ListedServer, members: readonly Member[]): Member | undefined =>
   members.find((member) => (hostId === undefined ? member.id === name : member.hostId === hostId));
-
-/** A server that rejects the login says more than one that is silent. */
-const mostTelling = (failures: readonly Failure[]): Failure | undefined =>
-  failures.find((failure) => !isUnanswered(failure)) ?? failures[0];
 
 function* fingerprintOf({ members, partitioner, keyspaces, user }: Topology): Generator<void, string> {
   const hash = createHash("sha256").update(JSON.stringify([partitioner, user]));

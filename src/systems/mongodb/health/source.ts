@@ -1,6 +1,6 @@
 import type { HealthSample, HealthSource } from "../../../core/contract/health";
 import { inSlices, withDeadline } from "../../../core/deadline";
-import { Failure, isFailure } from "../../../core/failure";
+import { Failure, isFailure, mostTelling } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import { formatHostPort, parseHostPort } from "../../kit/fields";
 import { RecentCache } from "../../kit/recent-cache";
@@ -45,7 +45,8 @@ export class MongodbHealth implements HealthSource {
     const survey = await this.survey(location, signal);
     const { reporter } = survey;
     const host = reporter && parseHostPort(reporter.address);
-    if (!reporter || !host) throw survey.contacts.map(({ hello }) => hello).find(isFailure) ?? noServers();
+    if (!reporter || !host)
+      throw mostTelling(survey.contacts.map(({ hello }) => hello).filter(isFailure)) ?? noServers();
     this.previous = reporter;
     const { kind, role } = reporter.hello;
     const ask = this.clients.sequence({ host, loginFrom: role === "arbiter" ? undefined : location }, signal);
