@@ -29,6 +29,8 @@ export interface HealthSample {
 export interface NodeSample {
   /** the id in Kafka and ZooKeeper; elsewhere `host:port` as the cluster announces it */
   readonly id: string;
+  /** what the system's own tools call it, if that is not the id: `rabbit@host` */
+  readonly alias?: string;
   /** inside a sentence: "broker 3", "replica 10.0.0.2:6379" */
   readonly name: Text;
   /**
@@ -66,6 +68,8 @@ export interface QuorumMember {
   readonly lag?: { readonly value: bigint; readonly unit: "entries" | "bytes" | "ms" };
   /** true: it is up, but too far behind or still synchronizing, by the system's own measure */
   readonly isBehind?: boolean;
+  /** true: it is up, but takes no part. Waiting does not help, so the source gives the reason in a finding of its own. */
+  readonly isInactive?: boolean;
 }
 
 /** Something that works as long as enough of some nodes do: a majority of voters, the in-sync replicas of a partition. */
@@ -97,13 +101,18 @@ export interface Finding {
   readonly fix: Text;
   /** the row of the tree that it is about */
   readonly address?: Address;
-  /** set if it decides the state of the connection */
-  readonly impact?: {
-    /** "unavailable": some reads or writes fail · "degraded": all work, but a member or copy is missing or behind */
-    readonly state: "unavailable" | "degraded";
-    /** completes "Unavailable: …", without a period: "Redis is out of memory and refuses writes" */
-    readonly clause: Text;
-  };
+  /** set if it belongs in the summary of the connection */
+  readonly impact?: Impact;
+}
+
+export interface Impact {
+  /**
+   * "unavailable": some reads or writes fail · "degraded": all work, but a member or copy is missing or behind ·
+   * "unreachable": the state is unchanged, but a node does not respond from here
+   */
+  readonly state: "unavailable" | "degraded" | "unreachable";
+  /** completes "Unavailable: …", without a period: "Redis is out of memory and refuses writes" */
+  readonly clause: Text;
 }
 
 /** How one quantity is spread over nodes that should have equal shares. */

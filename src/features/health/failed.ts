@@ -7,10 +7,12 @@ export function healthAfter(failure: Failure, takenAt: number): Health {
   const { fix = text("Use “Test Connection” to find the cause.") } = failure;
   const reason = reasonOf(failure);
   const isUnavailable = failure.outage;
+  const state = isUnavailable ? "unavailable" : "unknown";
   const rule = isUnavailable ? "not-serving" : isUnreachable(failure) ? "unreachable" : "connection-failed";
   return {
     takenAt,
-    state: isUnavailable ? "unavailable" : "unknown",
+    state,
+    level: state,
     tolerates: isUnavailable ? 0 : undefined,
     critical: [],
     isCriticalComplete: false,

@@ -38,8 +38,11 @@ function statusFinding({ name, status, why, address }: NodeSample): Finding | un
     rule: "node-unreachable",
     severity: "info",
     text: withEvidence(text("From here, {0} is unreachable. It may still be running.", name)),
-    fix: text("Check the network, or map its address with “hostMap” in the connection."),
+    fix: text(
+      "Check that it is running. If it is, check the network, or map its address with “hostMap” in the connection.",
+    ),
     address,
+    impact: { state: "unreachable", clause: text("{0} is unreachable from here", name) },
   };
 }
 
@@ -48,8 +51,8 @@ function behindFinding({ name, address }: NodeSample, { lag }: QuorumMember, quo
     rule: "member-behind",
     severity: "warning",
     text: lag?.value
-      ? text("In {0}, {1} is behind by {2}.", quorum, name, lagText(lag))
-      : text("In {0}, {1} is not in sync.", quorum, name),
+      ? text("In “{0}”, {1} is behind by {2}.", quorum, name, lagText(lag))
+      : text("In “{0}”, {1} is not in sync.", quorum, name),
     fix: text("Wait until it has caught up. If it does not, check its log, disk and network."),
     address,
     impact: { state: "degraded", clause: text("{0} is behind", name) },
@@ -60,8 +63,10 @@ function outlierFinding(balance: JudgedBalance, nodes: ReadonlyMap<string, NodeS
   const { outlier, title, fix } = balance;
   if (!outlier) return undefined;
   const { name = verbatim(outlier.node), address } = nodes.get(outlier.node) ?? {};
-  const factor = count(Math.round(outlier.factor * 10) / 10);
-  const found = text("{0}: {1} has {2} times the mean.", title, name, factor);
+  const factor = Math.round(outlier.factor * 10) / 10;
+  const found = factor
+    ? text("{0}: {1} has {2} times the mean.", title, name, count(factor))
+    : text("{0}: {1} has less than a tenth of the mean.", title, name);
   return { rule: `unbalanced-${balance.what}`, severity: "info", text: found, fix, address };
 }
 

@@ -1,4 +1,4 @@
-import type { Finding, HealthSample } from "../../core/contract/health";
+import type { Finding, HealthSample, Impact } from "../../core/contract/health";
 import { inSlices } from "../../core/deadline";
 import { judgeBalance } from "./balance";
 import { commonFindings } from "./findings";
@@ -23,6 +23,7 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
   return {
     takenAt: sample.takenAt,
     state,
+    level: levelOf(state, findings),
     tolerates,
     critical,
     isCriticalComplete: !hasUnnamed && !tolerance.hasUncertainRisk && !sample.missing.some(({ hides }) => hides),
@@ -37,11 +38,18 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
 
 /** "Degraded" claims that everything works, so it needs as much evidence as "available". */
 function stateOf({ missing }: HealthSample, findings: readonly Finding[], { min, max }: Tolerance): HealthState {
-  const has = (state: HealthState): boolean => findings.some(({ impact }) => impact?.state === state);
-  if (max < 0 || has("unavailable")) return "unavailable";
+  if (max < 0 || hasImpact(findings, "unavailable")) return "unavailable";
   if (min < 0 || missing.some(({ hides }) => hides === "state")) return "unknown";
-  return has("degraded") ? "degraded" : "available";
+  return hasImpact(findings, "degraded") ? "degraded" : "available";
 }
+
+function levelOf(state: HealthState, findings: readonly Finding[]): HealthState {
+  if (state === "unknown" && hasImpact(findings, "degraded")) return "degraded";
+  return state === "available" && hasImpact(findings, "unreachable") ? "unknown" : state;
+}
+
+const hasImpact = (findings: readonly Finding[], state: Impact["state"]): boolean =>
+  findings.some(({ impact }) => impact?.state === state);
 
 function toleratedFailures({ missing }: HealthSample, state: HealthState, { min, max }: Tolerance): number | undefined {
   if (state === "unavailable") return 0;

@@ -6,6 +6,7 @@ import { Monitor, type MonitorParts } from "../monitor";
 import { healthAfter, isTransient } from "./failed";
 import { judgeHealth } from "./judge";
 import type { Health, HealthSnapshot } from "./snapshot";
+import { SuddenLoss } from "./sudden-loss";
 import { Timeline } from "./timeline";
 
 interface HealthMonitorParts extends Omit<MonitorParts<never>, "read"> {
@@ -16,6 +17,7 @@ interface HealthMonitorParts extends Omit<MonitorParts<never>, "read"> {
 /** An unreachable cluster is a result here, not a failure: polling does not back off while the user waits for recovery. */
 export class HealthMonitor extends Monitor<HealthSnapshot> {
   private timeline = new Timeline();
+  private suddenLoss = new SuddenLoss();
 
   constructor(private readonly own: HealthMonitorParts) {
     super({ ...own, read: (signal) => this.read(signal) });
@@ -23,6 +25,7 @@ export class HealthMonitor extends Monitor<HealthSnapshot> {
 
   override reset(): void {
     this.timeline = new Timeline();
+    this.suddenLoss = new SuddenLoss();
     super.reset();
   }
 
@@ -35,7 +38,7 @@ export class HealthMonitor extends Monitor<HealthSnapshot> {
   private async judge(signal: AbortSignal): Promise<Health> {
     const { sample, clock = systemClock } = this.own;
     try {
-      return await judgeHealth(await sample(signal), signal);
+      return await judgeHealth(this.suddenLoss.check(await sample(signal)), signal);
     } catch (error) {
       if (signal.aborted || !isFailure(error) || !isTransient(error)) throw error;
       return healthAfter(error, clock.now());

@@ -54,10 +54,12 @@ export class ProfileSubscription implements Subscription<ProfileHealth> {
     this.connectionsChanged();
   }
 
-  set({ intervalMs = this.settings.intervalMs, paused = this.settings.paused }): void {
+  set({ intervalMs = this.settings.intervalMs, paused = this.settings.paused, isHidden = false }): void {
     if (this.settings.paused && !paused) this.liveSince = this.clock.now();
     this.settings = { intervalMs, paused };
     for (const { subscription } of this.members.values()) subscription.set(this.settings);
+    // A panel that is restored paused may have some rows from a watch, and would never get the others.
+    if (!isHidden) this.read();
     this.update();
   }
 
@@ -147,5 +149,5 @@ export class ProfileSubscription implements Subscription<ProfileHealth> {
   }
 }
 
-const rank = ({ health }: ConnectionHealth): number => HEALTH_STATES.indexOf(health?.state ?? "unknown");
+const rank = ({ health }: ConnectionHealth): number => HEALTH_STATES.indexOf(health?.level ?? "unknown");
 const tolerated = ({ health }: ConnectionHealth): number => health?.tolerates ?? -1;

@@ -9,6 +9,11 @@ export type HealthState = (typeof HEALTH_STATES)[number];
 /** The verdict on one sample. */
 export interface Health extends Pick<HealthSample, "takenAt" | "quorums" | "missing"> {
   readonly state: HealthState;
+  /**
+   * The state whose color, rank and notification it gets. That is a worse one if the state is unknown but a node is down,
+   * or if it is available but a node is unreachable from here.
+   */
+  readonly level: HealthState;
   /** further node failures, in the worst case, after which all data can still be read and written; absent: unknown */
   readonly tolerates?: number;
   /** ids of the nodes whose failure alone stops some reads or writes */
@@ -41,6 +46,8 @@ export interface NodeHealth extends NodeSample {
   /** what stops if this node fails */
   readonly stops: Subjects;
 }
+
+export const labelOf = ({ alias, id }: NodeSample): string => alias ?? id;
 
 /** The first few of possibly thousands. */
 export interface Subjects {

@@ -1,4 +1,4 @@
-import type { Finding, HealthSample } from "../../core/contract/health";
+import type { Finding, HealthSample, Impact } from "../../core/contract/health";
 import { count, type Text, text } from "../../core/text";
 import type { Health, Subjects } from "./snapshot";
 import type { Tolerance } from "./tolerance";
@@ -20,22 +20,22 @@ export function summarize(
 ): Text {
   switch (state) {
     case "unavailable": {
-      const unmet = firstOf(tolerance.unmet);
+      const unmet = firstSubject(tolerance.unmet);
       const cause = causeOf(findings, state) ?? (unmet && text("too few nodes are left for {0}", unmet));
       return cause ? text("Unavailable: {0}", cause) : text("Unavailable");
     }
     case "degraded": {
       const cause = causeOf(findings, state) ?? "";
-      const atRisk = tolerates === 0 && firstOf(tolerance.atRisk);
+      const atRisk = tolerates === 0 && firstSubject(tolerance.atRisk);
       if (atRisk) return text("Degraded: {0}; the next failure stops {1}", cause, atRisk);
       return text("Degraded: {0}; {1}", cause, toleranceText(tolerates));
     }
     case "unknown":
-      return text("Unknown: {0}", unknownCause(sample));
+      return text("Unknown: {0}", unknownCause(sample, findings));
     case "available": {
       const line = text("Available, {0}", toleranceText(tolerates));
-      const unreachable = unreachableNodes(sample);
-      return unreachable ? text("{0}; {1}", line, unreachable) : line;
+      const doubt = causeOf(findings, "unreachable") ?? (tolerates === undefined ? unknownNodes(sample) : undefined);
+      return doubt ? text("{0}; {1}", line, doubt) : line;
     }
   }
 }
@@ -45,22 +45,32 @@ function toleranceText(tolerates: number | undefined): Text {
   return tolerates === 1 ? text("tolerates 1 failure") : text("tolerates {0} failures", count(tolerates));
 }
 
-function causeOf(findings: readonly Finding[], state: "unavailable" | "degraded"): Text | undefined {
+function causeOf(findings: readonly Finding[], state: Impact["state"]): Text | undefined {
   const causes = findings.filter(({ impact }) => impact?.state === state);
   // Replicas that lag because a node is down are no further cause.
   const down = causes.filter(({ rule }) => rule === "node-down");
   return firstOf(new Set((down.length ? down : causes).flatMap(({ impact }) => impact?.clause ?? [])));
 }
 
-function unknownCause(sample: HealthSample): Text {
+/** A failed node comes before the permission that would show its effect. */
+function unknownCause(sample: HealthSample, findings: readonly Finding[]): Text {
   const hidden = sample.missing.find(({ hides }) => hides === "state");
+  const degraded = causeOf(findings, "degraded");
+  const trouble = degraded ? text("{0}, which may stop reads or writes", degraded) : causeOf(findings, "unreachable");
+  if (trouble) return hidden ? text("{0} · {1}", trouble, hidden.why) : trouble;
   if (hidden) return text("{0}: {1}", hidden.what, hidden.why);
-  return unreachableNodes(sample) ?? text("the state of some nodes could not be read");
+  return unknownNodes(sample) ?? text("the state of some nodes could not be read");
 }
 
-function unreachableNodes({ nodes }: HealthSample): Text | undefined {
-  const unreachable = nodes.filter(({ status }) => status === "unreachable");
-  return firstOf(new Set(unreachable.map(({ name }) => text("{0} is unreachable from here", name))));
+function unknownNodes({ nodes }: HealthSample): Text | undefined {
+  const unknown = nodes.filter(({ status }) => status === "unknown");
+  return firstOf(new Set(unknown.map(({ name }) => text("the state of {0} is unknown", name))));
+}
+
+/** Without a count, which would be read as one of topics or queues: subjects also include elections and logins. */
+function firstSubject(all: ReadonlySet<Text>): Text | undefined {
+  const [first] = all;
+  return first && all.size > 1 ? text("{0}, among other things", first) : first;
 }
 
 function firstOf(all: ReadonlySet<Text>): Text | undefined {

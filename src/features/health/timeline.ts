@@ -1,6 +1,6 @@
 import type { QuorumSample } from "../../core/contract/health";
 import { type Text, text, verbatim } from "../../core/text";
-import type { Health, HealthEvent, HealthState, NodeHealth } from "./snapshot";
+import { type Health, type HealthEvent, type HealthState, labelOf, type NodeHealth } from "./snapshot";
 
 const MAX_EVENTS = 200;
 
@@ -17,29 +17,30 @@ type Change = Omit<HealthEvent, "at">;
 export class Timeline {
   private events: readonly HealthEvent[] = [];
   private last?: Health;
-  /** the last verdict that had nodes, so that an election during a lost connection is still noticed */
-  private lastRead?: Health;
+  /** the last verdict that had quorums, so that an election is still noticed if they could not be read meanwhile */
+  private lastWithQuorums?: Health;
   /** the last verdict that listed all nodes */
   private lastListed?: Health;
-  /** ids of the nodes that were down, and have not been seen up since */
-  private down: ReadonlySet<string> = new Set();
+  /** the nodes that were down, and have not been seen up since; absent until nodes were read */
+  private down?: ReadonlySet<string>;
 
   /** Returns all events, the newest first. */
   add(health: Health): readonly HealthEvent[] {
-    const { last, lastRead, lastListed } = this;
-    const isSame = !last || (last.state === health.state && last.tolerates === health.tolerates);
+    const { last, lastWithQuorums, lastListed, down } = this;
+    const isSame =
+      !last || (last.state === health.state && last.level === health.level && last.tolerates === health.tolerates);
     const changes: Change[] = [
-      ...(isSame ? [] : [{ text: health.summary, severity: SEVERITY[health.state] }]),
-      ...(lastRead ? [...leaderChanges(lastRead, health), ...nodeChanges(this.down, health)] : []),
+      ...(isSame ? [] : [{ text: health.summary, severity: SEVERITY[health.level] }]),
+      ...(lastWithQuorums ? leaderChanges(lastWithQuorums, health) : []),
+      ...(down ? nodeChanges(down, health) : []),
       ...(lastListed && listsAllNodes(health) ? memberChanges(lastListed, health) : []),
     ];
     this.last = health;
     if (listsAllNodes(health)) this.lastListed = health;
+    if (health.quorums.length) this.lastWithQuorums = health;
     if (health.nodes.length) {
-      this.lastRead = health;
-      const isDown = ({ id, status }: NodeHealth): boolean =>
-        status === "down" || (status !== "up" && this.down.has(id));
-      this.down = new Set(health.nodes.filter(isDown).map(({ id }) => id));
+      const isDown = (node: NodeHealth) => node.status === "down" || (node.status !== "up" && down?.has(labelOf(node)));
+      this.down = new Set(health.nodes.filter(isDown).map(labelOf));
     }
     const added = changes.map((change) => ({ ...change, at: health.takenAt }));
     this.events = [...added, ...this.events].slice(0, MAX_EVENTS);
@@ -48,8 +49,10 @@ export class Timeline {
 }
 
 function nodeChanges(wereDown: ReadonlySet<string>, { nodes }: Health): Change[] {
-  return nodes.flatMap(({ id, name, status }): Change[] => {
-    if (wereDown.has(id)) return status === "up" ? [{ text: text("Up again: {0}", name), severity: "ok" }] : [];
+  return nodes.flatMap((node): Change[] => {
+    const { name, status } = node;
+    if (wereDown.has(labelOf(node)))
+      return status === "up" ? [{ text: text("Up again: {0}", name), severity: "ok" }] : [];
     return status === "down" ? [{ text: text("Down: {0}", name), severity: "warning" }] : [];
   });
 }
@@ -59,8 +62,8 @@ const listsAllNodes = ({ nodes, missing }: Health): boolean => nodes.length > 0 
 /** Some clusters forget a node that fails, as a Redis master does its replica. Nothing else shows that it is gone. */
 function memberChanges(before: Health, now: Health): Change[] {
   const onlyIn = (one: Health, other: Health): readonly NodeHealth[] => {
-    const ids = new Set(other.nodes.map(({ id }) => id));
-    return one.nodes.filter(({ id }) => !ids.has(id));
+    const labels = new Set(other.nodes.map(labelOf));
+    return one.nodes.filter((node) => !labels.has(labelOf(node)));
   };
   return [
     ...onlyIn(now, before).map(({ name }): Change => ({ text: text("Now listed: {0}", name), severity: "info" })),
@@ -71,14 +74,20 @@ function memberChanges(before: Health, now: Health): Change[] {
 }
 
 function leaderChanges(before: Health, now: Health): Change[] {
-  const quorums = new Map(before.quorums.map((quorum) => [quorum.name, quorum]));
-  return now.quorums.flatMap((quorum): Change[] => {
+  const quorums = new Map(labeledQuorums(before).map((quorum) => [quorum.name, quorum]));
+  return labeledQuorums(now).flatMap((quorum): Change[] => {
     const previous = quorums.get(quorum.name);
     const said = previous && leaderChange(previous, quorum);
     if (!said) return [];
     if (quorum.leader === undefined) return [{ text: said, severity: "warning" }];
     return [{ text: quorum.term === undefined ? said : text("{0} (term {1})", said, quorum.term), severity: "info" }];
   });
+}
+
+/** The quorums with their leaders as the user knows them. */
+function labeledQuorums({ quorums, nodes }: Health): readonly QuorumSample[] {
+  const labels = new Map(nodes.map((node) => [node.id, labelOf(node)]));
+  return quorums.map(({ leader, ...quorum }) => ({ ...quorum, leader: leader && (labels.get(leader) ?? leader) }));
 }
 
 function leaderChange(before: QuorumSample, { name, leader, term }: QuorumSample): Text | undefined {

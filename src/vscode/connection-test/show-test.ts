@@ -158,7 +158,8 @@ function nextItems(steps: readonly Step[], system: System, isSaved: boolean): St
     { label: troubled.length ? l10n.t("What to do") : l10n.t("Next"), kind: QuickPickItemKind.Separator },
     ...once,
     ...(failed ? [] : [action("check", l10n.t("Done"), { do: "done" })]),
-    ...(isSaved && !failed ? [healthItem()] : []),
+    // Also after a failure, whose cause may be one node that is down.
+    ...(isSaved ? [healthItem()] : []),
     action("refresh", l10n.t("Test Again"), { do: "again" }),
     action("edit", l10n.t("Edit Profile…"), { do: "edit" }),
     action("copy", l10n.t("Copy Report"), { do: "copy" }),

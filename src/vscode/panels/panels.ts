@@ -11,7 +11,7 @@ import {
 } from "vscode";
 import { type Address, formatAddress, parseAddress, shownPath } from "../../core/address";
 import { gapText } from "../../core/coverage";
-import { count, joinSentences, type Text, text } from "../../core/text";
+import { count, joinSentences, type Text, text, verbatim } from "../../core/text";
 import { offering, systemOf } from "../../systems/index";
 import type { Choices } from "../../webview/panel/protocol";
 import { localize, reader } from "../localize";
@@ -211,12 +211,15 @@ function fileName(title: string): string {
 
 type Format = "csv" | "json";
 
-const lineCount = ({ lines }: ExportedRows): Text =>
-  lines.length === 1 ? text("1 line") : text("{0} lines", count(lines.length));
+/** JSON may group several lines of the table into one object. */
+function amountOf({ lines, jsonLines }: ExportedRows, format: Format): Text {
+  if (format === "json" && !jsonLines) return verbatim("JSON");
+  return lines.length === 1 ? text("1 line") : text("{0} lines", count(lines.length));
+}
 
 async function copyRows(records: ExportedRows, format: Format): Promise<void> {
   const { content, guarded } = written(records, format);
-  await copy(content, said(text("Copied {0}.", lineCount(records)), guarded, records));
+  await copy(content, said(text("Copied {0}.", amountOf(records, format)), guarded, records));
 }
 
 /**
@@ -240,7 +243,7 @@ async function exportRows(records: ExportedRows, format: Format, name: string): 
   );
   const open = l10n.t("Open");
   const chosen = await inform(
-    said(text("Exported {0} to {1}.", lineCount(records), target.path), guarded, records),
+    said(text("Exported {0} to {1}.", amountOf(records, format), target.path), guarded, records),
     open,
   );
   if (chosen === open) await window.showTextDocument(target);

@@ -215,7 +215,7 @@ function failureWords(code: FailureCode): string {
     authentication: l10n.t("not signed in"),
     denied: l10n.t("access denied"),
     protocol: l10n.t("not the expected server"),
-    unsupported: l10n.t("version not supported"),
+    unsupported: l10n.t("not supported"),
     unavailable: l10n.t("not available"),
   };
   return said[code] ?? l10n.t("failed");

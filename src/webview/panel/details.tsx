@@ -134,8 +134,8 @@ const Sentences = ({ lines, onAction }: { readonly lines: readonly Sentence[] } 
         {tone ? <Icon name={tone} /> : null}
         <span>
           {text}
-          {note ? (
-            <span class="sentence-note muted">
+          {note || link ? (
+            <span class={note ? "sentence-note muted" : undefined}>
               {note} {tag ? <code>{tag}</code> : null}{" "}
               {link ? (
                 <button type="button" class="link" onClick={() => onAction(link.action, link.row)}>

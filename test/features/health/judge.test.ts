@@ -38,7 +38,7 @@ describe("the verdict on a cluster", () => {
     assert.equal(summary, "Degraded: broker 2 is behind; tolerates 1 failure");
     assert.deepEqual(
       findings.map(({ text }) => text),
-      ["In a, broker 2 is behind by 1,500 entries."],
+      ["In “a”, broker 2 is behind by 1,500 entries."],
     );
   });
 
@@ -58,7 +58,10 @@ describe("the verdict on a cluster", () => {
       ["oom", "node-down"],
     );
     const unmet = sample({ requirements: [requirement("writes to a", ["1"], 2), requirement("writes to b", [], 1)] });
-    assert.equal((await verdictOn(unmet)).summary, "Unavailable: too few nodes are left for writes to a (and 1 more)");
+    assert.equal(
+      (await verdictOn(unmet)).summary,
+      "Unavailable: too few nodes are left for writes to a, among other things",
+    );
   });
 
   it("does not call an unreachable node down", async () => {
@@ -84,8 +87,12 @@ describe("the verdict on a cluster", () => {
       "unknown",
       null,
       "1,2",
-      "Unknown: The quorum: needs DESCRIBE",
+      "Unknown: broker 3 is down, which may stop reads or writes · needs DESCRIBE",
     ]);
+    assert.equal(
+      (await verdictOn(sample({ missing: denied("state") }))).summary,
+      "Unknown: The quorum: needs DESCRIBE",
+    );
     assert.equal((await verdictOn(sample({ missing: denied("tolerance") }))).tolerates, null);
     assert.equal((await verdictOn(degraded({ missing: denied("tolerance") }))).tolerates, 0);
     assert.equal((await verdictOn(sample({ missing: denied(undefined) }))).tolerates, 1);
@@ -147,6 +154,13 @@ describe("an outlier", () => {
   it("is named with its factor, the overloaded one first", async () => {
     assert.equal(await outlierOf([0, 8, 22]), "Leaders: broker 3 has 2.2 times the mean.");
     assert.equal(await outlierOf([13, 4, 13]), "Leaders: broker 2 has 0.4 times the mean.");
+    assert.equal(await outlierOf([13, 0, 13, 13]), "Leaders: broker 2 has less than a tenth of the mean.");
+  });
+
+  it("is not a server with only the connections of this extension", async () => {
+    const shares = [2, 0, 0].map((value, at) => ({ node: `${at + 1}`, value }));
+    const balance: Balance = { what: "connections", title: verbatim("A"), unit: "count", shares, fix: verbatim("B") };
+    assert.deepEqual((await verdictOn(sample({ balance: [balance] }))).findings, []);
   });
 
   it("is not found in amounts too small to spread", async () => {

@@ -96,6 +96,24 @@ describe("the health monitor", () => {
     );
   });
 
+  it("records an election during which the quorum could not be read", async () => {
+    const { responses, monitor } = profileOf({});
+    for (responses.a of [sample({ quorums: [quorum("1", 5n)] }), sample(), sample({ quorums: [quorum("3", 7n)] })])
+      await monitor("a").once(NEVER);
+    assert.equal(say(monitor("a").last?.events[0]?.text), "controllers: the leader changed from 1 to 3 (term 7)");
+  });
+
+  it("does not believe the last node for a while after the others have stopped responding", async () => {
+    const alone = sample({ nodes: [node("1"), node("2", "unreachable"), node("3", "unreachable")] });
+    const { clock, responses, monitor } = profileOf({ a: sample(), mapped: alone });
+    const stateOf = async (name: string) => (await monitor(name).once(NEVER)).state;
+    assert.deepEqual([await stateOf("a"), await stateOf("mapped")], ["available", "available"]);
+    responses.a = alone;
+    assert.equal(await stateOf("a"), "unknown");
+    await clock.pass(60_000);
+    assert.equal(await stateOf("a"), "available");
+  });
+
   it("says Unavailable only if the system itself does, not a proxy", async () => {
     const outage = new Failure({ code: "unavailable", outage: true, what: verbatim("No quorum.") });
     const { monitor } = profileOf({ own: outage, proxy: failure("unavailable") });
@@ -149,6 +167,16 @@ describe("the health of a profile", () => {
     subscription.dispose();
     await clock.pass(10_000);
     assert.equal(reads.length, 2);
+  });
+
+  it("fills every row of a panel that is restored paused, also if a watch has read one", async () => {
+    const { clock, reads, monitor, subscribe } = profileOf({ watched: sample(), other: degraded(), silent: undefined });
+    await monitor("watched").once(NEVER);
+    const subscription = subscribe();
+    subscription.set({ paused: true });
+    await clock.pass(0);
+    assert.deepEqual(rowsOf(subscription), ["other degraded", "silent undefined", "watched available"]);
+    assert.equal(reads.filter((name) => name === "watched").length, 1);
   });
 
   it("does not show an old verdict as live while the server is silent", async () => {

@@ -134,7 +134,7 @@ describe("the health of a MongoDB replica set", () => {
     const health = await verdict(reading([P, S, { state: UNKNOWN }]));
     assert.deepEqual(
       [health.summary, health.quorums[0]?.members[2]?.up],
-      ["Available, failure tolerance unknown", null],
+      ["Available, failure tolerance unknown; the state of member c:1 is unknown", null],
     );
   });
 

@@ -216,7 +216,7 @@ describe("the health of three ZooKeepers with the default whitelist and no clien
   it("is available with an unknown tolerance if only one follower is listed", async () => {
     const { followers } = await ensemble.settled(ensemble.ids);
     const health = await using(open({ servers: ensemble.addresses(followers.slice(1)) }), healthOf);
-    assert.equal(health.summary, "Available, failure tolerance unknown");
+    assert.match(health.summary, /^Available, failure tolerance unknown; the state of server \d is unknown/);
     assert.deepEqual([health.critical, rules(health), members(health).length], [[], [], 3]);
   });
 

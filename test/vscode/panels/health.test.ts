@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { root } from "../../../src/core/address";
+import { child, root } from "../../../src/core/address";
 import type { HealthSample } from "../../../src/core/contract/health";
 import { english, verbatim } from "../../../src/core/text";
 import { judgeHealth } from "../../../src/features/health/judge";
@@ -66,13 +66,57 @@ describe("the Cluster Health panel", () => {
     );
   });
 
-  it("notifies a watcher once for each change of state", async () => {
-    const [weak, well] = [(await rowOf(degraded())).health, (await rowOf(sample())).health];
-    assert.deepEqual([noticeOf(undefined, well), noticeOf("degraded", weak)], [undefined, undefined]);
-    assert.equal(noticeOf(undefined, weak)?.message.isWarning, true);
-    assert.equal(
-      say(noticeOf("degraded", well)?.message.text),
-      "p › kafka has recovered. Available, tolerates 1 failure",
+  it("gives the advice of a rule once, and a link for each finding", async () => {
+    const findings = ["a", "b"].map((name) => ({
+      rule: "at-risk",
+      severity: "warning" as const,
+      text: verbatim(name),
+      fix: verbatim("Wait."),
+      address: child(root("p", "kafka"), name),
+    }));
+    const section = healthDetails(await rowOf(sample({ findings })), english(), []).sections[1];
+    assert.equal(section?.kind, "sentences");
+    assert.deepEqual(
+      section.lines.map(({ note, link }) => [note, link?.row]),
+      [
+        ["Wait.", "cluster://p/kafka/a"],
+        [undefined, "cluster://p/kafka/b"],
+      ],
     );
+  });
+
+  it("draws an inactive member as in trouble, under the name that its system uses", async () => {
+    const members = [{ id: "a:1", role: "follower", isInactive: true }];
+    const nodes = [{ ...node("a:1"), alias: "rabbit@a" }];
+    const [group] = await groupsOf(sample({ nodes, quorums: [{ name: "q", protocol: "Raft", members }] }));
+    const { label, lines, tone } = group?.nodes[0] ?? {};
+    assert.deepEqual([label, lines, tone], ["rabbit@a", ["follower", "inactive"], "warning"]);
+  });
+});
+
+describe("a watch on the health", () => {
+  async function messagesFor(...samples: HealthSample[]) {
+    const messages = [];
+    let told: string | undefined;
+    for (const given of samples) {
+      const notice = noticeOf(told, await judgeHealth(given, NEVER), verbatim("P"));
+      told = notice?.told ?? told;
+      if (notice) messages.push(`${notice.message.isWarning ? "!" : ""}${say(notice.message.text)}`);
+    }
+    return messages;
+  }
+
+  it("notifies once for each change of state", async () => {
+    assert.deepEqual(await messagesFor(sample(), degraded(), degraded(), sample()), [
+      "!P · Degraded: broker 3 is down; the next failure stops writes to orders",
+      "P has recovered. Available, tolerates 1 failure",
+    ]);
+  });
+
+  it("warns of a node that becomes unreachable, and does not call that a recovery", async () => {
+    const partly = sample({ nodes: [node("1"), node("2"), node("3", "unreachable")] });
+    const warning = "!P · Available, tolerates 1 failure; broker 3 is unreachable from here";
+    assert.deepEqual(await messagesFor(sample(), partly), [warning]);
+    assert.equal((await messagesFor(degraded(), partly)).at(-1), warning);
   });
 });

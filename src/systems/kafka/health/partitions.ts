@@ -57,7 +57,8 @@ export class PartitionSurvey {
     const setting = minIsr.values.get(topic.name)?.value ?? "unread";
     const configured = typeof setting === "number" ? setting : undefined;
     const adding = isFailure(reassignments) ? undefined : reassignments.get(topic.name);
-    const what = text("writes to {0}", topic.name);
+    const isUnreplicated = topic.partitions.every(({ replicas }) => replicas.length === 1);
+    const what = isUnreplicated ? text("reads from and writes to {0}", topic.name) : text("writes to {0}", topic.name);
     let tightest: Replication | undefined;
     let lacksReplicas = false;
     for (const partition of topic.partitions) {

@@ -113,7 +113,7 @@ function findingsOf(
 function evidenceText(rule: Condition, { topic, partition, inSync, replicas, minIsr }: Evidence): Text {
   if (rule === "partition-offline") {
     const brokers = topic.partitions.find(({ index }) => index === partition)?.replicas ?? [];
-    return text("Brokers with replicas of partition {0}: {1}.", partition, brokers.join(", "));
+    return text("Partition {0} has its replicas on the brokers with these ids: {1}.", partition, brokers.join(", "));
   }
   // These rules also apply if the minimum is unknown.
   if (rule === "under-replicated" || rule === "reassigning" || rule === "no-redundancy") {

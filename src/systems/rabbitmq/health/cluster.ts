@@ -49,7 +49,9 @@ export function* clusterOf(readings: Readings, ports: ReadonlyMap<string, number
   };
   const ids = nodeIds([...names].sort(), ports);
   return {
-    nodes: new Map([...ids].map(([name, id]) => [name, { id, name: text("node {0}", name), ...statusOf(name) }])),
+    nodes: new Map(
+      [...ids].map(([name, id]) => [name, { id, alias: name, name: text("node {0}", name), ...statusOf(name) }]),
+    ),
     running,
     cutOff,
     drained: new Set(listed?.flatMap(({ name, isDrained }) => (isDrained && running.has(name) ? name : []))),

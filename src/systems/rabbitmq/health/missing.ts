@@ -51,10 +51,12 @@ export function missingOf(readings: Readings, cluster: Cluster, totals: QueueTot
 const failed = (what: Text, reading: unknown, hides?: MissingHealth["hides"]): MissingHealth | false =>
   isFailure(reading) && { what, why: reasonOf(reading), hides };
 
-function missingNodes({ user, hasAlarm }: Readings, { running }: Cluster): MissingHealth | false {
+function missingNodes({ user, vhosts, hasAlarm }: Readings, { running }: Cluster): MissingHealth | false {
   const hides = running.size ? "tolerance" : "state";
   if (isFailure(user)) return { what: text("The nodes"), why: explainWaiting(user, hasAlarm), hides };
   if (!user.nodes) {
+    // The virtual hosts would have shown the running nodes, so the tag is not the cause.
+    if (isFailure(vhosts)) return { what: text("The nodes"), why: explainWaiting(vhosts, hasAlarm), hides };
     const what = text("The details of nodes, and other virtual hosts");
     return { what, why: text("The user needs the tag “monitoring”."), hides };
   }

@@ -79,6 +79,9 @@ export function* vhostFindings(vhosts: readonly VhostReading[], top: Address): G
 export const unreplicatedFinding = (queues: number, first: string): Finding => ({
   rule: "queues-unreplicated",
   severity: "info",
-  text: text("Queues with only one copy: {0}, such as {1}. Each stops with its node.", count(queues), first),
+  text:
+    queues === 1
+      ? text("Queue {0} has only one copy, and stops with its node.", first)
+      : text("{0} queues have only one copy, such as {1}. Each stops with its node.", count(queues), first),
   fix: text("Use quorum queues or streams with at least three members for messages that must stay available."),
 });

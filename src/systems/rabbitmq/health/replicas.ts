@@ -112,6 +112,7 @@ export function quorumOf(replicas: Replicas, { running, drained, idOf }: Cluster
       // The server asks one member after the other, so a follower can seem to be ahead.
       lag: behind === undefined || name === leader ? undefined : { value: behind > 0n ? behind : 0n, unit: "entries" },
       isBehind: running.has(name) && !drained.has(name) && !online.includes(name),
+      isInactive: drained.has(name) && !online.includes(name),
     };
   };
   return {

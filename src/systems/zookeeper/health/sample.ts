@@ -115,7 +115,7 @@ function memberOf(peer: Peer, leader: Peer | undefined, isWorking: boolean): Quo
   if (peer === leader) return { id, role: "leader" };
   if (!status || status.mode === "serving")
     return { id, role: isObserver ? "observer" : leader ? "follower" : "participant" };
-  if (!isServing(peer)) return { id, role: status.mode, isBehind: isWorking };
+  if (!isServing(peer)) return { id, role: status.mode, isBehind: isWorking, isInactive: !isWorking };
   const value = lagOf(status.zxid, leader?.status?.zxid);
   return { id, role: status.mode, lag: value === undefined ? undefined : { value, unit: "entries" } };
 }
@@ -154,7 +154,8 @@ function missingMembership({ membership }: EnsembleReading): readonly MissingHea
 function missingCounts(leader: Peer | undefined, voters: Attendance, observers: Attendance): readonly MissingHealth[] {
   const unknown = [voters, observers].flatMap(({ silent, synced }) => (synced === undefined ? silent : []));
   if (!unknown.length) return [];
-  const what = text("The state of the servers that do not respond ({0})", unknown.map(({ id }) => id).join(", "));
+  const ids = unknown.map(({ id }) => id).join(", ");
+  const what = unknown.length > 1 ? text("The state of servers {0}", ids) : text("The state of {0}", serverName(ids));
   return [
     { what, why: whyUncounted(leader), hides: unknown.some((peer) => !peer.isObserver) ? "tolerance" : undefined },
   ];

@@ -1,12 +1,13 @@
 import { formatAddress } from "../../../core/address";
 import type { Finding } from "../../../core/contract/health";
+import { same } from "../../../core/same";
 import { count, type LocaleContext, size, type Text, text, verbatim } from "../../../core/text";
 import type { ConnectionHealth } from "../../../features/health/profile-subscription";
 import type { Health, HealthSnapshot, JudgedBalance } from "../../../features/health/snapshot";
 import { connectionLabel } from "../../../systems/index";
 import type { Row, Section, Sentence } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
-import { TableWriter } from "../table-writer";
+import { NONE, TableWriter } from "../table-writer";
 import { healthDiagram } from "./health-diagram";
 import { criticalNodes, STATES } from "./health-rows";
 
@@ -23,11 +24,11 @@ export function healthDetails(
 }
 
 function sectionsOf(health: HealthSnapshot, write: TableWriter): Section[] {
-  const { state, summary, findings, missing, nodes, balance } = health;
+  const { level, summary, findings, missing, nodes, balance } = health;
   const critical = criticalNodes(health);
   const verdict: Sentence = {
     text: write.say(summary),
-    tone: STATES[state].tone,
+    tone: STATES[level].tone,
     ...(critical && { note: write.say(text("Critical nodes: {0}", critical)) }),
   };
   return [
@@ -44,12 +45,14 @@ function sectionsOf(health: HealthSnapshot, write: TableWriter): Section[] {
 }
 
 function findingLines(findings: readonly Finding[], write: TableWriter): Sentence[] {
+  // Twenty queues with the same problem get the advice once.
+  const repeats = ({ rule, fix }: Pick<Finding, "rule" | "fix">, before: Finding | undefined) =>
+    rule === before?.rule && same(fix, before.fix);
   const lines = findings.slice(0, MAX_FINDINGS).map(
-    ({ rule, severity, text: found, fix, address }): Sentence => ({
+    ({ text: found, severity, address, ...finding }, index): Sentence => ({
       text: write.say(found),
       tone: severity,
-      note: write.say(fix),
-      tag: rule,
+      ...(!repeats(finding, findings[index - 1]) && { note: write.say(finding.fix), tag: finding.rule }),
       ...(address && {
         link: { label: write.say(text("Show in Tree")), action: "revealFinding", row: formatAddress(address) },
       }),
@@ -97,7 +100,7 @@ function balanceTable(
           sort: value,
         },
         value: write.figure(figure(value), value),
-        factor: write.cell(text("{0} ×", tenths.format(factor)), { tone, sort: factor }),
+        factor: write.cell(mean ? text("{0} ×", tenths.format(factor)) : NONE, { tone, sort: factor }),
       },
     };
   });

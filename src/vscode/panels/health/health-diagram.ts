@@ -1,7 +1,7 @@
 import type { QuorumMember, QuorumSample } from "../../../core/contract/health";
 import { count, joinSentences, type Text, text, verbatim } from "../../../core/text";
 import { lagText } from "../../../features/health/findings";
-import type { Health, NodeHealth } from "../../../features/health/snapshot";
+import { type Health, labelOf, type NodeHealth } from "../../../features/health/snapshot";
 import type { DiagramGroup, DiagramNode, Section, Tone } from "../../../webview/panel/protocol";
 import type { TableWriter } from "../table-writer";
 import { isCritical, listText } from "./health-rows";
@@ -60,7 +60,8 @@ export function healthDiagram(health: Health, write: TableWriter): Section {
   };
 }
 
-const isInTrouble = ({ node, member }: Box): boolean => node.status !== "up" || member?.isBehind === true;
+const isInTrouble = ({ node, member }: Box): boolean =>
+  node.status !== "up" || Boolean(member?.isBehind || member?.isInactive);
 
 /** At most `max` items in their order, preferring those that matter. */
 function keepWorst<T>(items: readonly T[], max: number, matters: (item: T) => boolean): readonly T[] {
@@ -85,15 +86,18 @@ function diagramNode(box: Box, health: Health, write: TableWriter): DiagramNode 
   const lag = member?.lag && !isLeader ? text("lag {0}", lagText(member.lag)) : undefined;
   const lines = [
     member && verbatim(member.role),
-    word ?? lag ?? (member?.isBehind ? text("not in sync") : undefined),
+    word ??
+      (member?.isInactive ? text("inactive") : undefined) ??
+      lag ??
+      (member?.isBehind ? text("not in sync") : undefined),
     isCritical(node, health) ? text("critical") : undefined,
   ];
   return {
     id: node.id,
     // The name of a member would repeat its role, but a number alone says too little.
-    label: write.say(member && !/^\d+$/.test(node.id) ? verbatim(node.id) : node.name),
+    label: write.say(member && !/^\d+$/.test(node.id) ? verbatim(labelOf(node)) : node.name),
     lines: lines.flatMap((line) => (line ? write.say(line) : [])),
-    tone: node.status === "up" && member?.isBehind ? "warning" : tone,
+    tone: node.status === "up" && isInTrouble(box) ? "warning" : tone,
     ...(isLeader && { isLeader }),
     note: write.say(consequence(box, health)),
   };

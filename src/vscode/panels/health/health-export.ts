@@ -65,7 +65,8 @@ export function exportedHealth({ connections }: ProfileHealth, names: readonly s
   });
   const gaps = rows.flatMap(
     ({ connection, health }) =>
-      health?.missing.map(missingGap) ?? gap(text("{0} has not been read yet.", connection.name)),
+      health?.missing.map((one) => missingGap({ ...one, what: text("{0} · {1}", connection.name, one.what) })) ??
+      gap(text("{0} has not been read yet.", connection.name)),
   );
   return { header: [...HEADER, ...FINDING_HEADER], lines, json, coverage: coverageOf(json.length, ...gaps) };
 }

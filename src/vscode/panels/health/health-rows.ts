@@ -1,13 +1,7 @@
 import type { Connection, Fact } from "../../../core/contract/system";
-import { count, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
+import { count, type LocaleContext, type Text, text } from "../../../core/text";
 import type { ConnectionHealth, ProfileHealth } from "../../../features/health/profile-subscription";
-import {
-  HEALTH_STATES,
-  type Health,
-  type HealthSnapshot,
-  type HealthState,
-  type NodeHealth,
-} from "../../../features/health/snapshot";
+import { HEALTH_STATES, type Health, type HealthState, type NodeHealth } from "../../../features/health/snapshot";
 import { connectionLabel } from "../../../systems/index";
 import type { Row } from "../../../webview/panel/protocol";
 import type { FrameParts, Table } from "../kind";
@@ -74,8 +68,8 @@ function headline([worst, other]: readonly ConnectionHealth[]): Text {
 function tableRow({ connection, health }: ConnectionHealth, write: TableWriter): Row {
   const label = connectionLabel(connection);
   if (!health) return { id: connection.name, cells: { connection: label, health: write.muted(text("Loading…")) } };
-  const { state, summary, tolerates, nodes, findings } = health;
-  const { tone } = STATES[state];
+  const { level, summary, tolerates, nodes, findings } = health;
+  const { tone } = STATES[level];
   const up = nodes.filter(({ status }) => status === "up").length;
   const isExact = nodes.every(({ status }) => status === "up" || status === "down");
   const nodesUp = text("{0} of {1}", atLeast(up, isExact), count(nodes.length));
@@ -84,9 +78,9 @@ function tableRow({ connection, health }: ConnectionHealth, write: TableWriter):
     id: connection.name,
     cells: {
       connection: label,
-      health: write.state({ word: summary, tone }, { sort: HEALTH_STATES.indexOf(state) }),
+      health: write.state({ word: summary, tone }, { sort: HEALTH_STATES.indexOf(level) }),
       tolerates: write.figure(toleranceFigure(health), tolerates),
-      nodes: nodes.length ? write.figure(nodesUp, up) : write.figure(NONE, undefined),
+      nodes: up || (isExact && nodes.length) ? write.figure(nodesUp, up) : write.figure(NONE, undefined),
       age: { kind: "countup", from: health.takenAt, tone: "muted", sort: -health.takenAt },
       findings: write.cell(count(findings.length), {
         sort: findings.length,
@@ -123,14 +117,18 @@ export function treeFacts(health: Health): readonly Fact[] {
   ];
 }
 
-/** A watch reports each change of the state, and trouble that it finds at the start. */
+/**
+ * A watch reports each change of the state or level, and trouble that it finds at the start.
+ * @param name of the profile and the connection
+ */
 export function noticeOf(
-  told: HealthState | undefined,
-  { state, summary, connection }: HealthSnapshot,
-): { readonly told: HealthState; readonly message: WatchMessage } | undefined {
-  if (state === (told ?? "available")) return undefined;
-  const name = verbatim(`${connection.profile} › ${connection.connection}`);
-  const isWarning = state !== "available";
+  told: string | undefined,
+  { state, level, summary }: Health,
+  name: Text,
+): { readonly told: string; readonly message: WatchMessage } | undefined {
+  const now = state === level ? state : `${state} ${level}`;
+  if (now === (told ?? "available")) return undefined;
+  const isWarning = level !== "available";
   const said = isWarning ? text("{0} · {1}", name, summary) : text("{0} has recovered. {1}", name, summary);
-  return { told: state, message: { text: said, isWarning } };
+  return { told: now, message: { text: said, isWarning } };
 }

@@ -4,12 +4,12 @@ import { type Address, parseAddress, root } from "../../../core/address";
 import type { Connection } from "../../../core/contract/system";
 import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { indexBy } from "../../../core/group-by";
-import { text } from "../../../core/text";
+import { text, verbatim } from "../../../core/text";
 import { health as feature } from "../../../features/features";
 import { healthAfter } from "../../../features/health/failed";
 import { HealthMonitor } from "../../../features/health/monitor";
 import { type ProfileHealth, ProfileSubscription } from "../../../features/health/profile-subscription";
-import { HEALTH_STATES, type HealthSnapshot, type HealthState } from "../../../features/health/snapshot";
+import type { HealthSnapshot, HealthState } from "../../../features/health/snapshot";
 import { uriOf } from "../../documents/uris";
 import { SECTION } from "../../settings";
 import type { ConnectionRow } from "../../tree/rows";
@@ -34,12 +34,19 @@ const rowsOf = indexBy(
 export function activateHealth(context: FeatureContext) {
   const { pool, consent } = context.services;
   const service = healthService(context);
-  const watches = addWatches<HealthSnapshot, HealthSnapshot, HealthState>(context, feature, {
+  const watches = addWatches<HealthSnapshot, HealthSnapshot, string>(context, feature, {
     service,
     rowsOf,
     idAt: ({ connection }) => connection,
     show: (connection, open): void => panels.show(connection, { open }),
-    kind: { readTold: (value) => HEALTH_STATES.find((state) => state === value), noticeOf },
+    kind: {
+      readTold: (value) => (typeof value === "string" ? value : undefined),
+      noticeOf(told, health) {
+        const { profile, connection } = health.connection;
+        const profileName = pool.connection(health.connection)?.profile.name ?? profile;
+        return noticeOf(told, health, verbatim(`${profileName} › ${connection}`));
+      },
+    },
     words: {
       nameOf: (id) => id,
       noWatches: text("No connections are being watched."),
@@ -117,15 +124,15 @@ const TREE_ICONS: Partial<Record<HealthState, string>> = {
 const treeRows = (service: HealthService): TreeRows<HealthSnapshot> => ({
   at: (address) => ({ id: address.connection, row: service.current(address) }),
   detail: ({ summary }) => [summary],
-  icon: ({ state }) => TREE_ICONS[state],
-  tone: ({ state }) => STATES[state].tone,
+  icon: ({ level }) => TREE_ICONS[level],
+  tone: ({ level }) => STATES[level].tone,
   facts: treeFacts,
   badge: (inTrouble) => text("Degraded or unavailable: {0}", inTrouble),
 });
 
 function healthPanel(
   service: HealthService,
-  watches: Watches<HealthSnapshot, HealthSnapshot, HealthState>,
+  watches: Watches<HealthSnapshot, HealthSnapshot, string>,
   { services: { pool, profiles }, reveal }: FeatureContext,
 ): PanelKind<ProfileHealth> {
   const actionsOf = ({ profile, name }: Connection): readonly string[] => [

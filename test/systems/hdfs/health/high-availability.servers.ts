@@ -125,7 +125,8 @@ describe("the health of HDFS with two NameNodes, three JournalNodes and three Da
 
   it("is unavailable in safe mode", async () => {
     await cluster.dfsAdmin("-safemode", "enter");
-    await untilSummary(session, "Unavailable: HDFS is in safe mode and refuses writes");
+    const health = await untilSummary(session, "Unavailable: HDFS is in safe mode and refuses writes");
+    assert.ok(!rulesOf(health).includes("member-behind"), "waiting does not end a manual safe mode");
     await assert.rejects(write(), /safe mode/);
     await cluster.dfsAdmin("-safemode", "leave");
     await untilSummary(session, HEALTHY);

@@ -56,6 +56,7 @@ describe("the health of three Kafka nodes that are brokers and controllers", fun
     await withSession({ brokers: cluster.brokers.slice(0, 1), hostMap }, {}, (mapped) =>
       expectHealth(mapped, (health) => {
         assert.deepEqual([health.state, health.tolerates], ["available", 1]);
+        assert.match(health.summary, /; broker 3 is unreachable from here$/);
         assert.match(findingOf(health, "broker-unreachable")?.uri ?? "", /\/brokers\/3$/);
         assert.deepEqual(Object.keys(sharesOf(health, "bytes")), ["1", "2"]);
       }),
@@ -94,7 +95,10 @@ describe("the health of three Kafka nodes that are brokers and controllers", fun
     await cluster.expectWrite("orders", 3, "written");
     await expectHealth(session, async (health) => {
       const { summary, tolerates, critical, quorums } = health;
-      assert.equal(summary, `Degraded: broker ${leader} is down; the next failure stops writes to orders (and 1 more)`);
+      assert.equal(
+        summary,
+        `Degraded: broker ${leader} is down; the next failure stops writes to orders, among other things`,
+      );
       assert.deepEqual([tolerates, critical], [0, survivors]);
       assert.equal(quorums[0]?.members.find(({ id }) => id === leader)?.up, false);
       assert.ok((quorums[0]?.term ?? 0) > term);

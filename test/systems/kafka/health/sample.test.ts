@@ -57,17 +57,25 @@ describe("the health of Kafka's partitions", () => {
     await fc.assert(property, { seed: 28, numRuns: 300 });
   });
 
+  it("predicts that reads stop, too, if a topic has one replica", async () => {
+    const { summary } = await judge(readings([1, 2], [topic("solo", [{ replicas: [1] }])]), { fenced: [3] });
+    assert.match(summary, /the next failure stops reads from and writes to solo/);
+  });
+
   it("names the topics of users before internal ones", async () => {
     const topics = (inSync: number[]) =>
       ["__consumer_offsets", "orders"].map((name) => topic(name, [{ replicas: ALL, inSync }]));
-    assert.match((await judge(readings([1, 2], topics([1, 2])))).summary, /stops writes to orders \(and 1 more\)$/);
+    assert.match(
+      (await judge(readings([1, 2], topics([1, 2])))).summary,
+      /stops writes to orders, among other things$/,
+    );
     assert.match((await judge(readings([1], topics([1])))).summary, /for writes to orders \(and 1 more\)$/);
   });
 
   it("does not count the last in-sync replica of an offline partition", async () => {
     const { summary, findings } = await judge(readings([1], [topic("orders", [{ replicas: [2], leader: -1 }])], 1));
     assert.equal(summary, "Unavailable: partitions of orders are offline");
-    assert.match(findings[0]?.text ?? "", /^No leader for 1 partition of orders.* partition 0: 2\.$/);
+    assert.match(findings[0]?.text ?? "", /^No leader for 1 partition of orders.* Partition 0 .* ids: 2\.$/);
   });
 
   it("is available if it was built without redundancy", async () => {
@@ -91,10 +99,7 @@ describe("the health of Kafka's partitions", () => {
   it("does not guess a minimum that it may not read", async () => {
     const minIsr = { values: new Map([["orders", { value: "denied" as const }]]) };
     assert.equal((await judge(HEALTHY, { minIsr })).summary, "Available, failure tolerance unknown");
-    assert.match(
-      (await judge(WITHOUT_3, { minIsr })).summary,
-      /^Unknown: min.insync.replicas of 1 topic: .*DescribeConfigs/,
-    );
+    assert.match((await judge(WITHOUT_3, { minIsr })).summary, /^Unknown: broker 3 is down, .*DescribeConfigs/);
   });
 
   it("does not vouch for hidden topics", async () => {
@@ -155,7 +160,10 @@ describe("the health of Kafka's controllers", () => {
     const controllers = quorum([replica(11), replica(12), replica(13)], [replica(3, LONG_AGO)]);
     const contacts = new Map([...HEALTHY.contacts, [3, failure("refused")] as const]);
     assert.match((await judge(HEALTHY, { controllers })).summary, /^Degraded: broker 3 is behind/);
-    assert.equal((await judge(HEALTHY, { contacts })).summary, "Available, tolerates 1 failure");
+    assert.equal(
+      (await judge(HEALTHY, { contacts })).summary,
+      "Available, tolerates 1 failure; broker 3 is unreachable from here",
+    );
     const { summary } = await judge(HEALTHY, { controllers, contacts });
     assert.equal(summary, "Degraded: broker 3 is down; the next failure stops writes to orders");
   });

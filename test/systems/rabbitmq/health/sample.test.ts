@@ -56,6 +56,11 @@ describe("the health of RabbitMQ", () => {
     assert.equal(summary, "Unavailable: queue q has no leader");
   });
 
+  it("blames the timeout, not the missing tag, if the virtual hosts cannot be read", async () => {
+    const { summary } = await judge([], [], { user: { isAdministrator: false }, vhosts: TIMEOUT });
+    assert.match(summary, /^Unknown: The nodes: Too slow\./);
+  });
+
   it("finds a partition that only the other side reports", async () => {
     const nodes = [up(A), up(B), { ...down(C), partitions: [A, B] }];
     const { rules, quorums } = await judge(nodes, [quorum("q", { leader: C, online: [A, B, C] })]);

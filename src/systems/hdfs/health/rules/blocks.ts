@@ -39,7 +39,7 @@ function missingBlocks({ missing, damagedFiles }: Blocks, root: Address): Findin
       rule: "missing-blocks",
       severity: "error",
       text: text("Blocks that cannot be read: {0}.", count(missing)),
-      fix: text("Start the DataNodes that are down. “hdfs fsck / -list-corruptfileblocks” lists all affected files."),
+      fix: text("If DataNodes are down, start them. “hdfs fsck / -list-corruptfileblocks” lists all affected files."),
       impact: { state: "unavailable", clause },
     },
     ...damagedFiles.slice(0, MAX_FILES).map(ofFile),

@@ -1,6 +1,7 @@
 import type { Finding, NodeSample } from "../../../../core/contract/health";
 import { count, duration, joinSentences, size, text } from "../../../../core/text";
 import { namesText } from "../../../kit/health";
+import { compareNames } from "../../../kit/paging";
 import type { DataNode, Settings } from "../readings";
 import type { Part } from "./part";
 
@@ -20,7 +21,9 @@ export interface DataNodeGroups {
 
 export function groupDataNodes(all: readonly DataNode[], { staleMs }: Settings): DataNodeGroups {
   const isSilent = ({ isDead, lastContactMs = 0 }: DataNode) => isDead || lastContactMs > staleMs;
-  const members = all.filter((node) => node.adminState !== "Decommissioned" || !isSilent(node));
+  const members = all
+    .filter((node) => node.adminState !== "Decommissioned" || !isSilent(node))
+    .sort((one, other) => compareNames(one.id, other.id));
   const up = members.filter((node) => !isSilent(node));
   return {
     members,

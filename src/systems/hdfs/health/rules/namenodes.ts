@@ -45,7 +45,9 @@ export function nameNodesPart(readings: Readings, settings: Settings): Part {
   const actives = all.filter(({ member }) => member.role === "active");
   const leader = active?.id ?? actives[0]?.id;
   // An observer must be made a standby by hand before it can take over.
-  const candidates = all.filter(({ member }) => /^(active|standby)$/.test(member.role) && !member.isBehind);
+  const candidates = all.filter(
+    ({ member }) => /^(active|standby)$/.test(member.role) && !member.isBehind && !member.isInactive,
+  );
   const unknown = all.filter(({ member, node }) => member.role === "unknown" && node.status !== "down");
   const isHa =
     all.length > 1 ||
@@ -98,7 +100,8 @@ function memberOf(reading: NameNodeReading, { status }: NodeSample, activeTxId: 
     id,
     role,
     ...(lag !== undefined && { lag: { value: lag, unit: "entries" } }),
-    isBehind: isStuck || Boolean(safeMode) || role === "initializing" || role === "stopping",
+    isBehind: isStuck || role === "initializing" || role === "stopping",
+    isInactive: Boolean(safeMode),
   };
 }
 
@@ -128,7 +131,9 @@ function findingsOf(nameNode: NameNode, isLeader: boolean): Finding[] {
       severity: isLeader ? "error" : "warning",
       text: joinSentences(text("NameNode {0} is in safe mode.", id), serverWords(safeMode)),
       fix: text("Wait until the DataNodes have reported, or remove the cause and run “hdfs dfsadmin -safemode leave”."),
-      impact: isLeader ? { state: "unavailable", clause: text("HDFS is in safe mode and refuses writes") } : undefined,
+      impact: isLeader
+        ? { state: "unavailable", clause: text("HDFS is in safe mode and refuses writes") }
+        : { state: "degraded", clause: text("NameNode {0} is in safe mode", id) },
     });
   }
   if (failedDirectories.length) {

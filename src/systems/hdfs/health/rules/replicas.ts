@@ -37,7 +37,7 @@ export function readsPart(blocks: Blocks, nodes: DataNodeGroups, replication: nu
 }
 
 function partOf(what: Text, { min, max }: Spare, holders: readonly DataNode[], sole: readonly DataNode[]): Part {
-  const why = text("JMX only has totals, which do not determine it. “hdfs fsck / -files -blocks -locations” does.");
+  const why = text("JMX has only totals. “hdfs fsck / -files -blocks -locations” lists the replicas of each block.");
   const unknown: MissingHealth = {
     what: text("The number of DataNodes needed for {0}", what),
     why,

@@ -102,7 +102,9 @@ export class Link {
           this.options.broker.server,
           api.name,
         ),
-        fix: text("The broker is too old, or is not Apache Kafka."),
+        fix: text(
+          "Check that the port is a broker's, not a controller's. Otherwise the broker is too old, or is not Apache Kafka.",
+        ),
       });
     }
     const layout = { version, flexible: version >= api.flexible };

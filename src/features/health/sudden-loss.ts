@@ -1,0 +1,31 @@
+import type { HealthSample, MissingHealth } from "../../core/contract/health";
+import { text } from "../../core/text";
+
+/** Longer than the default failure detection of ZooKeeper and MongoDB, whose survivors vouch for the others. */
+const DETECTION_MS = 30_000;
+
+const UNCONFIRMED: MissingHealth = {
+  what: text("Whether a majority is left"),
+  why: text("Most nodes have just stopped responding, and the others may not have noticed yet."),
+  hides: "state",
+};
+
+/**
+ * A node that serves normally proves that its cluster has a majority, even if the others are unreachable from here. That
+ * does not hold just after they have stopped responding.
+ */
+export class SuddenLoss {
+  private hadMajority = false;
+  private lostAt = Number.NEGATIVE_INFINITY;
+
+  /** Returns the sample, with its state hidden if the majority has just become unreachable. */
+  check(sample: HealthSample): HealthSample {
+    const { nodes, missing, takenAt } = sample;
+    const hasMajority = nodes.filter(({ status }) => status === "up").length > nodes.length / 2;
+    if (this.hadMajority && !hasMajority) this.lostAt = takenAt;
+    this.hadMajority = hasMajority;
+    const isRecent = !hasMajority && takenAt - this.lostAt < DETECTION_MS;
+    const isInDoubt = isRecent && nodes.some(({ status }) => status === "unreachable");
+    return isInDoubt ? { ...sample, missing: [...missing, UNCONFIRMED] } : sample;
+  }
+}
