@@ -55,14 +55,21 @@ export class HdfsHealth implements HealthSource {
     const { matches, strays } = matchMembers(own, members, (endpoint, web) => servlets.leadsTo(endpoint, web));
     const info = bestInfo(own);
     if (info) this.witnesses = witnessesOf(info.dataNodes, staleMs);
-    const journalNodes = info?.journalNodes ?? [];
     const needsWitnesses = matches.some(({ reading }) => !reading || isFailure(reading.report));
 
-    const [found, heartbeats, responding, epoch] = await Promise.all([
-      Promise.all(matches.map((match) => this.readMatch(match, own, info, signal))),
+    const finding = Promise.all(matches.map((match) => this.readMatch(match, own, info, signal)));
+    const readJournals = async () => {
+      // If the profile's NameNodes are down, only the others name the JournalNodes.
+      const nodes = (info ?? bestInfo(await finding))?.journalNodes ?? [];
+      return Promise.all([
+        findResponding(servlets, nodes, signal),
+        journal && readEpoch(servlets, nodes, journal, protocol, signal),
+      ]);
+    };
+    const [found, heartbeats, [responding, epoch]] = await Promise.all([
+      finding,
       readHeartbeats(servlets, needsWitnesses ? this.witnesses : [], signal),
-      findResponding(servlets, journalNodes, signal),
-      journal && readEpoch(servlets, journalNodes, journal, protocol, signal),
+      readJournals(),
     ]);
     const nameNodes = found.map(({ service, ...node }) => ({
       ...node,

@@ -114,6 +114,19 @@ describe("the health of HDFS with two NameNodes, three JournalNodes and three Da
     }
   });
 
+  it("still reaches the JournalNodes if the only NameNode in the profile fails", async () => {
+    await withSession({ url: urlOf("nn2") }, PATIENT, async (one) => {
+      await untilSummary(one, HEALTHY);
+      await cluster.kill("nn2");
+      const health = await untilSummary(one, /^Degraded: NameNode \S+ is down/).finally(() => cluster.start("nn2"));
+      assert.deepEqual(
+        health.quorums[1]?.members.map(({ up }) => up),
+        [true, true, true],
+      );
+    });
+    await untilSummary(session, HEALTHY);
+  });
+
   it("takes the word of the DataNodes for a NameNode that is unreachable from here", async () => {
     // Nothing listens at the data port of a NameNode.
     const hostMap = { [idOf("nn2")]: `127.0.0.1:${cluster.ports.nn2.data}` };
