@@ -138,6 +138,18 @@ describe("the health of a MongoDB replica set", () => {
     );
   });
 
+  it("shows no lag for a secondary whose heartbeat is older than its last write", async () => {
+    const members = [
+      { name: "a:1", state: PRIMARY, optimeDate: secondsAgo(1), lastAppliedWallTime: secondsAgo(1) },
+      { name: "b:1", state: SECONDARY, optimeDate: secondsAgo(11), lastAppliedWallTime: secondsAgo(1) },
+    ];
+    const { quorums } = await verdict({
+      ...reading([P, S]),
+      status: parseSetStatus(documentOf({ members })) ?? REFUSED,
+    });
+    assert.equal(quorums[0]?.members[1]?.lag, 0);
+  });
+
   it("guesses no delay without the configuration", async () => {
     const hidden = { state: SECONDARY, age: 3_600, config: { hidden: true } };
     const health = await verdict({ ...reading([P, S, hidden]), config: refusal(13) });

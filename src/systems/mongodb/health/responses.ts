@@ -104,6 +104,12 @@ function dateIn(value: BsonValue | undefined): number | undefined {
   return date > 0 ? date : undefined;
 }
 
+/** `optimeDate` waits for the next heartbeat. Until then, an idle secondary seems 10 s behind. */
+function lastWriteOf(member: Buffer): number | undefined {
+  const dates = ["optimeDate", "lastAppliedWallTime"].map((name) => dateIn(valueAt(member, name)) ?? 0);
+  return Math.max(...dates) || undefined;
+}
+
 function termIn(value: BsonValue | undefined): bigint | undefined {
   const term = value?.type === TYPE.int64 ? value.bytes.readBigInt64LE(0) : BigInt(countIn(value) ?? -1);
   return term >= 0n ? term : undefined;
@@ -153,7 +159,7 @@ export function parseSetStatus(response: Buffer): SetStatus | undefined {
     id,
     state:
       numberIn(valueAt(member, "health")) === 0 ? "down" : (STATES.get(countIn(valueAt(member, "state"))) ?? "unknown"),
-    lastWrite: dateIn(valueAt(member, "optimeDate")),
+    lastWrite: lastWriteOf(member),
     heartbeatError: textIn(valueAt(member, "lastHeartbeatMessage")),
   }));
   const voters = countIn(valueAt(response, "votingMembersCount"));
