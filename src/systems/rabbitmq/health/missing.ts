@@ -3,7 +3,7 @@ import { type Failure, isFailure, reasonOf } from "../../../core/failure";
 import { count, joinSentences, type Text, text } from "../../../core/text";
 import { known } from "../../kit/health";
 import { type Cluster, listedNodes } from "./cluster";
-import type { Readings } from "./readings";
+import { RAFT_STATUS_VERSION, type Readings } from "./readings";
 import { MAX_QUORUMS } from "./replicas";
 
 /** What one pass over all queues found. */
@@ -22,7 +22,7 @@ export function missingOf(readings: Readings, cluster: Cluster, totals: QueueTot
   // While all nodes run, a queue that cannot be seen is hardly ever down.
   const hides = cluster.running.size < cluster.nodes.size ? "state" : "tolerance";
   return [
-    missingNodes(readings, cluster),
+    missingNodes(readings, cluster, totals),
     failed(text("The queues"), queues, "state"),
     missingAlarms(readings),
     hasHiddenQueues(readings, totals) && {
@@ -51,14 +51,21 @@ export function missingOf(readings: Readings, cluster: Cluster, totals: QueueTot
 const failed = (what: Text, reading: unknown, hides?: MissingHealth["hides"]): MissingHealth | false =>
   isFailure(reading) && { what, why: reasonOf(reading), hides };
 
-function missingNodes({ user, vhosts, hasAlarm }: Readings, { running }: Cluster): MissingHealth | false {
+function missingNodes(
+  { user, overview, vhosts, hasAlarm }: Readings,
+  { running, nodes }: Cluster,
+  totals: QueueTotals,
+): MissingHealth | false {
   const hides = running.size ? "tolerance" : "state";
   if (isFailure(user)) return { what: text("The nodes"), why: explainWaiting(user, hasAlarm), hides };
   if (!user.nodes) {
     // The virtual hosts would have shown the running nodes, so the tag is not the cause.
     if (isFailure(vhosts)) return { what: text("The nodes"), why: explainWaiting(vhosts, hasAlarm), hides };
     const what = text("The details of nodes, and other virtual hosts");
-    return { what, why: text("The user needs the tag “monitoring”."), hides };
+    // From 4.0, queues list a drained node as online, and their Raft status cannot be read while a member is down.
+    const mayHideDrain =
+      running.size < nodes.size && totals.replicated > 0 && (known(overview)?.version ?? 0) >= RAFT_STATUS_VERSION;
+    return { what, why: text("The user needs the tag “monitoring”."), hides: mayHideDrain ? "state" : hides };
   }
   return !running.size && { what: text("The nodes"), why: text("The server reports no running node."), hides };
 }

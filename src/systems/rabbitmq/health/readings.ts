@@ -2,6 +2,9 @@ import type { Failure } from "../../../core/failure";
 import { countIn, type Fields, fieldsIn, textIn, textsIn } from "../client/api";
 import { nameIn } from "../tree/target";
 
+/** The first version with the Raft status in the API. */
+export const RAFT_STATUS_VERSION = 400;
+
 /** What the management API reports for one sample. Nodes have their RabbitMQ names here: `rabbit@host`. */
 export interface Readings {
   readonly takenAt: number;

@@ -9,7 +9,7 @@ import { RecentCache } from "../../kit/recent-cache";
 import { type Api, isDots } from "../client/api";
 import { canMonitor, tagsIn } from "../client/tags";
 import { clusterOf, listedNodes } from "./cluster";
-import type { QueueReading, Readings, UserReading } from "./readings";
+import { type QueueReading, RAFT_STATUS_VERSION, type Readings, type UserReading } from "./readings";
 import { allReplicas, isComplete, worstReplicas } from "./replicas";
 import {
   readHasAlarm,
@@ -28,8 +28,8 @@ const API = text("RabbitMQ's management API");
 /** For what rarely changes: the user's tags, the metadata store, the members of streams. */
 const CACHE_TTL_MS = 30_000;
 
-/** The first versions with Khepri, and with the Raft status in the API. */
-const [KHEPRI_VERSION, RAFT_STATUS_VERSION] = [313, 400];
+/** The first version with Khepri. */
+const KHEPRI_VERSION = 313;
 
 /** Reads the whole cluster through the one URL of the connection, the only address that may get the login. */
 export class RabbitHealth implements HealthSource {

@@ -225,10 +225,16 @@ export function predictsFailures(findBin: () => Promise<string | undefined>): vo
   });
 
   it("finds a node that was down before the first sample", async () => {
-    for (const open of [() => opened(first), () => loginAs("management")]) {
-      const health = await using(open(), (own) => until("the failure", ({ state }) => state === "degraded", own));
+    for (const [open, expected] of [
+      [() => opened(first), "degraded"],
+      // This user cannot see whether one of the other nodes is drained.
+      [() => loginAs("management"), major >= 4 ? "unknown" : "degraded"],
+    ] as const) {
+      const isExpected = ({ state, summary }: { state: string; summary: string }) =>
+        state === expected && summary.includes(`${second.name} is down`);
+      const health = await using(open(), (own) => until("the failure", isExpected, own));
       assert.deepEqual(quorumOf(health, "orders")?.members[1], { id: second.name, role: "follower", up: false });
-      assert.equal(health.tolerates, 0);
+      assert.equal(health.tolerates, expected === "unknown" ? null : 0);
     }
     assert.deepEqual(await complaintsDuring(() => healthOf(session)), []);
     await second.start();
