@@ -101,7 +101,7 @@ describe("Cluster Health", function () {
     await setMaxMemory("1");
     await workbench.dismiss(`mine › cache · ${FULL}`);
     await setMaxMemory("0");
-    await workbench.dismiss("mine › cache has recovered", "Stop Watching");
+    await workbench.dismiss(`mine › cache · ${AVAILABLE}`, "Stop Watching");
     await fallsSilent();
   });
 });

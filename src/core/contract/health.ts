@@ -108,9 +108,9 @@ export interface Finding {
 export interface Impact {
   /**
    * "unavailable": some reads or writes fail · "degraded": all work, but a member or copy is missing or behind ·
-   * "unreachable": the state is unchanged, but a node does not respond from here
+   * "unconfirmed": a node may have failed, but the cluster does not say so; the state is unchanged
    */
-  readonly state: "unavailable" | "degraded" | "unreachable";
+  readonly state: "unavailable" | "degraded" | "unconfirmed";
   /** completes "Unavailable: …", without a period: "Redis is out of memory and refuses writes" */
   readonly clause: Text;
 }

@@ -42,7 +42,7 @@ function statusFinding({ name, status, why, address }: NodeSample): Finding | un
       "Check that it is running. If it is, check the network, or map its address with “hostMap” in the connection.",
     ),
     address,
-    impact: { state: "unreachable", clause: text("{0} is unreachable from here", name) },
+    impact: { state: "unconfirmed", clause: text("{0} is unreachable from here", name) },
   };
 }
 

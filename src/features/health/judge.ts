@@ -23,7 +23,7 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
   return {
     takenAt: sample.takenAt,
     state,
-    level: levelOf(state, findings),
+    level: levelOf(state, findings, sample),
     tolerates,
     critical,
     isCriticalComplete: !hasUnnamed && !tolerance.hasUncertainRisk && !sample.missing.some(({ hides }) => hides),
@@ -43,9 +43,10 @@ function stateOf({ missing }: HealthSample, findings: readonly Finding[], { min,
   return hasImpact(findings, "degraded") ? "degraded" : "available";
 }
 
-function levelOf(state: HealthState, findings: readonly Finding[]): HealthState {
+function levelOf(state: HealthState, findings: readonly Finding[], { nodes }: HealthSample): HealthState {
   if (state === "unknown" && hasImpact(findings, "degraded")) return "degraded";
-  return state === "available" && hasImpact(findings, "unreachable") ? "unknown" : state;
+  const isInDoubt = hasImpact(findings, "unconfirmed") || nodes.some(({ status }) => status === "unknown");
+  return state === "available" && isInDoubt ? "unknown" : state;
 }
 
 const hasImpact = (findings: readonly Finding[], state: Impact["state"]): boolean =>

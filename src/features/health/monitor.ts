@@ -4,6 +4,7 @@ import { systemClock } from "../../core/deadline";
 import { isFailure } from "../../core/failure";
 import { Monitor, type MonitorParts } from "../monitor";
 import { healthAfter, isTransient } from "./failed";
+import { ForgottenNodes } from "./forgotten-nodes";
 import { judgeHealth } from "./judge";
 import type { Health, HealthSnapshot } from "./snapshot";
 import { SuddenLoss } from "./sudden-loss";
@@ -14,31 +15,41 @@ interface HealthMonitorParts extends Omit<MonitorParts<never>, "read"> {
   sample(signal: AbortSignal): Promise<HealthSample>;
 }
 
+/** What compares a sample with earlier ones. */
+const emptyHistory = () => ({
+  timeline: new Timeline(),
+  suddenLoss: new SuddenLoss(),
+  forgotten: new ForgottenNodes(),
+});
+
 /** An unreachable cluster is a result here, not a failure: polling does not back off while the user waits for recovery. */
 export class HealthMonitor extends Monitor<HealthSnapshot> {
-  private timeline = new Timeline();
-  private suddenLoss = new SuddenLoss();
+  private history = emptyHistory();
 
   constructor(private readonly own: HealthMonitorParts) {
     super({ ...own, read: (signal) => this.read(signal) });
   }
 
   override reset(): void {
-    this.timeline = new Timeline();
-    this.suddenLoss = new SuddenLoss();
+    this.history = emptyHistory();
     super.reset();
   }
 
   private async read(signal: AbortSignal): Promise<HealthSnapshot> {
-    const { timeline } = this;
+    const { timeline } = this.history;
     const health = await this.judge(signal);
     return { ...health, connection: this.own.connection, events: timeline.add(health) };
   }
 
   private async judge(signal: AbortSignal): Promise<Health> {
     const { sample, clock = systemClock } = this.own;
+    const { suddenLoss, forgotten } = this.history;
     try {
-      return await judgeHealth(this.suddenLoss.check(await sample(signal)), signal);
+      const read = forgotten.check(await sample(signal));
+      const doubt = suddenLoss.check(read);
+      const health = await judgeHealth(read, signal);
+      if (!doubt || health.state === "unavailable") return health;
+      return await judgeHealth({ ...read, missing: [...read.missing, doubt] }, signal);
     } catch (error) {
       if (signal.aborted || !isFailure(error) || !isTransient(error)) throw error;
       return healthAfter(error, clock.now());

@@ -11,7 +11,7 @@ export interface Health extends Pick<HealthSample, "takenAt" | "quorums" | "miss
   readonly state: HealthState;
   /**
    * The state whose color, rank and notification it gets. That is a worse one if the state is unknown but a node is down,
-   * or if it is available but a node is unreachable from here.
+   * or if it is available but a node may have failed.
    */
   readonly level: HealthState;
   /** further node failures, in the worst case, after which all data can still be read and written; absent: unknown */

@@ -18,14 +18,13 @@ export class SuddenLoss {
   private hadMajority = false;
   private lostAt = Number.NEGATIVE_INFINITY;
 
-  /** Returns the sample, with its state hidden if the majority has just become unreachable. */
-  check(sample: HealthSample): HealthSample {
-    const { nodes, missing, takenAt } = sample;
+  /** Returns what hides the state, if the majority has just become unreachable. */
+  check({ nodes, takenAt }: HealthSample): MissingHealth | undefined {
     const hasMajority = nodes.filter(({ status }) => status === "up").length > nodes.length / 2;
     if (this.hadMajority && !hasMajority) this.lostAt = takenAt;
     this.hadMajority = hasMajority;
     const isRecent = !hasMajority && takenAt - this.lostAt < DETECTION_MS;
     const isInDoubt = isRecent && nodes.some(({ status }) => status === "unreachable");
-    return isInDoubt ? { ...sample, missing: [...missing, UNCONFIRMED] } : sample;
+    return isInDoubt ? UNCONFIRMED : undefined;
   }
 }

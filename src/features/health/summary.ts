@@ -34,7 +34,7 @@ export function summarize(
       return text("Unknown: {0}", unknownCause(sample, findings));
     case "available": {
       const line = text("Available, {0}", toleranceText(tolerates));
-      const doubt = causeOf(findings, "unreachable") ?? (tolerates === undefined ? unknownNodes(sample) : undefined);
+      const doubt = causeOf(findings, "unconfirmed") ?? unknownNodes(sample);
       return doubt ? text("{0}; {1}", line, doubt) : line;
     }
   }
@@ -56,7 +56,7 @@ function causeOf(findings: readonly Finding[], state: Impact["state"]): Text | u
 function unknownCause(sample: HealthSample, findings: readonly Finding[]): Text {
   const hidden = sample.missing.find(({ hides }) => hides === "state");
   const degraded = causeOf(findings, "degraded");
-  const trouble = degraded ? text("{0}, which may stop reads or writes", degraded) : causeOf(findings, "unreachable");
+  const trouble = degraded ? text("{0}, which may stop reads or writes", degraded) : causeOf(findings, "unconfirmed");
   if (trouble) return hidden ? text("{0} · {1}", trouble, hidden.why) : trouble;
   if (hidden) return text("{0}: {1}", hidden.what, hidden.why);
   return unknownNodes(sample) ?? text("the state of some nodes could not be read");

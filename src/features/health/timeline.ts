@@ -19,24 +19,20 @@ export class Timeline {
   private last?: Health;
   /** the last verdict that had quorums, so that an election is still noticed if they could not be read meanwhile */
   private lastWithQuorums?: Health;
-  /** the last verdict that listed all nodes */
-  private lastListed?: Health;
   /** the nodes that were down, and have not been seen up since; absent until nodes were read */
   private down?: ReadonlySet<string>;
 
   /** Returns all events, the newest first. */
   add(health: Health): readonly HealthEvent[] {
-    const { last, lastWithQuorums, lastListed, down } = this;
+    const { last, lastWithQuorums, down } = this;
     const isSame =
       !last || (last.state === health.state && last.level === health.level && last.tolerates === health.tolerates);
     const changes: Change[] = [
       ...(isSame ? [] : [{ text: health.summary, severity: SEVERITY[health.level] }]),
       ...(lastWithQuorums ? leaderChanges(lastWithQuorums, health) : []),
       ...(down ? nodeChanges(down, health) : []),
-      ...(lastListed && listsAllNodes(health) ? memberChanges(lastListed, health) : []),
     ];
     this.last = health;
-    if (listsAllNodes(health)) this.lastListed = health;
     if (health.quorums.length) this.lastWithQuorums = health;
     if (health.nodes.length) {
       const isDown = (node: NodeHealth) => node.status === "down" || (node.status !== "up" && down?.has(labelOf(node)));
@@ -55,22 +51,6 @@ function nodeChanges(wereDown: ReadonlySet<string>, { nodes }: Health): Change[]
       return status === "up" ? [{ text: text("Up again: {0}", name), severity: "ok" }] : [];
     return status === "down" ? [{ text: text("Down: {0}", name), severity: "warning" }] : [];
   });
-}
-
-const listsAllNodes = ({ nodes, missing }: Health): boolean => nodes.length > 0 && !missing.some(({ hides }) => hides);
-
-/** Some clusters forget a node that fails, as a Redis master does its replica. Nothing else shows that it is gone. */
-function memberChanges(before: Health, now: Health): Change[] {
-  const onlyIn = (one: Health, other: Health): readonly NodeHealth[] => {
-    const labels = new Set(other.nodes.map(labelOf));
-    return one.nodes.filter((node) => !labels.has(labelOf(node)));
-  };
-  return [
-    ...onlyIn(now, before).map(({ name }): Change => ({ text: text("Now listed: {0}", name), severity: "info" })),
-    ...onlyIn(before, now).map(
-      ({ name }): Change => ({ text: text("No longer listed: {0}", name), severity: "warning" }),
-    ),
-  ];
 }
 
 function leaderChanges(before: Health, now: Health): Change[] {

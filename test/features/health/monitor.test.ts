@@ -10,7 +10,7 @@ import { HealthMonitor } from "../../../src/features/health/monitor";
 import { ProfileSubscription } from "../../../src/features/health/profile-subscription";
 import { ManualClock } from "../../support/manual-clock";
 import { NEVER, say } from "../../support/session";
-import { degraded, node, quorum, sample } from "./samples";
+import { degraded, node, quorum, requirement, sample } from "./samples";
 
 const failure = (code: FailureCode) => new Failure({ code, what: verbatim(`It is ${code}.`) });
 
@@ -83,17 +83,21 @@ describe("the health monitor", () => {
     assert.deepEqual((await monitor("a").once(NEVER)).events, []);
   });
 
-  it("records nodes that the cluster adds or forgets, but not those that a partial sample lacks", async () => {
-    const { responses, monitor } = profileOf({});
-    const listing = (...ids: string[]) => sample({ nodes: ids.map((id) => node(id)) });
+  it("names a node that the cluster forgets, until it is replaced or ten minutes have passed", async () => {
+    const { clock, responses, monitor } = profileOf({});
     const missing = [{ what: verbatim("The members"), why: verbatim("Denied."), hides: "tolerance" as const }];
-    const steps = [listing("1", "2", "3"), { ...listing("1"), missing }, listing("1", "2", "4")];
-    for (responses.a of steps) await monitor("a").once(NEVER);
-    const events = monitor("a").last?.events.map(({ text }) => say(text));
-    assert.deepEqual(
-      events?.filter((event) => event.includes("listed")),
-      ["Now listed: broker 4", "No longer listed: broker 3"],
-    );
+    const doubtAfter = async (ids: string[], parts: Partial<HealthSample> = {}) => {
+      responses.a = sample({ nodes: ids.map((id) => node(id)), ...parts });
+      const { summary, level } = await monitor("a").once(NEVER);
+      return level === "available" ? undefined : say(summary).split("; ")[1];
+    };
+    assert.equal(await doubtAfter(["1", "2", "3"]), undefined);
+    assert.equal(await doubtAfter(["1"], { missing }), undefined);
+    assert.equal(await doubtAfter(["1", "2"]), "broker 3 is no longer listed");
+    assert.equal(await doubtAfter(["1", "2", "4"]), undefined);
+    assert.equal(await doubtAfter(["1", "2"]), "broker 4 is no longer listed");
+    await clock.pass(601_000);
+    assert.equal(await doubtAfter(["1", "2"]), undefined);
   });
 
   it("records an election during which the quorum could not be read", async () => {
@@ -110,6 +114,9 @@ describe("the health monitor", () => {
     assert.deepEqual([await stateOf("a"), await stateOf("mapped")], ["available", "available"]);
     responses.a = alone;
     assert.equal(await stateOf("a"), "unknown");
+    responses.a = { ...alone, requirements: [requirement("writes", ["1"], 2)] };
+    assert.deepEqual((await monitor("a").once(NEVER)).missing, []);
+    responses.a = alone;
     await clock.pass(60_000);
     assert.equal(await stateOf("a"), "available");
   });

@@ -109,7 +109,7 @@ describe("a watch on the health", () => {
   it("notifies once for each change of state", async () => {
     assert.deepEqual(await messagesFor(sample(), degraded(), degraded(), sample()), [
       "!P · Degraded: broker 3 is down; the next failure stops writes to orders",
-      "P has recovered. Available, tolerates 1 failure",
+      "P · Available, tolerates 1 failure",
     ]);
   });
 
@@ -118,5 +118,7 @@ describe("a watch on the health", () => {
     const warning = "!P · Available, tolerates 1 failure; broker 3 is unreachable from here";
     assert.deepEqual(await messagesFor(sample(), partly), [warning]);
     assert.equal((await messagesFor(degraded(), partly)).at(-1), warning);
+    const unknown = sample({ nodes: [node("1"), node("2"), node("3", "unknown")] });
+    assert.match((await messagesFor(sample(), unknown)).join(), /^!.*the state of broker 3 is unknown$/);
   });
 });

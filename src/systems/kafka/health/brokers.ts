@@ -42,7 +42,7 @@ function unreachable({ contacts, root }: Readings, id: number): Finding | undefi
     text: joinSentences(found, reasonOf(contact)),
     fix: text("Check its advertised.listeners and the network, or map its address with “hostMap” in the connection."),
     address: child(root, "brokers", String(id)),
-    impact: { state: "unreachable", clause: text("{0} is unreachable from here", text("broker {0}", id)) },
+    impact: { state: "unconfirmed", clause: text("{0} is unreachable from here", text("broker {0}", id)) },
   };
 }
 

@@ -15,7 +15,7 @@ export function unreachableAddress({ name, status }: NodeSample, { info }: Readi
         reasonOf(info),
       ),
       fix: text("Check the network, or map its address with “hostMap” in the connection."),
-      impact: { state: "unreachable", clause: text("{0} is unreachable from here", name) },
+      impact: { state: "unconfirmed", clause: text("{0} is unreachable from here", name) },
     },
   ];
 }

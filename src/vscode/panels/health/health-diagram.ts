@@ -50,7 +50,7 @@ export function healthDiagram(health: Health, write: TableWriter): Section {
     kind: "diagram",
     id: "consensus",
     title: write.say(quorums.length && health.nodes.length > 1 ? text("Consensus") : text("Nodes")),
-    note: write.say(left ? joinSentences(hint, text("{0} more are in the export.", count(left))) : hint),
+    note: write.say(left ? joinSentences(hint, text("The export has {0} more quorums.", count(left))) : hint),
     groups: [
       ...quorums.map((quorum) =>
         group(`quorum ${quorum.name}`, health.nodes.length > 1 ? quorumTitle(quorum) : undefined, boxesOf(quorum)),

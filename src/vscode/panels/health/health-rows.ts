@@ -128,7 +128,6 @@ export function noticeOf(
 ): { readonly told: string; readonly message: WatchMessage } | undefined {
   const now = state === level ? state : `${state} ${level}`;
   if (now === (told ?? "available")) return undefined;
-  const isWarning = level !== "available";
-  const said = isWarning ? text("{0} · {1}", name, summary) : text("{0} has recovered. {1}", name, summary);
-  return { told: now, message: { text: said, isWarning } };
+  // No "has recovered": a cluster also becomes available by giving up on a node.
+  return { told: now, message: { text: text("{0} · {1}", name, summary), isWarning: level !== "available" } };
 }
