@@ -259,8 +259,8 @@ function written(records: ExportedRows, format: Format): { content: string; guar
 /** Mentions what the rows lack, and names that were changed so that a spreadsheet does not run them. */
 function said(done: Parameters<typeof localize>[0], guarded: number, { coverage, fromReplica }: ExportedRows): string {
   const notes = [
-    ...(coverage?.gaps.map(gapText) ?? []),
     ...(fromReplica ? [text("The data is from a replica, and may be stale.")] : []),
+    ...(coverage?.gaps.map(gapText) ?? []),
     ...(guarded ? [markedFields(guarded)] : []),
   ];
   return localize(notes.reduce(joinSentences, done));

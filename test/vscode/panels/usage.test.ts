@@ -49,6 +49,14 @@ describe("the Keys panel's times to live", () => {
   table.add({ name: Buffer.from("nevermore"), type: "string", bytes: 2, ttl: 5 });
   const snapshot = { takenAt: 0, top, table, coverage: coverageOf(table.size) };
 
+  it("says in an export that the table has only some of the keys", async () => {
+    const ids = (await panelOf(snapshot)).rows.map(({ id }) => id);
+    const warningFor = (chosen: readonly string[]) =>
+      exportedUsage(snapshot, chosen).coverage?.gaps.map(({ why }) => say(why));
+    assert.deepEqual(warningFor(ids), ["These are only the 2,000 rows that the table shows."]);
+    assert.deepEqual(warningFor(ids.slice(0, 1)), []);
+  });
+
   /** The rows after the host and the webview have both filtered and sorted them. */
   async function shownRows(wanted: Partial<Choices> = {}): Promise<readonly Row[]> {
     const all: Choices = { ...choices, ...wanted };

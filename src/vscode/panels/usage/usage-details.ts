@@ -5,7 +5,7 @@ import { count, duration, size, text, verbatim } from "../../../core/text";
 import { MEASURES } from "../../../features/usage/usage-table";
 import type { Details, ExportedRows, RowView } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
-import { keyActions, keyAt, sizeText, sumActions, sumAt } from "./usage-rows";
+import { keyActions, keyAt, ROWS_MOST, sizeText, sumActions, sumAt } from "./usage-rows";
 import type { UsageSnapshot } from "./usage-scan";
 
 export function usageDetails(
@@ -58,6 +58,8 @@ export function exportedUsage({ table, coverage, origin }: UsageSnapshot, ids: r
   });
   // The panel goes on reading, but the exported rows stay as they are.
   const gaps = coverage.gaps.map((one) => (one.state === "scanning" ? UNFINISHED : one));
+  if (ids.length === ROWS_MOST && table.size > ROWS_MOST)
+    gaps.unshift(gap(text("These are only the {0} rows that the table shows.", count(ROWS_MOST))));
   return {
     coverage: { ...coverage, gaps },
     fromReplica: origin?.isReplica,

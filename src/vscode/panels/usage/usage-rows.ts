@@ -29,7 +29,7 @@ import { NONE, TableWriter } from "../table-writer";
 import type { UsageSnapshot } from "./usage-scan";
 
 /** rows that are sent: of a million keys the first ones in the chosen order */
-const ROWS_MOST = 2_000;
+export const ROWS_MOST = 2_000;
 
 const SORTS = [...MEASURES, "name"] as const;
 
