@@ -37,6 +37,8 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   state: MonitorState<PlacesSnapshot> = { status: "waiting" };
   private places: readonly Place[] = [];
   private readonly origins = new WeakMap<RunningSearch, Origin>();
+  /** when the search began, or its last step succeeded */
+  private readAt = 0;
   private paused = false;
   private query: Query | undefined;
   /** the connections at which the user has continued a paused search, and is not asked about accesses again */
@@ -71,6 +73,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       for (const condition of query.conditions) parseExpression(condition, query.timeZone);
       const { filter, hidden } = hiding(filterOf(conditionsOf(query)), this.rules());
       this.hidden = hidden;
+      this.readAt = Date.now();
       const plan = { filter, ...planOf(query) };
       const addresses = query.places.length
         ? query.places.flatMap((place) => parseAddress(place) ?? [])
@@ -147,6 +150,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
           { ...request, subscriber: this.subscriberAt(address) },
           signal,
         );
+        this.readAt = Date.now();
         if (step.origin) this.origins.set(search, step.origin);
         return step;
       },
@@ -168,7 +172,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       this.query?.order,
     );
     const snapshot = {
-      takenAt: Date.now(),
+      takenAt: this.readAt,
       hits,
       order: this.query?.order,
       wanted: this.query,

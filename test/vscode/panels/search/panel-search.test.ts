@@ -1,5 +1,40 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
+import { root } from "../../../../src/core/address";
+import { coverageOf, IN_PROGRESS } from "../../../../src/core/coverage";
+import { Failure } from "../../../../src/core/failure";
+import { verbatim } from "../../../../src/core/text";
 import { partitionsOf, positionOf } from "../../../../src/vscode/panels/search/panel-search";
+import { Listener } from "../../../systems/redis/channels/listener";
+
+describe("a search that fails when it is continued", () => {
+  it("keeps the time at which its results were read", async () => {
+    const search = async (_: unknown, { cursor }: { cursor?: string }) => {
+      if (cursor) throw new Failure({ code: "refused", what: verbatim("Refused.") });
+      const read = { records: 0, bytes: 0 };
+      const coverage = coverageOf(0, IN_PROGRESS);
+      return {
+        hits: [],
+        searched: [],
+        progress: verbatim(""),
+        coverage,
+        read,
+        cursor: "1",
+        state: "paused",
+        why: verbatim("Paused."),
+      };
+    };
+    const listener = new Listener({ search: { search } } as never, root("p", "redis"), { live: false });
+    await listener.says(/Paused/);
+    const readAt = listener.panel.state.snapshot?.takenAt;
+    await sleep(5);
+    listener.panel.more("cluster://p/redis");
+    await listener.says(/Refused/);
+    assert.ok(readAt);
+    assert.equal(listener.panel.state.snapshot?.takenAt, readAt);
+    listener.panel.dispose();
+  });
+});
 
 describe("a list of partitions", () => {
   it("has numbers and ranges, each once", () => {
