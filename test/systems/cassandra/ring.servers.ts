@@ -284,7 +284,7 @@ describe("a real Cassandra ring", function () {
       const health = await until("the verdict", (one) => upOf(one)[c.id] === false && one.state === "degraded");
       assert.equal(
         health.summary,
-        `Degraded: node ${c.id} is down; the next failure stops QUORUM reads and writes in shop (and 1 more)`,
+        `Degraded: node ${c.id} is down; the next failure stops QUORUM reads and writes in shop, among other things`,
       );
       assert.deepEqual([health.critical, rulesOf(health)], [[a.id, b.id].sort(), ["node-down", "at-quorum"]]);
       await assertStatus(health, "shop");

@@ -20,7 +20,7 @@ describe("the health of HDFS with Kerberos", function () {
       [[], "unknown"],
     ] as const) {
       await using(open([...standby]), async (session) => {
-        const { quorums } = await untilSummary(session, "Available, tolerates 0 failures");
+        const { quorums } = await untilSummary(session, /^Available, tolerates 0 failures/);
         assert.deepEqual(
           quorums[0]?.members.map((member) => member.role),
           ["active", role],
