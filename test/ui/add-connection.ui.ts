@@ -52,7 +52,7 @@ describe("“Add Connection…” in the workbench", function () {
     await profiles.expand("staging");
     await (await workbench.view("Redis")).expand("staging");
     const state = async () => (await profiles.find(["staging", "Redis"])).description;
-    await eventually("the connection", state, (shown) => / · connected$/.test(shown));
+    await eventually("the connection", state, (shown) => /^Available, /.test(shown));
     assert.ok(String(await redis.call("CLIENT", "LIST")).includes(`user=${user}`));
   });
 

@@ -70,7 +70,8 @@ describe("profiles in the workbench", function () {
     await eventually(
       "the connection to be shown",
       async () => (await view.find(["staging", "HDFS"])).description,
-      (said) => / · connected$/.test(said),
+      // "connected" is shown only until the first verdict.
+      (said) => /^Available, .* · localhost:\d+$/.test(said),
     );
     await workbench.screenshot("profiles-light");
   });
