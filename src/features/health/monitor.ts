@@ -47,9 +47,9 @@ export class HealthMonitor extends Monitor<HealthSnapshot> {
     try {
       const read = forgotten.check(await sample(signal));
       const doubt = suddenLoss.check(read);
-      const health = await judgeHealth(read, signal);
-      if (!doubt || health.state === "unavailable") return health;
-      return await judgeHealth({ ...read, missing: [...read.missing, doubt] }, signal);
+      const health = await judgeHealth(doubt ? { ...read, missing: [...read.missing, doubt] } : read, signal);
+      // An outage that the cluster itself reports leaves no doubt.
+      return health.state === "unavailable" ? { ...health, missing: read.missing } : health;
     } catch (error) {
       if (signal.aborted || !isFailure(error) || !isTransient(error)) throw error;
       return healthAfter(error, clock.now());

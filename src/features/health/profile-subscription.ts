@@ -59,19 +59,15 @@ export class ProfileSubscription implements Subscription<ProfileHealth> {
     this.settings = { intervalMs, paused };
     for (const { subscription } of this.members.values()) subscription.set(this.settings);
     // A panel that is restored paused may have some rows from a watch, and would never get the others.
-    if (!isHidden) this.read();
+    if (paused && !isHidden) this.readEmptyRows();
     this.update();
   }
 
   /** Every sample has all details. */
   setVisibleRows(): void {}
 
-  /** Only fills empty rows: opening the details of a row needs no request. */
-  read(): void {
-    for (const { subscription, health } of this.members.values()) {
-      if (!health && this.settings.paused) subscription.read();
-    }
-  }
+  /** Opening the details of a row needs no request, and `set` fills the rows of a paused panel. */
+  read(): void {}
 
   refresh(): void {
     for (const { subscription } of this.members.values()) subscription.refresh();
@@ -81,6 +77,10 @@ export class ProfileSubscription implements Subscription<ProfileHealth> {
     this.stopListening();
     for (const { subscription } of this.members.values()) subscription.dispose();
     this.members.clear();
+  }
+
+  private readEmptyRows(): void {
+    for (const { subscription, health } of this.members.values()) if (!health) subscription.read();
   }
 
   private connectionsChanged(): void {

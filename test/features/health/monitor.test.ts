@@ -186,6 +186,17 @@ describe("the health of a profile", () => {
     assert.equal(reads.filter((name) => name === "watched").length, 1);
   });
 
+  it("reads once for a panel that is restored paused", async () => {
+    const { clock, reads, subscribe } = profileOf({ a: sample() });
+    const subscription = subscribe();
+    // As the panel does. Pausing cancels the read that subscribing has begun.
+    reads.length = 0;
+    subscription.set({ paused: true });
+    subscription.read();
+    await clock.pass(0);
+    assert.deepEqual([reads, rowsOf(subscription)], [["a"], ["a available"]]);
+  });
+
   it("does not show an old verdict as live while the server is silent", async () => {
     const { clock, responses, subscribe } = profileOf({ a: sample() });
     const subscription = subscribe();

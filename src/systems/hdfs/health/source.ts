@@ -57,17 +57,17 @@ export class HdfsHealth implements HealthSource {
     if (info) this.witnesses = witnessesOf(info.dataNodes, staleMs);
     const needsWitnesses = matches.some(({ reading }) => !reading || isFailure(reading.report));
 
-    const finding = Promise.all(matches.map((match) => this.readMatch(match, own, info, signal)));
+    const readingMatches = Promise.all(matches.map((match) => this.readMatch(match, own, info, signal)));
     const readJournals = async () => {
       // If the profile's NameNodes are down, only the others name the JournalNodes.
-      const nodes = (info ?? bestInfo(await finding))?.journalNodes ?? [];
+      const nodes = (info ?? bestInfo(await readingMatches))?.journalNodes ?? [];
       return Promise.all([
         findResponding(servlets, nodes, signal),
         journal && readEpoch(servlets, nodes, journal, protocol, signal),
       ]);
     };
     const [found, heartbeats, [responding, epoch]] = await Promise.all([
-      finding,
+      readingMatches,
       readHeartbeats(servlets, needsWitnesses ? this.witnesses : [], signal),
       readJournals(),
     ]);
