@@ -216,7 +216,10 @@ describe("the health of three ZooKeepers with the default whitelist and no clien
   it("is available with an unknown tolerance if only one follower is listed", async () => {
     const { followers } = await ensemble.settled(ensemble.ids);
     const health = await using(open({ servers: ensemble.addresses(followers.slice(1)) }), healthOf);
-    assert.match(health.summary, /^Available, failure tolerance unknown; the state of server \d is unknown/);
+    assert.match(
+      health.summary,
+      /^Available, failure tolerance unknown; the state of server \d is unknown \(and 1 more\)$/,
+    );
     assert.deepEqual([health.critical, rules(health), members(health).length], [[], [], 3]);
   });
 

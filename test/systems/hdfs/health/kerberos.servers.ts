@@ -15,12 +15,12 @@ describe("the health of HDFS with Kerberos", function () {
     const { url, standbyUrl } = await startKerberizedHdfs(realm.path("hdfs"), realm.kdc, { hasStandby: true });
     const open = (standby: string[]) =>
       openSystem(hdfs, "hdfs", { url, standby, auth: "kerberos" }, { ...PATIENT, loadKerberos: realm.loadKerberos });
-    for (const [standby, role] of [
-      [[standbyUrl], "standby"],
-      [[], "unknown"],
+    for (const [standby, role, doubt] of [
+      [[standbyUrl], "standby", ""],
+      [[], "unknown", `; the state of NameNode ${new URL(standbyUrl).host} is unknown`],
     ] as const) {
       await using(open([...standby]), async (session) => {
-        const { quorums } = await untilSummary(session, /^Available, tolerates 0 failures/);
+        const { quorums } = await untilSummary(session, `Available, tolerates 0 failures${doubt}`);
         assert.deepEqual(
           quorums[0]?.members.map((member) => member.role),
           ["active", role],
