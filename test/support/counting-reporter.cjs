@@ -56,8 +56,10 @@ module.exports = class CountingReporter extends Base {
     let began = performance.now();
     runner.on(EVENT_SUITE_END, (suite) => {
       if (suite !== root.suites.findLast(({ file }) => file === suite.file)) return;
-      const { passed, failures } = resultOf(suite);
-      const seconds = ((performance.now() - began) / 1_000).toFixed(1).padStart(6);
+      const result = resultOf(suite);
+      const { passed, failures } = result;
+      result.seconds = (performance.now() - began) / 1_000;
+      const seconds = result.seconds.toFixed(1).padStart(6);
       const tests = `${passed}/${passed + failures.length}`;
       console.log(`${failures.length ? "FAIL" : "ok  "} ${seconds} s  ${fileOf(suite)} (${tests})`);
       began = performance.now();

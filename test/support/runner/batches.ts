@@ -14,7 +14,14 @@ export interface Batch extends Job {
 /** The weight of a batch that keeps a core busy. Server tests weigh half of it, because they often wait. */
 export const CORE_WEIGHT = 2;
 
-const MAX_FILES: Readonly<Record<Stage, number>> = { unit: 48, servers: 8, host: Infinity, ui: 1, faults: 1, load: 1 };
+const MAX_FILES: Readonly<Record<Stage, number>> = {
+  unit: 48,
+  servers: 8,
+  host: Infinity,
+  ui: Infinity,
+  faults: 1,
+  load: 1,
+};
 
 /** Groups files with the same servers, and returns the batches in the order in which they should start. */
 export function planBatches(files: readonly TestFile[]): Batch[] {
@@ -39,6 +46,7 @@ export function planBatches(files: readonly TestFile[]): Batch[] {
 function keyOf(file: TestFile): string {
   // Starting an extension host takes longer than most of its suites.
   if (file.stage === "host") return file.stage;
+  if (file.stage === "ui") return `ui ${file.window ?? file.path}`;
   const own = file.needs.filter((need) => need.startsWith("own:"));
   return [file.stage, file.alone, ...sharedServersOf([file]), ...own].join(" ");
 }

@@ -36,9 +36,12 @@ export interface Declaration {
   readonly core: boolean;
   /** Whether nothing else may run at the same time. */
   readonly alone: boolean;
+  /** From `@window:<name>`. Workbench files with the same name run in one process, so they can share a window. */
+  readonly window?: string;
 }
 
 const KEYWORDS = ["nothing", "@core", "@alone"];
+const WINDOW = /^@window:([\w-]+)$/;
 
 /** Returns undefined if the source has no declaration. Throws on an unknown word. */
 export function parseDeclaration(path: string, source: string): Declaration | undefined {
@@ -48,14 +51,15 @@ export function parseDeclaration(path: string, source: string): Declaration | un
     const name = word.replace(/\?$/, "");
     if (Object.hasOwn(NEEDS, name)) return name as Need;
     throw new Error(
-      `${path}: unknown word "${word}" after @needs. Use ${[...Object.keys(NEEDS), ...KEYWORDS].join(", ")}.`,
+      `${path}: unknown word "${word}" after @needs. Use ${[...Object.keys(NEEDS), ...KEYWORDS, "@window:<name>"].join(", ")}.`,
     );
   };
   return {
-    needs: words.filter((word) => !KEYWORDS.includes(word)).map(requireNeed),
+    needs: words.filter((word) => !KEYWORDS.includes(word) && !WINDOW.test(word)).map(requireNeed),
     optional: words.filter((word) => word.endsWith("?")).map(requireNeed),
     core: words.includes("@core"),
     alone: words.includes("@alone"),
+    window: words.map((word) => WINDOW.exec(word)?.[1]).find(Boolean),
   };
 }
 

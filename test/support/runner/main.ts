@@ -1,13 +1,16 @@
 // The test runner: selects files, gets what they declare, runs them, and prints the total.
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { randomUUID } from "node:crypto";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
+import { join } from "node:path";
 import { refuseLaunches } from "../../../dev/servers/process";
+import { readTally, TALLY_VARIABLE, type TallyEntry } from "../../../dev/servers/tally";
 import { installWorkbench } from "../../../dev/workbench/install";
 import { audit } from "./audit";
 import { type Batch, CORE_WEIGHT, planBatches } from "./batches";
 import { runBatch, runScript } from "./processes";
 import { provideFor, unmetResult } from "./requirements";
-import { failed, hasFailures, type Result, type Results, summarize } from "./results";
+import { failed, hasFailures, type Result, type Results, summarize, summarizeCosts } from "./results";
 import { runBatches } from "./run-batches";
 import { findTestFiles, select, type TestFile, usesWorkbench } from "./selection";
 import { SharedServers } from "./shared-servers";
@@ -22,6 +25,12 @@ const CHECKS = {
   lint: ["node_modules/@biomejs/biome/bin/biome", "check", "--error-on-warnings", "."],
 };
 
+interface Report {
+  readonly results: Results;
+  readonly tally: readonly TallyEntry[];
+}
+
+const tallyFile = join(tmpdir(), `cluster-observer-tally-${randomUUID()}.jsonl`);
 const results: Record<string, Result> = {};
 const servers = new SharedServers();
 const stopping = new AbortController();
@@ -64,10 +73,13 @@ async function runnable(files: readonly TestFile[]): Promise<TestFile[]> {
   return files.filter(({ path }) => !results[path]);
 }
 
-/** Adds the results to those of earlier runs in `file`, so that several commands end with one total. */
-function accumulate(file: string): Results {
-  const earlier = JSON.parse((existsSync(file) && readFileSync(file, "utf8")) || "{}") as Results;
-  const total = { ...earlier, ...results };
+/** Adds a report to those of earlier runs in `file`, so that several commands end with one total. */
+function accumulate(file: string, report: Report): Report {
+  const earlier = JSON.parse((existsSync(file) && readFileSync(file, "utf8")) || "{}") as Partial<Report>;
+  const total = {
+    results: { ...earlier.results, ...report.results },
+    tally: [...(earlier.tally ?? []), ...report.tally],
+  };
   writeFileSync(file, JSON.stringify(total));
   return total;
 }
@@ -79,6 +91,8 @@ async function stop(): Promise<void> {
 }
 
 async function main(): Promise<void> {
+  process.env[TALLY_VARIABLE] = tallyFile;
+  process.on("exit", () => rmSync(tallyFile, { force: true }));
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) {
     process.on(name, () => void stop().finally(() => process.exit(130)));
   }
@@ -88,7 +102,10 @@ async function main(): Promise<void> {
     results["npm test"] = failed(error instanceof Error ? error.message : String(error));
   }
   const file = process.env.CLUSTER_OBSERVER_TEST_TOTAL;
-  const summary = `\nFinished in ${Math.round(process.uptime())} s\n\n${summarize(file ? accumulate(file) : results)}\n`;
+  const report = { results, tally: readTally(tallyFile) };
+  const total = file ? accumulate(file, report) : report;
+  const costs = summarizeCosts(total.results, total.tally);
+  const summary = `\n${costs}\nFinished in ${Math.round(process.uptime())} s\n\n${summarize(total.results)}\n`;
   // Exiting at once could cut off what is written to a pipe.
   process.stdout.write(summary, () => process.exit(hasFailures(results) ? 1 : 0));
 }

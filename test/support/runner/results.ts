@@ -1,3 +1,7 @@
+import type { TallyEntry } from "../../../dev/servers/tally";
+
+const SLOWEST_FILES = 10;
+
 export interface Result {
   readonly passed: number;
   /** A line for each skipped test, or one for a file that could not run. */
@@ -6,6 +10,8 @@ export interface Result {
   readonly failures: readonly string[];
   /** The failures of the first run, if the file was retried. */
   readonly retried?: readonly string[];
+  /** How long the file ran, with its hooks. */
+  readonly seconds?: number;
 }
 
 /** By test file, or by name of a command that counts as one test. */
@@ -18,11 +24,28 @@ export const failed = (reason: string): Result => ({ passed: 0, skipped: [], fai
 export const hasFailures = (results: Results): boolean =>
   Object.values(results).some(({ failures }) => failures.length);
 
+const section = (title: string, lines: readonly string[]) => (lines.length ? [title, ...lines, ""] : []);
+
+/** Where the time went: the slowest files, the expensive starts, and the actions that the workbench needed twice. */
+export function summarizeCosts(results: Results, entries: readonly TallyEntry[]): string {
+  const slowest = Object.entries(results)
+    .flatMap(([path, { seconds }]) => (seconds === undefined ? [] : [{ path, seconds }]))
+    .sort((a, b) => b.seconds - a.seconds)
+    .slice(0, SLOWEST_FILES)
+    .map(({ path, seconds }) => `${seconds.toFixed(1).padStart(8)} s  ${path}`);
+  const count = (kind: TallyEntry["kind"]) => entries.filter((entry) => entry.kind === kind).length;
+  const repeats = entries.filter(({ kind }) => kind === "repeat").map(({ detail }) => `  ${detail}`);
+  return [
+    ...section("Slowest files:", slowest),
+    ...section("Repeated actions:", repeats),
+    `Windows: ${count("window")}, reloads: ${count("reload")}, JVMs: ${count("jvm")}, repeated actions: ${repeats.length}`,
+  ].join("\n");
+}
+
 /** Names all that did not simply pass. The last line is `N passed, N failed`. */
 export function summarize(results: Results): string {
   const linesOf = (kind: "skipped" | "retried" | "failures") =>
     Object.entries(results).flatMap(([name, result]) => (result[kind] ?? []).map((line) => `  ${name}: ${line}`));
-  const section = (title: string, lines: readonly string[]) => (lines.length ? [title, ...lines, ""] : []);
   const [skips, failures] = [linesOf("skipped"), linesOf("failures")];
   const passed = Object.values(results).reduce((count, result) => count + result.passed, 0);
   return [

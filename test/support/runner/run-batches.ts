@@ -1,11 +1,11 @@
 import type { Batch } from "./batches";
-import { failed, hasFailures, type Result, type Results } from "./results";
+import { failed, type Result, type Results } from "./results";
 import { schedule } from "./scheduler";
 
 /** More workbench files than this do not fail by chance. */
 const MAX_RETRIED_FILES = 8;
 
-/** Runs batches in parallel, then retries failed workbench files once, one at a time. Nothing else is retried. */
+/** Runs batches in parallel, then retries the failed workbench files once, batch by batch. Nothing else is retried. */
 export async function runBatches(
   batches: readonly Batch[],
   capacity: number,
@@ -14,13 +14,18 @@ export async function runBatches(
   const attempt = (batch: Batch) => run(batch).catch((error: unknown) => failAll(batch, error));
   const outcomes = new Map<Batch, Results>();
   await schedule(batches, capacity, async (batch) => void outcomes.set(batch, await attempt(batch)));
-  const retries = [...outcomes].filter(([{ stage }, results]) => stage === "ui" && hasFailures(results));
-  for (const [batch, first] of retries.length > MAX_RETRIED_FILES ? [] : retries) {
-    const retried = Object.values(first).flatMap(({ failures }) => failures);
-    const second = Object.entries(await attempt(batch));
-    outcomes.set(batch, Object.fromEntries(second.map(([path, result]) => [path, { ...result, retried }])));
+  const results: Record<string, Result> = Object.assign({}, ...outcomes.values());
+  const retries = [...outcomes.keys()]
+    .filter(({ stage }) => stage === "ui")
+    .map((batch) => ({ ...batch, paths: batch.paths.filter((path) => results[path]?.failures.length) }))
+    .filter(({ paths }) => paths.length > 0);
+  if (retries.flatMap(({ paths }) => paths).length > MAX_RETRIED_FILES) return results;
+  for (const batch of retries) {
+    for (const [path, result] of Object.entries(await attempt(batch))) {
+      results[path] = { ...result, retried: results[path]?.failures };
+    }
   }
-  return Object.assign({}, ...outcomes.values());
+  return results;
 }
 
 function failAll({ paths }: Batch, error: unknown): Record<string, Result> {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { setImmediate as tick } from "node:timers/promises";
 import { planBatches } from "./batches";
 import { type Problems, unmetResult } from "./requirements";
-import { failed, PASSED, skipped, summarize } from "./results";
+import { failed, PASSED, skipped, summarize, summarizeCosts } from "./results";
 import { runBatches } from "./run-batches";
 import { schedule } from "./scheduler";
 import { findTestFiles, parseTestFile, type Stage, select } from "./selection";
@@ -72,6 +72,32 @@ describe("the test runner", () => {
     assert.equal(
       summarize(results),
       "Retried once, after:\n  flaky: no\n  broken: no\n\nFailed:\n  safety: no\n  broken: no\n\n1 passed, 2 failed",
+    );
+  });
+
+  it("runs the files of a window in one process, and retries only those that failed", async () => {
+    const needs = { a: "redis @window:main", b: "redis", c: "kafka @window:main", d: "redis @window:other" };
+    const files = Object.entries(needs).map(([path, words]) => file(path, words, "ui"));
+    const runs: string[] = [];
+    const results = await runBatches(planBatches(files), 1, async ({ paths, locks }) => {
+      runs.push(`${paths}: ${locks}`);
+      return Object.fromEntries(paths.map((path) => [path, path === "c" && paths.length > 1 ? failed("no") : PASSED]));
+    });
+    assert.deepEqual(runs.sort(), ["a,c: redis,kafka", "b: redis", "c: redis,kafka", "d: redis"]);
+    assert.equal(summarize(results), "Retried once, after:\n  c: no\n\n4 passed, 0 failed");
+  });
+
+  it("lists the slowest files first, counts starts, and names repeated actions", () => {
+    const results = { fast: { ...PASSED, seconds: 9 }, lint: PASSED, slow: { ...PASSED, seconds: 10 } };
+    const costs = summarizeCosts(results, [
+      { kind: "jvm" },
+      { kind: "window" },
+      { kind: "jvm" },
+      { kind: "repeat", detail: "open the menu" },
+    ]);
+    assert.equal(
+      costs,
+      "Slowest files:\n    10.0 s  slow\n     9.0 s  fast\n\nRepeated actions:\n  open the menu\n\nWindows: 1, reloads: 0, JVMs: 2, repeated actions: 1",
     );
   });
 });
