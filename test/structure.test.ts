@@ -49,6 +49,15 @@ describe("imports in src", () => {
     assert.match(findCycles(graph).join("\n"), /kafka\/session\.ts → systems\/kafka\/system\.ts/);
   });
 
+  it("lead into Kafka's tree only from its session, except for addresses", () => {
+    const isRows = (file: string) => file.startsWith("systems/kafka/tree/") && !file.endsWith("/target.ts");
+    const importers = [...importGraph(ANY_IMPORT)].filter(([file, imports]) => !isRows(file) && imports.some(isRows));
+    assert.deepEqual(
+      importers.map(([file]) => file),
+      ["systems/kafka/session.ts"],
+    );
+  });
+
   it("keep features and panels out of the main bundle", () => {
     const graph = importGraph(BUNDLED_IMPORT);
     const bundled = new Set(["extension.ts"]);

@@ -3,11 +3,11 @@ import type { Connection, Session, SessionContext } from "../../core/contract/sy
 import { text } from "../../core/text";
 import { hostMapOf } from "../kit/fields";
 import { verified } from "../kit/verified-session";
+import { Caches, runCalls } from "./call-context";
 import { announcedServers, clusterRights } from "./client/brokers";
 import { Cluster, type ClusterOptions } from "./client/cluster";
 import { fetchMetadata, needTopic } from "./client/metadata";
 import { Documents, readValue } from "./documents/document";
-import { RecordDecoder } from "./documents/record-decoder";
 import { kafkaEdits } from "./edits/source";
 import { brokers, tlsIn } from "./fields";
 import { kafkaHealth } from "./health/source";
@@ -16,12 +16,12 @@ import { chooseMechanism } from "./login/choose-mechanism";
 import { tokenServer } from "./login/fields";
 import { explainMissingLogin } from "./login/missing-login";
 import { checkStoredSecret } from "./login/required-secret";
+import { RecordDecoder } from "./records/record-decoder";
 import { registryServers } from "./registry/address";
 import { registryOf } from "./registry/registry";
 import { KafkaSearch } from "./search/source";
 import { childrenOf, factsOf, findNode, suggestions } from "./tree/rows";
 import { parseTarget, requireTarget } from "./tree/target";
-import { Caches, runCalls } from "./tree/view";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values } = connection;
@@ -43,7 +43,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const origin: RecordOrigin = {
     registry,
     partitionCount: (topic, signal) =>
-      run(signal, async (view) => (await needTopic(view.cluster, topic)).partitions.length),
+      run(signal, async (call) => (await needTopic(call.cluster, topic)).partitions.length),
   };
 
   const session = {
@@ -52,21 +52,21 @@ export async function openSession(connection: Connection, context: SessionContex
     health: kafkaHealth(run, toControllers),
     lag: kafkaLag(connection, run),
     search: new KafkaSearch(run),
-    children: (parent, request, signal) => run(signal, (view) => childrenOf(view, requireTarget(parent), request)),
-    find: (address, signal) => run(signal, (view) => findNode(view, parseTarget(address))),
-    describe: (address, signal) => run(signal, (view) => factsOf(view, requireTarget(address))),
+    children: (parent, request, signal) => run(signal, (call) => childrenOf(call, requireTarget(parent), request)),
+    find: (address, signal) => run(signal, (call) => findNode(call, parseTarget(address))),
+    describe: (address, signal) => run(signal, (call) => factsOf(call, requireTarget(address))),
     read: (address, range, signal) =>
-      run(signal, (view) => documents.read(view, requireTarget(address), address.part, range)),
-    readValue: (address, range, signal) => run(signal, (view) => readValue(view, requireTarget(address), range)),
-    suggest: (way, typed, signal) => run(signal, (view) => suggestions(view, way, typed)),
-    check: (signal) => run(signal, (view) => factsOf(view, { is: "root" })),
+      run(signal, (call) => documents.read(call, requireTarget(address), address.part, range)),
+    readValue: (address, range, signal) => run(signal, (call) => readValue(call, requireTarget(address), range)),
+    suggest: (way, typed, signal) => run(signal, (call) => suggestions(call, way, typed)),
+    check: (signal) => run(signal, (call) => factsOf(call, { is: "root" })),
     async rights(signal) {
-      const rights = run(signal, (view) => clusterRights(view.cluster));
+      const rights = run(signal, (call) => clusterRights(call.cluster));
       return (await Promise.all([rights, registry?.checkLogin(signal) ?? []])).flat();
     },
     servers: (signal) =>
-      run(signal, async (view) => [
-        ...(await announcedServers(view.cluster, values)),
+      run(signal, async (call) => [
+        ...(await announcedServers(call.cluster, values)),
         ...registryServers(values),
         ...[tokenServer(values) ?? []].flat(),
       ]),
@@ -78,7 +78,7 @@ export async function openSession(connection: Connection, context: SessionContex
     },
   } satisfies Session;
   // Finds a broker that answers, and the addresses of all others.
-  const discovery = run(opening, (view) => fetchMetadata(view.cluster, [])).catch(async (error: unknown) => {
+  const discovery = run(opening, (call) => fetchMetadata(call.cluster, [])).catch(async (error: unknown) => {
     throw await explainMissingLogin(error, options, opening);
   });
   return verified(session, discovery);

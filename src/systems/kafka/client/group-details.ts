@@ -3,6 +3,7 @@ import { groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import type { Cluster } from "./cluster";
 import type { GroupListing } from "./groups";
+import { lookUpGroup, noGroup } from "./groups";
 import { decode } from "./protocol/decode";
 import { answerFailure, ErrorCode } from "./protocol/errors";
 import { type ApiName, Fields, MalformedError, parseSchema } from "./protocol/schema";
@@ -199,4 +200,15 @@ function attempt<T>(call: () => T): T | undefined {
     if (error instanceof MalformedError) return undefined;
     throw error;
   }
+}
+
+/** A group with its members. Rejects if the group does not exist. */
+export async function needGroup(
+  cluster: Cluster,
+  id: string,
+): Promise<{ readonly group: GroupListing; readonly details: GroupDetails }> {
+  const group = await lookUpGroup(cluster, id);
+  const details = group && (await describeGroup(cluster, group));
+  if (group && details) return { group, details };
+  throw noGroup(id);
 }

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Failure } from "../../../core/failure";
+import { shown } from "../../../core/bytes";
+import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
 import { compareNames } from "../../kit/paging";
 import { brokerName, type Cluster } from "./cluster";
 import { fetchMetadata, GROUPS_TOPIC } from "./metadata";
@@ -232,3 +234,19 @@ function readOffsets(topic: Fields, name: string, offset: string): TopicCommits 
   if (codes.every((code) => code === 0)) return commits;
   return { ...commits, errors: new Map([...codes.entries()].filter(([, code]) => code !== 0)) };
 }
+
+/** The group's listing; undefined if no broker has it. Rejects if a broker that may have it did not answer. */
+export async function lookUpGroup(cluster: Cluster, id: string): Promise<GroupListing | undefined> {
+  const { groups, failures } = await listGroups(cluster);
+  const group = groups.find((candidate) => candidate.id === id);
+  const [failure] = failures.values();
+  if (!group && failure) throw failure;
+  return group;
+}
+
+export const noGroup = (id: string): Failure =>
+  new Failure({
+    code: "notFound",
+    what: text("There is no consumer group {0}.", shown(id)),
+    fix: text("Refresh the list: a group without members or committed offsets eventually expires."),
+  });

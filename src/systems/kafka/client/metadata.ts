@@ -52,6 +52,20 @@ export const GROUPS_TOPIC = "__consumer_offsets";
 export const isLed = ({ leader }: Partition): boolean => leader >= 0;
 export const isWhole = ({ replicas, inSync }: Partition): boolean => inSync.length >= replicas.length;
 
+/** Topics that Kafka and its tools keep for themselves. */
+export const isInternal = ({ name, internal }: Topic): boolean => internal || isInternalName(name);
+
+export const isInternalName = (name: string): boolean => name.startsWith("__");
+
+/** The number of partitions that each broker leads, by broker id. */
+export function partitionsLed(topics: readonly Topic[]): ReadonlyMap<number, number> {
+  const led = new Map<number, number>();
+  for (const { partitions } of topics) {
+    for (const { leader } of partitions) led.set(leader, (led.get(leader) ?? 0) + 1);
+  }
+  return led;
+}
+
 /** The first version in which a server can be told not to create missing topics. */
 const WITHOUT_CREATING = 4;
 

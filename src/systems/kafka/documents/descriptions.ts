@@ -5,10 +5,10 @@ import { fetchBrokers, fetchLogDirectories, fetchRelease } from "../client/broke
 import type { Cluster } from "../client/cluster";
 import { type ConfigEntry, fetchBrokerConfig, fetchTopicConfig } from "../client/configs";
 import type { Member } from "../client/group-details";
-import { needPartition, needTopic, type Topic } from "../client/metadata";
+import { needGroup } from "../client/group-details";
+import { needPartition, needTopic, partitionsLed, type Topic } from "../client/metadata";
 import { fetchExtents, LATEST, listOffsets } from "../client/offsets";
 import { errorName } from "../client/protocol/errors";
-import { needGroup, partitionsLed } from "../tree/cluster-nodes";
 import type { Json, JsonObject } from "./json";
 import { offsetOf } from "./records";
 

@@ -5,11 +5,12 @@ import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { partOfBytes } from "../../kit/document-part";
 import { RecentCache } from "../../kit/recent-cache";
+import type { CallContext } from "../call-context";
+import { findEntry } from "../records/find-entry";
+import { valueThing } from "../records/record-decoder";
 import { registryAddress } from "../registry/address";
-import { findEntry } from "../tree/record-nodes";
-import { readVersion } from "../tree/schema-nodes";
+import { readVersion } from "../registry/read-version";
 import type { KafkaTarget } from "../tree/target";
-import type { View } from "../tree/view";
 import {
   brokerDocument,
   groupDocument,
@@ -19,7 +20,6 @@ import {
   topicDocument,
 } from "./descriptions";
 import { type JsonObject, writeJson } from "./json";
-import { valueThing } from "./record-decoder";
 import { markDocument, newestRecords, rawParts, recordDocument, schemasOf, wantsRegistry } from "./records";
 import { schemaDocument } from "./schema";
 
@@ -51,11 +51,11 @@ export class Documents {
   private readonly written = new RecentCache<Written>(60_000);
 
   /** Reads a part of the document for an address. */
-  async read(view: View, target: KafkaTarget, part: string | undefined, range: Range): Promise<Preview> {
+  async read(call: CallContext, target: KafkaTarget, part: string | undefined, range: Range): Promise<Preview> {
     const key = JSON.stringify(target, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
     const isFirst = !part && range.offset === 0;
     const known = isFirst ? undefined : this.written.get(key);
-    const written = known ?? (await write(view, target));
+    const written = known ?? (await write(call, target));
     const { bytes, language = "json", modified, missing, schemas, wantsRegistry, hasBinaryValue } = written;
     const preview = partOfBytes(bytes, part, range);
     // Only documents with several parts are cached.
@@ -69,40 +69,40 @@ export class Documents {
       ...(modified === undefined ? {} : { modified }),
       ...(schemas?.length ? { schemas } : {}),
       ...(hasBinaryValue ? { hasBinaryValue } : {}),
-      ...(wantsRegistry && !registryAddress(view.connection.values) ? { lacks: "registry.url" } : {}),
+      ...(wantsRegistry && !registryAddress(call.connection.values) ? { lacks: "registry.url" } : {}),
     };
   }
 }
 
 /** The exact bytes of a record's value. Undefined if there is no record. */
-export async function readValue(view: View, target: KafkaTarget, range: Range): Promise<Preview | undefined> {
-  const entry = target.is === "record" ? await findEntry(view, target, target.offset) : undefined;
+export async function readValue(call: CallContext, target: KafkaTarget, range: Range): Promise<Preview | undefined> {
+  const entry = target.is === "record" ? await findEntry(call, target, target.offset) : undefined;
   if (target.is !== "record" || entry?.is !== "record") return undefined;
   const { record } = entry;
   const preview = partOfBytes(record.value ?? new Uint8Array(), undefined, range);
   return { ...preview, thing: valueThing(target.topic, record), ...(record.value ? {} : { isNull: true }) };
 }
 
-async function write(view: View, target: KafkaTarget): Promise<Written> {
-  if (target.is === "subject" || target.is === "version") return schemaDocument(await readVersion(view, target));
-  const { document, extra, ...rest } = await contentOf(view, target);
+async function write(call: CallContext, target: KafkaTarget): Promise<Written> {
+  if (target.is === "subject" || target.is === "version") return schemaDocument(await readVersion(call, target));
+  const { document, extra, ...rest } = await contentOf(call, target);
   const serialize = (json: JsonObject) => Buffer.from(`${writeJson(json)}\n`);
   const bytes = serialize(document);
   const extended = extra && bytes.length < MAX_EXTENDED_BYTES ? serialize({ ...document, ...extra }) : bytes;
   return { bytes: extended.length <= MAX_EXTENDED_BYTES ? extended : bytes, ...rest };
 }
 
-async function contentOf(view: View, target: KafkaTarget): Promise<Content> {
-  const { cluster } = view;
+async function contentOf(call: CallContext, target: KafkaTarget): Promise<Content> {
+  const { cluster } = call;
   switch (target.is) {
     case "topic":
-      return topicContent(view, target.topic, undefined);
+      return topicContent(call, target.topic, undefined);
     case "partition":
-      return topicContent(view, target.topic, target.partition);
+      return topicContent(call, target.topic, target.partition);
     case "configuration":
       return { document: await topicDocument(cluster, target.topic) };
     case "record":
-      return recordContent(view, target);
+      return recordContent(call, target);
     case "group":
       return { document: await groupDocument(cluster, target.group) };
     case "member":
@@ -115,20 +115,20 @@ async function contentOf(view: View, target: KafkaTarget): Promise<Content> {
 }
 
 /** The newest records of a topic or partition, followed by its description. */
-async function topicContent(view: View, topic: string, partition: number | undefined): Promise<Content> {
-  const { cluster } = view;
+async function topicContent(call: CallContext, topic: string, partition: number | undefined): Promise<Content> {
+  const { cluster } = call;
   const description =
     partition === undefined ? topicDocument(cluster, topic) : partitionDocument(cluster, topic, partition);
   const [content, extra] = await Promise.all([
-    newestRecords(view, topic, partition),
+    newestRecords(call, topic, partition),
     description.catch((error) => ({ description: orReason(cluster)(error) })),
   ]);
   return { ...content, extra };
 }
 
-async function recordContent(view: View, target: KafkaTarget & { is: "record" }): Promise<Content> {
+async function recordContent(call: CallContext, target: KafkaTarget & { is: "record" }): Promise<Content> {
   const { topic, partition, offset } = target;
-  const entry = await findEntry(view, target, offset);
+  const entry = await findEntry(call, target, offset);
   if (!entry) {
     throw new Failure({
       code: "notFound",
@@ -139,7 +139,7 @@ async function recordContent(view: View, target: KafkaTarget & { is: "record" })
   if (entry.is === "unreadable") throw entry.failure;
   if (entry.is === "mark") return { document: markDocument(target, entry) };
   const { timestamp, value } = entry.record;
-  const meanings = await view.decoder.meanings(topic, entry.record, view.cluster.signal);
+  const meanings = await call.decoder.meanings(topic, entry.record, call.cluster.signal);
   return {
     document: recordDocument(target, entry, meanings),
     extra: rawParts(entry, meanings),

@@ -5,14 +5,14 @@ import { isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import { formatText, isAsWritten, problemLines } from "../../kit/decoded-value";
+import type { CallContext } from "../call-context";
 import { needPartition, needTopic, type PartitionName } from "../client/metadata";
 import { fetchExtents, needExtent } from "../client/offsets";
 import type { Header } from "../client/records/batch";
 import { type MarkEntry, PartitionLog, type RecordEntry } from "../client/records/log";
 import { type NewestEntry, newest } from "../client/records/newest";
-import type { View } from "../tree/view";
+import { AS_WRITTEN, type Meanings } from "../records/record-decoder";
 import { inBase64, type Json, type JsonObject, Meaning, type Written, writeBytes } from "./json";
-import { AS_WRITTEN, type Meanings } from "./record-decoder";
 
 /** largest number of records in a document, shared among the partitions of a topic */
 const RECORDS_MOST = 100;
@@ -33,11 +33,11 @@ interface Found {
  * @param only the partition; undefined: all of them
  */
 export async function newestRecords(
-  view: Pick<View, "cluster" | "decoder">,
+  call: Pick<CallContext, "cluster" | "decoder">,
   name: string,
   only: number | undefined,
 ): Promise<Omit<Records, "records" | "cut"> & { readonly document: JsonObject; readonly missing?: Text }> {
-  const { cluster } = view;
+  const { cluster } = call;
   const topic = await needTopic(cluster, name);
   const partitions = only === undefined ? topic.partitions : [needPartition(topic, only)];
   const extents = await fetchExtents(cluster, [{ name, partitions }]);
@@ -70,7 +70,7 @@ export async function newestRecords(
     });
     await Promise.all(some);
   }
-  const { records, schemas, wantsRegistry, cut } = await written(view, name, found);
+  const { records, schemas, wantsRegistry, cut } = await written(call, name, found);
   const more = cut || read.length < filled.length || found.some((part) => part.more);
   return {
     document: {
@@ -102,7 +102,7 @@ interface Records {
 
 /** Sorts records by time, but keeps the order within a partition. */
 async function written(
-  { cluster, decoder }: Pick<View, "cluster" | "decoder">,
+  { cluster, decoder }: Pick<CallContext, "cluster" | "decoder">,
   topic: string,
   found: readonly Found[],
 ): Promise<Records> {

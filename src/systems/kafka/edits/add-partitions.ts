@@ -2,9 +2,9 @@ import type { EditInput } from "../../../core/contract/edit";
 import { NO_LOSS } from "../../../core/edit-plan";
 import { count, type Text, text } from "../../../core/text";
 import { allDone, checked } from "../../kit/edits";
+import { addressIn } from "../call-context";
 import { isLed, type Topic } from "../client/metadata";
 import { type Fields, MalformedError } from "../client/protocol/schema";
-import { addressIn } from "../tree/view";
 import { cleanupPolicy } from "./config/cleanup-policy";
 import {
   askController,

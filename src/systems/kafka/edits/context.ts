@@ -6,15 +6,15 @@ import { getOrCreate } from "../../../core/group-by";
 import { type Text, text, verbatim } from "../../../core/text";
 import { type EditKind, invalid } from "../../kit/edits";
 import { serverWords } from "../../kit/network-failure";
+import type { CallContext, RunCall } from "../call-context";
 import type { Cluster } from "../client/cluster";
 import { fetchMetadata, findTopic, METADATA_OF_NOTHING, type Topic } from "../client/metadata";
 import { errorName, KINDS_OF_ERRORS, kindOf } from "../client/protocol/errors";
 import type { Fields, Struct } from "../client/protocol/schema";
 import { type KafkaTarget, parseTarget } from "../tree/target";
-import type { RunCall, View } from "../tree/view";
 import { type EditApi, type Permit, permitFor } from "./list";
 
-export interface KafkaEditOptions extends Omit<View, "cluster"> {
+export interface KafkaEditOptions extends Omit<CallContext, "cluster"> {
   /** Creates a cluster whose connections may send the permitted requests. The caller closes it. */
   readonly clusterFor: (permit: Permit) => Cluster;
   readonly run: RunCall;

@@ -4,9 +4,9 @@ import { Failure, hasCode } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { checked } from "../../kit/edits";
 import { arePairs, type Pair, parsePairs } from "../../kit/pairs";
+import { addressIn } from "../call-context";
 import { isLed } from "../client/metadata";
 import { type Fields, MalformedError, type Struct } from "../client/protocol/schema";
-import { addressIn } from "../tree/view";
 import {
   askController,
   type KafkaEditContext,

@@ -5,15 +5,14 @@ import { knownLoss, unknownLoss } from "../../../core/edit-plan";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { count, joinSentences, type Text, text } from "../../../core/text";
 import { Tally } from "../../kit/edits";
+import { addressIn } from "../call-context";
 import type { Cluster } from "../client/cluster";
-import { type GroupListing, listGroups } from "../client/groups";
+import { type GroupListing, listGroups, noGroup } from "../client/groups";
 import { fetchMetadata } from "../client/metadata";
 import { type Extents, fetchExtents, greater } from "../client/offsets";
 import { answerFailure, ErrorCode } from "../client/protocol/errors";
 import { type Fields, MalformedError } from "../client/protocol/schema";
 import type { GroupAnswers } from "../lag/groups";
-import { noGroup } from "../tree/cluster-nodes";
-import { addressIn } from "../tree/view";
 import {
   type KafkaEditContext,
   type KafkaEditKind,

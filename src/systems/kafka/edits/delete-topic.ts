@@ -3,11 +3,10 @@ import { knownLoss, unknownLoss } from "../../../core/edit-plan";
 import { Failure, isFailure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { endsAll, invalid, Tally } from "../../kit/edits";
-import { findTopic, needTopic, type Topic } from "../client/metadata";
+import { addressIn } from "../call-context";
+import { findTopic, isInternal, needTopic, type Topic } from "../client/metadata";
 import { type Extents, fetchExtents, mostRecords } from "../client/offsets";
 import { type Fields, MalformedError } from "../client/protocol/schema";
-import { isInternal } from "../tree/topic-nodes";
-import { addressIn } from "../tree/view";
 import {
   askController,
   type KafkaEditContext,

@@ -2,8 +2,7 @@ import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
-import { needTopic, type Topic } from "../client/metadata";
-import { isInternal } from "../tree/topic-nodes";
+import { isInternal, needTopic, type Topic } from "../client/metadata";
 import { type KafkaEditContext, notDone, UncertainFailure } from "./context";
 
 /** The topic that an edit changes. Internal topics are refused. */

@@ -1,5 +1,5 @@
 import { type Text, text } from "../../../core/text";
-import { isInternalName } from "../tree/topic-nodes";
+import { isInternalName } from "../client/metadata";
 
 const LONGEST = 249;
 

@@ -2,10 +2,10 @@ import type { HealthSource } from "../../../core/contract/health";
 import { inSlices } from "../../../core/deadline";
 import { isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { addressIn, type CallContext, type RunCall } from "../call-context";
 import { fencedBrokers } from "../client/brokers";
 import type { Cluster } from "../client/cluster";
 import { fetchUnsortedMetadata, type Topic } from "../client/metadata";
-import { addressIn, type RunCall, type View } from "../tree/view";
 import { readCapabilities, readContacts } from "./read/brokers";
 import { LogDirsCache } from "./read/log-dirs";
 import { MinIsrCache } from "./read/min-isr";
@@ -20,9 +20,9 @@ export function kafkaHealth(run: RunCall, toControllers: Cluster): HealthSource 
   const readers = { quorum: new QuorumReader(), minIsr: new MinIsrCache(), logDirs: new LogDirsCache() };
   return {
     sample: (signal) =>
-      run(signal, async (view) => {
-        const readings = await readAll(view, toControllers.with(view.cluster.signal), readers);
-        return inSlices(buildSample(readings), view.cluster.signal);
+      run(signal, async (call) => {
+        const readings = await readAll(call, toControllers.with(call.cluster.signal), readers);
+        return inSlices(buildSample(readings), call.cluster.signal);
       }),
   };
 }
@@ -33,8 +33,8 @@ interface Readers {
   readonly logDirs: LogDirsCache;
 }
 
-async function readAll(view: View, toControllers: Cluster, readers: Readers): Promise<Readings> {
-  const { cluster } = view;
+async function readAll(call: CallContext, toControllers: Cluster, readers: Readers): Promise<Readings> {
+  const { cluster } = call;
   const takenAt = Date.now();
   // A small request first, which finds a broker that responds.
   const { mode, capsMinIsr } = await readCapabilities(cluster);
@@ -66,7 +66,7 @@ async function readAll(view: View, toControllers: Cluster, readers: Readers): Pr
     readControllers(),
   ]);
   const fencedIds = isFailure(fenced) ? [] : fenced.map(({ id }) => id);
-  const root = addressIn(view);
+  const root = addressIn(call);
   return { takenAt, root, listed, fenced: fencedIds, topics, minIsr, capsMinIsr, ...ofBrokers, ...ofControllers };
 }
 

@@ -6,8 +6,8 @@ import type { Text } from "../../../core/text";
 import { plainText, searchedValue } from "../../kit/decoded-value";
 import type { PartitionName } from "../client/metadata";
 import type { LogRecord } from "../client/records/batch";
-import { isInternalTopic } from "../documents/internal-topics";
-import { HEADERS_MOST, type RecordDecoder, valueThing } from "../documents/record-decoder";
+import { isInternalTopic } from "../records/internal-topics";
+import { HEADERS_MOST, type RecordDecoder, valueThing } from "../records/record-decoder";
 
 type Role = "key" | "value";
 

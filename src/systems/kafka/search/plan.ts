@@ -2,7 +2,7 @@ import type { SearchPosition, SearchRequest } from "../../../core/contract/searc
 import { type Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
-import { fetchCommits } from "../client/groups";
+import { fetchCommits, lookUpGroup } from "../client/groups";
 import {
   fetchMetadata,
   isAbsent,
@@ -15,7 +15,6 @@ import {
 import { type Extents, fetchExtents, greater, lesser, listOffsets, needExtent } from "../client/offsets";
 import { partitionOf } from "../client/partitioner";
 import { answerFailure } from "../client/protocol/errors";
-import { lookUp } from "../tree/cluster-nodes";
 import type { KafkaTarget } from "../tree/target";
 import type { SearchRange, SearchState } from "./ranges";
 
@@ -141,7 +140,7 @@ async function positionsOf(
 /** The next offsets of a group, by topic and partition. */
 async function commitsOf(cluster: Cluster, group: string): Promise<ReadonlyMap<string, ReadonlyMap<number, bigint>>> {
   const what = text("The consumer group {0}", group);
-  const listing = await lookUp(cluster, group);
+  const listing = await lookUpGroup(cluster, group);
   // GROUP_ID_NOT_FOUND
   if (!listing) throw answerFailure(69, what);
   const found = new Map<string, ReadonlyMap<number, bigint>>();

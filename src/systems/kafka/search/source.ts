@@ -12,11 +12,11 @@ import { coverageOf, searchStatus } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
+import { addressIn, type CallContext, type RunCall } from "../call-context";
 import type { Cluster } from "../client/cluster";
 import { fetchMetadata } from "../client/metadata";
 import { LATEST, listOffsets, partitionText } from "../client/offsets";
 import { isSchemaTarget, type KafkaTarget, requireTarget } from "../tree/target";
-import { addressIn, type RunCall, type View } from "../tree/view";
 import { searchCoverage, totalAmount } from "./coverage";
 import type { Hit } from "./hits";
 import { RecordReader } from "./item";
@@ -35,11 +35,11 @@ export class KafkaSearch implements SearchSource {
   constructor(private readonly run: RunCall) {}
 
   search(address: Address, request: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
-    return this.run(signal, (view) => this.step(view, address, request));
+    return this.run(signal, (call) => this.step(call, address, request));
   }
 
-  private async step(view: View, address: Address, request: SearchRequest): Promise<SearchStep> {
-    const { cluster } = view;
+  private async step(call: CallContext, address: Address, request: SearchRequest): Promise<SearchStep> {
+    const { cluster } = call;
     const target = requireTarget(address);
     if (target.is === "brokers" || target.is === "broker" || target.is === "groups" || isSchemaTarget(target))
       throw new Failure({ code: "unsupported", what: text("Only topics can be searched.") });
@@ -49,9 +49,9 @@ export class KafkaSearch implements SearchSource {
     const { ranges } = state;
     if (request.asksFirst && request.cursor === undefined) {
       const waiting = ranges.filter(isWaiting).reduce((sum, { low, high }) => sum + high - low, 0n);
-      if (waiting > MUCH) return askedFirst(view, state, request, waiting);
+      if (waiting > MUCH) return askedFirst(call, state, request, waiting);
     }
-    const reader = new RecordReader(view.decoder, cluster.signal);
+    const reader = new RecordReader(call.decoder, cluster.signal);
     const scan = new Scan(cluster, reader, {
       filter: request.filter,
       isNewest: !request.follow && request.order !== "oldest",
@@ -63,12 +63,12 @@ export class KafkaSearch implements SearchSource {
     await scan.run(ranges.filter(canRead));
     state.pace = scan.pace;
     dropLateRanges(ranges);
-    const hits = scan.hits.take().map((hit) => hitOf(view, reader, hit));
+    const hits = scan.hits.take().map((hit) => hitOf(call, reader, hit));
     state.skipped = scan.skips.settle(state.skipped);
     state.hasFound ||= hits.length > 0;
     // Not found where Java's producers put the key: another producer may have written it.
     if (!state.hasFound && !ranges.some(isWaiting)) release(ranges, "partition");
-    const searched = searchedOf(view, ranges, request);
+    const searched = searchedOf(call, ranges, request);
     const progress = progressOf(searched, state);
     const cursor = ranges.some(isLeft) || request.follow ? writeCursor(state) : undefined;
     return {
@@ -81,8 +81,8 @@ export class KafkaSearch implements SearchSource {
   }
 }
 
-function askedFirst(view: View, state: SearchState, request: SearchRequest, waiting: bigint): SearchStep {
-  const searched = searchedOf(view, state.ranges, request);
+function askedFirst(call: CallContext, state: SearchState, request: SearchRequest, waiting: bigint): SearchStep {
+  const searched = searchedOf(call, state.ranges, request);
   return {
     hits: [],
     searched,
@@ -203,10 +203,14 @@ async function takeNewEnds(cluster: Cluster, ranges: readonly SearchRange[]): Pr
   }
 }
 
-function searchedOf(view: View, ranges: readonly SearchRange[], { order, follow }: SearchRequest): SearchedRange[] {
+function searchedOf(
+  call: CallContext,
+  ranges: readonly SearchRange[],
+  { order, follow }: SearchRequest,
+): SearchedRange[] {
   const isForward = order === "oldest" || follow;
   return [...groupBy(ranges, ({ topic }) => topic)].flatMap(([topic, own]) => {
-    const above = addressIn(view, "topics", topic);
+    const above = addressIn(call, "topics", topic);
     return own.flatMap((range) => {
       const { partition, start, end, low, high, later } = range;
       if (later) return [];
@@ -233,10 +237,10 @@ function progressOf(searched: readonly SearchedRange[], { skipped }: SearchState
   );
 }
 
-function hitOf(view: View, reader: RecordReader, { range, record, found, outcome }: Hit): SearchHit {
+function hitOf(call: CallContext, reader: RecordReader, { range, record, found, outcome }: Hit): SearchHit {
   const { topic, partition } = range;
   return {
-    address: addressIn(view, "topics", topic, `${partition}`, `${record.offset}`),
+    address: addressIn(call, "topics", topic, `${partition}`, `${record.offset}`),
     ...(record.timestamp < 0n ? {} : { time: Number(record.timestamp) }),
     sequence: record.offset,
     found,

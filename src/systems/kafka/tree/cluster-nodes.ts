@@ -1,10 +1,11 @@
 import { shown } from "../../../core/bytes";
 import type { Fact, Node, Page, PageRequest, Tone } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
-import { Failure, isFailure, orFailure } from "../../../core/failure";
+import { isFailure, orFailure } from "../../../core/failure";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
 import { compareNames, compareNumbers, filtered, pageOf, pieceOf } from "../../kit/paging";
+import { addressIn, type CallContext } from "../call-context";
 import {
   type Brokers,
   fetchBrokers,
@@ -14,32 +15,32 @@ import {
   releaseText,
 } from "../client/brokers";
 import { brokerName, type Cluster } from "../client/cluster";
-import { describeGroup, type GroupDetails, type Member } from "../client/group-details";
-import { type GroupListing, listGroups, throwIfNobodyAnswered } from "../client/groups";
+import { describeGroup, type Member, needGroup } from "../client/group-details";
+import { type GroupListing, listGroups, lookUpGroup, throwIfNobodyAnswered } from "../client/groups";
+import { partitionsLed } from "../client/metadata";
 import { partitionsText } from "./topic-nodes";
-import { addressIn, type View } from "./view";
 
-export async function groupPage(view: View, request: PageRequest): Promise<Page> {
+export async function groupPage(call: CallContext, request: PageRequest): Promise<Page> {
   const again = request.cursor === undefined || request.refresh;
-  const list = await view.caches.groups.load("", view.cluster.signal, () => listGroups(view.cluster), again);
-  if (!list.groups.length) throwIfNobodyAnswered(list, view.cluster.brokers);
+  const list = await call.caches.groups.load("", call.cluster.signal, () => listGroups(call.cluster), again);
+  if (!list.groups.length) throwIfNobodyAnswered(list, call.cluster.brokers);
   const wanted = filtered(list.groups, request.filter, (group) => group.id);
   const piece = pieceOf(wanted, request, (group) => group.id);
   const page = pageOf(
-    piece.items.map((group) => groupNode(view, group)),
+    piece.items.map((group) => groupNode(call, group)),
     piece,
   );
   const gaps = [...list.failures].map(([id, { what }]) =>
-    gap(text("The groups of {0} are missing: {1}", brokerName(view.cluster, id), what)),
+    gap(text("The groups of {0} are missing: {1}", brokerName(call.cluster, id), what)),
   );
   return { ...page, coverage: coverageOf(page.nodes.length, ...gaps) };
 }
 
-function groupNode(view: View, group: GroupListing): Node {
+function groupNode(call: CallContext, group: GroupListing): Node {
   const { id, type, state, protocolType } = group;
   const tone = toneOf(state);
   return {
-    address: addressIn(view, "groups", id),
+    address: addressIn(call, "groups", id),
     kind: "kafka.group",
     label: id === "" ? '""' : shown(id),
     ...(shown(id) === id ? {} : { name: id }),
@@ -61,59 +62,32 @@ function toneOf(state: string | undefined): Tone | undefined {
   return state && /Rebalanc|Assigning|Reconciling|NotReady/.test(state) ? "warning" : undefined;
 }
 
-export async function findGroup(view: View, id: string): Promise<Node | undefined> {
-  const group = await lookUp(view.cluster, id);
-  return group && groupNode(view, group);
+export async function findGroup(call: CallContext, id: string): Promise<Node | undefined> {
+  const group = await lookUpGroup(call.cluster, id);
+  return group && groupNode(call, group);
 }
 
-/** The group's listing; undefined if no broker has it. Rejects if a broker that may have it did not answer. */
-export async function lookUp(cluster: Cluster, id: string): Promise<GroupListing | undefined> {
-  const { groups, failures } = await listGroups(cluster);
-  const group = groups.find((candidate) => candidate.id === id);
-  const [failure] = failures.values();
-  if (!group && failure) throw failure;
-  return group;
-}
-
-/** A group with its members. Rejects if the group does not exist. */
-export async function needGroup(
-  cluster: Cluster,
-  id: string,
-): Promise<{ readonly group: GroupListing; readonly details: GroupDetails }> {
-  const group = await lookUp(cluster, id);
-  const details = group && (await describeGroup(cluster, group));
-  if (group && details) return { group, details };
-  throw noGroup(id);
-}
-
-export const noGroup = (id: string): Failure =>
-  new Failure({
-    code: "notFound",
-    what: text("There is no consumer group {0}.", shown(id)),
-    fix: text("Refresh the list: a group without members or committed offsets eventually expires."),
-  });
-
-export async function memberPage(view: View, id: string, request: PageRequest): Promise<Page> {
-  const { details } = await needGroup(view.cluster, id);
+export async function memberPage(call: CallContext, id: string, request: PageRequest): Promise<Page> {
+  const { details } = await needGroup(call.cluster, id);
   const members = [...details.members].sort((one, other) => compareNames(one.id, other.id));
   const piece = pieceOf(members, request, (member) => member.id);
   return pageOf(
-    piece.items.map((member) => memberNode(view, id, member)),
+    piece.items.map((member) => memberNode(call, id, member)),
     piece,
   );
 }
 
-export async function findMember(view: View, id: string, memberId: string): Promise<Node | undefined> {
-  const group = await lookUp(view.cluster, id);
-  const details = group && (await describeGroup(view.cluster, group));
+export async function findMember(call: CallContext, id: string, memberId: string): Promise<Node | undefined> {
+  const group = await lookUpGroup(call.cluster, id);
+  const details = group && (await describeGroup(call.cluster, group));
   const member = details?.members.find((candidate) => candidate.id === memberId);
-  return member && memberNode(view, id, member);
+  return member && memberNode(call, id, member);
 }
 
-function memberNode(view: View, group: string, member: Member): Node {
+function memberNode(call: CallContext, group: string, member: Member): Node {
   const assigned = member.assigned?.reduce((sum, { partitions }) => sum + partitions.length, 0);
   return {
-    address: addressIn(view, "groups", group, member.id),
+    address: addressIn(call, "groups", group, member.id),
     kind: "kafka.member",
     label: shown(member.instanceId ?? member.clientId) || shown(member.id),
     name: member.id,
@@ -130,8 +104,8 @@ function memberNode(view: View, group: string, member: Member): Node {
   };
 }
 
-export async function groupFacts(view: View, id: string): Promise<readonly Fact[]> {
-  const { group, details } = await needGroup(view.cluster, id);
+export async function groupFacts(call: CallContext, id: string): Promise<readonly Fact[]> {
+  const { group, details } = await needGroup(call.cluster, id);
   return [
     { label: text("Consumer group"), value: verbatim(shown(id)) },
     { label: text("State"), value: verbatim(details.state) },
@@ -139,12 +113,12 @@ export async function groupFacts(view: View, id: string): Promise<readonly Fact[
     { label: text("Protocol"), value: verbatim(group.protocolType || "–") },
     { label: text("Assignor"), value: verbatim(details.assignor ?? "–") },
     { label: text("Members"), value: count(details.members.length) },
-    { label: text("Coordinator"), value: brokerName(view.cluster, group.coordinator) },
+    { label: text("Coordinator"), value: brokerName(call.cluster, group.coordinator) },
   ];
 }
 
-export async function memberFacts(view: View, id: string, memberId: string): Promise<readonly Fact[]> {
-  const { details } = await needGroup(view.cluster, id);
+export async function memberFacts(call: CallContext, id: string, memberId: string): Promise<readonly Fact[]> {
+  const { details } = await needGroup(call.cluster, id);
   const member = details.members.find((candidate) => candidate.id === memberId);
   if (!member) return [{ label: text("State"), value: text("has left the group") }];
   const list = (names: readonly string[] | undefined): Text =>
@@ -161,22 +135,22 @@ export async function memberFacts(view: View, id: string, memberId: string): Pro
   ];
 }
 
-export async function brokerPage(view: View, request: PageRequest): Promise<Page> {
-  const known = await fetchBrokers(view.cluster, "all");
-  const nodes = brokerNodes(view, known);
+export async function brokerPage(call: CallContext, request: PageRequest): Promise<Page> {
+  const known = await fetchBrokers(call.cluster, "all");
+  const nodes = brokerNodes(call, known);
   const piece = pieceOf(nodes, request, ({ label }) => label, compareNumbers);
   return pageOf(piece.items, piece);
 }
 
-export async function findBroker(view: View, id: number): Promise<Node | undefined> {
-  const known = await fetchBrokers(view.cluster, "all");
-  return brokerNodes(view, known).find(({ label }) => label === String(id));
+export async function findBroker(call: CallContext, id: number): Promise<Node | undefined> {
+  const known = await fetchBrokers(call.cluster, "all");
+  return brokerNodes(call, known).find(({ label }) => label === String(id));
 }
 
-function brokerNodes(view: View, { metadata, brokers, controller }: Brokers): readonly Node[] {
+function brokerNodes(call: CallContext, { metadata, brokers, controller }: Brokers): readonly Node[] {
   const led = partitionsLed(metadata.topics);
   return brokers.map((broker) => ({
-    address: addressIn(view, "brokers", String(broker.id)),
+    address: addressIn(call, "brokers", String(broker.id)),
     kind: "kafka.broker",
     label: String(broker.id),
     detail: [
@@ -192,14 +166,6 @@ function brokerNodes(view: View, { metadata, brokers, controller }: Brokers): re
     readable: true,
     role: text("broker"),
   }));
-}
-
-export function partitionsLed(topics: Brokers["metadata"]["topics"]): ReadonlyMap<number, number> {
-  const led = new Map<number, number>();
-  for (const { partitions } of topics) {
-    for (const { leader } of partitions) led.set(leader, (led.get(leader) ?? 0) + 1);
-  }
-  return led;
 }
 
 export async function brokerFacts(cluster: Cluster, id: number): Promise<readonly Fact[]> {

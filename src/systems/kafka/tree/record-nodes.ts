@@ -5,30 +5,31 @@ import { coverageOf, gap } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
 import { shortAge, size, type Text, text, time, verbatim } from "../../../core/text";
+import { addressIn, type CallContext } from "../call-context";
 import { type PartitionName, withLeader } from "../client/metadata";
 import { fetchExtents, lesser, needExtent } from "../client/offsets";
 import type { LogRecord } from "../client/records/batch";
 import { type Entry, PartitionLog, type RecordEntry } from "../client/records/log";
 import { newest } from "../client/records/newest";
-import { AS_WRITTEN, type Meanings } from "../documents/record-decoder";
 import { schemasOf } from "../documents/records";
+import { findEntry } from "../records/find-entry";
+import { AS_WRITTEN, type Meanings } from "../records/record-decoder";
 import { beginning, excerptText, headersLine, keyLabel, keyNotes, meaningFacts, wholeText } from "./record-texts";
-import { addressIn, type View } from "./view";
 
 /** The newest records of a partition first. The next page ends before the offset in the cursor. */
-export function recordPage(view: View, name: PartitionName, request: PageRequest): Promise<Page> {
-  return withLeader(view.cluster, name, async (leader) => {
+export function recordPage(call: CallContext, name: PartitionName, request: PageRequest): Promise<Page> {
+  return withLeader(call.cluster, name, async (leader) => {
     const wanted = { name: name.topic, partitions: [{ index: name.partition, leader }] };
-    const { start, end } = needExtent(await fetchExtents(view.cluster, [wanted]), name, leader);
+    const { start, end } = needExtent(await fetchExtents(call.cluster, [wanted]), name, leader);
     const before = request.cursor === undefined ? end : offsetOf(request.cursor);
-    const log = new PartitionLog(view.cluster, leader, name);
+    const log = new PartitionLog(call.cluster, leader, name);
     const span = { start, before: lesser(before, end), limit: Math.max(1, request.limit) };
     const { entries, before: older } = await newest(log, span);
     // The registry has half of the timeout for a schema, so its answer or failure is known by then.
-    const patience = request.resume ? view.context.timeout() / 2 : TIMEOUT_MS;
-    const { meanings, areAll } = await meaningsOf(view, name, entries, patience);
+    const patience = request.resume ? call.context.timeout() / 2 : TIMEOUT_MS;
+    const { meanings, areAll } = await meaningsOf(call, name, entries, patience);
     return {
-      nodes: entries.map((entry) => entryNode(view, name, entry, meanings.get(entry))),
+      nodes: entries.map((entry) => entryNode(call, name, entry, meanings.get(entry))),
       ...(older === undefined ? {} : { next: older.toString() }),
       // Continues by itself only once: if the decoding itself takes long, it would do so every time.
       coverage: coverageOf(
@@ -57,7 +58,7 @@ const ROW_MOST = 64 * 1024;
  * @param patience milliseconds
  */
 export async function meaningsOf(
-  { cluster: { signal }, decoder }: View,
+  { cluster: { signal }, decoder }: CallContext,
   { topic }: PartitionName,
   entries: readonly Entry[],
   patience = TIMEOUT_MS,
@@ -89,40 +90,18 @@ function offsetOf(cursor: string): bigint {
   throw new Failure({ code: "invalid", what: text("“{0}” is not an offset.", cursor) });
 }
 
-/** The record or marker at an offset; undefined if there is none. */
-export async function findEntry(
-  { cluster, caches }: View,
-  name: PartitionName,
-  offset: bigint,
-): Promise<Entry | undefined> {
-  const key = `${name.topic}/${name.partition}@${offset}`;
-  const known = caches.records.get(key);
-  if (known) return known;
-  const entry = await withLeader(cluster, name, async (leader) => {
-    const log = new PartitionLog(cluster, leader, name);
-    const piece = await log.read(offset, offset + 1n, ONE_RECORD);
-    return piece?.entries[0];
-  });
-  // A record never changes, except for the outcome of a transaction that is still open.
-  if (entry && !(entry.is === "record" && entry.outcome === "unstable")) caches.records.set(key, entry);
-  return entry;
-}
-
-/** bytes; the broker returns at least one batch, whatever its size */
-const ONE_RECORD = 1;
-
 /** number of characters of a key in a row */
 const KEY_MOST = 40;
 
 export function entryNode(
-  view: View,
+  call: CallContext,
   { topic, partition }: PartitionName,
   entry: Entry,
   meanings: Meanings = AS_WRITTEN,
 ): Node {
   const digits = entry.offset.toString();
   const common = {
-    address: addressIn(view, "topics", topic, String(partition), digits),
+    address: addressIn(call, "topics", topic, String(partition), digits),
     kind: "kafka.record",
     expandable: false,
     readable: true,
@@ -175,15 +154,15 @@ function outcomeTexts(outcome: RecordEntry["outcome"]): Text[] {
   return outcome === "unstable" ? [text("held back by an open transaction")] : [];
 }
 
-export async function recordFacts(view: View, name: PartitionName, offset: bigint): Promise<readonly Fact[]> {
-  const entry = await findEntry(view, name, offset);
+export async function recordFacts(call: CallContext, name: PartitionName, offset: bigint): Promise<readonly Fact[]> {
+  const entry = await findEntry(call, name, offset);
   const target = { label: text("Record"), value: verbatim(`${name.topic}/${name.partition}@${offset}`) };
   if (!entry) return [target, { label: text("State"), value: text("no record at this offset") }];
   if (entry.is === "mark") return [target, { label: text("State"), value: markText(entry.end) }];
   if (entry.is === "unreadable") return [target, { label: text("State"), value: entry.failure.what }];
   const { record, outcome, codec } = entry;
   const { key, value } = record;
-  const meanings = await view.decoder.meanings(name.topic, record, view.cluster.signal);
+  const meanings = await call.decoder.meanings(name.topic, record, call.cluster.signal);
   return [
     ...outcomeTexts(outcome).map((said) => ({ label: text("Transaction"), value: said })),
     value

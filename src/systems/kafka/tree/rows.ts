@@ -2,8 +2,10 @@ import type { Fact, Node, Page, PageRequest, Suggestion } from "../../../core/co
 import { hasCode, isFailure, orFailure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { fixedPage, pageOf } from "../../kit/paging";
+import { addressIn, type CallContext } from "../call-context";
 import { listGroups } from "../client/groups";
 import { fetchMetadata, findTopic } from "../client/metadata";
+import { findEntry } from "../records/find-entry";
 import {
   brokerFacts,
   brokerPage,
@@ -16,7 +18,7 @@ import {
   memberFacts,
   memberPage,
 } from "./cluster-nodes";
-import { entryNode, findEntry, meaningsOf, recordFacts, recordPage } from "./record-nodes";
+import { entryNode, meaningsOf, recordFacts, recordPage } from "./record-nodes";
 import { findSchemaNode, schemaFacts, schemaPage, schemasNode } from "./schema-nodes";
 import { isSchemaTarget, type KafkaTarget } from "./target";
 import {
@@ -29,32 +31,31 @@ import {
   topicNodes,
   topicPage,
 } from "./topic-nodes";
-import { addressIn, type View } from "./view";
 
-export async function childrenOf(view: View, target: KafkaTarget, request: PageRequest): Promise<Page> {
-  if (isSchemaTarget(target)) return schemaPage(view, target, request);
+export async function childrenOf(call: CallContext, target: KafkaTarget, request: PageRequest): Promise<Page> {
+  if (isSchemaTarget(target)) return schemaPage(call, target, request);
   switch (target.is) {
     case "root":
-      return fixedPage(await rootNodes(view), request);
+      return fixedPage(await rootNodes(call), request);
     case "topics":
-      return topicPage(view, request);
+      return topicPage(call, request);
     case "topic":
-      return partitionPage(view, target.topic, request);
+      return partitionPage(call, target.topic, request);
     case "partition":
-      return recordPage(view, target, request);
+      return recordPage(call, target, request);
     case "groups":
-      return groupPage(view, request);
+      return groupPage(call, request);
     case "group":
-      return memberPage(view, target.group, request);
+      return memberPage(call, target.group, request);
     case "brokers":
-      return brokerPage(view, request);
+      return brokerPage(call, request);
     default:
       return pageOf([]);
   }
 }
 
-export async function findNode(view: View, target: KafkaTarget | undefined): Promise<Node | undefined> {
-  if (target && isSchemaTarget(target)) return findSchemaNode(view, target);
+export async function findNode(call: CallContext, target: KafkaTarget | undefined): Promise<Node | undefined> {
+  if (target && isSchemaTarget(target)) return findSchemaNode(call, target);
   switch (target?.is) {
     case undefined:
     case "root":
@@ -62,28 +63,28 @@ export async function findNode(view: View, target: KafkaTarget | undefined): Pro
     case "topics":
     case "groups":
     case "brokers":
-      return listNode(view, target.is);
+      return listNode(call, target.is);
     case "topic":
     case "configuration":
     case "partition":
-      return findInTopic(view, target);
+      return findInTopic(call, target);
     case "record":
-      return findRecord(view, target);
+      return findRecord(call, target);
     case "group":
-      return findGroup(view, target.group);
+      return findGroup(call, target.group);
     case "member":
-      return findMember(view, target.group, target.member);
+      return findMember(call, target.group, target.member);
     case "broker":
-      return findBroker(view, target.id);
+      return findBroker(call, target.id);
   }
 }
 
-async function findRecord(view: View, target: KafkaTarget & { is: "record" }): Promise<Node | undefined> {
+async function findRecord(call: CallContext, target: KafkaTarget & { is: "record" }): Promise<Node | undefined> {
   try {
-    const entry = await findEntry(view, target, target.offset);
+    const entry = await findEntry(call, target, target.offset);
     if (!entry) return undefined;
-    const { meanings } = await meaningsOf(view, target, [entry]);
-    return entryNode(view, target, entry, meanings.get(entry));
+    const { meanings } = await meaningsOf(call, target, [entry]);
+    return entryNode(call, target, entry, meanings.get(entry));
   } catch (error) {
     // There is no such topic or partition.
     if (hasCode(error, "notFound")) return undefined;
@@ -92,34 +93,34 @@ async function findRecord(view: View, target: KafkaTarget & { is: "record" }): P
 }
 
 async function findInTopic(
-  view: View,
+  call: CallContext,
   target: KafkaTarget & { is: "topic" | "configuration" | "partition" },
 ): Promise<Node | undefined> {
-  const topic = await findTopic(view.cluster, target.topic);
+  const topic = await findTopic(call.cluster, target.topic);
   if (!topic) return undefined;
-  if (target.is === "configuration") return configurationNode(view, topic.name);
-  if (target.is === "topic") return (await topicNodes(view, [topic]))[0];
-  return findPartition(view, topic, target.partition);
+  if (target.is === "configuration") return configurationNode(call, topic.name);
+  if (target.is === "topic") return (await topicNodes(call, [topic]))[0];
+  return findPartition(call, topic, target.partition);
 }
 
-export async function factsOf(view: View, target: KafkaTarget): Promise<readonly Fact[]> {
-  if (isSchemaTarget(target)) return schemaFacts(view, target);
+export async function factsOf(call: CallContext, target: KafkaTarget): Promise<readonly Fact[]> {
+  if (isSchemaTarget(target)) return schemaFacts(call, target);
   switch (target.is) {
     case "root":
-      return clusterFacts(view.cluster);
+      return clusterFacts(call.cluster);
     case "topic":
     case "configuration":
-      return topicFacts(view, target.topic);
+      return topicFacts(call, target.topic);
     case "partition":
-      return partitionFacts(view, target.topic, target.partition);
+      return partitionFacts(call, target.topic, target.partition);
     case "record":
-      return recordFacts(view, target, target.offset);
+      return recordFacts(call, target, target.offset);
     case "group":
-      return groupFacts(view, target.group);
+      return groupFacts(call, target.group);
     case "member":
-      return memberFacts(view, target.group, target.member);
+      return memberFacts(call, target.group, target.member);
     case "broker":
-      return brokerFacts(view.cluster, target.id);
+      return brokerFacts(call.cluster, target.id);
     default:
       return [{ label: text("Kafka"), value: LISTS[target.is].about }];
   }
@@ -127,10 +128,10 @@ export async function factsOf(view: View, target: KafkaTarget): Promise<readonly
 
 const SUGGESTIONS = 20;
 
-export async function suggestions(view: View, way: string, typed: string): Promise<readonly Suggestion[]> {
+export async function suggestions(call: CallContext, way: string, typed: string): Promise<readonly Suggestion[]> {
   const is = way === "goToGroup" ? "groups" : "topics";
   const request = { limit: SUGGESTIONS, filter: typed.replace(/[/@].*$/, "") };
-  const { nodes } = await childrenOf(view, { is }, request);
+  const { nodes } = await childrenOf(call, { is }, request);
   return nodes.map(({ name, label, address }) => ({ label: name ?? label, address }));
 }
 
@@ -159,28 +160,28 @@ const LISTS = {
 } as const;
 
 /** The lists of a cluster, with their sizes. */
-async function rootNodes(view: View): Promise<readonly Node[]> {
-  const { topics, brokers } = await fetchMetadata(view.cluster, "all");
-  const groups = await listGroups(view.cluster).catch(orFailure(view.cluster.signal));
-  const isUnknown = isFailure(groups) || groups.failures.size === view.cluster.brokers.length;
+async function rootNodes(call: CallContext): Promise<readonly Node[]> {
+  const { topics, brokers } = await fetchMetadata(call.cluster, "all");
+  const groups = await listGroups(call.cluster).catch(orFailure(call.cluster.signal));
+  const isUnknown = isFailure(groups) || groups.failures.size === call.cluster.brokers.length;
   const known = isUnknown ? text("unknown") : count(groups.groups.length);
   // Brokers that did not answer may have more groups.
   const isPartial = isUnknown || groups.failures.size > 0;
   return [
-    listNode(view, "topics", count(shownTopics(view, topics).length)),
+    listNode(call, "topics", count(shownTopics(call, topics).length)),
     {
-      ...listNode(view, "groups", isPartial && !isUnknown ? text("≥ {0}", known) : known),
+      ...listNode(call, "groups", isPartial && !isUnknown ? text("≥ {0}", known) : known),
       ...(isPartial ? { tone: "warning" } : {}),
     },
-    listNode(view, "brokers", count(brokers.length)),
-    ...(view.subjects ? [schemasNode(view)] : []),
+    listNode(call, "brokers", count(brokers.length)),
+    ...(call.subjects ? [schemasNode(call)] : []),
   ];
 }
 
-function listNode(view: View, is: keyof typeof LISTS, detail?: Text): Node {
+function listNode(call: CallContext, is: keyof typeof LISTS, detail?: Text): Node {
   const { label, title, icon, role } = LISTS[is];
   return {
-    address: addressIn(view, is),
+    address: addressIn(call, is),
     kind: `kafka.${is}`,
     label,
     title,

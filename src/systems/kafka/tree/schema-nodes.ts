@@ -5,15 +5,13 @@ import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, hasCode, orFailure } from "../../../core/failure";
 import { count, text, verbatim } from "../../../core/text";
 import { compareNumbers, filtered, pageOf, pieceOf } from "../../kit/paging";
-import type { Subjects, SubjectVersion } from "../registry/subjects";
-import { SCHEMAS, type SchemaTarget } from "./target";
-import { addressIn, type View } from "./view";
-
-type SubjectTarget = Exclude<SchemaTarget, { is: "schemas" }>;
+import { addressIn, type CallContext } from "../call-context";
+import { readVersion, requireSubjects } from "../registry/read-version";
+import { SCHEMAS, type SchemaTarget, type SubjectTarget } from "./target";
 
 /** Costs no request, so that a slow registry delays no other row. @param topic absent: the list of all subjects */
-export const schemasNode = (view: View, topic?: string): Node => ({
-  address: addressOf(view, topic),
+export const schemasNode = (call: CallContext, topic?: string): Node => ({
+  address: addressOf(call, topic),
   kind: "kafka.schemas",
   label: "Schemas",
   title: text("Schemas"),
@@ -24,20 +22,20 @@ export const schemasNode = (view: View, topic?: string): Node => ({
   role: text("list of subjects"),
 });
 
-export async function schemaPage(view: View, target: SchemaTarget, request: PageRequest): Promise<Page> {
+export async function schemaPage(call: CallContext, target: SchemaTarget, request: PageRequest): Promise<Page> {
   if (target.is === "version") return pageOf([]);
-  if (target.is === "subject") return versionPage(view, target, request);
+  if (target.is === "subject") return versionPage(call, target, request);
   const { ofTopic } = target;
   const isFresh = request.cursor === undefined || request.refresh === true;
   const names =
     ofTopic === undefined
-      ? await subjectsOf(view).names(view.cluster.signal, isFresh)
-      : await topicSubjects(view, ofTopic);
+      ? await requireSubjects(call).names(call.cluster.signal, isFresh)
+      : await topicSubjects(call, ofTopic);
   // Like its partitions, the subjects of a topic are not filtered.
   const wanted = filtered(names, ofTopic === undefined ? request.filter : undefined, (name) => name);
   const piece = pieceOf(wanted, request, (name) => name);
   const page = pageOf(
-    piece.items.map((subject) => subjectNode(view, { is: "subject", subject, ofTopic })),
+    piece.items.map((subject) => subjectNode(call, { is: "subject", subject, ofTopic })),
     piece,
   );
   // Registries truncate the list without saying so: Apicurio at 1,000 subjects by default.
@@ -49,19 +47,19 @@ export async function schemaPage(view: View, target: SchemaTarget, request: Page
 const subjectNames = (topic: string): readonly string[] => [`${topic}-key`, `${topic}-value`];
 
 /** Asks for both names, since the list of all subjects may be large, truncated or denied. */
-async function topicSubjects(view: View, topic: string): Promise<readonly string[]> {
+async function topicSubjects(call: CallContext, topic: string): Promise<readonly string[]> {
   const names = subjectNames(topic);
-  const versions = await Promise.all(names.map((name) => subjectsOf(view).versions(name, view.cluster.signal)));
+  const versions = await Promise.all(names.map((name) => requireSubjects(call).versions(name, call.cluster.signal)));
   const found = names.filter((_, index) => versions[index]?.length);
   if (found.length) return found;
   // A wrong URL also gives 404, which must not look like a topic without schemas.
-  const all = await subjectsOf(view).names(view.cluster.signal, false).catch(orFailure(view.cluster.signal));
+  const all = await requireSubjects(call).names(call.cluster.signal, false).catch(orFailure(call.cluster.signal));
   if (hasCode(all, "notFound")) throw all;
   return [];
 }
 
-async function versionPage(view: View, target: SubjectTarget, request: PageRequest): Promise<Page> {
-  const versions = await subjectsOf(view).versions(target.subject, view.cluster.signal);
+async function versionPage(call: CallContext, target: SubjectTarget, request: PageRequest): Promise<Page> {
+  const versions = await requireSubjects(call).versions(target.subject, call.cluster.signal);
   if (!versions.length)
     throw new Failure({
       code: "notFound",
@@ -70,24 +68,24 @@ async function versionPage(view: View, target: SubjectTarget, request: PageReque
     });
   const piece = pieceOf(versions, request, String, (one, other) => compareNumbers(other, one));
   return pageOf(
-    piece.items.map((version) => versionNode(view, target, version, version === versions[0])),
+    piece.items.map((version) => versionNode(call, target, version, version === versions[0])),
     piece,
   );
 }
 
-export async function findSchemaNode(view: View, target: SchemaTarget): Promise<Node | undefined> {
+export async function findSchemaNode(call: CallContext, target: SchemaTarget): Promise<Node | undefined> {
   const { ofTopic } = target;
-  if (!view.subjects) return undefined;
-  if (target.is === "schemas") return schemasNode(view, ofTopic);
+  if (!call.subjects) return undefined;
+  if (target.is === "schemas") return schemasNode(call, ofTopic);
   if (ofTopic !== undefined && !subjectNames(ofTopic).includes(target.subject)) return undefined;
-  const versions = await view.subjects.versions(target.subject, view.cluster.signal);
-  if (target.is === "subject") return versions.length ? subjectNode(view, target) : undefined;
+  const versions = await call.subjects.versions(target.subject, call.cluster.signal);
+  if (target.is === "subject") return versions.length ? subjectNode(call, target) : undefined;
   const { version } = target;
-  return versions.includes(version) ? versionNode(view, target, version, version === versions[0]) : undefined;
+  return versions.includes(version) ? versionNode(call, target, version, version === versions[0]) : undefined;
 }
 
-const subjectNode = (view: View, { subject, ofTopic }: SubjectTarget): Node => ({
-  address: addressOf(view, ofTopic, subject),
+const subjectNode = (call: CallContext, { subject, ofTopic }: SubjectTarget): Node => ({
+  address: addressOf(call, ofTopic, subject),
   kind: "kafka.subject",
   label: shown(subject),
   ...(shown(subject) !== subject && { name: subject }),
@@ -97,8 +95,13 @@ const subjectNode = (view: View, { subject, ofTopic }: SubjectTarget): Node => (
   role: text("subject"),
 });
 
-const versionNode = (view: View, { subject, ofTopic }: SubjectTarget, version: number, isLatest: boolean): Node => ({
-  address: addressOf(view, ofTopic, subject, `v${version}`),
+const versionNode = (
+  call: CallContext,
+  { subject, ofTopic }: SubjectTarget,
+  version: number,
+  isLatest: boolean,
+): Node => ({
+  address: addressOf(call, ofTopic, subject, `v${version}`),
   kind: "kafka.version",
   label: `v${version}`,
   ...(isLatest && { detail: [text("latest")] }),
@@ -108,14 +111,14 @@ const versionNode = (view: View, { subject, ofTopic }: SubjectTarget, version: n
   role: text("schema version"),
 });
 
-export async function schemaFacts(view: View, target: SchemaTarget): Promise<readonly Fact[]> {
+export async function schemaFacts(call: CallContext, target: SchemaTarget): Promise<readonly Fact[]> {
   if (target.is === "schemas") {
     const value = target.ofTopic
       ? verbatim(subjectNames(target.ofTopic).join(", "))
       : text("all in the schema registry");
     return [{ label: text("Subjects"), value }];
   }
-  const { type, version, id, references } = await readVersion(view, target);
+  const { type, version, id, references } = await readVersion(call, target);
   const referenced = references.map((reference) => `${reference.subject} v${reference.version}`).join(", ");
   return [
     { label: text("Subject"), value: verbatim(target.subject) },
@@ -126,19 +129,5 @@ export async function schemaFacts(view: View, target: SchemaTarget): Promise<rea
   ];
 }
 
-/** A subject stands for its latest version. */
-export const readVersion = (view: View, target: SubjectTarget): Promise<SubjectVersion> =>
-  subjectsOf(view).version(target.subject, target.is === "version" ? target.version : "latest", view.cluster.signal);
-
-function subjectsOf({ subjects }: View): Subjects {
-  if (subjects) return subjects;
-  throw new Failure({
-    code: "notFound",
-    what: text("This connection has no schema registry."),
-    fix: text("Add “registry.url” to the connection."),
-    field: "registry.url",
-  });
-}
-
-const addressOf = (view: View, topic: string | undefined, ...names: readonly string[]): Address =>
-  addressIn(view, ...(topic === undefined ? [] : ["topics", topic]), SCHEMAS, ...names);
+const addressOf = (call: CallContext, topic: string | undefined, ...names: readonly string[]): Address =>
+  addressIn(call, ...(topic === undefined ? [] : ["topics", topic]), SCHEMAS, ...names);

@@ -25,6 +25,8 @@ export type SchemaTarget = { readonly ofTopic: string | undefined } & (
   | { readonly is: "version"; readonly subject: string; readonly version: number }
 );
 
+export type SubjectTarget = Exclude<SchemaTarget, { is: "schemas" }>;
+
 export const isSchemaTarget = (target: KafkaTarget): target is SchemaTarget => "ofTopic" in target;
 
 /** the segment of the list of subjects, below the connection and below a topic */

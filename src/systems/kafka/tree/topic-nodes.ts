@@ -2,9 +2,11 @@ import type { Fact, Node, Page, PageRequest } from "../../../core/contract/syste
 import { isFailure, orFailure } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import { compareNumbers, filtered, pageOf, pieceOf } from "../../kit/paging";
+import { addressIn, type CallContext } from "../call-context";
 import { fetchTopicConfig } from "../client/configs";
 import {
   fetchMetadata,
+  isInternal,
   isLed,
   isWhole,
   needPartition,
@@ -16,43 +18,37 @@ import { type Extent, type Extents, fetchExtents, LATEST, listOffsets, mostRecor
 import { answerFailure } from "../client/protocol/errors";
 import { schemasNode } from "./schema-nodes";
 import { CONFIGURATION } from "./target";
-import { addressIn, type View } from "./view";
-
-/** Topics that Kafka and its tools keep for themselves. */
-export const isInternal = ({ name, internal }: Topic): boolean => internal || isInternalName(name);
-
-export const isInternalName = (name: string): boolean => name.startsWith("__");
 
 /** The topics that are shown; internal ones only if the setting says so. */
-export function shownTopics(view: View, topics: readonly Topic[]): readonly Topic[] {
-  return view.context.setting("showInternal", false) ? topics : topics.filter((topic) => !isInternal(topic));
+export function shownTopics(call: CallContext, topics: readonly Topic[]): readonly Topic[] {
+  return call.context.setting("showInternal", false) ? topics : topics.filter((topic) => !isInternal(topic));
 }
 
-export async function topicPage(view: View, request: PageRequest): Promise<Page> {
+export async function topicPage(call: CallContext, request: PageRequest): Promise<Page> {
   const again = request.cursor === undefined || request.refresh;
-  const { topics } = await view.caches.topics.load(
+  const { topics } = await call.caches.topics.load(
     "",
-    view.cluster.signal,
-    () => fetchMetadata(view.cluster, "all"),
+    call.cluster.signal,
+    () => fetchMetadata(call.cluster, "all"),
     again,
   );
-  const wanted = filtered(shownTopics(view, topics), request.filter, (topic) => topic.name);
+  const wanted = filtered(shownTopics(call, topics), request.filter, (topic) => topic.name);
   const piece = pieceOf(wanted, request, (topic) => topic.name);
-  return pageOf(await topicNodes(view, piece.items), piece);
+  return pageOf(await topicNodes(call, piece.items), piece);
 }
 
 /** Rows of topics. Offsets are only requested for these topics. */
-export async function topicNodes(view: View, topics: readonly Topic[]): Promise<readonly Node[]> {
-  const { extent } = await fetchExtents(view.cluster, topics);
-  return topics.map((topic) => topicNode(view, topic, extent));
+export async function topicNodes(call: CallContext, topics: readonly Topic[]): Promise<readonly Node[]> {
+  const { extent } = await fetchExtents(call.cluster, topics);
+  return topics.map((topic) => topicNode(call, topic, extent));
 }
 
-function topicNode(view: View, topic: Topic, extent: Extents["extent"]): Node {
+function topicNode(call: CallContext, topic: Topic, extent: Extents["extent"]): Node {
   const { name, partitions } = topic;
   const trouble = topicTrouble(topic);
   const most = spanText(mostRecords(partitions.map(({ index }) => extent(name, index))));
   return {
-    address: addressIn(view, "topics", name),
+    address: addressIn(call, "topics", name),
     kind: "kafka.topic",
     label: name,
     detail: [...trouble, most, partitionsText(partitions.length), ...replicationText(topic)],
@@ -98,11 +94,11 @@ function replicationText({ partitions }: Topic): Text[] {
   return [text("replication {0}", least === most ? least : `${least}–${most}`)];
 }
 
-export async function topicFacts(view: View, name: string): Promise<readonly Fact[]> {
-  const topic = await needTopic(view.cluster, name);
+export async function topicFacts(call: CallContext, name: string): Promise<readonly Fact[]> {
+  const topic = await needTopic(call.cluster, name);
   const [{ extent, failures }, config] = await Promise.all([
-    fetchExtents(view.cluster, [topic]),
-    fetchTopicConfig(view.cluster, name, KEYS).catch(orFailure(view.cluster.signal)),
+    fetchExtents(call.cluster, [topic]),
+    fetchTopicConfig(call.cluster, name, KEYS).catch(orFailure(call.cluster.signal)),
   ]);
   return [
     ...topicTrouble(topic).map((value) => ({ label: text("Problem"), value })),
@@ -120,8 +116,8 @@ export async function topicFacts(view: View, name: string): Promise<readonly Fac
 
 const KEYS = ["cleanup.policy", "retention.ms", "retention.bytes"];
 
-export const configurationNode = (view: View, topic: string): Node => ({
-  address: addressIn(view, "topics", topic, CONFIGURATION),
+export const configurationNode = (call: CallContext, topic: string): Node => ({
+  address: addressIn(call, "topics", topic, CONFIGURATION),
   kind: "kafka.configuration",
   label: "Configuration",
   title: text("Configuration"),
@@ -134,36 +130,36 @@ export const configurationNode = (view: View, topic: string): Node => ({
 
 const AFTER_PARTITIONS = 2 ** 31;
 
-export async function partitionPage(view: View, name: string, request: PageRequest): Promise<Page> {
-  const topic = await needTopic(view.cluster, name);
-  const others = [configurationNode(view, name), ...(view.subjects ? [schemasNode(view, name)] : [])];
+export async function partitionPage(call: CallContext, name: string, request: PageRequest): Promise<Page> {
+  const topic = await needTopic(call.cluster, name);
+  const others = [configurationNode(call, name), ...(call.subjects ? [schemasNode(call, name)] : [])];
   // The other rows come last, and count towards the limit.
   const keyOf = (row: Partition | Node) => String("index" in row ? row.index : AFTER_PARTITIONS + others.indexOf(row));
   const piece = pieceOf([...topic.partitions, ...others], request, keyOf, compareNumbers);
   const partitions = piece.items.filter((row) => "index" in row);
-  const { extent } = await fetchExtents(view.cluster, [{ ...topic, partitions }]);
+  const { extent } = await fetchExtents(call.cluster, [{ ...topic, partitions }]);
   const nodes = piece.items.map((row) =>
-    "index" in row ? partitionNode(view, name, row, extent(name, row.index)) : row,
+    "index" in row ? partitionNode(call, name, row, extent(name, row.index)) : row,
   );
   // If all partitions are shown, the number of messages is that of the topic, from the same offsets.
   const whole = partitions.length === topic.partitions.length;
   return {
     ...pageOf(nodes, piece),
-    ...(whole ? { parent: topicNode(view, topic, extent) } : {}),
+    ...(whole ? { parent: topicNode(call, topic, extent) } : {}),
   };
 }
 
-export async function findPartition(view: View, topic: Topic, index: number): Promise<Node | undefined> {
+export async function findPartition(call: CallContext, topic: Topic, index: number): Promise<Node | undefined> {
   const partition = topic.partitions.find((candidate) => candidate.index === index);
   if (!partition) return undefined;
-  const { extent } = await fetchExtents(view.cluster, [{ ...topic, partitions: [partition] }]);
-  return partitionNode(view, topic.name, partition, extent(topic.name, index));
+  const { extent } = await fetchExtents(call.cluster, [{ ...topic, partitions: [partition] }]);
+  return partitionNode(call, topic.name, partition, extent(topic.name, index));
 }
 
-function partitionNode(view: View, topic: string, partition: Partition, extent: Extent): Node {
+function partitionNode(call: CallContext, topic: string, partition: Partition, extent: Extent): Node {
   const trouble = troubleOf(partition);
   return {
-    address: addressIn(view, "topics", topic, String(partition.index)),
+    address: addressIn(call, "topics", topic, String(partition.index)),
     kind: "kafka.partition",
     label: String(partition.index),
     detail: [
@@ -193,13 +189,13 @@ function extentTexts(extent: Extent): Text[] {
   return [spanText(mostRecords([extent])), text("start {0}", start), text("end {0}", end)];
 }
 
-export async function partitionFacts(view: View, name: string, index: number): Promise<readonly Fact[]> {
-  const topic = await needTopic(view.cluster, name);
+export async function partitionFacts(call: CallContext, name: string, index: number): Promise<readonly Fact[]> {
+  const topic = await needTopic(call.cluster, name);
   const partition = needPartition(topic, index);
   const only = { name, partitions: [partition] };
   const [{ extent, failures }, stable] = await Promise.all([
-    fetchExtents(view.cluster, [only]),
-    listOffsets(view.cluster, [only], LATEST, 1),
+    fetchExtents(call.cluster, [only]),
+    listOffsets(call.cluster, [only], LATEST, 1),
   ]);
   const { start, end } = extent(name, index);
   const unknown = text("unknown");

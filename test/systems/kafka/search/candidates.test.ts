@@ -6,7 +6,7 @@ import { createDecoder } from "../../../../src/decoders/decode";
 import { filterOf } from "../../../../src/features/search/filter";
 import { MalformedError } from "../../../../src/systems/kafka/client/protocol/schema";
 import { decompressedRecords, readBatches, recordsOf } from "../../../../src/systems/kafka/client/records/batch";
-import { RecordDecoder } from "../../../../src/systems/kafka/documents/record-decoder";
+import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
 import { Candidates } from "../../../../src/systems/kafka/search/candidates";
 import { RecordReader } from "../../../../src/systems/kafka/search/item";
 import { NEVER } from "../../../support/session";

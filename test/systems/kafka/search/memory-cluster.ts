@@ -3,12 +3,12 @@ import type { Connection } from "../../../../src/core/contract/system";
 import { Failure, isFailure } from "../../../../src/core/failure";
 import { text } from "../../../../src/core/text";
 import { createDecoder } from "../../../../src/decoders/decode";
+import { Caches } from "../../../../src/systems/kafka/call-context";
 import type { Cluster } from "../../../../src/systems/kafka/client/cluster";
 import { Throttle } from "../../../../src/systems/kafka/client/delays";
 import { Columns, Fields, type Struct } from "../../../../src/systems/kafka/client/protocol/schema";
-import { RecordDecoder } from "../../../../src/systems/kafka/documents/record-decoder";
+import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
 import { KafkaSearch } from "../../../../src/systems/kafka/search/source";
-import { Caches } from "../../../../src/systems/kafka/tree/view";
 import { NEVER } from "../../../support/session";
 
 export interface MemoryBatch {
@@ -187,12 +187,12 @@ function firstFrom(batches: readonly MemoryBatch[], offset: bigint): number {
 
 export function searchOf(cluster: MemoryCluster, registry?: SchemaRegistry): KafkaSearch {
   const connection = { profile: { id: "p", name: "P", access: "observe" }, name: "kafka", system: "kafka", values: {} };
-  const view = {
+  const call = {
     cluster: cluster as unknown as Cluster,
     connection: connection as Connection,
     caches: new Caches(),
     decoder: new RecordDecoder(createDecoder({ registry })),
     context: undefined as never,
   };
-  return new KafkaSearch((_, call) => call(view));
+  return new KafkaSearch((_, operation) => operation(call));
 }

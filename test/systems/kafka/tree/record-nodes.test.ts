@@ -5,10 +5,10 @@ import { isComplete } from "../../../../src/core/coverage";
 import { cancelled } from "../../../../src/core/deadline";
 import { text } from "../../../../src/core/text";
 import { createDecoder } from "../../../../src/decoders/decode";
+import type { CallContext } from "../../../../src/systems/kafka/call-context";
 import type { Entry } from "../../../../src/systems/kafka/client/records/log";
-import { RecordDecoder } from "../../../../src/systems/kafka/documents/record-decoder";
+import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
 import { meaningsOf, recordPage } from "../../../../src/systems/kafka/tree/record-nodes";
-import type { View } from "../../../../src/systems/kafka/tree/view";
 import { batchOf } from "../client/records/written";
 import { MemoryCluster } from "../search/memory-cluster";
 
@@ -27,14 +27,14 @@ describe("the meanings of rows", () => {
     const bytes = batchOf([{ offset: 0n, value: Buffer.from("\0\0\0\0\x07\x0aorder") }]);
     const log = { batches: [{ first: 0n, last: 0n, bytes, times: [] }], start: 0n, end: 1n };
     let timeout = 200;
-    const view = {
+    const call = {
       cluster: new MemoryCluster({ orders: [log] }),
       connection: { profile: { id: "p" }, name: "kafka" },
       context: { timeout: () => timeout },
       decoder: new RecordDecoder(createDecoder({ registry })),
-    } as unknown as View;
+    } as unknown as CallContext;
     const page = async (resume: boolean) => {
-      const { nodes, coverage } = await recordPage(view, { topic: "orders", partition: 0 }, { limit: 5, resume });
+      const { nodes, coverage } = await recordPage(call, { topic: "orders", partition: 0 }, { limit: 5, resume });
       const complete = isComplete(coverage);
       const [partial] = coverage.gaps;
       return [complete, partial?.state, nodes.map(({ hasSchema }) => hasSchema ?? false)];
@@ -61,12 +61,12 @@ describe("the meanings of rows", () => {
         throw leaving.signal.reason;
       },
     };
-    const view = { cluster: { signal: leaving.signal }, decoder } as unknown as View;
+    const call = { cluster: { signal: leaving.signal }, decoder } as unknown as CallContext;
     const unhandled: unknown[] = [];
     const others = process.listeners("unhandledRejection");
     process.removeAllListeners("unhandledRejection").on("unhandledRejection", (reason) => unhandled.push(reason));
     try {
-      await assert.rejects(meaningsOf(view, { topic: "t", partition: 0 }, entries), { code: "cancelled" });
+      await assert.rejects(meaningsOf(call, { topic: "t", partition: 0 }, entries), { code: "cancelled" });
       await nextTurn();
     } finally {
       process.removeAllListeners("unhandledRejection");

@@ -7,7 +7,7 @@ import { schemaEncoder } from "../../../../decoders/encode/schema-encoder";
 import { namedMessage, namedSchema } from "../../../../decoders/schemas/wire-format";
 import { isAsWritten, mayBeEncoded } from "../../../kit/decoded-value";
 import { inBase64, isJsonDocument, writeBytes, writeJson } from "../../documents/json";
-import { valueThing } from "../../documents/record-decoder";
+import { valueThing } from "../../records/record-decoder";
 import type { NewRecord } from "../produce/record-batch";
 import { confluentFrame, loadSchema, partEncoder, reasonOf } from "./part-encoder";
 import { BYTES, type PartFormat, PLAIN, type SchemaFormat } from "./part-format";

@@ -1,10 +1,10 @@
 import type { EditInput } from "../../../../core/contract/edit";
 import { joinSentences, type Text, text, verbatim } from "../../../../core/text";
 import { allDone, invalid, required, typed, unusable } from "../../../kit/edits";
+import { addressIn } from "../../call-context";
 import { fetchTopicConfig, fetchTopicSettings, TOPIC, type TopicSetting } from "../../client/configs";
 import { type Fields, MalformedError } from "../../client/protocol/schema";
 import { CONFIGURATION } from "../../tree/target";
-import { addressIn } from "../../tree/view";
 import {
   askController,
   type KafkaEditContext,

@@ -5,12 +5,11 @@ import { groupBy } from "../../../../core/group-by";
 import { count, type Text, text, verbatim } from "../../../../core/text";
 import type { Cluster } from "../../client/cluster";
 import { describeGroup } from "../../client/group-details";
-import { fetchCommits, type GroupCommits } from "../../client/groups";
+import { fetchCommits, type GroupCommits, lookUpGroup, noGroup } from "../../client/groups";
 import { fetchMetadata, isAbsent } from "../../client/metadata";
 import { fetchExtents, listOffsets } from "../../client/offsets";
 import { answerFailure } from "../../client/protocol/errors";
 import type { Fields, Struct } from "../../client/protocol/schema";
-import { lookUp, noGroup } from "../../tree/cluster-nodes";
 import { type KafkaEditContext, notDone, refusal, UncertainFailure } from "../context";
 import { committedOf, type Move, type PartitionOffsets, type ResetTo } from "./reset-plan";
 
@@ -173,7 +172,7 @@ export async function idleGroup(
   code: "invalid" | "changed",
 ): Promise<IdleGroup> {
   return context.look(async (cluster) => {
-    const listing = await lookUp(cluster, id);
+    const listing = await lookUpGroup(cluster, id);
     if (!listing) throw noGroup(id);
     const { coordinator, type = "classic" } = listing;
     if (!TYPES.includes(type))

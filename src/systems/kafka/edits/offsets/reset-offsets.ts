@@ -3,7 +3,7 @@ import type { Answers, EditInput } from "../../../../core/contract/edit";
 import { Failure } from "../../../../core/failure";
 import { count, text } from "../../../../core/text";
 import { assertUsable, checked, invalid, typed, unusable } from "../../../kit/edits";
-import { addressIn } from "../../tree/view";
+import { addressIn } from "../../call-context";
 import { type KafkaEditKind, notDone, singleTarget } from "../context";
 import { topicNameProblem } from "../typed";
 import { commitOffsets, fetchPartitionOffsets, type IdleGroup, idleGroup } from "./commit-offsets";

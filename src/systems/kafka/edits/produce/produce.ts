@@ -4,7 +4,7 @@ import { size, type Text, text } from "../../../../core/text";
 import { contentOf, type EditDraft, invalid, typed, unusable } from "../../../kit/edits";
 import { arePairs, HEADERS, headerPreviews, parsePairs } from "../../../kit/pairs";
 import { isLed, type Topic } from "../../client/metadata";
-import { valueThing } from "../../documents/record-decoder";
+import { valueThing } from "../../records/record-decoder";
 import { type KafkaEditContext, type KafkaEditKind, singleTarget } from "../context";
 import { compactionLoss, isCompacted } from "./compaction";
 import { type EncodedPart, encodePart, scalarRule } from "./encode-part";

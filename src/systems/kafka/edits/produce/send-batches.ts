@@ -2,8 +2,8 @@ import type { EditOutcome, EditStep, SentRecord } from "../../../../core/contrac
 import { Failure, isFailure } from "../../../../core/failure";
 import { count, type Text, text } from "../../../../core/text";
 import { endsAll, Meter } from "../../../kit/edits";
+import { addressIn } from "../../call-context";
 import type { Topic } from "../../client/metadata";
-import { addressIn } from "../../tree/view";
 import { type KafkaEditContext, refusal, UncertainFailure, uncertainResponse } from "../context";
 import { mayBeWritten, nothingWritten, produce } from "./write-record";
 

@@ -10,7 +10,7 @@ import { namedSchema } from "../../../../decoders/schemas/wire-format";
 import { parseJson } from "../../../../decoders/values/json";
 import { UNDECODED } from "../../../kit/decoded-value";
 import { readBack, type WrittenBytes } from "../../../kit/read-back";
-import { valueThing } from "../../documents/record-decoder";
+import { valueThing } from "../../records/record-decoder";
 import type { KafkaEditContext } from "../context";
 import { LABELS } from "./encode-part";
 

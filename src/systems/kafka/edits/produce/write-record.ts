@@ -2,10 +2,9 @@ import type { EditOutcome } from "../../../../core/contract/edit";
 import { Failure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
-import { needPartition, needTopic, type Topic } from "../../client/metadata";
+import { addressIn } from "../../call-context";
+import { isInternal, needPartition, needTopic, type Topic } from "../../client/metadata";
 import { type Fields, MalformedError, type Struct } from "../../client/protocol/schema";
-import { isInternal } from "../../tree/topic-nodes";
-import { addressIn } from "../../tree/view";
 import { type KafkaEditContext, notDone, refusal, UncertainFailure } from "../context";
 import { type NewRecord, writeBatch, writeGzipBatch } from "./record-batch";
 

@@ -1,20 +1,20 @@
 import { setMaxListeners } from "node:events";
-import { type Address, child, root } from "../../../core/address";
-import type { Connection, SessionContext } from "../../../core/contract/system";
-import { withDeadline } from "../../../core/deadline";
-import type { Text } from "../../../core/text";
-import { RecentCache } from "../../kit/recent-cache";
-import type { Cluster } from "../client/cluster";
-import { protocolFailure } from "../client/failures";
-import type { Groups } from "../client/groups";
-import type { ClusterMetadata } from "../client/metadata";
-import { MalformedError } from "../client/protocol/schema";
-import type { Entry } from "../client/records/log";
-import type { RecordDecoder } from "../documents/record-decoder";
-import type { Subjects } from "../registry/subjects";
+import { type Address, child, root } from "../../core/address";
+import type { Connection, SessionContext } from "../../core/contract/system";
+import { withDeadline } from "../../core/deadline";
+import type { Text } from "../../core/text";
+import { RecentCache } from "../kit/recent-cache";
+import type { Cluster } from "./client/cluster";
+import { protocolFailure } from "./client/failures";
+import type { Groups } from "./client/groups";
+import type { ClusterMetadata } from "./client/metadata";
+import { MalformedError } from "./client/protocol/schema";
+import type { Entry } from "./client/records/log";
+import type { RecordDecoder } from "./records/record-decoder";
+import type { Subjects } from "./registry/subjects";
 
 /** What one call of a session needs. */
-export interface View {
+export interface CallContext {
   /** ends its requests with the call */
   readonly cluster: Cluster;
   readonly connection: Connection;
@@ -28,16 +28,16 @@ export interface View {
 /**
  * Runs one call of a session with the full timeout. Rejects only with failures, and ends when the caller cancels it.
  */
-export type RunCall = <T>(signal: AbortSignal, call: (view: View) => Promise<T>) => Promise<T>;
+export type RunCall = <T>(signal: AbortSignal, operation: (call: CallContext) => Promise<T>) => Promise<T>;
 
 export const runCalls =
-  (cluster: Cluster, name: Text, base: Omit<View, "cluster">): RunCall =>
-  async (signal, call) => {
+  (cluster: Cluster, name: Text, base: Omit<CallContext, "cluster">): RunCall =>
+  async (signal, operation) => {
     try {
       return await withDeadline(name, base.context.timeout(), signal, async (inner) => {
         // Each request adds a listener, and a cluster may have many brokers.
         setMaxListeners(0, inner);
-        return call({ ...base, cluster: cluster.with(inner) });
+        return operation({ ...base, cluster: cluster.with(inner) });
       });
     } catch (error) {
       throw error instanceof MalformedError ? protocolFailure(name, error) : error;
@@ -56,5 +56,5 @@ export class Caches {
   }
 }
 
-export const addressIn = ({ connection }: Pick<View, "connection">, ...names: readonly string[]): Address =>
+export const addressIn = ({ connection }: Pick<CallContext, "connection">, ...names: readonly string[]): Address =>
   child(root(connection.profile.id, connection.name), ...names);

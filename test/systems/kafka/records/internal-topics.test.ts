@@ -4,10 +4,10 @@ import { join } from "node:path";
 import type { Decoded } from "../../../../src/core/decoded";
 import { DecodeError } from "../../../../src/decoders/budget";
 import { parseJson } from "../../../../src/decoders/values/json";
-import { decodeInternal, isInternalTopic } from "../../../../src/systems/kafka/documents/internal-topics";
 import { writeJson } from "../../../../src/systems/kafka/documents/json";
-import { RecordDecoder } from "../../../../src/systems/kafka/documents/record-decoder";
 import { recordDocument } from "../../../../src/systems/kafka/documents/records";
+import { decodeInternal, isInternalTopic } from "../../../../src/systems/kafka/records/internal-topics";
+import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
 import { spoiled } from "../../../decoders/spoiled";
 import { NEVER } from "../../../support/session";
 

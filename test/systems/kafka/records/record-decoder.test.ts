@@ -7,8 +7,8 @@ import { createDecoder } from "../../../../src/decoders/decode";
 import type { DecodeRules } from "../../../../src/decoders/rule";
 import type { LogRecord } from "../../../../src/systems/kafka/client/records/batch";
 import { writeJson } from "../../../../src/systems/kafka/documents/json";
-import { RecordDecoder } from "../../../../src/systems/kafka/documents/record-decoder";
 import { recordDocument } from "../../../../src/systems/kafka/documents/records";
+import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
 import { NEVER } from "../../../support/session";
 
 const ORDER: RegisteredSchema = {

@@ -1,0 +1,23 @@
+import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import type { CallContext } from "../call-context";
+import type { SubjectTarget } from "../tree/target";
+import type { Subjects, SubjectVersion } from "./subjects";
+
+/** A subject stands for its latest version. */
+export const readVersion = (call: CallContext, target: SubjectTarget): Promise<SubjectVersion> =>
+  requireSubjects(call).version(
+    target.subject,
+    target.is === "version" ? target.version : "latest",
+    call.cluster.signal,
+  );
+
+export function requireSubjects({ subjects }: CallContext): Subjects {
+  if (subjects) return subjects;
+  throw new Failure({
+    code: "notFound",
+    what: text("This connection has no schema registry."),
+    fix: text("Add “registry.url” to the connection."),
+    field: "registry.url",
+  });
+}
