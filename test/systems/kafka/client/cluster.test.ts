@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { coverageOf } from "../../../../src/core/coverage";
+import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { type FakeBroker, fakeBroker, metadataOf } from "../fake-broker";
 import { at, withSession } from "../opened";
-import { eventually } from "../tools";
 import { batchOf } from "./records/written";
 
 const TIMEOUT = 700;
@@ -32,8 +34,7 @@ describe("a broker of a cluster", () => {
     ],
   });
 
-  it("that announces a name of its own network is named, with the way out", async function () {
-    this.timeout(30_000);
+  it("that announces a name of its own network is named, with the way out", async () => {
     const values = await cluster("kafka.invalid", 9092);
     await withSession(values, { timeout: 5_000 }, async (session) => {
       const reading = session.children(at("topics", "orders", "0"), { limit: 5 }, NEVER);
@@ -52,6 +53,23 @@ describe("a broker of a cluster", () => {
     await withSession({ ...values, hostMap }, { timeout: TIMEOUT }, async (session) => {
       const page = await session.children(at("topics", "orders", "0"), { limit: 5 }, NEVER);
       assert.deepEqual(page, { nodes: [], coverage: coverageOf(0) });
+    });
+  });
+
+  it("is not polled while nothing is requested, and gets the requests that it has throttled", async () => {
+    const values = await cluster("127.0.0.1", undefined, {
+      ListOffsets: () => ({ ...offsets(0n), throttleTimeMs: 50 }),
+    });
+    await withSession(values, {}, async (session) => {
+      const read = () => session.children(at("topics", "orders", "0"), { limit: 5 }, NEVER);
+      for (const _ of ["throttles", "is throttled"]) assert.deepEqual((await read()).nodes, []);
+      const timers = mock.method(globalThis, "setTimeout");
+      await sleep(20).finally(() => timers.mock.restore());
+      const stacks = timers.mock.calls.map(({ stack }) => stack.stack);
+      assert.deepEqual(
+        stacks.filter((stack) => stack?.includes("requestQueue")),
+        [],
+      );
     });
   });
 

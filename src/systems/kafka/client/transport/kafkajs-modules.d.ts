@@ -98,6 +98,16 @@ declare module "kafkajs/src/broker/saslAuthenticator/scram" {
   }
 }
 
+declare module "kafkajs/src/network/requestQueue" {
+  class RequestQueue {
+    /** requests that wait for the end of a broker's throttling */
+    readonly pending: readonly unknown[];
+    /** Sets a timer that sends the pending requests and then calls this method again. */
+    scheduleCheckPendingRequests(): void;
+  }
+  export = RequestQueue;
+}
+
 declare module "kafkajs/src/loggers" {
   import type { Logger } from "kafkajs/src/network/connectionPool";
 

@@ -7,6 +7,7 @@ import ConnectionPool, {
   type Sasl,
   type SaslTools,
 } from "kafkajs/src/network/connectionPool";
+import RequestQueue from "kafkajs/src/network/requestQueue";
 import type { SentLog } from "../../../../core/contract/sent";
 import type { Destination, Dial } from "../../../../core/contract/server";
 import { isRecord } from "../../../../core/is-record";
@@ -70,6 +71,13 @@ export interface BrokerTransportOptions {
 
 const CLIENT_ID = "cluster-observer";
 const logger = createLogger({ level: 0, logCreator: () => () => {} });
+
+// After its first response, a request queue of kafkajs checks for throttled requests every millisecond until it is
+// closed, with a negative delay that Node warns about. A request that has to wait schedules its own check.
+const { scheduleCheckPendingRequests } = RequestQueue.prototype;
+RequestQueue.prototype.scheduleCheckPendingRequests = function (this: RequestQueue): void {
+  if (this.pending.length > 0) scheduleCheckPendingRequests.call(this);
+};
 
 export function openTransport(options: BrokerTransportOptions): BrokerTransport {
   const { destination, sasl, timeout } = options;
