@@ -15,8 +15,7 @@ describe("the vsix", () => {
   let names: string[];
   let vsix: string;
 
-  before(async function () {
-    this.timeout(120_000);
+  before(async () => {
     work = mkdtempSync(join(tmpdir(), "cluster-observer-vsix-"));
     vsix = await packCopy(work);
     names = (await vsce(work, "ls")).trim().split("\n");
@@ -76,8 +75,7 @@ describe("the vsix", () => {
     assert.ok((await packed("CHANGELOG.md")).includes(`\n## ${manifest.version}`));
   });
 
-  it("links pictures and docs to the repository when package.json names one", async function () {
-    this.timeout(120_000);
+  it("links pictures and docs to the repository when package.json names one", async () => {
     const repository = "https://github.com/example/cluster-observer";
     writeFileSync(join(work, "package.json"), JSON.stringify({ ...manifest, repository }));
     await packBuilt(work);

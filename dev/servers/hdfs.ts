@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { java } from "../../scripts/programs.mjs";
 import { DEFAULT_USER, type HdfsPorts, SUPERUSER, writeConfiguration } from "./hdfs-configuration";
+import { countedJava } from "./java";
 import { fetchLibrary, type Library, QUICK_JVM } from "./maven";
 import { type Daemon, freePort, isListening, launch, running, stop, waitUntil } from "./process";
 import type { HdfsServer } from "./shared";
@@ -111,7 +111,7 @@ export async function runHadoop(
   args: readonly string[],
   { options = javaOptions("256m"), user = SUPERUSER, variables }: HadoopRun = {},
 ): Promise<string> {
-  const { stdout } = await run(java(), [...options, "-cp", classPath, program, ...args], {
+  const { stdout } = await run(countedJava(), [...options, "-cp", classPath, program, ...args], {
     env: { ...env, ...variables, HADOOP_USER_NAME: user },
     maxBuffer: 1024 ** 3,
   });
@@ -141,7 +141,7 @@ export const javaOptions = (heap: string): string[] => [
 ];
 
 export async function daemon(name: string, dir: string, args: readonly string[]): Promise<Daemon> {
-  return running(name, dir) ?? (await launch({ name, dir, command: java(), args, env, cwd: dir }));
+  return running(name, dir) ?? (await launch({ name, dir, command: countedJava(), args, env, cwd: dir }));
 }
 
 /** The DataNode gets free ports, chosen once. A running NameNode keeps its ports. */

@@ -5,11 +5,18 @@ import { delimiter, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { java } from "../../scripts/programs.mjs";
 import { fetchLibrary, QUICK_JVM } from "./maven";
+import { tally } from "./tally";
 
 const run = promisify(execFile);
 
 /** The compiler as a library, for machines with only a Java runtime. */
 const COMPILER = { name: "ecj-3.40.0", artifacts: ["org.eclipse.jdt:ecj:3.40.0"] } as const;
+
+/** The command that runs Java. Call it once for each JVM, because the test runner counts the calls. */
+export function countedJava(): string {
+  tally("jvm");
+  return java();
+}
 
 export interface JavaSources {
   /** the first part of the name of the folder with the classes */
@@ -37,7 +44,7 @@ export async function compileJava(libs: string, { name, folder, jars }: JavaSour
   mkdirSync(draft, { recursive: true });
   try {
     const classPath = jars.flatMap((at) => inFolder(at, ".jar")).join(delimiter);
-    await run(java(), [
+    await run(countedJava(), [
       ...QUICK_JVM,
       "-jar",
       compiler,

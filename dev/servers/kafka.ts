@@ -3,8 +3,8 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { Kafka, logLevel } from "kafkajs";
-import { java } from "../../scripts/programs.mjs";
+import { countedJava } from "./java";
+import { kafkaClient } from "./kafka-client";
 import { fetchLibrary, QUICK_JVM } from "./maven";
 import { type Daemon, daemonsIn, freePort, isListening, launch, running, stop, waitUntil } from "./process";
 import type { KafkaServer } from "./shared";
@@ -137,7 +137,7 @@ export function kafkaTool(
  * })`.
  */
 export function kafkaToolCommand(server: KafkaServer, mainClass: string, args: readonly string[]) {
-  return { command: java(), args: [...javaOptions("512m"), "-cp", server.classPath, mainClass, ...args], env };
+  return { command: countedJava(), args: [...javaOptions("512m"), "-cp", server.classPath, mainClass, ...args], env };
 }
 
 const ZOOKEEPER = "kafka-zookeeper";
@@ -181,7 +181,7 @@ async function startZooKeeper({ dir, classPath }: KafkaServer, port: number): Pr
   writeFileSync(file, [...lines, "tickTime=500"].join("\n"));
   const args = [...javaOptions("128m"), "-cp", classPath, "org.apache.zookeeper.server.ZooKeeperServerMain", file];
   const daemon =
-    running(ZOOKEEPER, dir) ?? (await launch({ name: ZOOKEEPER, dir, command: java(), args, env, cwd: dir }));
+    running(ZOOKEEPER, dir) ?? (await launch({ name: ZOOKEEPER, dir, command: countedJava(), args, env, cwd: dir }));
   await waitUntil(daemon, () => isListening(port));
   return daemon;
 }
@@ -203,7 +203,7 @@ async function startNode(server: KafkaServer, id: number, layout: Layout, start:
   start.log?.(start.nodes ? `Starting Kafka ${role} ${id}` : "Starting Kafka");
   const jvm = [...javaOptions(start.heap ?? "512m"), ...errorLogging(dir, start), ...(start.javaOptions ?? [])];
   const args = [...jvm, "-cp", server.classPath, "kafka.Kafka", file];
-  return launch({ name: nameOf(id), dir, command: java(), args, env, cwd: dir });
+  return launch({ name: nameOf(id), dir, command: countedJava(), args, env, cwd: dir });
 }
 
 /** Without a configuration, the logging library of Kafka 3 drops even the reason for a failed start. */
@@ -264,12 +264,7 @@ function clusterId(dir: string): string {
 }
 
 async function isReady(server: KafkaServer): Promise<boolean> {
-  const kafka = new Kafka({
-    brokers: [...server.brokers],
-    logLevel: logLevel.NOTHING,
-    retry: { retries: 0 },
-    connectionTimeout: 2_000,
-  });
+  const kafka = kafkaClient(server.brokers, { retry: { retries: 0 }, connectionTimeout: 2_000 });
   const admin = kafka.admin();
   try {
     await admin.connect();

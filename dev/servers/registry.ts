@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { java } from "../../scripts/programs.mjs";
+import { countedJava } from "./java";
 import { fetchLibrary, QUICK_JVM } from "./maven";
 import { isListening, launch, running, stop, waitUntil } from "./process";
 import type { RegistryPlace } from "./shared";
@@ -47,7 +47,7 @@ export async function startRegistry({ libs, dir, port, log }: RegistryStart): Pr
     join(jars, `apicurio-registry-app-${VERSION}-runner.jar`),
   ];
   const env = { ...process.env, REGISTRY_DATASOURCE_URL: `jdbc:h2:file:${join(folder, "schemas")}` };
-  const daemon = found ?? (await launch({ name: NAME, dir: folder, command: java(), args, env, cwd: folder }));
+  const daemon = found ?? (await launch({ name: NAME, dir: folder, command: countedJava(), args, env, cwd: folder }));
   await waitUntil(daemon, async () => (await fetch(`${server.url}/subjects`)).ok);
   return server;
 }

@@ -1,4 +1,5 @@
-import { type Admin, Kafka, logLevel } from "kafkajs";
+import type { Admin, Kafka } from "kafkajs";
+import { kafkaClient } from "../servers/kafka-client";
 import type { KafkaServer } from "../servers/shared";
 import { HOUR, type Order } from "./catalogue";
 import { commit } from "./commit";
@@ -14,7 +15,7 @@ const LONGEST = 2 ** 31 - 1;
  * that waits for an open transaction, and one that has never committed.
  */
 export async function fillTroubles(server: KafkaServer, orders: readonly Order[], now: number): Promise<void> {
-  const kafka = new Kafka({ clientId: "example-shop", brokers: [...server.brokers], logLevel: logLevel.NOTHING });
+  const kafka = kafkaClient(server.brokers, { clientId: "example-shop" });
   const admin = kafka.admin();
   await admin.connect();
   try {

@@ -1,8 +1,8 @@
 import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { Kafka, logLevel } from "kafkajs";
 import type { Command, Consume } from "../servers/actors/commands";
 import { actorsProgram } from "../servers/actors/program";
+import { kafkaClient } from "../servers/kafka-client";
 import { newTopics } from "../servers/new-topics";
 import { launch, running, stop } from "../servers/process";
 import type { KafkaServer } from "../servers/shared";
@@ -67,7 +67,7 @@ export async function stopLiveConsumers(kafkaDir: string): Promise<void> {
 
 /** Returns true the first time. */
 async function makeTopics({ brokers }: KafkaServer): Promise<boolean> {
-  const kafka = new Kafka({ clientId: "example-shop", brokers: [...brokers], logLevel: logLevel.NOTHING });
+  const kafka = kafkaClient(brokers, { clientId: "example-shop" });
   const admin = kafka.admin();
   await admin.connect();
   try {

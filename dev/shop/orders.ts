@@ -1,4 +1,5 @@
-import { Kafka, logLevel, type SeekEntry } from "kafkajs";
+import type { SeekEntry } from "kafkajs";
+import { kafkaClient } from "../servers/kafka-client";
 import type { KafkaServer } from "../servers/shared";
 import type { Order } from "./catalogue";
 import { commit, type Position } from "./commit";
@@ -18,7 +19,7 @@ const GROUPS: readonly { readonly id: string; readonly behind: readonly (number 
  * Writes `hello world` to the tutorial's topic and a day of orders to the shop's topic, and creates consumer groups.
  */
 export async function fillKafka(server: KafkaServer, orders: readonly Order[]): Promise<void> {
-  const kafka = new Kafka({ clientId: "example-shop", brokers: [...server.brokers], logLevel: logLevel.NOTHING });
+  const kafka = kafkaClient(server.brokers, { clientId: "example-shop" });
   const admin = kafka.admin();
   const producer = kafka.producer();
   await Promise.all([admin.connect(), producer.connect()]);

@@ -1,6 +1,6 @@
-import { Kafka, logLevel } from "kafkajs";
 import type { Command } from "../servers/actors/commands";
 import { LIBS } from "../servers/folders";
+import { kafkaClient } from "../servers/kafka-client";
 import { newTopics } from "../servers/new-topics";
 import { type RegistryStart, startRegistry } from "../servers/registry";
 import type { KafkaServer } from "../servers/shared";
@@ -44,7 +44,7 @@ export async function startRegisteredOrders(kafka: KafkaServer, registry: Omit<R
 
 /** Returns true the first time. */
 async function makeTopics({ brokers }: KafkaServer): Promise<boolean> {
-  const admin = new Kafka({ brokers: [...brokers], logLevel: logLevel.NOTHING }).admin();
+  const admin = kafkaClient(brokers).admin();
   await admin.connect();
   try {
     const topics = TOPICS.map(({ topic }) => ({ topic, numPartitions: PARTITIONS, configEntries: A_DAY }));

@@ -12,9 +12,7 @@ function credentials(passwordCommand: readonly string[], { timeout = 60_000, isF
   return new Credentials(connection, { timeout: () => timeout, storedSecret: async () => "stored" }, NEVER);
 }
 
-describe("a secret from a command", function () {
-  this.timeout(60_000);
-
+describe("a secret from a command", () => {
   it("is the output without the line break, and no shell reads the arguments", async () => {
     const { secret } = credentials(node("console.log(process.argv[1])", " $HOME; `id` 密 "));
     assert.equal(await secret("password"), " $HOME; `id` 密 ");

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { Redis } from "ioredis";
-import { Kafka, logLevel } from "kafkajs";
 import { REPOSITORY } from "../../dev/servers/folders";
+import { kafkaClient } from "../../dev/servers/kafka-client";
 import { freePort, signalGroup } from "../../dev/servers/process";
 import { settingsFile } from "../../dev/workbench/settings";
 import type { System, Values } from "../../src/core/contract/system";
@@ -146,7 +146,7 @@ async function redisExamples(port: number): Promise<unknown[]> {
 }
 
 async function kafkaTopics(port: number): Promise<string[]> {
-  const admin = new Kafka({ brokers: [`localhost:${port}`], logLevel: logLevel.NOTHING }).admin();
+  const admin = kafkaClient([`localhost:${port}`]).admin();
   await admin.connect();
   try {
     return await admin.listTopics();

@@ -7,8 +7,9 @@ import { type SshServers, startSshServers } from "../../dev/servers/access/sshd"
 import { startOwn } from "../../dev/servers/neighbours/neighbour";
 import { freePort } from "../../dev/servers/process";
 import { systems } from "../../src/systems/index";
+import { eventually } from "../support/eventually";
 import { FAR_SERVERS, GREETING } from "./far-cluster";
-import { api, eventually, setProfiles, useProfile } from "./profiles";
+import { api, setProfiles, useProfile } from "./profiles";
 
 const DOCUMENTS = ["hdfs/greeting", "redis/0/greeting", "kafka/topics/greeting/0/0"];
 const uri = (profile: string, path: string) => Uri.parse(`cluster://${profile}/${path}`);

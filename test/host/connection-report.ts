@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { commands, env } from "vscode";
 import type { Values } from "../../src/core/contract/system";
-import { eventually } from "./profiles";
+import { eventually } from "../support/eventually";
 
 /**
  * Runs Test Connection and returns what "Copy Report" copies. If the list changes between two key presses, another entry

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { createServer, type Socket } from "node:net";
 import { commands } from "vscode";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { connectionReport } from "./connection-report";
-import { eventually } from "./profiles";
 
 const COMMAND = "clusterObserver.testConnection";
 

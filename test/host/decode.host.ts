@@ -5,9 +5,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { Kafka, logLevel } from "kafkajs";
 import { Uri } from "vscode";
 import { LIBS } from "../../dev/servers/folders";
+import { kafkaClient } from "../../dev/servers/kafka-client";
 import { freePort } from "../../dev/servers/process";
 import { startRegistry, stopRegistry } from "../../dev/servers/registry";
 import { servers } from "../../dev/servers/shared";
@@ -118,7 +118,7 @@ describe("exports: decode", () => {
     const schema = await register(registry, "decode.host-value", AVRO);
     const [order] = ordersUntil(Date.UTC(2026, 0, 2), 1);
     assert.ok(order);
-    const producer = new Kafka({ brokers: [...kafka.brokers], logLevel: logLevel.NOTHING }).producer();
+    const producer = kafkaClient(kafka.brokers).producer();
     await producer.connect();
     const value = framed(schema, AVRO.encode(order));
     const [written] = await producer.send({

@@ -22,7 +22,8 @@ import { servers } from "../../dev/servers/shared";
 import { child, root } from "../../src/core/address";
 import { uriOf } from "../../src/vscode/documents/uris";
 import vectors from "../decoders/vectors/parquet.json";
-import { api, eventually, localProfile, setProfiles, textOf } from "./profiles";
+import { eventually } from "../support/eventually";
+import { api, localProfile, setProfiles, textOf } from "./profiles";
 
 const NAMES = [
   "../../x",

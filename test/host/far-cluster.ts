@@ -1,13 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Kafka, logLevel } from "kafkajs";
 import { hdfsDfs, startHdfs } from "../../dev/servers/hdfs";
 import { startKafka } from "../../dev/servers/kafka";
+import { kafkaClient } from "../../dev/servers/kafka-client";
 import type { Neighbour } from "../../dev/servers/neighbours/neighbour";
 import { NEIGHBOURS } from "../../dev/servers/neighbours/neighbours";
 import { freePort } from "../../dev/servers/process";
 import { redisCli, startRedis } from "../../dev/servers/redis";
-import { eventually } from "./profiles";
+import { eventually } from "../support/eventually";
 
 export const GREETING = "hello from the far side";
 
@@ -37,11 +37,7 @@ const kafka: FarServer = {
       "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,FAR:PLAINTEXT,CONTROLLER:PLAINTEXT",
     };
     const { brokers } = await startKafka({ ...place, port, controllerPort, properties });
-    const producer = new Kafka({
-      brokers: [...brokers],
-      logLevel: logLevel.NOTHING,
-      retry: { retries: 10 },
-    }).producer();
+    const producer = kafkaClient(brokers, { retry: { retries: 10 } }).producer();
     await producer.connect();
     await producer.send({ topic: "greeting", messages: [{ value: GREETING }] }).finally(() => producer.disconnect());
   },

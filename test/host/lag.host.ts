@@ -1,13 +1,14 @@
 // @needs redis kafka hdfs @core
 
 import assert from "node:assert/strict";
-import { Kafka, logLevel } from "kafkajs";
 import { commands, TabInputWebview, Uri, window, workspace } from "vscode";
 import { kafkaTool } from "../../dev/servers/kafka";
+import { kafkaClient } from "../../dev/servers/kafka-client";
 import { newTopics } from "../../dev/servers/new-topics";
 import { servers } from "../../dev/servers/shared";
 import type { ApiGroupLag, ClusterObserverApi } from "../../src/api";
-import { api, eventually, localProfile, setProfiles } from "./profiles";
+import { eventually } from "../support/eventually";
+import { api, localProfile, setProfiles } from "./profiles";
 
 const TOPIC = "lag-host";
 const connection = Uri.parse("cluster://local/kafka", true);
@@ -21,7 +22,7 @@ const GROUPS: Readonly<Record<string, readonly (number | undefined)[]>> = {
 
 describe("consumer lag", () => {
   let observer: ClusterObserverApi;
-  const kafka = () => new Kafka({ brokers: [...servers().kafka.brokers], logLevel: logLevel.NOTHING });
+  const kafka = () => kafkaClient(servers().kafka.brokers);
 
   before(async () => {
     await setProfiles([localProfile()]);

@@ -16,7 +16,8 @@ import { openSession } from "../../src/systems/redis/session";
 import { redis } from "../../src/systems/redis/system";
 import { LockChanges } from "../../src/vscode/panels/locks/lock-changes";
 import { LockService } from "../../src/vscode/panels/locks/lock-service";
-import { api, eventually, localProfile, setProfiles } from "./profiles";
+import { eventually } from "../support/eventually";
+import { api, localProfile, setProfiles } from "./profiles";
 
 const connection = Uri.parse("cluster://local/redis", true);
 const PREFIX = "locks-host:";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Kafka, logLevel } from "kafkajs";
+import type { Kafka } from "kafkajs";
 import { ConfigurationTarget, env, Uri, workspace } from "vscode";
 import { HDFS_PRINCIPALS, startKerberizedHdfs } from "../../dev/servers/access/kerberized-hdfs";
 import { KAFKA_PRINCIPAL, startKerberizedKafka } from "../../dev/servers/access/kerberized-kafka";
@@ -14,11 +14,13 @@ import { CLIENT_ID, CLIENT_SECRET, startTokenServer, type TokenServer } from "..
 import { Authority } from "../../dev/servers/certificates";
 import { LIBS } from "../../dev/servers/folders";
 import { kafkaTool, stopKafka } from "../../dev/servers/kafka";
+import { kafkaClient } from "../../dev/servers/kafka-client";
 import { newTopics } from "../../dev/servers/new-topics";
 import { freePort } from "../../dev/servers/process";
 import { SETUP_TIMEOUT, useRealm } from "../kerberos/realm";
+import { eventually } from "../support/eventually";
 import { connectionReport } from "./connection-report";
-import { api, eventually, setProfiles, textOf, useProfile } from "./profiles";
+import { api, setProfiles, textOf, useProfile } from "./profiles";
 
 const TOKEN_SECONDS = 15;
 const SECRET_VARIABLE = "CLUSTER_OBSERVER_TEST_SECRET";
@@ -94,7 +96,7 @@ describe("company logins in the extension host", () => {
       tokens = await startTokenServer();
       tokens.seconds = TOKEN_SECONDS;
       const { server, oauthPort } = await startTokenBroker(LIBS, realm.path("oauth"), tokens.issuer);
-      writer = new Kafka({ brokers: [...server.brokers], logLevel: logLevel.NOTHING, retry: { retries: 10 } });
+      writer = kafkaClient(server.brokers, { retry: { retries: 10 } });
       const admin = writer.admin();
       await admin.connect();
       await newTopics(admin, { topic: "orders", numPartitions: 1 });

@@ -1,6 +1,7 @@
 import { ConfigurationTarget, extensions, type Uri, workspace } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import type { ClusterObserverApi } from "../../src/api";
+import { eventually } from "../support/eventually";
 
 export const EXTENSION = "cluster-observer.cluster-observer";
 
@@ -36,13 +37,4 @@ export async function useProfile(profile: { readonly name: string; readonly [fie
 
 export async function textOf(uri: Uri): Promise<string> {
   return new TextDecoder().decode(await workspace.fs.readFile(uri));
-}
-
-/** Asks until the answer is yes: VS Code reports many changes after the call has returned. */
-export async function eventually(what: string, check: () => boolean | Promise<boolean>): Promise<void> {
-  for (const end = Date.now() + 60_000; Date.now() < end; ) {
-    if (await check()) return;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-  throw new Error(`Not within a minute: ${what}`);
 }

@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import { Uri } from "vscode";
-import { api, eventually, localProfile, setProfiles } from "./profiles";
+import { eventually } from "../support/eventually";
+import { api, localProfile, setProfiles } from "./profiles";
 
 describe("profiles in the settings", () => {
   after(() => setProfiles([localProfile()]));

@@ -8,7 +8,7 @@ const load = createRequire(`${__dirname}/../../package.json`);
 export async function runMocha(files: Readonly<Record<string, () => void>>): Promise<void> {
   const Mocha = load("mocha") as typeof MochaClass;
   const reporter = load.resolve("./test/support/counting-reporter.cjs");
-  const mocha = new Mocha({ ui: "bdd", timeout: 120_000, reporter, forbidOnly: true });
+  const mocha = new Mocha({ ui: "bdd", timeout: 300_000, reporter, forbidOnly: true });
   for (const [path, loadFile] of Object.entries(files)) {
     mocha.suite.emit("pre-require", globalThis, path, mocha);
     loadFile();

@@ -32,7 +32,9 @@ final class Feeds {
   static KafkaProducer<byte[], byte[]> open(String bootstrap, JsonNode command) {
     String bytes = "org.apache.kafka.common.serialization.ByteArraySerializer";
     return new KafkaProducer<>(Actor.config(bootstrap, command,
-        "key.serializer", bytes, "value.serializer", bytes, "linger.ms", "5", "max.block.ms", "20000"));
+        "key.serializer", bytes, "value.serializer", bytes, "linger.ms", "5", "max.block.ms", "120000",
+        // The most that a broker allows. With the default of 60 s, a slow test sees its open transaction aborted.
+        "transaction.timeout.ms", "900000"));
   }
 
   /**

@@ -1,7 +1,6 @@
 import { delimiter, dirname, join } from "node:path";
-import { java } from "../../../scripts/programs.mjs";
 import { LIBS } from "../folders";
-import { compileJava } from "../java";
+import { compileJava, countedJava } from "../java";
 import { fetchLibrary, QUICK_JVM } from "../maven";
 import type { KafkaServer } from "../shared";
 
@@ -21,7 +20,7 @@ export async function actorsProgram(kafka: KafkaServer): Promise<{ command: stri
   // A large heap costs less time than constant garbage collection.
   const options = ["-Xmx192m", ...QUICK_JVM, "-Dfile.encoding=UTF-8"];
   return {
-    command: java(),
+    command: countedJava(),
     // Answers go to stdout, so logs must not.
     args: [...options, "-Dlog4j2.level=OFF", "-cp", classPath, "Actors", kafka.brokers.join(",")],
   };

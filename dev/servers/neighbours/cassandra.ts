@@ -6,6 +6,7 @@ import { gzipSync } from "node:zlib";
 import { Client, types } from "cassandra-driver";
 import { java, javaVersion } from "../../../scripts/programs.mjs";
 import { DAY, numbers, ordersUntil, PRODUCTS, pick } from "../../shop/catalogue";
+import { countedJava } from "../java";
 import { type Coordinate, fetchLibrary, QUICK_JVM } from "../maven";
 import { freePort, isListening, launch, running, waitUntil } from "../process";
 import type { Neighbour, Place } from "./neighbour";
@@ -67,7 +68,7 @@ export async function startCassandra(
       join(jars, "*"),
       "org.apache.cassandra.service.CassandraDaemon",
     ];
-    daemon = await launch({ name: NAME, dir, command: java(), args, cwd: dir });
+    daemon = await launch({ name: NAME, dir, command: countedJava(), args, cwd: dir });
   }
   // The first login is possible a moment later.
   const isReady = async () => (await isListening(port)) && (!awaitsLogin || withCql(port, async () => true));
@@ -80,7 +81,7 @@ export async function nodetool({ libs, dir }: Place, jmxPort: number, ...args: r
   const node = ["-h", "127.0.0.1", "-p", `${jmxPort}`];
   // It formats numbers by the locale, and keeps a history in the home folder.
   const options = ["-Duser.language=en", "-Duser.country=US", `-Duser.home=${dir}`];
-  return (await promisify(execFile)(java(), [...OPTIONS, ...options, ...tool, ...node, ...args])).stdout;
+  return (await promisify(execFile)(countedJava(), [...OPTIONS, ...options, ...tool, ...node, ...args])).stdout;
 }
 
 const versionOfJava = (): number =>

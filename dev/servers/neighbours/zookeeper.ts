@@ -1,9 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { delimiter, join } from "node:path";
-import { java } from "../../../scripts/programs.mjs";
 import { CUSTOMERS, PRODUCTS } from "../../shop/catalogue";
-import { compileJava } from "../java";
+import { compileJava, countedJava } from "../java";
 import { Holder } from "../locks/holder";
 import { fetchLibrary, QUICK_JVM } from "../maven";
 import { launch, running, waitUntil } from "../process";
@@ -106,7 +105,7 @@ export async function startZooKeeper({ dir, libs, port }: Place, options: ZooKee
     ...jvm,
     ...["-cp", join(jars, "*"), "org.apache.zookeeper.server.quorum.QuorumPeerMain", configuration],
   ];
-  const daemon = running(name, dir) ?? (await launch({ name, dir, command: java(), args }));
+  const daemon = running(name, dir) ?? (await launch({ name, dir, command: countedJava(), args }));
   // The port is open before the server serves.
   await waitUntil(daemon, async () => ready.test(await tellZooKeeper(port, "srvr")));
 }
@@ -133,12 +132,15 @@ async function curator({ libs, port }: Pick<Place, "libs" | "port">, session: nu
   const classes = await compileJava(libs, { name: "curator-holder", folder, jars: [jars] });
   const path = [classes, join(jars, "*")].join(delimiter);
   const quiet = "-Dorg.slf4j.simpleLogger.defaultLogLevel=error";
-  return { command: java(), args: [...JVM, quiet, "-cp", path, "CuratorHolder", `${port}`, `${session}`, ...more] };
+  return {
+    command: countedJava(),
+    args: [...JVM, quiet, "-cp", path, "CuratorHolder", `${port}`, `${session}`, ...more],
+  };
 }
 
 /** The command of one of ZooKeeper's own programs: `org.apache.zookeeper.ZooKeeperMain`. */
 export async function zooKeeperTool(libs: string, program: string, ...args: readonly string[]) {
   const jars = await fetchLibrary(libs, LIBRARY);
   const quiet = "-Dorg.slf4j.simpleLogger.defaultLogLevel=error";
-  return { command: java(), args: [...JVM, quiet, "-cp", join(jars, "*"), program, ...args] };
+  return { command: countedJava(), args: [...JVM, quiet, "-cp", join(jars, "*"), program, ...args] };
 }

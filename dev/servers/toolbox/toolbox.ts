@@ -2,10 +2,9 @@ import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { basename, delimiter, dirname } from "node:path";
 import { createInterface } from "node:readline";
-import { java } from "../../../scripts/programs.mjs";
 import { LIBS } from "../folders";
 import { SUPERUSER } from "../hdfs-configuration";
-import { compileJava } from "../java";
+import { compileJava, countedJava } from "../java";
 import { QUICK_JVM } from "../maven";
 import type { HdfsServer, KafkaServer } from "../shared";
 
@@ -57,7 +56,7 @@ class Toolbox {
     const options = ["-Xmx512m", ...QUICK_JVM, "-Dfile.encoding=UTF-8"];
     const args = [...options, "-cp", [classes, classPath].join(delimiter), "Toolbox"];
     const LC_ALL = process.platform === "darwin" ? "en_US.UTF-8" : "C.UTF-8";
-    return new Toolbox(spawn(java(), args, { env: { ...process.env, LC_ALL, HADOOP_USER_NAME: user } }));
+    return new Toolbox(spawn(countedJava(), args, { env: { ...process.env, LC_ALL, HADOOP_USER_NAME: user } }));
   }
 
   get hasEnded(): boolean {

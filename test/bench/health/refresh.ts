@@ -11,9 +11,9 @@ import type { KafkaServer } from "../../../dev/servers/shared";
 import { chunks } from "../../../src/core/chunks";
 import type { Session } from "../../../src/core/contract/system";
 import { countBy } from "../../../src/core/group-by";
+import { eventually } from "../../support/eventually";
 import { healthOf } from "../../support/health";
 import { withSession } from "../../systems/kafka/opened";
-import { eventually } from "../../systems/kafka/tools";
 import { median, tenths, thousandths, timed } from "../figures";
 import { TOOL_OPTIONS } from "../lag/tool";
 

@@ -4,11 +4,10 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { LIBS, LOCAL } from "../../../dev/servers/folders";
-import { compileJava } from "../../../dev/servers/java";
+import { compileJava, countedJava } from "../../../dev/servers/java";
 import { startKafka, stopKafka } from "../../../dev/servers/kafka";
 import { freePort } from "../../../dev/servers/process";
 import type { KafkaServer } from "../../../dev/servers/shared";
-import { java } from "../../../scripts/programs.mjs";
 import type { Command } from "./worker";
 
 /** What is put into the cluster; LagFill.java computes the rest. */
@@ -50,7 +49,7 @@ export async function openCluster(shape: Shape): Promise<LagCluster> {
   const server = await startKafka(start);
   const classes = await compileJava(LIBS, { name: "lag-bench", folder: __dirname, jars: [dirname(server.classPath)] });
   const program = (name: string, ...args: readonly unknown[]): Command => ({
-    command: java(),
+    command: countedJava(),
     args: [...OPTIONS, "-cp", [classes, server.classPath].join(delimiter), name, ...args.map(String)],
   });
   const { topics, partitions, groups, topicsPerGroup } = shape;

@@ -25,8 +25,7 @@ describe("typed JSON", () => {
   });
 });
 
-describe("validating against a JSON Schema", function () {
-  this.timeout(120_000);
+describe("validating against a JSON Schema", () => {
   const money = json({
     $id: "urn:money",
     type: "object",

@@ -77,9 +77,7 @@ async function scan(bytes: Buffer, limit: number) {
   return seen;
 }
 
-describe("a scan of Parquet", function () {
-  this.timeout(60_000);
-
+describe("a scan of Parquet", () => {
   it("reads 2,000 columns once, and small neighbours in one request", async () => {
     const { ratio, reads, wrong } = await scan(file(2_000, 1, 10), 2);
     assert.equal(wrong, 0);

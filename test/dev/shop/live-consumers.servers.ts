@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { servers } from "../../../dev/servers/shared";
 import { startLiveConsumers } from "../../../dev/shop/live-consumers";
-import { eventually, Tools } from "../../systems/kafka/tools";
+import { eventually } from "../../support/eventually";
+import { Tools } from "../../systems/kafka/tools";
 
 const { kafka } = servers();
 const tools = new Tools(kafka);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { startLiveLocks } from "../../../dev/shop/live-locks";
-import { eventually } from "../../systems/kafka/tools";
+import { eventually } from "../../support/eventually";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 
 describe("the locks of the example shop", () => {

@@ -1,8 +1,8 @@
 // @needs kafka @core
 
 import assert from "node:assert/strict";
+import { eventually } from "../../support/eventually";
 import { NEVER } from "../../support/session";
-import { eventually } from "../../systems/kafka/tools";
 import { consumerTable, shareTable, streamsTable } from "./tables";
 import { Watched } from "./watched";
 

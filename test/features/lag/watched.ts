@@ -6,9 +6,10 @@ import type { LagSource } from "../../../src/core/contract/lag";
 import type { Session } from "../../../src/core/contract/system";
 import { LagMonitor } from "../../../src/features/lag/monitor";
 import type { GroupLag, LagSnapshot, PartitionLag, VerdictState } from "../../../src/features/lag/snapshot";
+import { eventually } from "../../support/eventually";
 import { say } from "../../support/session";
 import { opened } from "../../systems/kafka/opened";
-import { eventually, Tools } from "../../systems/kafka/tools";
+import { Tools } from "../../systems/kafka/tools";
 
 /** As the rules, but for a test that cannot wait for minutes. */
 const LIMITS = {

@@ -6,8 +6,9 @@ import { bullmqJob, redlock5 } from "../../../dev/servers/locks/node";
 import { pythonHolder } from "../../../dev/servers/locks/python";
 import { redissonHolder } from "../../../dev/servers/locks/redisson";
 import { isComplete } from "../../../src/core/coverage";
+import { eventually } from "../../support/eventually";
 import { NEVER } from "../../support/session";
-import { locksOf, until } from "../../systems/redis/locks/masters";
+import { locksOf } from "../../systems/redis/locks/masters";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 import { said } from "./entries";
 import { holdersOf, redlockOrPython, titleOf, Watching } from "./watching";
@@ -101,7 +102,7 @@ describe("locks of real libraries, found and recognised without a word of the pr
     for (const worker of ["b", "c"]) {
       waiting.push(java.ask(worker, "lock", "fair", "f:queue", -1));
       const length = waiting.length;
-      await until(`${worker} waits`, async () => (await client.llen("redisson_lock_queue:{f:queue}")) === length);
+      await eventually(`${worker} waits`, async () => (await client.llen("redisson_lock_queue:{f:queue}")) === length);
     }
     const status = await watching.see("f:queue");
     assert.deepEqual([titleOf(status), status.acquiredCount], ["Redisson fair lock", 2]);
@@ -135,7 +136,9 @@ describe("locks of real libraries, found and recognised without a word of the pr
   it("Spring's lock: whoever waits in another program is woken by a release from here", async () => {
     await java.ask("f", "spring", "orders", "7");
     const waiting = java.ask("g", "spring", "orders", "7");
-    await until("it waits", async () => ((await client.pubsub("CHANNELS")) as string[]).includes("orders-channel"));
+    await eventually("it waits", async () =>
+      ((await client.pubsub("CHANNELS")) as string[]).includes("orders-channel"),
+    );
     assert.deepEqual(await release("orders:7"), ["done"]);
     await waiting;
     await java.ask("g", "springUnlock", "orders", "7");
@@ -144,7 +147,7 @@ describe("locks of real libraries, found and recognised without a word of the pr
   it("python-redis-lock: whoever waits in BLPOP is woken by a release from here", async () => {
     await python.ask("a", "redis_lock", "f:wake", "", "");
     const waiting = python.ask("b", "redis_lock", "f:wake", "", "");
-    await until("it waits", async () => /cmd=blpop/.test(String(await client.client("LIST"))));
+    await eventually("it waits", async () => /cmd=blpop/.test(String(await client.client("LIST"))));
     const { state, waiters } = await watching.see("lock:f:wake");
     assert.deepEqual([state, waiters], ["leaked", "unknown"]);
     assert.deepEqual(await release("lock:f:wake"), ["done"]);

@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { Cluster } from "ioredis";
 import { redlock5 } from "../../../dev/servers/locks/node";
 import { redisCli } from "../../../dev/servers/redis";
-import { masters, stopAll, until } from "../../systems/redis/locks/masters";
+import { eventually } from "../../support/eventually";
+import { masters, stopAll } from "../../systems/redis/locks/masters";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 import { events, Watching } from "./watching";
 
@@ -12,11 +13,15 @@ import { events, Watching } from "./watching";
 function panelOn({ monitor }: Watching) {
   monitor.subscribe({ intervalMs: 200, listener: () => {} });
   const shows = (name: string, state: string) =>
-    until(`${name} is ${state}`, async () =>
+    eventually(`${name} is ${state}`, async () =>
       Boolean(monitor.last?.locks.some((lock) => Buffer.from(lock.name).toString() === name && lock.state === state)),
     );
   const history = () => monitor.last?.locks.map(events).join() ?? "";
-  return { shows, history, read: () => until("it was read", async () => monitor.last?.coverage?.gaps.length === 0) };
+  return {
+    shows,
+    history,
+    read: () => eventually("it was read", async () => monitor.last?.coverage?.gaps.length === 0),
+  };
 }
 
 describe("a lock that is taken while the panel is open", () => {

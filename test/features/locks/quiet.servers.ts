@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import type { LockSnapshot } from "../../../src/features/locks/snapshot";
-import { masters, stopAll, until } from "../../systems/redis/locks/masters";
+import { eventually } from "../../support/eventually";
+import { masters, stopAll } from "../../systems/redis/locks/masters";
 import { monitored } from "../../systems/redis/monitored";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 import { Watching } from "./watching";
@@ -102,7 +103,7 @@ describe("a refresh of locks", () => {
     const commands = await monitored(server, async () => {
       const subscription = watching.monitor.subscribe({ intervalMs: 200, listener: () => {} });
       subscription.setVisibleRows(["quiet:1"]);
-      await until("it was read", async () => (watching.monitor.last?.locks.length ?? 0) === 5);
+      await eventually("it was read", async () => (watching.monitor.last?.locks.length ?? 0) === 5);
       subscription.set({ paused: true });
     });
     const words = new Set(wordsOf(commands));
@@ -134,7 +135,7 @@ describe("a refresh of locks", () => {
     await fill(master, 5);
     const client = writer(replica);
     await client.replicaof("127.0.0.1", master.port);
-    await until("it is in step", async () => (await client.exists("quiet:0")) === 1);
+    await eventually("it is in step", async () => (await client.exists("quiet:0")) === 1);
     const watching = await Watching.begin(master, { "locks.patterns": ["quiet:*"] });
     const commands = await monitored(replica, async () => {
       for (let look = 0; look < 3; look++) assert.equal((await watching.all()).locks.length, 5);

@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { redlock4, redlock5 } from "../../../dev/servers/locks/node";
 import { signalGroup } from "../../../dev/servers/process";
+import { eventually } from "../../support/eventually";
 import { NEVER } from "../../support/session";
-import { locksOf, masters, stopAll, until } from "../../systems/redis/locks/masters";
+import { locksOf, masters, stopAll } from "../../systems/redis/locks/masters";
 import { type OwnServer, writer } from "../../systems/redis/own-server";
 import { said } from "./entries";
 import { events, evidenceOf, holdersOf, Watching } from "./watching";
@@ -75,7 +76,7 @@ describe("the quorum of locks on five real masters", () => {
     } finally {
       for (const go of thaw) go();
     }
-    await until("it is whole again", async () => (await watching.see("q")).quorum?.state === "whole");
+    await eventually("it is whole again", async () => (await watching.see("q")).quorum?.state === "whole");
     redlock.close();
   });
 

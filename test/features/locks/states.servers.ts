@@ -5,7 +5,7 @@ import type { Holder } from "../../../dev/servers/locks/holder";
 import { bullmqJob, casLock, redlock4, redlock5 } from "../../../dev/servers/locks/node";
 import { pythonHolder } from "../../../dev/servers/locks/python";
 import { redissonHolder } from "../../../dev/servers/locks/redisson";
-import { until } from "../../systems/redis/locks/masters";
+import { eventually } from "../../support/eventually";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 import { events, evidenceOf, holdersOf, redlockOrPython, titleOf, Watching } from "./watching";
 
@@ -157,6 +157,6 @@ describe("the states of locks that real libraries hold", () => {
     const status = await watching.see(job.name);
     assert.deepEqual([titleOf(status), holdersOf(status)], ["BullMQ", [job.token]]);
     await job.close();
-    await until("it is free", async () => (await watching.see(job.name)).state === "free");
+    await eventually("it is free", async () => (await watching.see(job.name)).state === "free");
   });
 });

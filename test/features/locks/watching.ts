@@ -1,6 +1,7 @@
 import type { Session, Values } from "../../../src/core/contract/system";
 import { LockMonitor, type LockMonitorParts } from "../../../src/features/locks/monitor";
 import type { LockSnapshot, LockState, LockStatus } from "../../../src/features/locks/snapshot";
+import { eventually } from "../../support/eventually";
 import { NEVER } from "../../support/session";
 import { locksOf } from "../../systems/redis/locks/masters";
 import { opened } from "../../systems/redis/opened";
@@ -41,15 +42,14 @@ export class Watching {
     return found;
   }
 
-  /** Samples until the lock is in this state; fails with the state that it was in last. */
+  /** Samples until the lock is in this state. */
   async until(name: string, state: LockState): Promise<LockStatus> {
-    const seen = new Set<LockState>();
-    for (const end = Date.now() + 15_000; Date.now() < end; await new Promise((resolve) => setTimeout(resolve, 50))) {
-      const status = await this.see(name);
-      if (status.state === state) return status;
-      seen.add(status.state);
-    }
-    throw new Error(`${name} was never ${state}, but ${[...seen].join(", ")}.`);
+    let status = await this.see(name);
+    await eventually(`${name} to be ${state}`, async () => {
+      if (status.state !== state) status = await this.see(name);
+      return status.state === state;
+    });
+    return status;
   }
 
   async end(): Promise<void> {

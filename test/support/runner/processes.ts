@@ -9,9 +9,6 @@ import { buildHostSuites } from "../host-suites";
 import type { Batch } from "./batches";
 import { failed, hasFailures, PASSED, type Result, type Results } from "./results";
 
-/** These only end what hangs: the machine may be busy. */
-const UNIT_TIMEOUT_MS = 60_000;
-const TIMEOUT_MS = 300_000;
 const LOAD_LIMIT_S = 3_600;
 
 interface Command {
@@ -47,9 +44,8 @@ async function commandOf({ stage, paths }: Batch): Promise<Command> {
       env: stage === "load" ? { CLUSTER_OBSERVER_SUITE_LIMIT: `${LOAD_LIMIT_S}` } : {},
     };
   }
-  const timeout = `--timeout=${stage === "unit" ? UNIT_TIMEOUT_MS : TIMEOUT_MS}`;
   return {
-    args: ["node_modules/mocha/bin/mocha.js", "--reporter=test/support/counting-reporter.cjs", timeout, ...paths],
+    args: ["node_modules/mocha/bin/mocha.js", "--reporter=test/support/counting-reporter.cjs", ...paths],
     env: { CLUSTER_OBSERVER_TEST_ENDS: "1" },
   };
 }

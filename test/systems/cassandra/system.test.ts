@@ -271,7 +271,7 @@ describe("Cassandra", () => {
           );
         return rows(columns, ...row(0), ...row(1), ...row(2));
       });
-  }).timeout(60_000);
+  });
 
   it("reads the rows behind the warnings of a server", async () => {
     const told = rows(3, "5.0", "c", "dc");

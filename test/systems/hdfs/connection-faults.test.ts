@@ -23,7 +23,7 @@ describe("a server whose answers break off, never end or never come", () => {
     assert.equal(failure.code, "tooLarge");
     assert.match(failure.message, /more than 64 MB/);
     assert.ok(sent < 100 * MB, `${sent}`);
-  }).timeout(20_000);
+  });
 
   it("cuts a file's bytes where they were asked to end", async () => {
     const fake = await startFake({

@@ -89,8 +89,7 @@ describe("what listens where a NameNode should", () => {
   });
   after(() => fake.close());
 
-  it("answers anything at all: a failure in words, whatever is asked", async function () {
-    this.timeout(120_000);
+  it("answers anything at all: a failure in words, whatever is asked", async () => {
     const outcomes = new Outcomes("never late");
     const { record } = outcomes;
     await fc.assert(

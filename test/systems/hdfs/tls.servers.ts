@@ -9,8 +9,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SUPERUSER } from "../../../dev/servers/hdfs-configuration";
+import { countedJava } from "../../../dev/servers/java";
 import { servers } from "../../../dev/servers/shared";
-import { java } from "../../../scripts/programs.mjs";
 import { isFailure } from "../../../src/core/failure";
 import { NEVER } from "../../support/session";
 import { Editor, openedToEdit } from "./edits/editing";
@@ -37,7 +37,7 @@ describe("a gateway with TLS in front of a real HDFS", () => {
   before(async () => {
     const store = join(dir, "store.p12");
     const keytool = (...args: string[]) =>
-      execFileSync(java().replace(/java$/, "keytool"), ["-keystore", store, "-storepass", "changeit", ...args], {
+      execFileSync(countedJava().replace(/java$/, "keytool"), ["-keystore", store, "-storepass", "changeit", ...args], {
         encoding: "utf8",
         stdio: ["ignore", "pipe", "ignore"],
       });

@@ -39,8 +39,7 @@ const answers = fc.record(
 );
 
 describe("what listens where a broker should", () => {
-  it("answers by the protocol, and any content: a failure in words, whatever is looked at", async function () {
-    this.timeout(180_000);
+  it("answers by the protocol, and any content: a failure in words, whatever is looked at", async () => {
     const outcomes = new Outcomes("may be late");
     const { record } = outcomes;
     let now: Readonly<Record<string, Struct>> = {};

@@ -9,10 +9,11 @@ import { freePort, isAlive, signalGroup } from "../../../dev/servers/process";
 import type { Session } from "../../../src/core/contract/system";
 import { isComplete } from "../../../src/core/coverage";
 import { filterOf } from "../../../src/features/search/filter";
+import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
 import { at, detail, opened, rows } from "./opened";
 import { searchAll } from "./search/search-all";
-import { eventually, Tools } from "./tools";
+import { Tools } from "./tools";
 
 const GROUPS = Array.from({ length: 12 }, (_, n) => `group ${String(n).padStart(2, "0")}`);
 

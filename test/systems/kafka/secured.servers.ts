@@ -11,10 +11,11 @@ import { freePort } from "../../../dev/servers/process";
 import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
 import type { Values } from "../../../src/core/contract/system";
 import { planned, told } from "../../support/editor";
+import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
 import { apply, Editor } from "./edits/editor";
 import { at, document, opened, rows, withSession } from "./opened";
-import { eventually, Tools } from "./tools";
+import { Tools } from "./tools";
 
 const PASSWORD = "pass, word=1";
 

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { freePort } from "../../../dev/servers/process";
+import { eventually } from "../../support/eventually";
 import { type Answer, type FakeBroker, fakeBroker, listen } from "./fake-broker";
 import { opened } from "./opened";
-import { eventually } from "./tools";
 
 const TIMEOUT = 700;
 
@@ -20,8 +20,7 @@ describe("whatever listens where a broker should", () => {
     await failsToOpen(port, { code: "refused", message: new RegExp(`127.0.0.1:${port} refused`) });
   });
 
-  it("a name that is not known", async function () {
-    this.timeout(30_000);
+  it("a name that is not known", async () => {
     const values = { brokers: ["no-such-host.invalid:9092"] };
     await assert.rejects(opened(values, { timeout: 10_000 }), {
       code: "unresolvable",

@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type ITopicConfig, Kafka, logLevel } from "kafkajs";
+import type { ITopicConfig, Kafka } from "kafkajs";
 import { kafkaTool } from "../../../dev/servers/kafka";
+import { kafkaClient } from "../../../dev/servers/kafka-client";
 import { newTopics } from "../../../dev/servers/new-topics";
 import type { KafkaServer } from "../../../dev/servers/shared";
 import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
@@ -13,7 +14,7 @@ export class Tools {
   private readonly created: string[] = [];
 
   constructor(readonly server: KafkaServer) {
-    this.client = new Kafka({ brokers: [...server.brokers], logLevel: logLevel.NOTHING, clientId: "test" });
+    this.client = kafkaClient(server.brokers, { clientId: "test" });
   }
 
   get bootstrap(): string {
@@ -100,20 +101,5 @@ export class Tools {
     const where = ["--bootstrap-server", this.bootstrap, "--topic", topic, ...args];
     // It sends the last records when its process ends: a process of its own.
     await kafkaTool(this.server, "org.apache.kafka.tools.ConsoleProducer", where, `${lines.join("\n")}\n`);
-  }
-}
-
-/** milliseconds that something may take on a busy machine */
-const TIMEOUT_MS = 120_000;
-
-/** Until it is so; the last error where it never is. */
-export async function eventually(check: () => Promise<void>): Promise<void> {
-  for (const end = Date.now() + TIMEOUT_MS; ; ) {
-    try {
-      return await check();
-    } catch (error) {
-      if (Date.now() > end) throw error;
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
   }
 }

@@ -14,7 +14,12 @@ const TOPIC = "transactions.servers";
 /** Offsets: 0–2 committed, 3 mark, 4–5 aborted, 6 mark, 7 plain, 8–9 open, 10 plain behind the open ones. */
 describe("transactions of a real cluster", () => {
   let session: Session;
-  const producer = tools.client.producer({ transactionalId: TOPIC, maxInFlightRequests: 1, idempotent: true });
+  const producer = tools.client.producer({
+    transactionalId: TOPIC,
+    maxInFlightRequests: 1,
+    idempotent: true,
+    transactionTimeout: 900_000,
+  });
   let open: Awaited<ReturnType<typeof producer.transaction>>;
 
   before(async () => {

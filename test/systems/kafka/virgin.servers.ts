@@ -7,9 +7,10 @@ import { join } from "node:path";
 import { startKafka, stopKafka } from "../../../dev/servers/kafka";
 import { freePort } from "../../../dev/servers/process";
 import { coverageOf } from "../../../src/core/coverage";
+import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
 import { allNodes, at, detail, withSession } from "./opened";
-import { eventually, Tools } from "./tools";
+import { Tools } from "./tools";
 import { lookAtAll } from "./walk";
 
 /** A cluster of its own: nobody has made a group or a topic in it, and its log is compacted without delay. */

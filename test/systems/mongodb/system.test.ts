@@ -378,7 +378,7 @@ describe("a server that is no MongoDB, or a broken one", () => {
       }),
       { numRuns: 40 },
     );
-  }).timeout(180_000);
+  });
 });
 
 describe("a MongoDB-compatible server", () => {
@@ -404,7 +404,7 @@ describe("a MongoDB-compatible server", () => {
           assert.equal(say((await session.describe(child(ROOT, "d", "c"), NEVER))[0]?.value), "unknown");
         }),
       );
-    }).timeout(30_000);
+    });
 
   it("is named, and gets no projection, if it is FerretDB 1", async () => {
     const projected: boolean[] = [];

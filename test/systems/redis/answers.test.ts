@@ -57,8 +57,7 @@ const { any } = fc.letrec<{ any: Any }>((tie) => ({
 const commandsIn = (chunk: string): number => chunk.match(/\*\d+\r\n\$\d+\r\n[a-z]/gi)?.length ?? 0;
 
 describe("what listens where a Redis should", () => {
-  it("answers by the protocol, and not what was asked: a failure in words, whatever is looked at", async function () {
-    this.timeout(120_000);
+  it("answers by the protocol, and not what was asked: a failure in words, whatever is looked at", async () => {
     const outcomes = new Outcomes("never late");
     const { record } = outcomes;
     const STANDALONE = "redis_version:8.2.0\r\nredis_mode:standalone\r\n";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { redisCli } from "../../../dev/servers/redis";
-import { eventually } from "../../workbench/eventually";
+import { eventually } from "../../support/eventually";
 import type { OwnServer } from "./own-server";
 
 /** Makes one cluster of empty servers. */

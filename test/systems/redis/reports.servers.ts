@@ -7,8 +7,8 @@ import { child } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
 import { filterOf } from "../../../src/features/search/filter";
+import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
-import { eventually } from "../../workbench/eventually";
 import { allRows, ROOT, withSession } from "./opened";
 import { type OwnServer, ownServer, writer } from "./own-server";
 

@@ -119,8 +119,7 @@ describe("what listens where a Redis should", () => {
     );
   });
 
-  it("answers more than can be kept: the connection ends before the memory does", async function () {
-    this.timeout(60_000);
+  it("answers more than can be kept: the connection ends before the memory does", async () => {
     await met(
       almostRedis((request, socket) => {
         if (request.includes("TYPE")) return void socket.write("+string\r\n");

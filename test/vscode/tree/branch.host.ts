@@ -7,7 +7,7 @@ import type { Connection, Page, PageRequest, Session, System } from "../../../sr
 import { coverageOf } from "../../../src/core/coverage";
 import { text } from "../../../src/core/text";
 import { Branch } from "../../../src/vscode/tree/branch";
-import { eventually } from "../../host/profiles";
+import { eventually } from "../../support/eventually";
 
 // A session that can be held still in the middle of an answer: no real server can.
 const connection: Connection = {

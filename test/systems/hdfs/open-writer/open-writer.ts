@@ -4,10 +4,9 @@ import { basename, delimiter, dirname } from "node:path";
 import { createInterface } from "node:readline";
 import { LIBS } from "../../../../dev/servers/folders";
 import { SUPERUSER } from "../../../../dev/servers/hdfs-configuration";
-import { compileJava } from "../../../../dev/servers/java";
+import { compileJava, countedJava } from "../../../../dev/servers/java";
 import { QUICK_JVM } from "../../../../dev/servers/maven";
 import type { HdfsServer } from "../../../../dev/servers/shared";
-import { java } from "../../../../scripts/programs.mjs";
 
 export interface OpenWriter {
   /** Creates a file, calls `hflush` after each chunk, and leaves it open. */
@@ -23,7 +22,7 @@ export async function startOpenWriter({ classPath, fs }: HdfsServer): Promise<Op
     .map(dirname);
   const classes = await compileJava(LIBS, { name: "open-writer", folder: __dirname, jars });
   const args = ["-Xmx128m", ...QUICK_JVM, "-cp", [classes, classPath].join(delimiter), "OpenWriter", fs, SUPERUSER];
-  const child = spawn(java(), args, { stdio: ["pipe", "pipe", "inherit"] });
+  const child = spawn(countedJava(), args, { stdio: ["pipe", "pipe", "inherit"] });
   const ended = once(child, "close");
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   return {

@@ -11,9 +11,10 @@ import type { Session } from "../../../../src/core/contract/system";
 import { Cluster } from "../../../../src/systems/kafka/client/cluster";
 import { fetchCommits, type GroupCommits, listGroups } from "../../../../src/systems/kafka/client/groups";
 import { parseHostPort } from "../../../../src/systems/kit/fields";
+import { eventually } from "../../../support/eventually";
 import { facts, NEVER, sessionContext } from "../../../support/session";
 import { allNodes, at, detail, document, opened, rows } from "../opened";
-import { eventually, Tools } from "../tools";
+import { Tools } from "../tools";
 
 const { kafka } = servers();
 const tools = new Tools(kafka);

@@ -3,13 +3,14 @@
 import assert from "node:assert/strict";
 import { randomBytes, randomUUID } from "node:crypto";
 import { gzipSync } from "node:zlib";
-import { Kafka, logLevel, Partitioners } from "kafkajs";
+import { Partitioners } from "kafkajs";
+import { kafkaClient } from "../../../../dev/servers/kafka-client";
 import { servers } from "../../../../dev/servers/shared";
 import { document, withSession } from "../opened";
 
 describe("the raw bytes in a record's document", () => {
   const brokers = [...servers().kafka.brokers];
-  const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING });
+  const kafka = kafkaClient(brokers);
   const admin = kafka.admin();
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   const topic = `raw-${randomUUID()}`;

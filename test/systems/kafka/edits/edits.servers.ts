@@ -7,9 +7,10 @@ import type { Answers, EditOutcome, EditPlan } from "../../../../src/core/contra
 import type { Session } from "../../../../src/core/contract/system";
 import { planLines } from "../../../../src/core/edit-plan";
 import { paragraph } from "../../../../src/core/failure";
+import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";
 import { at, opened, withSession } from "../opened";
-import { eventually, Tools } from "../tools";
+import { Tools } from "../tools";
 
 const TOPIC = "edits.servers";
 const OTHER = "edits.servers-new";

@@ -9,9 +9,10 @@ import type { Answers } from "../../../../src/core/contract/edit";
 import { isFailure } from "../../../../src/core/failure";
 import { CutProxy } from "../../../support/cut-proxy";
 import { planned, told } from "../../../support/editor";
+import { eventually } from "../../../support/eventually";
 import { say } from "../../../support/session";
 import { at } from "../opened";
-import { eventually, Tools } from "../tools";
+import { Tools } from "../tools";
 import { apply, Editor } from "./editor";
 
 const { kafka } = servers();

@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { servers } from "../../../../dev/servers/shared";
 import { planned, told } from "../../../support/editor";
+import { eventually } from "../../../support/eventually";
 import { at } from "../opened";
-import { eventually, Tools } from "../tools";
+import { Tools } from "../tools";
 import { Editor } from "./editor";
 
 const NEW_KIND = "edits.more-consumer";

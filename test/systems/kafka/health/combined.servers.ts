@@ -8,8 +8,7 @@ import { healthOf } from "../../../support/health";
 import { opened, withSession } from "../opened";
 import { assertSameQuorum, expectHealth, findingOf, ON_THREE, OwnCluster, rulesOf, sharesOf } from "./own-cluster";
 
-describe("the health of three Kafka nodes that are brokers and controllers", function () {
-  this.timeout(300_000);
+describe("the health of three Kafka nodes that are brokers and controllers", () => {
   const cluster = new OwnCluster();
   let session: Session;
   let survivors: readonly string[] = [];

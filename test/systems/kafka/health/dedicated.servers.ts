@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Session } from "../../../../src/core/contract/system";
+import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { at, opened } from "../opened";
-import { eventually } from "../tools";
 import { assertSameQuorum, expectHealth, findingOf, ON_THREE, OwnCluster, rulesOf } from "./own-cluster";
 
 describe("the health of three Kafka brokers with three dedicated controllers", function () {

@@ -7,9 +7,10 @@ import { brokerProcess, type KafkaStart, startKafka } from "../../../../dev/serv
 import { daemonsIn, freePort, signalGroup, stop } from "../../../../dev/servers/process";
 import { runPython } from "../../../../dev/servers/python";
 import type { Session } from "../../../../src/core/contract/system";
+import { eventually } from "../../../support/eventually";
 import { healthOf } from "../../../support/health";
 import { CONFLUENT_KAFKA } from "../librdkafka";
-import { eventually, Tools } from "../tools";
+import { Tools } from "../tools";
 
 export type Verdict = Awaited<ReturnType<typeof healthOf>>;
 

@@ -9,8 +9,7 @@ import { healthOf } from "../../../support/health";
 import { opened } from "../opened";
 import { expectHealth, findingOf, OwnCluster, rulesOf, type Verdict } from "./own-cluster";
 
-describe("the health of a single Kafka node", function () {
-  this.timeout(300_000);
+describe("the health of a single Kafka node", () => {
   const cluster = new OwnCluster();
   const secondDisk = join(cluster.dir, "second-disk");
   let session: Session;

@@ -3,10 +3,10 @@ import fc from "fast-check";
 import type { Session } from "../../../../src/core/contract/system";
 import { type ApiName, api, Fields, type Struct } from "../../../../src/systems/kafka/client/protocol/schema";
 import { parseQuorum, parseVoters } from "../../../../src/systems/kafka/health/read/quorum";
+import { eventually } from "../../../support/eventually";
 import { healthOf } from "../../../support/health";
 import { type Answer, type FakeBroker, type Faults, fakeBroker, metadataOf } from "../fake-broker";
 import { opened } from "../opened";
-import { eventually } from "../tools";
 
 const NO_ID = "AAAAAAAAAAAAAAAAAAAAAA";
 
@@ -37,8 +37,7 @@ const inTurn =
   (): Answer =>
     (responses.length > 1 ? responses.shift() : responses[0]) ?? "nothing";
 
-describe("Kafka's health source", function () {
-  this.timeout(60_000);
+describe("Kafka's health source", () => {
   let broker: FakeBroker;
   let session: Session;
   const metadata = () => metadataOf({ host: "127.0.0.1", port: broker.port }, "orders");

@@ -8,9 +8,10 @@ import { brokerProcess, type KafkaStart, startKafka, stopKafka } from "../../../
 import { freePort, signalGroup } from "../../../../dev/servers/process";
 import type { GroupSample, LagSample, LagSource } from "../../../../src/core/contract/lag";
 import type { Session } from "../../../../src/core/contract/system";
+import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";
 import { opened } from "../opened";
-import { eventually, Tools } from "../tools";
+import { Tools } from "../tools";
 import { type Counting, counting } from "./counting";
 import { consumerRows, inOrder, printed, tables } from "./printed";
 

@@ -5,9 +5,10 @@ import { Actors } from "../../../../dev/servers/actors/actors";
 import { servers } from "../../../../dev/servers/shared";
 import type { GroupSample, LagSource } from "../../../../src/core/contract/lag";
 import type { Session } from "../../../../src/core/contract/system";
+import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { opened } from "../opened";
-import { eventually, Tools } from "../tools";
+import { Tools } from "../tools";
 import { consumerRows, memberRows, picked, printed, shareRows, streamsRows } from "./printed";
 
 const { kafka } = servers();

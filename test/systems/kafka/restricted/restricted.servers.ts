@@ -10,18 +10,18 @@ import { kafkaJars, kafkaTool, startKafka, stopKafka } from "../../../../dev/ser
 import { freePort } from "../../../../dev/servers/process";
 import type { Session } from "../../../../src/core/contract/system";
 import { filterOf } from "../../../../src/features/search/filter";
+import { eventually } from "../../../support/eventually";
 import { pagedLabels } from "../../../support/pages";
 import { NEVER, say } from "../../../support/session";
 import { allNodes, at, document, opened, withSession } from "../opened";
 import { searchAll } from "../search/search-all";
-import { eventually, Tools } from "../tools";
+import { Tools } from "../tools";
 
 const RECORDS = 3_000;
 const HITS = 30;
 const request = { filter: filterOf({ text: "needle" }), limit: 100 };
 
-describe("a Kafka broker that withholds records", function () {
-  this.timeout(240_000);
+describe("a Kafka broker that withholds records", () => {
   const dir = mkdtempSync(join(tmpdir(), "kafka-restricted-"));
   let tools: Tools;
   let session: Session;

@@ -80,9 +80,7 @@ const searches = fc.record({
   timeout: fc.constantFrom(0, 8_000),
 });
 
-describe("the coverage of a Kafka search", function () {
-  this.timeout(120_000);
-
+describe("the coverage of a Kafka search", () => {
   it("counts each undecided record and each corrupt offset once", async () => {
     const property = fc.asyncProperty(searches, async ({ partitions, limit, mode, timeout }) => {
       const cluster = Object.assign(new MemoryCluster({ t: partitions.map(logOf) }), { timeout });

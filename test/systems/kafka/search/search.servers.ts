@@ -6,9 +6,10 @@ import type { SearchQuery, SearchRequest } from "../../../../src/core/contract/s
 import type { Session } from "../../../../src/core/contract/system";
 import { filterOf } from "../../../../src/features/search/filter";
 import { partitionOf } from "../../../../src/systems/kafka/client/partitioner";
+import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { at, opened } from "../opened";
-import { eventually, Tools } from "../tools";
+import { Tools } from "../tools";
 import { searchAll } from "./search-all";
 
 const { kafka } = servers();
@@ -82,7 +83,12 @@ describe("one record in a real cluster", () => {
   });
 
   it("is found behind an aborted transaction, and says itself that it was aborted", async () => {
-    const producer = tools.client.producer({ transactionalId: ABORTED, maxInFlightRequests: 1, idempotent: true });
+    const producer = tools.client.producer({
+      transactionalId: ABORTED,
+      maxInFlightRequests: 1,
+      idempotent: true,
+      transactionTimeout: 900_000,
+    });
     await producer.connect();
     const transaction = await producer.transaction();
     await transaction.send({ topic: ABORTED, messages: [{ value: `${NEEDLE} aborted` }, ...hay(50)] });

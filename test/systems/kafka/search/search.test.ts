@@ -93,8 +93,7 @@ const request = (query: SearchQuery, more: Partial<SearchRequest> = {}): SearchR
 });
 
 describe("a search through the records of Kafka", () => {
-  it("finds every record that matches once, whatever the log is like", async function () {
-    this.timeout(120_000);
+  it("finds every record that matches once, whatever the log is like", async () => {
     const choices = fc.record({
       order: fc.constantFrom("newest", "oldest"),
       limit: fc.constantFrom(1, 3, 100),

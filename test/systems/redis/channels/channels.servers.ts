@@ -11,8 +11,8 @@ import type { Session } from "../../../../src/core/contract/system";
 import { filterOf } from "../../../../src/features/search/filter";
 import { MAX_BYTES, MessageLog } from "../../../../src/systems/redis/channels/message-log";
 import { channelAddress } from "../../../../src/systems/redis/channels/target";
+import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 import { joinCluster } from "../join-cluster";
 import { allRows, opened, ROOT, rowsOf, withSession } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
@@ -29,8 +29,7 @@ const subscribers = (wanted: number, ...servers: readonly OwnServer[]) =>
     (clients) => (clients.match(/ [ps]?sub=[1-9]/g) ?? []).length === wanted,
   );
 
-describe("the channels of a Redis server", function () {
-  this.timeout(120_000);
+describe("the channels of a Redis server", () => {
   let server: OwnServer;
   let client: Redis;
   let session: Session;
@@ -248,8 +247,7 @@ describe("the channels of a Redis server", function () {
   });
 });
 
-describe("the channels of a Redis Cluster", function () {
-  this.timeout(180_000);
+describe("the channels of a Redis Cluster", () => {
   let nodes: OwnServer[] = [];
   let session: Session;
   let listener: Listener | undefined;

@@ -5,8 +5,8 @@ import { decodedLine } from "../../../../src/core/decoded-json";
 import { PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
 import type { SearchChoices } from "../../../../src/webview/panel/protocol";
 import { EVERYTHING, queryOf } from "../../../../src/webview/panel/search/choices";
+import { eventually } from "../../../support/eventually";
 import { say } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 
 /** The search of a panel at an address, without the editor. It starts with Live on. */
 export class Listener {

@@ -13,8 +13,7 @@ describe("a vector set of Redis 8", () => {
   let server: OwnServer;
   let client: Redis;
 
-  before(async function () {
-    this.timeout(300_000);
+  before(async () => {
     const folder = await fetchFromConda(LIBS, { name: "redis-server", version: "8.8" });
     server = await ownServer([], "redis-8", join(folder, "bin", "redis-server"));
     client = writer(server);

@@ -7,9 +7,9 @@ import { redisCli } from "../../../../dev/servers/redis";
 import { slotOf } from "../../../../src/systems/redis/client/cluster";
 import { openDuringOutage } from "../../../../src/systems/redis/health/open-during-outage";
 import { redisHealth } from "../../../../src/systems/redis/health/source";
+import { eventually } from "../../../support/eventually";
 import { healthOf } from "../../../support/health";
 import { NEVER, sessionContext } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 import { type OwnServer, ownServer } from "../own-server";
 import {
   cli,
@@ -30,8 +30,7 @@ const KEYS = ["b", "c", "a"];
 const OPTIONS = ["--cluster-enabled", "yes", "--cluster-node-timeout", "2000", "--repl-diskless-sync", "no"];
 const isWhole = (health: Verdict) => health.summary === "Available, tolerates 1 failure" && !health.missing.length;
 
-describe("the health of a Redis Cluster", function () {
-  this.timeout(180_000);
+describe("the health of a Redis Cluster", () => {
   const nodes: OwnServer[] = [];
   let seed: OwnServer;
   let observer: Observer;

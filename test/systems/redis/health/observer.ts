@@ -5,9 +5,9 @@ import type { RedisServer } from "../../../../dev/servers/shared";
 import type { Connection, Values } from "../../../../src/core/contract/system";
 import type { RedisHealth } from "../../../../src/systems/redis/health/source";
 import { redis } from "../../../../src/systems/redis/system";
+import { eventually } from "../../../support/eventually";
 import { healthOf } from "../../../support/health";
 import { NEVER, type SessionOptions, sessionContext } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 
 export type Verdict = Awaited<ReturnType<typeof healthOf>>;
 

@@ -1,7 +1,7 @@
 // @needs own:redis
 
 import assert from "node:assert/strict";
-import { eventually } from "../../../workbench/eventually";
+import { eventually } from "../../../support/eventually";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { cli, hasRule, healthAt, idOf, membersOf, type Observer, observe, rulesOf, signal } from "./observer";
 

@@ -8,8 +8,8 @@ import { freePort, isListening, launch, running, waitUntil } from "../../../../d
 import { stopRedis } from "../../../../dev/servers/redis";
 import type { RedisServer } from "../../../../dev/servers/shared";
 import { openDuringOutage } from "../../../../src/systems/redis/health/open-during-outage";
+import { eventually } from "../../../support/eventually";
 import { NEVER, sessionContext } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 import { type OwnServer, ownServer } from "../own-server";
 import { OUT_OF_MEMORY } from "./fill";
 import { cli, hasRule, healthAt, idOf, membersOf, type Observer, observe, rulesOf, signal } from "./observer";
@@ -43,8 +43,7 @@ async function startSentinel({ dir, port }: RedisServer): Promise<void> {
   await waitUntil(await launch({ name: "redis", dir, command: "redis-server", args }), () => isListening(port));
 }
 
-describe("the health of a master with Sentinels", function () {
-  this.timeout(180_000);
+describe("the health of a master with Sentinels", () => {
   const servers: OwnServer[] = [];
   const sentinels: RedisServer[] = [];
   let master: OwnServer;

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../../workbench/eventually";
+import { eventually } from "../../../support/eventually";
 import { monitored } from "../monitored";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { fill, OUT_OF_MEMORY } from "./fill";

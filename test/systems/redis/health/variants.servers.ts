@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { LIBS } from "../../../../dev/servers/folders";
 import { embeddedRedis } from "../../../../dev/servers/redis";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
-import { eventually } from "../../../workbench/eventually";
+import { eventually } from "../../../support/eventually";
 import { type OwnServer, ownServer } from "../own-server";
 import { startTwemproxy } from "../restricted/twemproxy";
 import { fill, OUT_OF_MEMORY } from "./fill";

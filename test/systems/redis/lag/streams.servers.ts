@@ -9,8 +9,8 @@ import type { LagRequest, LagSample } from "../../../../src/core/contract/lag";
 import type { Session } from "../../../../src/core/contract/system";
 import { LagJudge, LagMonitor } from "../../../../src/features/lag/monitor";
 import { apiLag } from "../../../../src/vscode/panels/lag/lag-export";
+import { eventually } from "../../../support/eventually";
 import { facts, NEVER, say } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 import { keyAt, withSession } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 

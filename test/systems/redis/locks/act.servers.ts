@@ -6,11 +6,12 @@ import type { ActionResult, Guard, LockActions, ReleasePlan } from "../../../../
 import type { Session } from "../../../../src/core/contract/system";
 import { assertAllowed } from "../../../../src/systems/redis/allowed";
 import { RedisLockActions } from "../../../../src/systems/redis/locks/source";
+import { eventually } from "../../../support/eventually";
 import { NEVER, say, sessionContext } from "../../../support/session";
 import { monitored } from "../monitored";
 import { opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
-import { locksOf, masters, openedOn, stopAll, until } from "./masters";
+import { locksOf, masters, openedOn, stopAll } from "./masters";
 
 const bytes = (text: string) => Buffer.from(text);
 const stringGuard = (key: string, value: string): Guard => ({ as: "string", key: bytes(key), value: bytes(value) });
@@ -205,7 +206,7 @@ describe("acting on locks", () => {
         const connected = async () => String(await client.client("LIST")).split("\n").length;
         const before = await connected();
         await release(stringGuard("g:lock", "mine"));
-        await until("no more connections than before", async () => (await connected()) <= before);
+        await eventually("no more connections than before", async () => (await connected()) <= before);
       });
     });
   }

@@ -6,10 +6,11 @@ import { redisCli } from "../../../../dev/servers/redis";
 import type { ScanFilter } from "../../../../src/core/contract/locks";
 import type { Session } from "../../../../src/core/contract/system";
 import { isComplete } from "../../../../src/core/coverage";
+import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
-import { brief, locksOf, sampled, stopAll, until } from "./masters";
+import { brief, locksOf, sampled, stopAll } from "./masters";
 
 describe("locks in a real Redis cluster", () => {
   let nodes: readonly OwnServer[] = [];
@@ -66,7 +67,7 @@ describe("locks in a real Redis cluster", () => {
       { shardedSubscribers: true },
     );
     await sharded.ssubscribe(channel);
-    await until("the sharded one counts, too", async () => (await count()) === 4);
+    await eventually("the sharded one counts, too", async () => (await count()) === 4);
     for (const subscriber of plain) subscriber.disconnect();
     sharded.disconnect();
   });

@@ -7,10 +7,11 @@ import { pythonHolder } from "../../../../dev/servers/locks/python";
 import { redissonHolder } from "../../../../dev/servers/locks/redisson";
 import type { EntryRead, LockEntries, LockReads } from "../../../../src/core/contract/locks";
 import type { Session } from "../../../../src/core/contract/system";
+import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
-import { brief, locksOf, ttlOf, until } from "./masters";
+import { brief, locksOf, ttlOf } from "./masters";
 
 const read = (key: string, as: EntryRead["as"]): EntryRead => ({ key: Buffer.from(key), as });
 
@@ -103,7 +104,7 @@ describe("reading what real lock libraries write", () => {
       const lock = wanted([read("lock:lib:prl", "string"), read("lock-signal:lib:prl", "list")]);
       assert.deepEqual(await briefs(lock), [`string '${id}'`, "none"]);
       const second = python.ask("b", "redis_lock", "lib:prl", 30, "");
-      await until("one is blocked", async () => /cmd=blpop/.test(String(await client.client("LIST"))));
+      await eventually("one is blocked", async () => /cmd=blpop/.test(String(await client.client("LIST"))));
       const sample = await locksOf(session).sample({ locks: [lock], clients: true }, NEVER);
       const waiting = sample.masters[0]?.clients?.filter(({ command }) => command === "blpop") ?? [];
       assert.deepEqual(
@@ -119,7 +120,7 @@ describe("reading what real lock libraries write", () => {
       const editing = await opened({ url: server.url }, { access: "edit" });
       const id = await python.ask("c", "redis_lock", "lib:wake", "", "");
       const second = python.ask("d", "redis_lock", "lib:wake", "", "");
-      await until("one is blocked", async () => /cmd=blpop/.test(String(await client.client("LIST"))));
+      await eventually("one is blocked", async () => /cmd=blpop/.test(String(await client.client("LIST"))));
       const key = Buffer.from("lock:lib:wake");
       const results = await locksOf(editing).actions?.release(
         {
@@ -158,7 +159,7 @@ describe("reading what real lock libraries write", () => {
       assert.ok(ttlOf(first.entries[0]) > 0 && ttlOf(first.entries[0]) <= 30_000);
       assert.deepEqual(first.subscribers, [0]);
       void redisson.ask("b", "lock", "plain", "lib:r", -1);
-      await until("one is subscribed", async () => (await look(lock)).subscribers?.[0] === 1);
+      await eventually("one is subscribed", async () => (await look(lock)).subscribers?.[0] === 1);
       await redisson.ask("a", "unlock", "plain", "lib:r");
       assert.deepEqual(await briefs(lock), [`hash ${await who("a")}=1`]);
     });
@@ -169,7 +170,7 @@ describe("reading what real lock libraries write", () => {
       const holder = await who("a");
       const waiting = redisson.ask("w", "lock", "plain", "lib:rw-wake", 600_000);
       const channel = "redisson_lock__channel:{lib:rw-wake}";
-      await until("one is subscribed", async () => (await client.pubsub("NUMSUB", channel))[1] === 1);
+      await eventually("one is subscribed", async () => (await client.pubsub("NUMSUB", channel))[1] === 1);
       const key = Buffer.from("lib:rw-wake");
       const guard = { as: "hash", key, fields: [[Buffer.from(holder), Buffer.from("1")]] } as const;
       const results = await locksOf(editing).actions?.release(
@@ -193,7 +194,7 @@ describe("reading what real lock libraries write", () => {
       for (const worker of ["b2", "c2", "d2"]) {
         const before = await client.llen("redisson_lock_queue:{lib:fair}");
         void redisson.ask(worker, "lock", "fair", "lib:fair", 600_000);
-        await until("one more waits", async () => (await client.llen("redisson_lock_queue:{lib:fair}")) > before);
+        await eventually("one more waits", async () => (await client.llen("redisson_lock_queue:{lib:fair}")) > before);
       }
       const lock = wanted([
         read("lib:fair", "hash"),
@@ -225,7 +226,7 @@ describe("reading what real lock libraries write", () => {
       const fields = entry.fields.map((pair) => pair.map((one) => Buffer.from(one).toString()).join("="));
       assert.deepEqual(new Set(fields), new Set(["mode=read", `${await who("a")}=1`, `${await who("e")}=1`]));
       void redisson.ask("f", "lock", "write", "lib:rw", 60_000);
-      await until("the writer is subscribed", async () => (await look(lock)).subscribers?.[0] === 1);
+      await eventually("the writer is subscribed", async () => (await look(lock)).subscribers?.[0] === 1);
       await redisson.ask("a", "lock", "write", "lib:w", 60_000);
       assert.deepEqual(await briefs(wanted([read("lib:w", "any")])), [`hash mode=write ${await who("a")}:write=1`]);
     });

@@ -3,11 +3,12 @@
 import assert from "node:assert/strict";
 import { redlock5 } from "../../../../dev/servers/locks/node";
 import type { Notice } from "../../../../src/core/contract/locks";
+import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { monitored } from "../monitored";
 import { opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
-import { locksOf, masters, openedOn, stopAll, until } from "./masters";
+import { locksOf, masters, openedOn, stopAll } from "./masters";
 
 const on = async (server: OwnServer, flags: string): Promise<void> => {
   const client = writer(server);
@@ -33,9 +34,9 @@ describe("listening to what masters tell of a lock by themselves", () => {
     await (await redlock.acquire("listen:other", 60_000)).release();
     await held.extend(60_000);
     // The library goes on once it has a quorum.
-    await until("it was extended on all", async () => heard.length === 6);
+    await eventually("it was extended on all", async () => heard.length === 6);
     await held.release();
-    await until("it was released on all", async () => heard.filter(({ what }) => what === "deleted").length === 3);
+    await eventually("it was released on all", async () => heard.filter(({ what }) => what === "deleted").length === 3);
     for (const { id } of locksOf(session).masters) {
       const there = heard.filter(({ master }) => master === id).map(nameOf);
       // This library extends a lock by writing it anew.
@@ -44,17 +45,20 @@ describe("listening to what masters tell of a lock by themselves", () => {
     for (const { at } of heard) assert.ok(subscribedAt <= at && at <= Date.now());
     heard.length = 0;
     await redlock.acquire("listen:lock", 300);
-    await until("it expired on all", async () => heard.filter(({ what }) => what === "expired").length === 3);
+    await eventually("it expired on all", async () => heard.filter(({ what }) => what === "expired").length === 3);
     const client = writer(three[0] ?? { port: 0, dir: "" });
     await client.set(names[1] ?? "", "x", "PX", 60_000);
-    await until("a name of any bytes", async () =>
+    await eventually("a name of any bytes", async () =>
       heard.some(({ name }) => Buffer.from(name).equals(names[1] ?? name)),
     );
     await new Promise((resolve) => setTimeout(resolve, 20));
     await client.pexpire(names[1] ?? "", 90_000);
-    await until("it was extended", async () => heard.at(-1)?.what === "extended");
+    await eventually("it was extended", async () => heard.at(-1)?.what === "extended");
     end.abort();
-    await until("nobody listens any more", async () => ((await client.pubsub("CHANNELS")) as string[]).length === 0);
+    await eventually(
+      "nobody listens any more",
+      async () => ((await client.pubsub("CHANNELS")) as string[]).length === 0,
+    );
     client.disconnect();
     redlock.close();
     await session.close();
@@ -84,7 +88,7 @@ describe("listening to what masters tell of a lock by themselves", () => {
     const names = async () => String(await client.client("LIST")).match(/name=cluster-observer/g)?.length ?? 0;
     await few.close();
     await session.close();
-    await until("no connection is left", async () => (await names()) === 0);
+    await eventually("no connection is left", async () => (await names()) === 0);
     client.disconnect();
     await server.stop();
   });
@@ -103,9 +107,9 @@ describe("listening to what masters tell of a lock by themselves", () => {
     await first.start();
     await on(first, "KA");
     const client = writer(first);
-    await until("it listens again", async () => ((await client.pubsub("CHANNELS")) as string[]).length === 1);
+    await eventually("it listens again", async () => ((await client.pubsub("CHANNELS")) as string[]).length === 1);
     await client.set("back", "1");
-    await until("it is heard", async () => heard.some(({ what }) => what === "written"));
+    await eventually("it is heard", async () => heard.some(({ what }) => what === "written"));
     end.abort();
     client.disconnect();
     await session.close();

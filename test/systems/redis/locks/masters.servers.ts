@@ -4,10 +4,11 @@ import assert from "node:assert/strict";
 import { redlock4, redlock5 } from "../../../../dev/servers/locks/node";
 import { signalGroup } from "../../../../dev/servers/process";
 import type { Session } from "../../../../src/core/contract/system";
+import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";
 import { opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
-import { brief, entriesAt, lockNamed, locksOf, masters, openedOn, sampled, stopAll, ttlOf, until } from "./masters";
+import { brief, entriesAt, lockNamed, locksOf, masters, openedOn, sampled, stopAll, ttlOf } from "./masters";
 
 const pidOf = async (server: OwnServer): Promise<number> => {
   const client = writer(server);
@@ -126,7 +127,7 @@ describe("the five masters of a Redlock", () => {
     } finally {
       signalGroup(pid, "SIGCONT");
     }
-    await until("it is asked again", async () => (await seen("m:hang")).every((one) => one === "none"));
+    await eventually("it is asked again", async () => (await seen("m:hang")).every((one) => one === "none"));
   });
 
   it("end with the signal", async () => {
@@ -149,7 +150,7 @@ describe("the five masters of a Redlock", () => {
     const client = writer(at(1));
     await writing(at(0), "m:replica", "value");
     await client.replicaof("127.0.0.1", at(0).port);
-    await until("it is in step", async () => (await client.get("m:replica")) === "value");
+    await eventually("it is in step", async () => (await client.get("m:replica")) === "value");
     const sample = await sampled(session, ["m:replica"], "string");
     assert.equal(brief(entriesAt(sample, 0, 0)[0]), "string 'value'");
     assert.match(say(sample.masters[1]?.problem?.why), /is a replica: locks are read from masters only/);

@@ -68,11 +68,3 @@ const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 /** Milliseconds left; NaN where there is no end or no entry. */
 export const ttlOf = (entry: Entry | undefined): number =>
   entry && "ttl" in entry && typeof entry.ttl === "number" ? entry.ttl : Number.NaN;
-
-/** Waits until something is so; fails with what it was last. */
-export async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  for (const end = Date.now() + 15_000; Date.now() < end; await new Promise((resolve) => setTimeout(resolve, 50))) {
-    if (await isSo()) return;
-  }
-  throw new Error(`It was never so: ${what}`);
-}

@@ -1,8 +1,8 @@
 // @needs own:redis
 
 import assert from "node:assert/strict";
+import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 import { Editor } from "../edits/editing";
 import { firstPageOf } from "../entries/read-entries";
 import { allRows, database, keyAt, opened } from "../opened";

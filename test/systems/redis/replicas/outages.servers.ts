@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import type { Session } from "../../../../src/core/contract/system";
 import { isComplete } from "../../../../src/core/coverage";
+import { eventually } from "../../../support/eventually";
 import { facts, NEVER, type SessionOptions, say } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 import { searchAll } from "../../kit/search/search-all";
 import { firstPageOf } from "../entries/read-entries";
 import { allRows, below, database, details, firstPage, keyAt, opened, ROOT, rowsOf } from "../opened";

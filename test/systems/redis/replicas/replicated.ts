@@ -4,8 +4,8 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { running, signalGroup } from "../../../../dev/servers/process";
 import { redisCli } from "../../../../dev/servers/redis";
 import type { Session } from "../../../../src/core/contract/system";
+import { eventually } from "../../../support/eventually";
 import { facts, NEVER, say } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 import { keyAt } from "../opened";
 import { type OwnServer, ownServer } from "../own-server";
 

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import type { Session } from "../../../../src/core/contract/system";
+import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
-import { eventually } from "../../../workbench/eventually";
 import { allRows, database, keyAt, opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 

@@ -20,8 +20,7 @@ const NOTHING: Struct = {};
 
 describe("Kafka's messages", () => {
   for (const name of NAMES) {
-    it(`${name}: what is written in any version is read back`, function () {
-      this.timeout(60_000);
+    it(`${name}: what is written in any version is read back`, () => {
       const { lowest, highest, flexible, request, response } = api(name);
       for (let version = lowest; version <= highest; version++) {
         const layout = { version, flexible: version >= flexible };

@@ -50,8 +50,7 @@ const contentOf = ({ key, value, headers, partition }: SentRecord) => ({
   headers: headers.map((header) => [Buffer.from(header.key).toString("latin1"), hexOf(header.value)]),
 });
 
-describe("producing from a document", function () {
-  this.timeout(180_000);
+describe("producing from a document", () => {
   const { kafka } = servers();
   const tools = new Tools(kafka);
   const client = new Librdkafka(tools.bootstrap);

@@ -4,9 +4,10 @@ import assert from "node:assert/strict";
 import { servers } from "../../../../../dev/servers/shared";
 import type { Answers } from "../../../../../src/core/contract/edit";
 import { planned, told } from "../../../../support/editor";
+import { eventually } from "../../../../support/eventually";
 import { NEVER } from "../../../../support/session";
 import { at } from "../../opened";
-import { eventually, Tools } from "../../tools";
+import { Tools } from "../../tools";
 import { Editor } from "../editor";
 
 const [ONE, TWO] = ["edits.resets-one", "edits.resets-two"];

@@ -114,7 +114,12 @@ describe("what Send Again preserves", () => {
 
   it("leaves out records of aborted and open transactions", async () => {
     const [topic, target] = [await newTopic("transactions"), await newTopic("committed")];
-    const producer = tools.client.producer({ transactionalId: topic, maxInFlightRequests: 1, idempotent: true });
+    const producer = tools.client.producer({
+      transactionalId: topic,
+      maxInFlightRequests: 1,
+      idempotent: true,
+      transactionTimeout: 900_000,
+    });
     opened.push({ close: () => producer.disconnect() });
     await producer.connect();
     const begin = async (value: string) => {
