@@ -113,6 +113,12 @@ export async function stop(daemon: Daemon, patience = 15_000): Promise<void> {
   rmSync(join(daemon.dir, `${daemon.name}.pid`), { force: true });
 }
 
+/** Ends the whole process group at once, as a crash does. */
+export function kill(daemon: Daemon): Promise<void> {
+  signalGroup(daemon.pid, "SIGKILL");
+  return stop(daemon);
+}
+
 /** Sends a signal to every process of the group; SIGSTOP and SIGCONT freeze and continue a server. */
 export function signalGroup(pid: number, signal: NodeJS.Signals): void {
   try {

@@ -1,14 +1,14 @@
 import { ABSURD, bombAt } from "./absurd";
-import type { Ward } from "./ward";
+import type { FaultCluster } from "./fault-cluster";
 
 /** What no server would answer, and what one can be made to. */
-export function absurdAnswers(ward: Ward): void {
+export function absurdAnswers(cluster: FaultCluster): void {
   describe("an answer of absurd size", () => {
     for (const { fault, codes, make } of ABSURD) {
       it(fault, async () => {
         const { subject, end } = await make();
         try {
-          await ward.trial(fault, subject, codes);
+          await cluster.trial(fault, subject, codes);
         } finally {
           await end();
         }
@@ -16,13 +16,13 @@ export function absurdAnswers(ward: Ward): void {
     }
 
     it("Kafka: a record of 200 MB in a batch of 200 KB", async () => {
-      const subject = { ...ward.subjects.at("kafka", ward.subjects.portOf("kafka")), look: bombAt("bomb") };
-      await ward.trial("decompression bomb", subject, ["tooLarge"]);
+      const subject = { ...cluster.subjects.at("kafka", cluster.subjects.portOf("kafka")), look: bombAt("bomb") };
+      await cluster.trial("decompression bomb", subject, ["tooLarge"]);
     });
 
     it("Kafka: a record of lists in lists", async () => {
-      const subject = { ...ward.subjects.at("kafka", ward.subjects.portOf("kafka")), look: bombAt("deep") };
-      await ward.trial("deep nesting", subject, ["shown"]);
+      const subject = { ...cluster.subjects.at("kafka", cluster.subjects.portOf("kafka")), look: bombAt("deep") };
+      await cluster.trial("deep nesting", subject, ["shown"]);
     });
   });
 }

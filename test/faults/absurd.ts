@@ -66,8 +66,7 @@ const redisSays = (fault: string, head: string, more: string, times: number): Ab
 
 const hdfsSays = (fault: string, operation: "ROOT" | "LISTSTATUS", code: Seen["code"], handler: Handler): Absurd => ({
   fault,
-  // On a busy machine, 64 MB may not be here within the time.
-  codes: code === "tooLarge" ? [code, "timeout"] : [code],
+  codes: [code],
   async make() {
     const handlers = { [operation]: handler, ...(operation === "LISTSTATUS" ? { LISTSTATUS_BATCH: handler } : {}) };
     const fake = await startFake(handlers);

@@ -1,40 +1,50 @@
 import assert from "node:assert/strict";
-import { Patient, pause, type Subject } from "./trial";
+import { PooledConnection, pause, SHORT_TIMEOUT, type Subject } from "./trial";
 
-/** A good connection beside the bad one, looked at all the time. */
+const INTERVAL = 25;
+
+/** A healthy connection that is read all the time, to show that faults of other connections do not affect it. */
 export class Bystander {
-  private readonly patient: Patient;
+  private readonly connection: PooledConnection;
+  /** milliseconds that each read took */
   private readonly waits: number[] = [];
   private failure: unknown;
   private over = false;
   private readonly done: Promise<void>;
 
   constructor(subject: Subject) {
-    this.patient = new Patient(subject);
-    this.done = this.live();
+    this.connection = new PooledConnection(subject);
+    this.done = this.poll();
   }
 
-  /** Asserts that it was answered all the time since the last call, and still is; the longest wait in milliseconds. */
-  async assertUnharmed(): Promise<number> {
-    while (this.waits.length < 2 && !this.failure) await pause(5);
-    assert.equal(this.failure, undefined, String(this.failure));
-    return Math.max(...this.waits.splice(0));
+  /** Starts to watch. The returned function asserts that every read succeeded, and returns the longest wait since now. */
+  watch(): () => Promise<number> {
+    const first = this.waits.length;
+    return async () => {
+      for (const seen = this.waits.length; this.waits.length === seen && !this.over; ) await pause(INTERVAL);
+      assert.equal(this.failure, undefined, String(this.failure));
+      return Math.max(...this.waits.slice(first));
+    };
   }
 
   async end(): Promise<void> {
     this.over = true;
     await this.done;
-    await this.patient.end();
+    await this.connection.end();
   }
 
-  private async live(): Promise<void> {
+  private async poll(): Promise<void> {
     while (!this.over) {
-      const begin = performance.now();
-      await this.patient.look().catch((error: unknown) => {
+      const [begin, usage] = [performance.now(), process.cpuUsage()];
+      await this.connection.look().catch((error: unknown) => {
         this.failure ??= error;
       });
-      this.waits.push(performance.now() - begin);
-      await pause(10);
+      const wait = performance.now() - begin;
+      // Only a wait that this process spent computing counts: a busy machine causes the others.
+      if (Math.min(wait, process.cpuUsage(usage).user / 1_000) > SHORT_TIMEOUT)
+        this.failure ??= new Error(`The process was too busy to read a response for ${Math.round(wait)} ms.`);
+      this.waits.push(wait);
+      await pause(INTERVAL);
     }
   }
 }

@@ -9,13 +9,14 @@ import { kafka } from "../../src/systems/kafka/system";
 import { slotOf } from "../../src/systems/redis/client/cluster";
 import { redis } from "../../src/systems/redis/system";
 import { type OwnServer, writer } from "../systems/redis/own-server";
-import type { Ward } from "./ward";
+import type { FaultCluster } from "./fault-cluster";
+import type { LaneTest } from "./lanes";
 import { watchedMaster } from "./watched-master";
 
 /** One server takes the place of another. The one of Kafka stays away. */
-export function failover(ward: Ward): void {
+export function failover(cluster: FaultCluster, inLane: LaneTest): void {
   describe("failover", () => {
-    it("Redis: a Sentinel makes the replica the master", async () => {
+    inLane("Sentinel", "Redis: a Sentinel makes the replica the master", async () => {
       const watched = await watchedMaster();
       try {
         const look = async (session: Session, signal: AbortSignal) => {
@@ -27,39 +28,36 @@ export function failover(ward: Ward): void {
           return page;
         };
         const subject = { system: redis, values: { url: `redis://127.0.0.1:${watched.port}`, master: "main" }, look };
-        const nobody = () => {};
-        await ward.trial("failover", subject, ["refused", "closed"], nobody, () => watched.master.end());
+        const fault = { cause: () => watched.master.end(), heal: () => watched.allowFailover() };
+        await cluster.trial("failover", subject, ["refused", "closed"], fault);
         assert.equal(await roleOf(watched.replica), "master");
       } finally {
         await watched.stop();
       }
     });
 
-    it("Redis Cluster: a replica takes its master's slots", async () => {
-      const [first] = ward.servers.replicated;
-      assert.ok(first);
-      const master = await masterOf(ward.servers.replicated, "kept");
-      const other = ward.servers.replicated.find(({ port }) => port !== master.port);
-      await redisCli(first, ["-c", "SET", "kept", "1"]);
-      await redisCli(master, ["WAIT", "1", "5000"]);
+    inLane("Redis Cluster with replicas", "Redis Cluster: a replica takes its master's slots", async () => {
+      const master = await masterOf(cluster.servers.replicated, "kept");
+      const others = cluster.servers.replicated.filter((one) => one !== master);
+      const client = writer(master);
+      await client.set("kept", "1");
+      await client.wait(1, 0);
+      client.disconnect();
       const look = async (session: Session, signal: AbortSignal) =>
         assert.ok(await session.find(child(root("p", "redis"), "0", "kept"), signal));
-      const subject = { system: redis, values: { url: `redis://127.0.0.1:${other?.port}` }, look };
-      const nobody = () => {};
-      await ward.trial("failover, in a cluster", subject, ["refused", "closed"], nobody, () => master.end());
-      assert.notEqual(
-        (
-          await masterOf(
-            ward.servers.replicated.filter((one) => one !== master),
-            "kept",
-          )
-        ).port,
-        master.port,
-      );
+      const subject = { system: redis, values: { url: `redis://127.0.0.1:${others[0]?.port}` }, look };
+      // The failover starts only after the fault was seen.
+      const heal = () =>
+        Promise.all(others.map((one) => redisCli(one, ["CONFIG", "SET", "cluster-node-timeout", "2000"])));
+      await cluster.trial("failover, in a cluster", subject, ["refused", "closed"], {
+        cause: () => master.end(),
+        heal,
+      });
+      assert.notEqual((await masterOf(others, "kept")).port, master.port);
     });
 
-    it("Kafka: the other replica leads", async () => {
-      const { brokers, second } = ward.servers.twoBrokers;
+    inLane("two brokers", "Kafka: the other replica leads", async () => {
+      const { brokers, second } = cluster.servers.twoBrokers;
       const look = async (session: Session, signal: AbortSignal) => {
         const at = child(root("p", "kafka"), "topics", "copied", "0");
         const page = await session.children(at, { limit: 10, refresh: true }, signal);
@@ -68,21 +66,14 @@ export function failover(ward: Ward): void {
       };
       const subject = { system: kafka, values: { brokers: [...brokers] }, look };
       const codes = ["shown", "refused", "closed", "unavailable", "timeout"] as const;
-      const nobody = () => {};
-      await ward.trial("failover", subject, codes, nobody, () => second.signal("SIGKILL"));
+      await cluster.trial("failover", subject, codes, { cause: () => second.kill(), heal: () => {} });
     });
 
-    it("HDFS: the standby NameNode becomes active", async () => {
-      const { twoNameNodes } = ward.servers;
+    inLane("two NameNodes", "HDFS: the standby NameNode becomes active", async () => {
+      const { twoNameNodes } = cluster.servers;
       const subject = { system: hdfs, values: twoNameNodes.values };
-      const kill = () => twoNameNodes.signal("nn1", "SIGKILL");
-      const seen = await ward.trial(
-        "failover",
-        subject,
-        ["refused", "closed"],
-        () => twoNameNodes.activate("nn2"),
-        kill,
-      );
+      const fault = { cause: () => twoNameNodes.kill("nn1"), heal: () => twoNameNodes.activate("nn2") };
+      const seen = await cluster.trial("failover", subject, ["refused", "closed"], fault);
       assert.match(seen.words, /All other NameNodes are on standby/);
     });
   });

@@ -1,39 +1,42 @@
-// @needs own:redis own:kafka own:hdfs own:cassandra own:memcached own:mongodb own:rabbitmq own:zookeeper openssl @alone
+// @needs own:redis own:kafka own:hdfs own:cassandra own:memcached own:mongodb own:rabbitmq own:zookeeper openssl
 
 import assert from "node:assert/strict";
 import { absurdAnswers } from "./absurd-answers";
 import { connectionTests } from "./connection-test";
 import { failover } from "./failover";
+import { FaultCluster } from "./fault-cluster";
+import { describeInLanes } from "./lanes";
 import { oneIsAway, oneIsDead } from "./one-of-several";
 import { oneServer } from "./one-server";
 import { underWay } from "./under-way";
-import { Ward } from "./ward";
 
 describe("faults", function () {
-  this.timeout(120_000);
-  const ward = new Ward();
+  this.timeout(300_000);
+  const cluster = new FaultCluster();
 
   before(function () {
-    this.timeout(240_000);
-    return ward.start();
+    this.timeout(900_000);
+    return cluster.start();
   });
 
-  after(function () {
-    this.timeout(60_000);
-    return ward.stop();
-  });
+  after(() => cluster.stop());
 
   it("counts what is rejected and awaited by nobody", async () => {
     void Promise.reject(new Error("a stray"));
-    await assert.rejects(ward.assertNoStrays(), /a stray/);
+    await assert.rejects(cluster.assertNoStrays(), /a stray/);
   });
 
-  // Before any server is killed: Redis forgets its users then.
-  connectionTests(ward);
-  underWay(ward);
-  oneServer(ward);
-  oneIsAway(ward);
-  failover(ward);
-  oneIsDead(ward);
-  absurdAnswers(ward);
+  // A lane is named after the server or cluster that its tests harm.
+  describeInLanes("of servers and networks", (inLane) => {
+    // Before any server is killed: Redis forgets its users then.
+    connectionTests(cluster, inLane);
+    underWay(cluster, inLane);
+    oneServer(cluster, inLane);
+    oneIsAway(cluster, inLane);
+    failover(cluster, inLane);
+    oneIsDead(cluster, inLane);
+  });
+
+  // One at a time, because the memory of the whole process is measured.
+  absurdAnswers(cluster);
 });

@@ -1,29 +1,27 @@
 import assert from "node:assert/strict";
 import { valuesAt } from "../support/values";
+import type { FaultCluster } from "./fault-cluster";
+import type { LaneTest } from "./lanes";
 import type { Mode } from "./proxy";
 import { NAMES, SECURED } from "./subjects";
-import { Patient, pause, type Seen } from "./trial";
-import type { Ward } from "./ward";
+import { LONG_TIMEOUT, PooledConnection, type Seen, SHORT_TIMEOUT } from "./trial";
 
 /** What can happen to a connection to one server. */
-export function oneServer(ward: Ward): void {
+export function oneServer(cluster: FaultCluster, inLane: LaneTest): void {
   for (const name of NAMES) {
     describe(name, () => {
-      it("refused", async () => {
-        const proxy = await ward.through(name);
+      inLane(name, "refused", async () => {
+        const proxy = await cluster.through(name);
         await proxy.stop();
-        await ward.trial(
-          "refused",
-          ward.subjects.at(name, proxy.port),
-          ["refused"],
-          async () => void (await proxy.start()),
-        );
+        await cluster.trial("refused", cluster.subjects.at(name, proxy.port), ["refused"], {
+          heal: () => proxy.start(),
+        });
       });
 
-      it("a name that nobody knows", async () => {
-        const { system } = ward.subjects.at(name, 1);
+      inLane(name, "a name that nobody knows", async () => {
+        const { system } = cluster.subjects.at(name, 1);
         const values = valuesAt(system, 1, "no-such-host.invalid");
-        await ward.trial("unresolvable", { system, values }, ["unresolvable"]);
+        await cluster.trial("unresolvable", { system, values }, ["unresolvable"]);
       });
 
       const spoilt: readonly (readonly [Mode, readonly Seen["code"][]])[] = [
@@ -33,122 +31,111 @@ export function oneServer(ward: Ward): void {
         ["garbage", ["protocol"]],
       ];
       for (const [mode, codes] of spoilt) {
-        it(`${mode}: from the beginning`, async () => {
-          const proxy = await ward.through(name);
+        inLane(name, `${mode}: from the beginning`, async () => {
+          const proxy = await cluster.through(name);
           proxy.set(mode);
-          await ward.trial(WORDS[mode], ward.subjects.at(name, proxy.port), codes, () => proxy.set("pass"));
+          await cluster.trial(WORDS[mode], cluster.subjects.at(name, proxy.port), codes, {
+            heal: () => proxy.set("pass"),
+          });
         });
       }
 
-      const midway: readonly (readonly [Mode, readonly Seen["code"][]])[] = [
-        ["mute", ["timeout"]],
-        ["drip", ["timeout"]],
-        ["cut", ["closed"]],
-        ["garbage", ["protocol"]],
-      ];
-      for (const [mode, codes] of midway) {
-        it(`${mode}: in an open session`, async () => {
-          const proxy = await ward.through(name);
-          await ward.trial(
-            `${WORDS[mode]}, in an open session`,
-            ward.subjects.at(name, proxy.port),
-            codes,
-            () => proxy.set("pass"),
-            () => proxy.spoil(mode),
-          );
+      for (const [mode, codes] of spoilt) {
+        inLane(name, `${mode}: in an open session`, async () => {
+          const proxy = await cluster.through(name);
+          await cluster.trial(`${WORDS[mode]}, in an open session`, cluster.subjects.at(name, proxy.port), codes, {
+            cause: () => proxy.spoil(mode),
+            heal: () => proxy.set("pass"),
+          });
         });
       }
 
-      it("another protocol on the port", async () => {
-        const other = ward.subjects.portOf(name === "redis" ? "hdfs" : "redis");
+      inLane(name, "another protocol on the port", async () => {
+        // No other lane freezes or kills these two.
+        const other = name === "redis" ? cluster.servers.twoNameNodes.http.nn2 : cluster.servers.unharmed.port;
         // Redis takes what Kafka says for the beginning of a long command.
         const codes = ["protocol", "timeout", "closed"] as const;
-        const seen = await ward.trial("wrong protocol", ward.subjects.at(name, other), codes);
+        const timeout = name === "hdfs" ? LONG_TIMEOUT : SHORT_TIMEOUT;
+        const seen = await cluster.trial("wrong protocol", cluster.subjects.at(name, other), codes, { timeout });
         if (name === "hdfs") assert.match(seen.words, /without a response.*Check the port in the field “url”/);
       });
 
-      it("TLS to a plain port", async () => {
+      inLane(name, "TLS to a plain port", async () => {
         // Redis waits for the end of what it takes for a command.
         const codes = name === "redis" ? (["timeout"] as const) : (["tls", "closed", "timeout"] as const);
-        const seen = await ward.trial("TLS to plain", ward.subjects.at(name, ward.subjects.portOf(name), {}), codes);
+        const timeout = name === "kafka" || name === "hdfs" ? LONG_TIMEOUT : SHORT_TIMEOUT;
+        const subject = cluster.subjects.at(name, cluster.subjects.portOf(name), {});
+        const seen = await cluster.trial("TLS to plain", subject, codes, { timeout });
         assert.match(seen.words, WITHOUT_TLS[name] ?? /TLS|did not respond|closed/);
       });
 
-      it("plain to a TLS port", async () => {
-        const proxy = await ward.through(name, {
-          cert: ward.right.read("localhost.crt"),
-          key: ward.right.read("localhost.key"),
+      inLane(name, "plain to a TLS port", async () => {
+        const proxy = await cluster.through(name, {
+          cert: cluster.right.read("localhost.crt"),
+          key: cluster.right.read("localhost.key"),
         });
-        const seen = await ward.trial("plain to TLS", ward.subjects.at(name, proxy.port), ["closed", "tls"]);
+        const seen = await cluster.trial("plain to TLS", cluster.subjects.at(name, proxy.port), ["closed", "tls"]);
         assert.match(seen.words, WITH_TLS[name] ?? /TLS/);
       });
 
-      it("a certificate of another authority, and then the right one", async () => {
-        const proxy = await ward.through(name, {
-          cert: ward.right.read("localhost.crt"),
-          key: ward.right.read("localhost.key"),
+      inLane(name, "a certificate of another authority, and then the right one", async () => {
+        const proxy = await cluster.through(name, {
+          cert: cluster.right.read("localhost.crt"),
+          key: cluster.right.read("localhost.key"),
         });
-        await ward.trial("wrong CA", ward.subjects.at(name, proxy.port, { ca: ward.wrong.file("ca.crt") }), ["tls"]);
-        const good = new Patient(ward.subjects.at(name, proxy.port, { ca: ward.right.file("ca.crt") }));
+        await cluster.trial("wrong CA", cluster.subjects.at(name, proxy.port, { ca: cluster.wrong.file("ca.crt") }), [
+          "tls",
+        ]);
+        const good = new PooledConnection(cluster.subjects.at(name, proxy.port, { ca: cluster.right.file("ca.crt") }));
         await good.look();
         await good.end();
       });
 
-      it("a certificate of another name", async () => {
-        const proxy = await ward.through(name, {
-          cert: ward.right.read("elsewhere.crt"),
-          key: ward.right.read("elsewhere.key"),
+      inLane(name, "a certificate of another name", async () => {
+        const proxy = await cluster.through(name, {
+          cert: cluster.right.read("elsewhere.crt"),
+          key: cluster.right.read("elsewhere.key"),
         });
-        const subject = ward.subjects.at(name, proxy.port, { ca: ward.right.file("ca.crt") });
-        const seen = await ward.trial("a certificate of another name", subject, ["tls"]);
+        const subject = cluster.subjects.at(name, proxy.port, { ca: cluster.right.file("ca.crt") });
+        const seen = await cluster.trial("a certificate of another name", subject, ["tls"]);
         assert.match(seen.words, /Use a name from the certificate as the host/);
       });
 
-      it("a certificate that has expired", async () => {
-        const proxy = await ward.through(name, {
-          cert: ward.right.read("expired.crt"),
-          key: ward.right.read("expired.key"),
+      inLane(name, "a certificate that has expired", async () => {
+        const proxy = await cluster.through(name, {
+          cert: cluster.right.read("expired.crt"),
+          key: cluster.right.read("expired.key"),
         });
-        await ward.trial("expired certificate", ward.subjects.at(name, proxy.port, { ca: ward.right.file("ca.crt") }), [
-          "tls",
-        ]);
+        await cluster.trial(
+          "expired certificate",
+          cluster.subjects.at(name, proxy.port, { ca: cluster.right.file("ca.crt") }),
+          ["tls"],
+        );
       });
 
       const user = SECURED.find((secured) => secured === name);
       if (user) {
-        it("a wrong secret", async () => {
-          const subject = ward.subjects.withSecret(user, "wrong-secret-word");
+        inLane(name, "a wrong secret", async () => {
+          const subject = cluster.subjects.withSecret(user, "wrong-secret-word");
           // HDFS without Kerberos has no secret: it takes everybody at their word, and looks at no token.
-          await ward.trial("wrong password", subject, [name === "hdfs" ? "shown" : "authentication"]);
+          await cluster.trial("wrong password", subject, [name === "hdfs" ? "shown" : "authentication"]);
         });
 
-        it("too few rights", async () => {
-          await ward.trial("too few rights", ward.subjects.withoutRights(user), ["denied"]);
+        inLane(name, "too few rights", async () => {
+          await cluster.trial("too few rights", cluster.subjects.withoutRights(user), ["denied"]);
         });
       }
 
-      it("frozen, and continued", async () => {
-        const victim = ward.servers.victim(name);
-        const go = () => victim.signal("SIGCONT");
-        await ward
-          .trial("frozen", ward.subjects.at(name, ward.subjects.portOf(name)), ["timeout"], go, () =>
-            victim.signal("SIGSTOP"),
-          )
-          .finally(go);
+      inLane(name, "frozen, and continued", async () => {
+        const victim = cluster.servers.victim(name);
+        const fault = { cause: () => victim.signal("SIGSTOP"), heal: () => victim.signal("SIGCONT") };
+        await cluster.trial("frozen", cluster.subjects.at(name, victim.port), ["timeout"], fault).finally(fault.heal);
       });
 
-      it("killed, and started again", async () => {
-        const victim = ward.servers.victim(name);
-        await ward.trial(
-          "killed",
-          ward.subjects.at(name, ward.subjects.portOf(name)),
-          ["refused"],
-          () => victim.start(),
-          async () => {
-            victim.signal("SIGKILL");
-            await pause(300);
-          },
-        );
+      inLane(name, "killed, and started again", async () => {
+        const victim = cluster.servers.victim(name);
+        const fault = { cause: () => victim.kill(), heal: () => victim.start() };
+        await cluster.trial("killed", cluster.subjects.at(name, victim.port), ["refused"], fault);
       });
     });
   }

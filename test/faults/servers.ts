@@ -1,15 +1,16 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { startHdfs, stopHdfs } from "../../dev/servers/hdfs";
-import { brokerProcess, type KafkaStart, startKafka, stopKafka } from "../../dev/servers/kafka";
-import { type Neighbour, type OwnNeighbour, startOwn } from "../../dev/servers/neighbours/neighbour";
+import { startHdfs } from "../../dev/servers/hdfs";
+import { brokerProcess, type KafkaStart, startKafka } from "../../dev/servers/kafka";
+import { type OwnNeighbour, startOwn } from "../../dev/servers/neighbours/neighbour";
 import { NEIGHBOURS } from "../../dev/servers/neighbours/neighbours";
-import { type Daemon, daemonsIn, freePort, running, signalGroup } from "../../dev/servers/process";
+import { type Daemon, daemonsIn, freePort, kill, running, signalGroup } from "../../dev/servers/process";
 import { redisCli } from "../../dev/servers/redis";
 import { dfsOf } from "../../dev/servers/toolbox/toolbox";
 import { Tools } from "../systems/kafka/tools";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { PARTIAL_TIMEOUT } from "./trial";
 import { TwoNameNodes } from "./two-namenodes";
 
 export const PASSWORD = "right-secret-word";
@@ -18,6 +19,8 @@ export const PASSWORD = "right-secret-word";
 export interface Victim {
   readonly port: number;
   signal(signal: NodeJS.Signals): void;
+  /** Resolves when its processes have ended. */
+  kill(): Promise<void>;
   /** after it was killed */
   start(): Promise<void>;
 }
@@ -30,7 +33,7 @@ export interface FaultServers {
   readonly unharmed: OwnServer;
   readonly redisCluster: readonly OwnServer[];
   readonly kafka: Victim & { readonly sasl: number; readonly tools: Tools };
-  readonly twoBrokers: { readonly brokers: readonly string[]; readonly second: Pick<Victim, "signal"> };
+  readonly twoBrokers: { readonly brokers: readonly string[]; readonly second: Pick<Victim, "signal" | "kill"> };
   /** three masters, and a replica for each */
   readonly replicated: readonly OwnServer[];
   readonly hdfs: Victim;
@@ -45,25 +48,30 @@ export async function startFaultServers(): Promise<FaultServers> {
   const own: OwnServer[] = [];
   const others: OwnNeighbour[] = [];
   const stop = async () => {
-    for (const { dir } of others) signalAll(dir)("SIGCONT");
-    for (const id of [1, 2]) signalled(() => brokerProcess(folder("two"), id))("SIGCONT");
-    for (const { pid } of daemonsIn(folder("ha"))) signalGroup(pid, "SIGKILL");
-    const javas = [stopKafka(folder("kafka")), stopKafka(folder("two")), stopHdfs(folder("hdfs"))];
-    await Promise.all([...[...own, ...others].map((server) => server.stop()), ...javas]);
+    // No data are kept, so a clean shutdown would only cost time.
+    const folders = [...["kafka", "two", "hdfs", "ha"].map(folder), ...[...own, ...others].map(({ dir }) => dir)];
+    await harm(() => folders.flatMap(daemonsIn)).kill();
+    await Promise.all([...own, ...others].map((server) => server.stop()));
     rmSync(dir, { recursive: true, force: true });
   };
+  const starts = [
+    startRedises(own),
+    startBroker(folder("kafka")),
+    startTwo(folder("two")),
+    startNameNode(folder("hdfs")),
+    TwoNameNodes.start(folder("ha")),
+    startNeighbours(others),
+  ] as const;
+  // After a failure, no start may still be running when the servers are stopped.
+  await Promise.allSettled(starts);
   try {
-    const [redises, [kafka, twoBrokers], [hdfs, twoNameNodes]] = await Promise.all([
-      startRedises(own),
-      startBroker(folder("kafka")).then(async (one) => [one, await startTwo(folder("two"))] as const),
-      startNameNode(folder("hdfs")).then(async (one) => [one, await TwoNameNodes.start(folder("ha"))] as const),
-    ]);
+    const [redises, kafka, twoBrokers, hdfs, twoNameNodes, neighbours] = await Promise.all(starts);
     const victims = new Map<string, Victim>([
       ["redis", redises.redis],
       ["kafka", kafka],
       ["hdfs", hdfs],
+      ...neighbours,
     ]);
-    for (const neighbour of NEIGHBOURS) victims.set(neighbour.id, await startNeighbour(neighbour, others));
     const victim = (name: string) => {
       const found = victims.get(name);
       if (!found) throw new Error(`No server of ${name} can be harmed.`);
@@ -76,20 +84,25 @@ export async function startFaultServers(): Promise<FaultServers> {
   }
 }
 
-/** Signals a process group, where there is one: group 0 would be our own. */
-const signalled = (find: () => Daemon | undefined) => (name: NodeJS.Signals) => {
-  const found = find();
-  if (found) signalGroup(found.pid, name);
-};
+/** The ways to harm the processes that `find` returns at that moment. */
+function harm(find: () => readonly (Daemon | undefined)[]): Pick<Victim, "signal" | "kill"> {
+  const daemons = () => find().filter((daemon) => daemon !== undefined);
+  return {
+    signal(name) {
+      for (const { pid } of daemons()) signalGroup(pid, name);
+    },
+    kill: async () => void (await Promise.all(daemons().map(kill))),
+  };
+}
 
-const signalAll = (dir: string) => (name: NodeJS.Signals) => {
-  for (const { pid } of daemonsIn(dir)) signalGroup(pid, name);
-};
-
-async function startNeighbour(neighbour: Neighbour, started: OwnNeighbour[]): Promise<Victim> {
-  const own = await startOwn(neighbour);
-  started.push(own);
-  return { port: own.port, signal: signalAll(own.dir), start: () => neighbour.start(own) };
+async function startNeighbours(started: OwnNeighbour[]): Promise<ReadonlyMap<string, Victim>> {
+  const victims = new Map<string, Victim>();
+  for (const neighbour of NEIGHBOURS) {
+    const own = await startOwn(neighbour);
+    started.push(own);
+    victims.set(neighbour.id, { port: own.port, ...harm(() => daemonsIn(own.dir)), start: () => neighbour.start(own) });
+  }
+  return victims;
 }
 
 async function startRedises(own: OwnServer[]) {
@@ -105,14 +118,15 @@ async function startRedises(own: OwnServer[]) {
   await client.acl("SETUSER", "poor", "on", `>${PASSWORD}`, "~*", "-@all", "+ping", "+client", "+hello", "+info");
   await client.set("a", "1");
   client.disconnect();
-  const yes = ["--cluster-enabled", "yes", "--cluster-node-timeout", "2000", "--cluster-require-full-coverage", "no"];
+  // No node is marked as failed until a test shortens the timeout.
+  const yes = ["--cluster-enabled", "yes", "--cluster-node-timeout", "120000", "--cluster-require-full-coverage", "no"];
   const redisCluster = await Promise.all([1, 2, 3].map(() => make(...yes)));
   await gather(redisCluster, 0);
   const replicated = await Promise.all([1, 2, 3, 4, 5, 6].map(() => make(...yes)));
   await gather(replicated, 1);
   const redis: Victim = {
     port: server.port,
-    signal: signalled(() => daemonsIn(server.dir)[0]),
+    ...harm(() => daemonsIn(server.dir)),
     start: () => server.start(),
   };
   return { redis, unharmed, redisCluster, replicated };
@@ -147,20 +161,27 @@ async function startBroker(dir: string) {
     { topic: "deep", numPartitions: 1 },
   );
   await tools.produce("plain", [{ value: "one" }]);
-  const signal = signalled(() => brokerProcess(dir, 1));
-  return { port, sasl, tools, signal, start: async () => void (await startKafka(start)) };
+  return {
+    port,
+    sasl,
+    tools,
+    ...harm(() => [brokerProcess(dir, 1)]),
+    start: async () => void (await startKafka(start)),
+  };
 }
 
 /** Each of the two has a partition that only it has. */
 async function startTwo(dir: string) {
   const ports = { port: await freePort(), controllerPort: await freePort() };
-  const server = await startKafka({ libs: ".local/lib", dir, nodes: 2, heap: "384m", ...ports });
+  // A frozen broker must stay registered while a call waits for it.
+  const properties = { "broker.session.timeout.ms": `${2.5 * PARTIAL_TIMEOUT}` };
+  const server = await startKafka({ libs: ".local/lib", dir, nodes: 2, heap: "384m", properties, ...ports });
   const replicaAssignment = [1, 2].map((id) => ({ partition: id - 1, replicas: [id] }));
   const both = [{ partition: 0, replicas: [2, 1] }];
   const tools = new Tools(server);
   await tools.createTopics({ topic: "split", replicaAssignment }, { topic: "copied", replicaAssignment: both });
   await tools.produce("copied", [{ value: "kept" }]);
-  return { brokers: server.brokers, second: { signal: signalled(() => brokerProcess(dir, 2)) } };
+  return { brokers: server.brokers, second: harm(() => [brokerProcess(dir, 2)]) };
 }
 
 async function startNameNode(dir: string): Promise<Victim> {
@@ -170,7 +191,7 @@ async function startNameNode(dir: string): Promise<Victim> {
   await dfsOf(server, ["-chmod", "700", "/closed"]);
   return {
     port: Number(new URL(server.url).port),
-    signal: signalled(() => running("namenode", dir)),
+    ...harm(() => [running("namenode", dir)]),
     start: async () => void (await startHdfs(start)),
   };
 }

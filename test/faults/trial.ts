@@ -6,10 +6,14 @@ import type { Access, Connection, Page, Session, System, Values } from "../../sr
 import { type Failure, type FailureCode, isFailure } from "../../src/core/failure";
 import { english, render, renderAll } from "../../src/core/text";
 
-/** milliseconds that one call may take: what a user may set is longer */
-export const TIMEOUT = 2_000;
+/** Timeout in milliseconds of a call that must time out. */
+export const SHORT_TIMEOUT = 2_000;
+/** Timeout of a call in which one request must time out while the others must get a response. */
+export const PARTIAL_TIMEOUT = 10_000;
+/** Timeout of all other calls, which a busy machine does not reach. */
+export const LONG_TIMEOUT = 30_000;
 /** bytes that the process may grow by: 64 MB of an answer are read at most, and small parts are several times as large in memory */
-const MOST_MEMORY = 512 * 1024 * 1024;
+const MAX_MEMORY = 512 * 1024 * 1024;
 
 export interface Subject {
   readonly system: System;
@@ -39,19 +43,21 @@ export const pause = (ms: number): Promise<void> => new Promise((resolve) => set
  * Rejects if `work` waits for more than `count` deadlines in a row. It compares the order of timers in one event loop and
  * reads no clock, so a stalled process delays both sides.
  */
-export async function withinDeadlines<T>(count: number, work: Promise<T>): Promise<T> {
+export async function withinDeadlines<T>(count: number, timeout: number, work: Promise<T>): Promise<T> {
   const settled = new AbortController();
   const overdue = async (): Promise<never> => {
-    for (let passed = 0; passed <= count; passed++) await sleep(TIMEOUT, undefined, { signal: settled.signal });
+    for (let passed = 0; passed <= count; passed++) await sleep(timeout, undefined, { signal: settled.signal });
     assert.fail(`still waiting after ${count + 1} deadlines`);
   };
   return Promise.race([work, overdue()]).finally(() => settled.abort());
 }
 
-/** A house of its own with one connection, as the editor has it. */
-export class Patient {
+/** One connection in a session pool of its own, as the editor has it. */
+export class PooledConnection {
   readonly pool: SessionPool;
   readonly connection: Connection;
+  /** milliseconds; applies from the next call on */
+  timeout = LONG_TIMEOUT;
 
   constructor(
     readonly subject: Subject,
@@ -65,7 +71,7 @@ export class Patient {
       values,
     };
     this.pool = new SessionPool([system], {
-      timeout: () => TIMEOUT,
+      timeout: () => this.timeout,
       setting: (_system, _name, fallback) => fallback,
       secret: async (_system, _connection, field) => secrets?.[field],
       log: (line) => {
@@ -89,11 +95,12 @@ export class Patient {
   }
 
   /** Looks once, under a fault; holds it to the deadline, to words and to memory. */
-  async suffer(): Promise<Seen> {
-    const before = process.memoryUsage().rss;
-    let most = before;
+  async suffer(timeout: number): Promise<Seen> {
+    this.timeout = timeout;
+    const before = process.memoryUsage.rss();
+    let peak = before;
     const scale = setInterval(() => {
-      most = Math.max(most, process.memoryUsage().rss);
+      peak = Math.max(peak, process.memoryUsage.rss());
     }, 20);
     const begin = performance.now();
     let shown: unknown;
@@ -104,17 +111,18 @@ export class Patient {
       (reason: unknown) => reason,
     );
     // Opening and the call have a deadline each.
-    const error = await withinDeadlines(2, outcome).finally(() => clearInterval(scale));
+    const error = await withinDeadlines(2, timeout, outcome).finally(() => clearInterval(scale));
+    this.timeout = LONG_TIMEOUT;
     const ms = performance.now() - begin;
-    assert.ok(most - before < MOST_MEMORY, `it grew by ${Math.round((most - before) / 2 ** 20)} MB`);
-    if (error === undefined) return { code: "shown", words: wordsOf(shown), ms, grown: most - before };
+    assert.ok(peak - before < MAX_MEMORY, `it grew by ${Math.round((peak - before) / 2 ** 20)} MB`);
+    if (error === undefined) return { code: "shown", words: wordsOf(shown), ms, grown: peak - before };
     assert.ok(isFailure(error), String(error));
     assertSaid(error);
-    return { code: error.code, words: error.message, ms, grown: most - before };
+    return { code: error.code, words: error.message, ms, grown: peak - before };
   }
 
-  /** Looks until it is answered; the house opens a new session by itself. */
-  async recover(limit = 60_000): Promise<number> {
+  /** Looks until it is answered; the pool opens a new session by itself. */
+  async recover(limit = 120_000): Promise<number> {
     const begin = performance.now();
     for (;;) {
       try {

@@ -3,8 +3,9 @@ import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { DATANODE, daemon, hadoopJars, javaOptions, NAMENODE, runHadoop } from "../../dev/servers/hdfs";
 import { type HdfsPorts, writeConfiguration } from "../../dev/servers/hdfs-configuration";
-import { daemonsIn, freePort, running, signalGroup, stop, waitUntil } from "../../dev/servers/process";
+import { freePort, kill, running, signalGroup, waitUntil } from "../../dev/servers/process";
 import type { HdfsServer } from "../../dev/servers/shared";
+import { dfsOf, haAdmin } from "../../dev/servers/toolbox/toolbox";
 
 type Id = "nn1" | "nn2";
 const IDS: readonly Id[] = ["nn1", "nn2"];
@@ -16,7 +17,7 @@ export class TwoNameNodes {
   private constructor(
     private readonly dir: string,
     private readonly server: HdfsServer,
-    private readonly http: Readonly<Record<Id, number>>,
+    readonly http: Readonly<Record<Id, number>>,
     /** of the first one */
     private readonly rpc: number,
   ) {}
@@ -33,6 +34,8 @@ export class TwoNameNodes {
       "dfs.nameservices": "two",
       "dfs.ha.namenodes.two": IDS.join(","),
       "dfs.ha.automatic-failover.enabled": "false",
+      // haadmin first asks the other NameNode for its state, which may be dead.
+      "ipc.client.connect.max.retries": "0",
       "dfs.ha.fencing.methods": "shell(/bin/true)",
       "dfs.client.failover.proxy.provider.two":
         "org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider",
@@ -89,11 +92,7 @@ export class TwoNameNodes {
 
   /** As an administrator would, when the other one is gone. */
   async activate(id: Id): Promise<void> {
-    await runHadoop(this.server, "org.apache.hadoop.hdfs.tools.DFSHAAdmin", [
-      "-transitionToActive",
-      "--forceactive",
-      id,
-    ]);
+    await haAdmin(this.server, "-transitionToActive", "--forceactive", id);
     while ((await this.stateOf(id)) !== "active") await new Promise((go) => setTimeout(go, 100));
   }
 
@@ -106,17 +105,15 @@ export class TwoNameNodes {
     return found;
   }
 
-  async stop(): Promise<void> {
-    const all = daemonsIn(this.dir);
-    for (const { pid } of all) signalGroup(pid, "SIGCONT");
-    await Promise.all(all.map((one) => stop(one)));
+  async kill(name: string): Promise<void> {
+    const found = running(name, this.dir);
+    if (found) await kill(found);
   }
 
   private async keepFile(): Promise<void> {
     const local = join(this.dir, "kept");
     writeFileSync(local, "kept");
-    const shell = "org.apache.hadoop.fs.FsShell";
-    await runHadoop(this.server, shell, ["-D", "dfs.replication=1", "-put", local, FILE]);
+    await dfsOf(this.server, ["-put", local, FILE]);
   }
 
   private async stateOf(id: Id): Promise<string | undefined> {

@@ -6,26 +6,27 @@ import { isFailure } from "../../src/core/failure";
 import { LagMonitor } from "../../src/features/lag/monitor";
 import { LockMonitor } from "../../src/features/locks/monitor";
 import type { MonitorState } from "../../src/features/subscription";
+import type { FaultCluster } from "./fault-cluster";
+import type { LaneTest } from "./lanes";
 import type { Mode } from "./proxy";
 import { SECURED, type Secured } from "./subjects";
-import { Patient, pause, withinDeadlines } from "./trial";
-import type { Ward } from "./ward";
+import { LONG_TIMEOUT, PooledConnection, pause, SHORT_TIMEOUT, withinDeadlines } from "./trial";
 
 const INTERVAL = 300;
 const never = new AbortController().signal;
 
 /** What has begun when the fault comes: a panel that reads again and again, an edit that was planned and confirmed. */
-export function underWay(ward: Ward): void {
+export function underWay(cluster: FaultCluster, inLane: LaneTest): void {
   describe("a panel that is live", () => {
     for (const mode of ["mute", "cut", "garbage"] as const) {
-      it(`lag: ${mode}, and back`, () => live("kafka", mode));
-      it(`locks: ${mode}, and back`, () => live("redis", mode));
+      inLane("kafka", `lag: ${mode}, and back`, () => live("kafka", mode));
+      inLane("redis", `locks: ${mode}, and back`, () => live("redis", mode));
     }
 
     async function live(name: "kafka" | "redis", mode: Mode): Promise<void> {
-      const proxy = await ward.through(name);
-      const patient = new Patient(ward.subjects.at(name, proxy.port));
-      const monitor = monitorOf(name, patient);
+      const proxy = await cluster.through(name);
+      const connection = new PooledConnection(cluster.subjects.at(name, proxy.port));
+      const monitor = monitorOf(name, connection);
       let state: MonitorState<unknown> = { status: "waiting" };
       const subscription = monitor.subscribe({
         intervalMs: INTERVAL,
@@ -36,6 +37,7 @@ export function underWay(ward: Ward): void {
       try {
         await until(() => state.status === "live" && state.snapshot !== undefined);
         const begin = performance.now();
+        if (mode === "mute") connection.timeout = SHORT_TIMEOUT;
         proxy.spoil(mode);
         await until(() => state.failure !== undefined || missingOf(state).length > 0);
         const ms = performance.now() - begin;
@@ -44,33 +46,35 @@ export function underWay(ward: Ward): void {
         const words = failure?.message ?? missingOf(state).join(" ");
         assert.match(words, /Kafka|Redis/);
         const healed = performance.now();
+        connection.timeout = LONG_TIMEOUT;
         proxy.set("pass");
         await until(() => state.failure === undefined && missingOf(state).length === 0);
         const recovered = performance.now() - healed;
         const system = name === "kafka" ? "Kafka" : "Redis";
-        ward.add(`${mode}, with a live panel`, system, { code: failure?.code ?? "shown", words, ms, recovered });
+        cluster.add(`${mode}, with a live panel`, system, { code: failure?.code ?? "shown", words, ms, recovered });
       } finally {
         subscription.dispose();
         monitor.dispose();
-        await patient.end();
+        await connection.end();
       }
-      await ward.assertNoStrays();
+      await cluster.assertNoStrays();
     }
   });
 
   describe("an edit that was confirmed", () => {
     for (const name of SECURED) {
-      for (const mode of ["mute", "cut"] as const) it(`${name}: ${mode}`, () => edit(name, mode));
+      for (const mode of ["mute", "cut"] as const) inLane(name, `${name}: ${mode}`, () => edit(name, mode));
     }
 
     async function edit(name: Secured, mode: Mode): Promise<void> {
-      const proxy = await ward.through(name);
-      const patient = new Patient(ward.subjects.at(name, proxy.port), "edit");
+      const proxy = await cluster.through(name);
+      const connection = new PooledConnection(cluster.subjects.at(name, proxy.port), "edit");
       try {
         const { id, path, answers } = EDITS[name];
-        const plan = await patient.run((session, signal) =>
+        const plan = await connection.run((session, signal) =>
           editsOf(session).plan(id, [child(root("p", name), ...path)], answers, signal),
         );
+        if (mode === "mute") connection.timeout = SHORT_TIMEOUT;
         proxy.set(mode);
         const begin = performance.now();
         // An edit that could not even begin is refused as a whole.
@@ -80,17 +84,21 @@ export function underWay(ward: Ward): void {
             assert.ok(isFailure(error), String(error));
             return { done: [], failed: [error], left: [] };
           });
-        const { done, failed, left } = await withinDeadlines(3, applied);
+        const { done, failed, left } = await withinDeadlines(3, connection.timeout, applied);
         const ms = performance.now() - begin;
         assert.deepEqual(done, []);
         const [failure] = failed;
         const words = `${failure?.message ?? ""}${left.length ? ` (${left.length} left)` : ""}`;
-        ward.add(`${mode}, in an edit`, patient.subject.system.title, { code: failure?.code ?? "shown", words, ms });
+        cluster.add(`${mode}, in an edit`, connection.subject.system.title, {
+          code: failure?.code ?? "shown",
+          words,
+          ms,
+        });
         assert.equal(failure?.code, mode === "mute" ? "timeout" : "closed", words);
       } finally {
-        await patient.end();
+        await connection.end();
       }
-      await ward.assertNoStrays();
+      await cluster.assertNoStrays();
     }
   });
 }
@@ -106,14 +114,14 @@ function editsOf({ edits }: Session) {
   return edits;
 }
 
-function monitorOf(name: "kafka" | "redis", patient: Patient): LagMonitor | LockMonitor {
+function monitorOf(name: "kafka" | "redis", connection: PooledConnection): LagMonitor | LockMonitor {
   const run: ConstructorParameters<typeof LagMonitor>[0]["run"] = (signal, call) =>
-    patient.run((session, inner) => {
+    connection.run((session, inner) => {
       assert.ok(session.lag);
       return call(session.lag, inner);
     }, signal);
   const runLocks: ConstructorParameters<typeof LockMonitor>[0]["run"] = (signal, call) =>
-    patient.run((session, inner) => {
+    connection.run((session, inner) => {
       assert.ok(session.locks);
       return call(session.locks, inner);
     }, signal);
@@ -126,6 +134,6 @@ const missingOf = ({ snapshot }: MonitorState<unknown>): readonly string[] =>
     ({ failure }) => failure.message,
   );
 
-async function until(so: () => boolean, limit = 20_000): Promise<void> {
+async function until(so: () => boolean, limit = 3 * LONG_TIMEOUT): Promise<void> {
   for (const end = Date.now() + limit; !so(); await pause(20)) assert.ok(Date.now() < end, "it never was so");
 }

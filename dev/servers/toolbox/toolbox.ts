@@ -117,3 +117,13 @@ export async function dfsOf(server: HdfsServer, args: readonly string[], user = 
   const main = "org.apache.hadoop.fs.FsShell";
   return (await boxFor(server.classPath, user)).run({ main, args: ["-fs", server.fs, ...args] });
 }
+
+/** Runs the real `hdfs haadmin <args>` and returns its output. */
+export async function haAdmin({ classPath }: HdfsServer, ...args: readonly string[]): Promise<string> {
+  return (await boxFor(classPath, SUPERUSER)).run({ main: "org.apache.hadoop.hdfs.tools.DFSHAAdmin", args });
+}
+
+/** Runs the real `hdfs dfsadmin <args>` and returns its output. */
+export async function dfsAdmin({ classPath }: HdfsServer, ...args: readonly string[]): Promise<string> {
+  return (await boxFor(classPath, SUPERUSER)).run({ main: "org.apache.hadoop.hdfs.tools.DFSAdmin", args });
+}

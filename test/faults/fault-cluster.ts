@@ -6,11 +6,20 @@ import { Bystander } from "./bystander";
 import { FaultProxy, type Secured } from "./proxy";
 import { Report } from "./report";
 import { type FaultServers, startFaultServers } from "./servers";
-import { Subjects } from "./subjects";
-import { Patient, pause, type Seen, type Subject } from "./trial";
+import { NAMES, Subjects } from "./subjects";
+import { LONG_TIMEOUT, PooledConnection, pause, type Seen, SHORT_TIMEOUT, type Subject } from "./trial";
 
-/** Where faults are suffered: real servers, what spoils the way to them, and what everybody is asked about. */
-export class Ward {
+export interface Fault {
+  /** Causes the fault after a first successful call. Absent: the fault exists from the start. */
+  readonly cause?: () => unknown;
+  /** Ends the fault. The connection must then recover by itself. */
+  readonly heal?: () => unknown;
+  /** Of the call under the fault. Default: short if "timeout" is an expected code, otherwise long. */
+  readonly timeout?: number;
+}
+
+/** The real servers of the fault matrix, the proxies in front of them, and the checks that every trial must pass. */
+export class FaultCluster {
   readonly right = new Authority();
   readonly wrong = new Authority();
   private readonly report = new Report();
@@ -29,15 +38,22 @@ export class Ward {
 
   async start(): Promise<void> {
     const servers = await startFaultServers();
-    // Making it keeps this process busy, so the bystander begins after it.
-    await produceBombs(servers.kafka.tools);
+    const subjects = new Subjects(servers);
+    // These keep this process busy, so they come before the bystander and the short timeouts.
+    try {
+      await produceBombs(servers.kafka.tools);
+      for (const name of NAMES) await warmUp(subjects.at(name, subjects.portOf(name)));
+    } catch (error) {
+      await servers.stop();
+      throw error;
+    }
     this.right.sign("localhost");
     this.right.sign("elsewhere");
     this.right.sign("expired", { days: -1 });
     process.on("uncaughtException", this.stray);
     process.on("unhandledRejection", this.stray);
     const bystander = new Bystander({ system: redis, values: { url: `redis://127.0.0.1:${servers.unharmed.port}` } });
-    this.started = { servers, subjects: new Subjects(servers), bystander };
+    this.started = { servers, subjects, bystander };
   }
 
   async stop(): Promise<void> {
@@ -62,26 +78,25 @@ export class Ward {
     fault: string,
     subject: Subject,
     codes: readonly Seen["code"][],
-    heal?: () => Promise<void> | void,
-    spoil?: () => Promise<void> | void,
+    { cause, heal, timeout = codes.includes("timeout") ? SHORT_TIMEOUT : LONG_TIMEOUT }: Fault = {},
   ): Promise<Seen> {
-    const patient = new Patient(subject);
-    await this.here.bystander.assertUnharmed();
+    const connection = new PooledConnection(subject);
+    const assertUnharmed = this.here.bystander.watch();
     try {
-      if (spoil) {
-        await patient.look();
-        await spoil();
+      if (cause) {
+        await connection.look();
+        await cause();
       }
-      let seen = await patient.suffer();
+      let seen = await connection.suffer(timeout);
       if (heal) {
         await heal();
-        seen = { ...seen, recovered: await patient.recover() };
+        seen = { ...seen, recovered: await connection.recover() };
       }
-      this.report.add(fault, subject.system.title, seen, await this.here.bystander.assertUnharmed());
+      this.report.add(fault, subject.system.title, seen, await assertUnharmed());
       assert.ok(codes.includes(seen.code), `${seen.code}: ${seen.words}`);
       return seen;
     } finally {
-      await patient.end();
+      await connection.end();
       await this.assertNoStrays();
     }
   }
@@ -101,4 +116,10 @@ export class Ward {
     if (!this.started) throw new Error("The servers have not started.");
     return this.started;
   }
+}
+
+/** Loads the code of a system, and lets its server respond once. */
+async function warmUp(subject: Subject): Promise<void> {
+  const connection = new PooledConnection(subject);
+  await connection.recover().finally(() => connection.end());
 }
