@@ -13,6 +13,7 @@ import { InputError, type Problems } from "../../../../decoders/encode/problems"
 import { type SchemaEncoder, schemaEncoder } from "../../../../decoders/encode/schema-encoder";
 import { FORMAT_NAMES } from "../../../../decoders/format-names";
 import { isSchemaFormat, parseChain } from "../../../../decoders/rule";
+import { confluentHeader } from "../produce/registry-format";
 import { scalarEncoder } from "../produce/scalars";
 import { BYTES, type PartFormat, PLAIN, type SchemaFormat } from "./part-format";
 import type { PartSource } from "./source";
@@ -125,7 +126,7 @@ export async function loadSchema(format: SchemaFormat, source: PartSource): Prom
 /** A zero byte and the schema ID, in hex. For Protobuf, the position of the message in its file follows. */
 export function confluentFrame({ id }: RegisteredSchema, { message }: SchemaEncoder): string {
   if (typeof id !== "number") throw new DecodeError(text("This schema has no numeric ID, so it needs a “prefix”."));
-  const frame = `00${id.toString(16).padStart(8, "0")}`;
+  const frame = confluentHeader(id);
   if (!message) return frame;
   const { name, path } = message;
   if (!path) throw new DecodeError(text("The schema has no message {0}.", name));

@@ -12,7 +12,7 @@ import { findEntry } from "../../records/find-entry";
 import { valueThing } from "../../records/record-decoder";
 import { type KafkaEditContext, type KafkaEditKind, type KafkaEditOptions, singleTarget } from "../context";
 import { isCompacted } from "../produce/compaction";
-import { type EncodedPart, isBinary, LABELS } from "../produce/encode-part";
+import { type EncodedPart, findBinaryExample, LABELS } from "../produce/encode-part";
 import { recordPlan } from "../produce/produce";
 import { encoded, framingOf, schemaOf } from "../produce/registry-format";
 import { sampleTopic } from "../produce/topic-sample";
@@ -138,8 +138,7 @@ async function planPart(
   if (problem) return { ...part, detail: [text("{0} cannot be decoded: {1}", part.label, problemText(problem))] };
   if (!isReadable(bytes) && (!framing || bytes.length === 8)) return { ...part, detail: [] };
   if (framing) return { ...part, detail: encoded(role, bytes, "", framing).detail };
-  const existing = sample.flatMap(({ [role]: data, headers }) => (data ? [isBinary(data, { role, headers })] : []));
-  if (existing.filter(Boolean).length * 2 <= existing.length) return { ...part, detail: [] };
+  if (!findBinaryExample(sample, role)) return { ...part, detail: [] };
   const warning =
     role === "key"
       ? text("The key is text, but most of the newest keys of {0} are binary.", thing.name)

@@ -1,5 +1,11 @@
 import { readDocument } from "./read-document";
+import { encodeScalarText } from "./scalar-text";
 import { copyDocument, newDocument } from "./write-document";
 
-/** The entry of the bundle with the encoders, which is loaded with the first document. */
-export const recordDocuments = { create: newDocument, copy: copyDocument, read: readDocument } as const;
+/** The entry of the bundle with the encoders. It is loaded for the first document or text that needs them. */
+export const recordDocuments = {
+  create: newDocument,
+  copy: copyDocument,
+  read: readDocument,
+  encodeScalarText,
+} as const;

@@ -8,7 +8,6 @@ import type { WrittenBytes } from "../../../kit/read-back";
 import type { KafkaEditContext } from "../context";
 import { encoded, framedAs, framingOf, isJson, schemaOf } from "./registry-format";
 import { SCALAR_SIZES, scalarEncoder } from "./scalars";
-import { schemaEncoder } from "./schema-scalars";
 import type { SampledRecord } from "./topic-sample";
 
 export const LABELS = { key: text("Key"), value: text("Value") } as const;
@@ -33,15 +32,12 @@ export async function encodePart(
   const { role } = thing;
   const label = LABELS[role];
   const existing = sample.map((record) => record[role]).filter((part) => part !== null);
-  const binary = sample.flatMap(({ [role]: part, headers }) =>
-    part && isBinary(part, { role, headers }) ? [part] : [],
-  );
-  const isBinaryTopic = binary.length * 2 > existing.length;
+  const binaryExample = findBinaryExample(sample, role);
   const hasRule = context.decoder.hasRule(thing);
   const input = isReadable(bytes) ? utf8(bytes) : undefined;
 
   // A rule for the whole topic also applies to its binary keys.
-  const scalar = await scalarRule(context, thing, hasRule ? undefined : binary.slice(0, isBinaryTopic ? 1 : 0));
+  const scalar = await scalarRule(context, thing, hasRule ? undefined : binaryExample ? [binaryExample] : []);
   if (scalar) {
     const result = input === undefined ? bytes : scalar.encode(input.trim());
     if (result instanceof Uint8Array) return { label, thing, bytes: result, isEncoded: true, detail: [] };
@@ -65,14 +61,21 @@ export async function encodePart(
     if (!isExistingKey) await assertReadAsEntered(context, part, input);
     return part;
   }
-  if (!isBinaryTopic) return part;
+  if (!binaryExample) return part;
   // Even if this text exists as a key, a binary key may be shown in the same way.
   if (role === "key") throw textKey(thing.name);
   return framing ? part : { ...part, detail: [text("The value is text, but most of the newest values are binary.")] };
 }
 
+/** The newest binary key or value of the sample. Undefined unless most of them are binary. */
+export function findBinaryExample(sample: readonly SampledRecord[], role: "key" | "value"): Uint8Array | undefined {
+  const parts = sample.flatMap(({ [role]: bytes, headers }) => (bytes ? [{ bytes, headers }] : []));
+  const binary = parts.filter(({ bytes, headers }) => isBinary(bytes, { role, headers }));
+  return binary.length * 2 > parts.length ? binary[0]?.bytes : undefined;
+}
+
 /** An Avro string whose schema is named in a header can be printable, including its length. */
-export const isBinary = (bytes: Uint8Array, place: Pick<DecodedThing, "role" | "headers">): boolean =>
+const isBinary = (bytes: Uint8Array, place: Pick<DecodedThing, "role" | "headers">): boolean =>
   !isReadable(bytes) || (namedSchema(bytes, place) !== undefined && !isJson(bytes));
 
 /** Undefined unless an existing record has this schema ID, and the schema is a plain string or integer. */
@@ -87,7 +90,8 @@ async function encodeBySchema(
   const decoding = example && (await decoder.decode(example, thing, signal));
   // A key with more parts than its schema, such as a window, cannot be built from one text.
   if (!decoding || decoding.problems || decoding.value instanceof Map) return undefined;
-  const result = schemaEncoder(decoding)?.(input);
+  const { recordDocuments } = await import("../compose/record-document");
+  const result = await recordDocuments.encodeScalarText(decoding, input, signal);
   if (result === undefined || result instanceof Uint8Array) return result;
   const format = decoding.format.join(" > ");
   throw invalid(text("{0} cannot be encoded as {1}, so nothing was written.", LABELS[thing.role], format), result);

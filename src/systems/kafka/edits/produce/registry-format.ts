@@ -34,12 +34,8 @@ export function schemaOf(bytes: Uint8Array): number | undefined {
   return writer === "confluent" && typeof id === "number" ? id : undefined;
 }
 
-/** Puts a schema ID in front of encoded bytes, as serializers for a schema registry do. */
-export function withSchema(schema: number, bytes: Uint8Array): Uint8Array {
-  const header = Buffer.alloc(HEADER);
-  header.writeInt32BE(schema, 1);
-  return Buffer.concat([header, bytes]);
-}
+/** The start of Confluent's frame, in hex: a zero byte, then the schema ID in four bytes. */
+export const confluentHeader = (id: number): string => `00${id.toString(16).padStart(8, "0")}`;
 
 export function isJson(bytes: Uint8Array): boolean {
   try {
@@ -129,7 +125,7 @@ export function framedAs(part: Part, schema: number, bytes: Uint8Array): Encoded
     part === "key"
       ? text("The schema ID {0} is prepended to the key.", String(schema))
       : text("The schema ID {0} is prepended to the value.", String(schema));
-  return { bytes: withSchema(schema, bytes), detail: [detail] };
+  return { bytes: Buffer.concat([Buffer.from(confluentHeader(schema), "hex"), bytes]), detail: [detail] };
 }
 
 function schemaIn(typed: string): number | undefined {
