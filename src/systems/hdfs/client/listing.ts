@@ -1,5 +1,13 @@
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import {
+  CLOSE_ARRAY,
+  COMMA,
+  isJsonSpace,
+  JsonSplitter,
+  OPEN_ARRAY,
+  OPEN_OBJECT,
+} from "../../../decoders/json-splitter";
 import type { Call } from "./call";
 import type { Client, Params } from "./client";
 import { protocolFailure, type ServerName } from "./failures";
@@ -117,13 +125,6 @@ export class Lister implements Listing {
 
 type Passed = (index: number, name: string) => boolean;
 
-const QUOTE = 0x22;
-const BACKSLASH = 0x5c;
-const OPEN = 0x7b;
-const CLOSE = 0x7d;
-const OPEN_LIST = 0x5b;
-const CLOSE_LIST = 0x5d;
-
 /** largest entry in bytes; a name has at most 8,000 */
 const MOST_ENTRY = 1024 * 1024;
 
@@ -135,16 +136,13 @@ export class NotAListing extends Error {}
  * arrives. So a directory of any size needs little memory, and reading can stop in the middle.
  */
 export class StatusScanner {
-  private depth = 0;
-  private inString = false;
-  private escaped = false;
-  /** nesting depth within the list of entries; 0 before the list */
-  private listDepth = 0;
+  private readonly envelope = new JsonSplitter();
+  private readonly splitter = new JsonSplitter();
+  private inList = false;
   private ended = false;
   /** the beginning of an entry that is not complete yet */
   private pieces: Uint8Array[] = [];
   private pending = 0;
-  private inEntry = false;
 
   /** True if the list of entries was closed, so that nothing is missing. */
   get complete(): boolean {
@@ -152,48 +150,42 @@ export class StatusScanner {
   }
 
   /** Returns the entries that these bytes complete. */
-  push(chunk: Uint8Array): string[] {
+  push(chunk: Buffer): string[] {
     const entries: string[] = [];
-    let begin = 0;
-    for (let at = 0; at < chunk.length && !this.ended; at++) {
+    for (let at = this.inList ? 0 : this.findList(chunk); at < chunk.length && !this.ended; ) {
       const byte = chunk[at];
-      if (this.inString) {
-        this.advanceString(byte);
-        continue;
-      }
-      if (byte === QUOTE) this.inString = true;
-      else if (byte === OPEN || byte === OPEN_LIST) {
-        if (this.listDepth && this.depth === this.listDepth) {
-          if (byte !== OPEN) throw new NotAListing();
-          this.inEntry = true;
-          begin = at;
-        }
-        this.depth++;
-        if (byte === OPEN_LIST && !this.listDepth) this.listDepth = this.depth;
-      } else if (byte === CLOSE || byte === CLOSE_LIST) {
-        this.depth--;
-        if (this.depth < 0) throw new NotAListing();
-        if (this.inEntry && this.depth === this.listDepth) {
-          entries.push(this.entry(chunk.subarray(begin, at + 1)));
-          this.inEntry = false;
-        } else if (this.listDepth && this.depth < this.listDepth) this.ended = true;
-      } else if (this.depth === 0 && !isSpace(byte)) throw new NotAListing();
+      if (this.pending || byte === OPEN_OBJECT) {
+        const end = this.splitter.findEnd(chunk, at);
+        if (end < 0) this.keep(chunk.subarray(at));
+        else entries.push(this.entry(chunk.subarray(at, end)));
+        at = end < 0 ? chunk.length : end;
+      } else if (byte === CLOSE_ARRAY) this.ended = true;
+      else if (byte === COMMA || isJsonSpace(byte)) at++;
+      else throw new NotAListing();
     }
-    if (this.inEntry) this.keep(chunk.subarray(begin));
     return entries;
   }
 
-  private advanceString(byte: number | undefined): void {
-    if (this.escaped) this.escaped = false;
-    else if (byte === BACKSLASH) this.escaped = true;
-    else if (byte === QUOTE) this.inString = false;
+  /** The offset after the first `[` outside a string, or the length of the chunk. */
+  private findList(chunk: Buffer): number {
+    for (let at = 0; at < chunk.length; at++) {
+      const byte = chunk[at];
+      if (byte === OPEN_ARRAY && !this.envelope.isInString) {
+        this.inList = true;
+        return at + 1;
+      }
+      if (!this.envelope.isNested && byte !== OPEN_OBJECT && !isJsonSpace(byte)) throw new NotAListing();
+      this.envelope.findEnd(chunk, at, at + 1);
+    }
+    return chunk.length;
   }
 
-  private entry(end: Uint8Array): string {
-    const whole = this.pieces.length ? Buffer.concat([...this.pieces, end]) : Buffer.from(end);
+  private entry(end: Buffer): string {
+    if (!this.pending) return end.toString();
+    const whole = Buffer.concat([...this.pieces, end]);
     this.pieces = [];
     this.pending = 0;
-    return whole.toString("utf8");
+    return whole.toString();
   }
 
   private keep(piece: Uint8Array): void {
@@ -202,5 +194,3 @@ export class StatusScanner {
     if (this.pending > MOST_ENTRY) throw new NotAListing();
   }
 }
-
-const isSpace = (byte: number | undefined): boolean => byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09;

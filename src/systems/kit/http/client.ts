@@ -55,6 +55,8 @@ export interface RequestOptions {
 }
 
 export interface HttpAnswer {
+  readonly bytes: Buffer;
+  /** the body as UTF-8, decoded on each access */
   readonly text: string;
   /** the content type, in lower case */
   readonly type: string;
@@ -167,12 +169,18 @@ export class HttpClient<Request extends string> {
       "content-type": request.body === undefined ? undefined : "application/json",
     };
     const addressed = { ...request, destination: server, authority: address, headers };
-    return this.transport.send(addressed, signal, async (response) => ({
-      status: response.statusCode ?? 0,
-      retryAfter: response.headers["retry-after"],
-      type: (response.headers["content-type"] ?? "").toLowerCase(),
-      text: (await readBody(response, most, name)).toString(),
-    }));
+    return this.transport.send(addressed, signal, async (response) => {
+      const bytes = await readBody(response, most, name);
+      return {
+        status: response.statusCode ?? 0,
+        retryAfter: response.headers["retry-after"],
+        type: (response.headers["content-type"] ?? "").toLowerCase(),
+        bytes,
+        get text() {
+          return bytes.toString();
+        },
+      };
+    });
   }
 
   /** An error without an answer. Node says “socket hang up” if not even the beginning of one came. */

@@ -43,7 +43,7 @@ export class Api {
   ): Promise<readonly T[]> {
     const response = await this.http.send(request, [], signal, options);
     const items = await inSlices(
-      parseArray(response.text, (item) => parse(fieldsIn(item))),
+      parseArray(response.bytes, (item) => parse(fieldsIn(item))),
       signal,
     );
     if (items) return items;

@@ -42,6 +42,15 @@ describe("the scanner of LISTSTATUS", () => {
       assert.throws(() => scan(odd, [3]), NotAListing, odd);
   });
 
+  it("rejects a list with a scalar or a wrong bracket, which would otherwise look complete", () => {
+    for (const list of ["[null]", '["a"]', "[{}}"])
+      assert.throws(() => scan(`{"FileStatuses":{"FileStatus":${list}}}`, [3]), NotAListing, list);
+  });
+
+  it("does not take brackets in a string for the list", () => {
+    assert.deepEqual(scan('{"error":"no \\"[]\\" here"}', [1]), { entries: [], complete: false });
+  });
+
   it("holds no more than one entry of a bounded size", () => {
     const scanner = new StatusScanner();
     scanner.push(Buffer.from('{"FileStatuses":{"FileStatus":[{"pathSuffix":"'));

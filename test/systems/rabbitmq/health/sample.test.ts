@@ -210,13 +210,13 @@ describe("a JSON array that is parsed in batches", () => {
   it("equals the one of JSON.parse, and is rejected in the same cases", () => {
     const valid = fc
       .array(fc.oneof(fc.jsonValue(), fc.constantFrom('",', "\\", "],[")))
-      .map((one) => JSON.stringify(one));
+      .chain((one) => fc.constantFrom(JSON.stringify(one), `\n${JSON.stringify(one, undefined, 1)} `));
     const damaged = fc.array(fc.constantFrom(...'[]{},"\\ 1', '"a"')).map((parts) => `[${parts.join("")}]`);
     return fc.assert(
       fc.asyncProperty(fc.oneof(valid, damaged, fc.json()), fc.nat(20), async (json, batch) => {
         assert.deepEqual(
           await inSlices(
-            parseArray(json, (item) => item, batch),
+            parseArray(Buffer.from(json), (item) => item, batch),
             NEVER,
           ),
           parseWhole(json),
