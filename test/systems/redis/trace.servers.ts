@@ -88,7 +88,7 @@ describe("looking at a real Redis", () => {
     assert.equal(said.Encoding, "raw");
     assert.equal(said.Expires, "no TTL");
     assert.match(said["Idle for"] ?? "", /^\d+ s$/);
-    assert.match(said.Length ?? "", /^(4\.9 KB)?$/);
+    assert.match(said.Length ?? said["Missing details"] ?? "", /^4\.9 KB$|^the length is not read, .* NO-TOUCH$/);
     await session.close();
     client.disconnect();
   });

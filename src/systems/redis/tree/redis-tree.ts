@@ -221,6 +221,8 @@ const LENGTHS: Readonly<Record<string, Text>> = {
   stream: text("Entries"),
 };
 
+const NO_LENGTH = text("the length is not read, because that counts as an access without CLIENT NO-TOUCH");
+
 /** The tooltip of a key. None of its requests counts as a use of the key. */
 async function describeKey(
   opened: Opened,
@@ -274,6 +276,7 @@ async function describeKey(
         : [
             ...[...failures].map(([property, failure]) => whyUnknown(property, failure)),
             ...(isReplica ? [NO_IDLE_TIME] : []),
+            ...(type !== undefined && LENGTHS[type] && !opened.noTouch ? [NO_LENGTH] : []),
           ],
     ),
   ];
