@@ -3,9 +3,11 @@
 import assert from "node:assert/strict";
 import { isRecord } from "../../src/core/is-record";
 import { api, localProfile, setProfiles } from "../host/profiles";
+import { apiCalls } from "./api-calls";
 import { apiResults } from "./api-results";
 import second from "./releases/2d283405/api.json";
 import first from "./releases/163ce28/api.json";
+import third from "./releases/e4db4f64/api.json";
 
 const GZIP_RECORD = "read kafka/topics/upgrades/0/1";
 /** The calls for which the two releases contradict each other; see docs/upgrading.md. */
@@ -27,7 +29,11 @@ describe("the API after an upgrade", () => {
   before(async function () {
     this.timeout(120_000);
     await setProfiles([localProfile()]);
-    results = await apiResults(await api());
+    results = { ...(await apiResults(await api())), ...(await apiCalls(await api())) };
+  });
+
+  it("returns everything that e4db4f64 returned", () => {
+    assertExtends(results, third, "results");
   });
 
   it("returns everything that 2d283405 returned", () => {

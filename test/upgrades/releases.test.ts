@@ -12,7 +12,7 @@ import type { Field, System } from "../../src/core/contract/system";
 import { verbatim } from "../../src/core/text";
 import type { Subscription } from "../../src/features/subscription";
 import { systems } from "../../src/systems/index";
-import { keptChoices } from "../../src/vscode/panels/messages";
+import { keptChoices, keptSearch } from "../../src/vscode/panels/messages";
 import { Watches } from "../../src/vscode/panels/watches";
 import { Secrets } from "../../src/vscode/profiles/secrets";
 import { publicNames } from "./public-names";
@@ -20,6 +20,8 @@ import secondNames from "./releases/2d283405/manifest.json";
 import second from "./releases/2d283405/stored.json";
 import firstNames from "./releases/163ce28/manifest.json";
 import first from "./releases/163ce28/stored.json";
+import thirdNames from "./releases/e4db4f64/manifest.json";
+import third from "./releases/e4db4f64/stored.json";
 
 const labels = { label: verbatim("New"), help: verbatim("New") };
 const NEW_FIELDS: readonly Field[] = [
@@ -77,6 +79,7 @@ describe("an upgrade", () => {
   for (const [release, stored, names] of [
     ["163ce28", first, firstNames],
     ["2d283405", second, secondNames],
+    ["e4db4f64", { ...third, panel: third.panels.lag }, thirdNames],
   ] as const) {
     describe(`from ${release}`, () => {
       for (const [kind, released] of Object.entries(names)) {
@@ -105,7 +108,7 @@ describe("an upgrade", () => {
           for (const { settings, secrets } of stored.connections) {
             for (const { origin, field, key } of secrets) {
               const { connection, system } = load(settings, origin, known);
-              const isSafe = stored === second || securityOf(system, connection.values) === "TLS";
+              const isSafe = stored !== first || securityOf(system, connection.values) === "TLS";
               const found = await new Secrets(storageWith(key), folder, false).get(system, connection, field);
               assert.equal(found, isSafe ? "old" : undefined, key);
             }
@@ -148,6 +151,25 @@ describe("an upgrade", () => {
       });
     });
   }
+
+  describe("from e4db4f64", () => {
+    it("keeps the watches of health", () => {
+      assert.deepEqual(loadWatches("health", third.workspaceState), [["kafka", "degraded"]]);
+    });
+
+    it("restores a panel of each kind", () => {
+      for (const event of thirdNames.panels) {
+        const state = new Map(Object.entries(third.panels)).get(event.replace(/^.*\./, "")) ?? assert.fail(event);
+        assert.deepEqual(keptChoices(state), state.choices);
+      }
+    });
+
+    it("restores the searches among the favorites", () => {
+      const searches = third.globalState.favorites.flatMap(({ search }) => search ?? []);
+      assert.equal(searches.length, 2);
+      assert.deepEqual(searches.map(keptSearch), searches);
+    });
+  });
 
   it("merges the watches that both releases stored for one lock", () => {
     const both = [first, second].flatMap(({ workspaceState }) => workspaceState["locks.watches"]);
