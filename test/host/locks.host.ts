@@ -1,20 +1,20 @@
 // @needs redis kafka hdfs @core
 
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { Redis } from "ioredis";
-import { commands, TabInputWebview, Uri, window, workspace } from "vscode";
+import { commands, type QuickPickItem, TabInputWebview, Uri, window, workspace } from "vscode";
 import { casLock, redlock5 } from "../../dev/servers/locks/node";
 import { redisCli } from "../../dev/servers/redis";
 import { servers } from "../../dev/servers/shared";
 import type { ApiLock, ApiLocks, ClusterObserverApi } from "../../src/api";
-import type { Profile } from "../../src/connections/profile";
 import { type SessionHost, SessionPool } from "../../src/connections/session-pool";
 import { root } from "../../src/core/address";
 import type { Access, Connection } from "../../src/core/contract/system";
 import { hasCode } from "../../src/core/failure";
+import { LockChanges } from "../../src/observer/lock-changes";
 import { openSession } from "../../src/systems/redis/session";
 import { redis } from "../../src/systems/redis/system";
-import { LockChanges } from "../../src/vscode/panels/locks/lock-changes";
 import { LockService } from "../../src/vscode/panels/locks/lock-service";
 import { eventually } from "../support/eventually";
 import { api, localProfile, setProfiles } from "./profiles";
@@ -129,15 +129,7 @@ describe("locks", () => {
     const pool = new SessionPool([{ ...redis, open: openSession }], host);
     pool.configure([own]);
     const service = new LockService(pool, () => {});
-    const known: Profile = {
-      ...profile,
-      production: false,
-      origin: "user",
-      decode: {},
-      search: [],
-      connections: [own],
-    };
-    const changes = new LockChanges(service, { byId: (id) => (id === known.id ? known : undefined) });
+    const changes = new LockChanges(service);
     const end = async () => {
       service.dispose();
       await pool.dispose();
@@ -153,8 +145,10 @@ describe("locks", () => {
     const [lock] = locks;
     assert.ok(lock?.release, "there is a plan");
     assert.deepEqual(changes.offered(place, lock), []);
-    await assert.rejects(changes.release(place, lock), (error) => hasCode(error, "forbidden"));
-    await assert.rejects(changes.extend(place, lock), (error) => hasCode(error, "forbidden"));
+    for (const id of ["release", "extend"] as const) {
+      const planning = changes.createEdit(id, place, lock).source.plan(id, [place], {}, new AbortController().signal);
+      await assert.rejects(planning, (error) => hasCode(error, "forbidden"));
+    }
     assert.equal(service.source(place)?.actions, undefined);
     await end();
     assert.notEqual(await client.get(name), null);
@@ -171,5 +165,62 @@ describe("locks", () => {
     assert.deepEqual(offered("leaked"), ["release"]);
     assert.deepEqual(offered("list"), []);
     await end();
+  });
+
+  describe("released from the palette", () => {
+    const name = `${PREFIX}palette`;
+    let writes = 0;
+
+    /** Writes the profile, and waits until the extension has read it: a second profile marks each write. */
+    async function configure(patterns: readonly string[], access: Access = "edit"): Promise<void> {
+      const connections = [{ system: "redis", url: `redis://127.0.0.1:${servers().redis.port}`, locks: { patterns } }];
+      const marker = `write-${++writes}`;
+      await setProfiles([
+        { name: "editing", access, connections },
+        { name: marker, connections: [] },
+      ]);
+      await eventually("the profiles are read", () => observer.profiles().some(({ id }) => id === marker));
+    }
+
+    beforeEach(async () => {
+      await client.set(name, "0123456789abcdef", "PX", 3_600_000);
+      await commands.executeCommand("workbench.action.closeAllEditors");
+      await configure([name]);
+    });
+    afterEach(() => mock.restoreAll());
+    after(() => setProfiles([localProfile()]));
+
+    /** Runs the command and confirms its dialog, which VS Code does not show in tests. Returns the error messages. */
+    async function release(duringDialog: () => Promise<void>): Promise<readonly string[]> {
+      const errors: string[] = [];
+      mock.method(window, "showQuickPick", async (items: readonly QuickPickItem[]) =>
+        items.find(({ label }) => label === name),
+      );
+      mock.method(window, "showWarningMessage", async (_question: string, _options: unknown, button: string) => {
+        await duringDialog();
+        return button;
+      });
+      mock.method(window, "showErrorMessage", async (message: string) => void errors.push(message));
+      await commands.executeCommand("clusterObserver.releaseLock");
+      return errors;
+    }
+
+    it("are deleted after the confirmation", async () => {
+      assert.deepEqual(await release(async () => {}), []);
+      assert.equal(await client.exists(name), 0);
+    });
+
+    it("stay if the connection has changed while the confirmation was open", async () => {
+      assert.deepEqual(await release(() => configure([name, "other"])), [
+        "The profile editing has changed in the meantime, so nothing was done. Try again with the changed profile.",
+      ]);
+      assert.equal(await client.exists(name), 1);
+    });
+
+    it("stay if the profile has become observe-only while the confirmation was open", async () => {
+      const [error = ""] = await release(() => configure([name], "observe"));
+      assert.match(error, /^The profile editing is observe-only/);
+      assert.equal(await client.exists(name), 1);
+    });
   });
 });

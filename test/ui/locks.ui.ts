@@ -208,7 +208,7 @@ describe("locks in the workbench", function () {
     await panel.open("shop:lock:checkout");
     await panel.press("Release…");
     const said = await workbench.dialog("Release");
-    assert.match(said, /Release shop:lock:checkout in the profile shop\?/);
+    assert.match(said, /Release shop:lock:checkout\?.*Profile shop, redis\./s);
     assert.match(said, /deletes shop:lock:checkout if it still holds exactly/);
     await workbench.quickInput.answer("shopp");
     await workbench.quickInput.message("The profile name does not match.");
@@ -222,13 +222,13 @@ describe("locks in the workbench", function () {
   it("extends the lock that is open, from the palette", async () => {
     await panel.open("shop:lock:stocktaking");
     await workbench.runCommand("Redis: Lock: Extend…");
-    await workbench.quickInput.asks("Extend shop:lock:stocktaking");
+    await workbench.quickInput.asks("Extend shop:lock:stocktaking: Time to live");
     await workbench.quickInput.answer("10 s");
     await workbench.quickInput.message("a lock is never shortened");
     await workbench.quickInput.answer("5 h");
     assert.match(
       await workbench.dialog("Extend"),
-      /Extend shop:lock:stocktaking to 5 h from now in the profile shop\?/,
+      /Extend shop:lock:stocktaking to 5 h from now\?.*Profile shop, redis\./s,
     );
     await workbench.quickInput.answer("shop");
     await panel.says(/extended/);

@@ -53,8 +53,9 @@ export interface ActionResult {
   readonly master: string;
   /**
    * done · changed: the lock is no longer the one shown, nothing was done · gone: it is not there any more ·
-   * shorter: it has more time left already · noTtl: it never expires · failed: `why` says so, it may or may not be done
+   * shorter: it has more time left already · noTtl: it never expires · failed: refused or not sent, see `why` ·
+   * unconfirmed: the change may have been sent, and no response arrived
    */
-  readonly result: "done" | "changed" | "gone" | "shorter" | "noTtl" | "failed";
+  readonly result: "done" | "changed" | "gone" | "shorter" | "noTtl" | "failed" | "unconfirmed";
   readonly why?: Text;
 }

@@ -42,23 +42,28 @@ export class EditRunner {
     private readonly openDraft: (edit: Edit, target: Address) => Promise<void>,
   ) {}
 
-  /** @param given answers that are already known */
-  async run(edit: Edit, targets: readonly Address[], given: Answers = {}): Promise<void> {
+  /**
+   * @param given answers that are already known
+   * @param ownSource plans the edit instead of the session's source, as for a lock
+   */
+  async run(edit: Edit, targets: readonly Address[], given: Answers = {}, ownSource?: EditSource): Promise<void> {
     const [first] = targets;
     if (!first) return;
     this.connection(first, edit);
     if (edit.inEditor && given.document === undefined) return this.openDraft(edit, first);
     const title = titleOf(edit);
-    const inputs = await this.ask(first, (source, signal) => source.form(edit.id, targets, signal));
+    const inputs = ownSource
+      ? await ownSource.form(edit.id, targets, new AbortController().signal)
+      : await this.ask(first, (source, signal) => source.form(edit.id, targets, signal));
     const formId = [title, ...targets.map(formatAddress)].join(" ");
     const kept = this.keptInput.get(formId) ?? new Map<string, Answer>();
     this.keptInput.set(formId, kept);
-    const correct = { title: l10n.t("Correct Input…"), run: () => this.run(edit, targets, given) };
+    const correct = { title: l10n.t("Correct Input…"), run: () => this.run(edit, targets, given, ownSource) };
     try {
       const answers = await askAll(inputs, new WindowAsker(title, this.services.documents), given, kept);
       if (!answers) return;
       const connection = this.connection(first, edit);
-      const source = await this.ask(first, async (edits) => edits);
+      const source = ownSource ?? (await this.ask(first, async (edits) => edits));
       const plan = await withProgressIfSlow(title, (signal) => source.plan(edit.id, targets, answers, signal));
       const outcome = await this.perform(edit, first, connection, plan, kept.size ? correct : undefined);
       if (outcome?.failed.length === 0 && outcome.left.length === 0) kept.clear();

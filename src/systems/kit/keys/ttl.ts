@@ -4,33 +4,53 @@ import { unusable } from "../edits";
 /** @param ttl milliseconds; -1: never expires */
 export const ttlText = (ttl: number): Text => (ttl < 0 ? text("no TTL") : text("TTL {0}", duration(ttl)));
 
-const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const UNITS: Readonly<Record<string, number>> = {
+  ms: 1,
+  s: 1_000,
+  m: 60_000,
+  min: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
 /** 1,000 years; larger values might overflow when they are added to the server's time. */
 const MOST = 1_000 * 365 * 86_400_000;
 /** As seconds, 31 years; as a Unix time, which EXPIREAT and Memcached take, the year 2001. */
 const MIN_TIMESTAMP = 1_000_000_000;
 
+/** At most two decimals, since the point in 1.500 may be a thousands separator. */
+const NUMBER = /\d+(?:\.\d{1,2})?/.source;
+const SECONDS = new RegExp(`^${NUMBER}$`);
+/** Sticky, so that the terms of a sum are matched without gaps. */
+const TERM = new RegExp(`(${NUMBER})(ms|s|min|m|h|d)`, "gy");
+const EXAMPLES = "90s, 10m, 1.5h, 7d, 1h30m, 1500ms";
+
 /**
- * The milliseconds of `90` (seconds), `1500ms`, `90s`, `10m`, `2h`, `7d` or `1d12h`; "none" for `none`. Returns a text
- * if it is wrong.
+ * The one syntax of typed durations: `90` (seconds), `1500ms`, `90s`, `10m`, `1.5h`, `7d` or `1d12h`. Returns whole
+ * milliseconds, or why the input is invalid.
+ * @param examples for the message about invalid input
  */
-export function parseTtl(typed: string): number | "none" | Text {
-  const said = typed
+export function parseDuration(typed: string, examples: string = EXAMPLES): number | Text {
+  const input = typed
     .trim()
     .toLowerCase()
-    .replace(/(?<=\d) +(?=[a-z])|(?<=[a-z]) +(?=\d)/g, "")
-    .replace("min", "m");
-  if (said === "none") return "none";
-  if (/\d *M(?![a-zA-Z])/.test(typed))
+    .replace(/(?<=\d)\s+(?=[a-z])|(?<=[a-z])\s+(?=\d)/g, "");
+  if (/\d\s*M(?![a-zA-Z])/.test(typed))
     return text("could mean minutes or months: write 10m for minutes, or 30d for days");
-  if (/^\d+$/.test(said) && Number(said) >= MIN_TIMESTAMP)
+  if (SECONDS.test(input)) {
+    if (Number(input) < MIN_TIMESTAMP) return Math.round(Number(input) * 1_000);
     return text("could be a timestamp or a duration: add a unit, as in {0}", "90s, 10m, 2h, 7d");
-  if (/^\d{1,15}$/.test(said)) return checked(Number(said) * 1_000);
-  if (!/^(\d{1,15}(ms|s|m|h|d))+$/.test(said))
-    return text("must look like {0}", "90s, 10m, 2h, 7d, 1h30m, 1500ms, none");
+  }
+  if (input === "" || input.replace(TERM, "") !== "") return text("must look like {0}", examples);
   let sum = 0;
-  for (const [, number, unit] of said.matchAll(/(\d+)(ms|s|m|h|d)/g)) sum += Number(number) * (UNITS[unit ?? ""] ?? 0);
-  return checked(sum);
+  for (const [, number, unit = ""] of input.matchAll(TERM)) sum += Number(number) * (UNITS[unit] ?? 0);
+  return Math.round(sum);
+}
+
+/** A time to live: the milliseconds of a duration, or "none". Returns a text if the input is invalid. */
+export function parseTtl(typed: string): number | "none" | Text {
+  if (typed.trim().toLowerCase() === "none") return "none";
+  const ms = parseDuration(typed, `${EXAMPLES}, none`);
+  return typeof ms === "number" ? checked(ms) : ms;
 }
 
 export const isTtl = (parsed: number | "none" | Text): parsed is number | "none" =>

@@ -8,7 +8,7 @@ import { deleteIfEqual, knowsShardedChannels } from "../client/identity";
 import { arrayIn, bytesIn, ifUnavailable, numberIn, type Reply, textIn } from "../client/replies";
 
 /** "notWoken": the lock was deleted, but the waiting clients could not be notified. */
-export type Result = Exclude<ActionResult["result"], "failed"> | "notWoken";
+export type Result = Exclude<ActionResult["result"], "failed" | "unconfirmed"> | "notWoken";
 
 const ANSWERS: Readonly<Record<string, Result>> = {
   "2": "notWoken",

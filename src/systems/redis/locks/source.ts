@@ -11,7 +11,7 @@ import type {
   Notice,
 } from "../../../core/contract/locks";
 import type { Access, Connection, SessionContext, Values } from "../../../core/contract/system";
-import { Failure, hasCode, isFailure, orFailure } from "../../../core/failure";
+import { Failure, hasCode, isFailure, isOutcomeUnknown, orFailure } from "../../../core/failure";
 import { readLockSettings } from "../../../core/lock-settings";
 import { count, text } from "../../../core/text";
 import { allowLooking } from "../allowed";
@@ -163,8 +163,12 @@ export class RedisLockActions implements LockActions {
   ): Promise<readonly ActionResult[]> {
     return Promise.all(
       at.map(async ({ master, guard }): Promise<ActionResult> => {
+        let hasBegun = false;
         try {
-          const result = await this.on(master, signal, (opened) => act(opened, guard));
+          const result = await this.on(master, signal, (opened) => {
+            hasBegun = true;
+            return act(opened, guard);
+          });
           if (result !== "notWoken") return { master, result };
           return {
             master,
@@ -175,7 +179,11 @@ export class RedisLockActions implements LockActions {
           const failure = isFailure(error) && signal.aborted ? error : orFailure(signal)(error);
           // The key holds another type by now.
           if (hasCode(failure, "notFound")) return { master, result: "changed" };
-          return { master, result: "failed", why: failure.what };
+          return {
+            master,
+            result: hasBegun && isOutcomeUnknown(failure) ? "unconfirmed" : "failed",
+            why: failure.what,
+          };
         }
       }),
     );

@@ -1,11 +1,14 @@
 import type { ActionResult } from "../../../core/contract/lock-actions";
 import { count, duration, type LocaleContext, type Text, text, time, verbatim } from "../../../core/text";
+import { holdersOf, lockName } from "../../../features/locks/labels";
 import { clockDifference } from "../../../features/locks/observe";
+import { explainResult } from "../../../features/locks/plan-steps";
 import type { LockSnapshot, LockStatus, TimelineEntry } from "../../../features/locks/snapshot";
+import type { LockChange } from "../../../observer/lock-edits";
 import type { Section, Tone } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { NONE, type StateWord, TableWriter } from "../table-writer";
-import { holdersOf, LOCK_STATE, lifeText, lockName, quorumText, typeText, waitersText } from "./lock-rows";
+import { LOCK_STATE, lifeText, quorumText, typeText, waitersText } from "./lock-rows";
 import { clientTable, holderTable, masterTable, queueSection } from "./lock-tables";
 
 export interface LockExtras {
@@ -118,15 +121,6 @@ const EVENT_TONES: Readonly<Record<TimelineEntry["what"], Tone | undefined>> = {
   state: undefined,
 };
 
-/** A change that the user has made to a lock, with the result of each master. */
-export interface LockChange {
-  readonly what: "release" | "extend";
-  /** milliseconds since 1970 */
-  readonly at: number;
-  /** in the order of the plan; absent while the change is in progress */
-  readonly results?: readonly ActionResult[];
-}
-
 function changeSection({ what, at, results }: LockChange, write: TableWriter): Section {
   const title = what === "release" ? text("Release at {0}", time(at)) : text("Extension at {0}", time(at));
   if (!results) return write.sentences("change", title, [{ text: write.say(text("In progress…")) }]);
@@ -138,10 +132,11 @@ function changeSection({ what, at, results }: LockChange, write: TableWriter): S
       write.column("result", text("Result"), { grow: 1, minWidth: 110 }),
       write.column("why", text("Explanation"), { grow: 5, minWidth: 160, sortable: false }),
     ],
-    results.map(({ master, result, why }) => ({
-      id: master,
-      cells: { master, result: write.state(resultWord(what, result)), why: write.say(why ?? EXPLAINED[result]) },
-    })),
+    results.map((atMaster) => {
+      const { master, result } = atMaster;
+      const why = write.say(explainResult(atMaster));
+      return { id: master, cells: { master, result: write.state(resultWord(what, result)), why } };
+    }),
   );
 }
 
@@ -158,13 +153,5 @@ const RESULTS: Readonly<Record<Exclude<ActionResult["result"], "done">, StateWor
   shorter: REFUSED,
   noTtl: REFUSED,
   failed: { word: text("failed"), tone: "error" },
-};
-
-const EXPLAINED: Readonly<Record<ActionResult["result"], Text>> = {
-  done: text("It still matched what was shown, and was changed atomically."),
-  changed: text("It is no longer the lock that was shown. Nothing was changed."),
-  gone: text("It no longer exists. Nothing was changed."),
-  shorter: text("It has more time left than that. Nothing was changed."),
-  noTtl: text("It never expires. Nothing was changed."),
-  failed: text("It is not known whether this was done."),
+  unconfirmed: { word: text("not confirmed"), tone: "error" },
 };

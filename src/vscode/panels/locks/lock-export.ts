@@ -2,10 +2,10 @@ import type { ApiHolder, ApiLock, ApiLocks } from "../../../api";
 import { shown } from "../../../core/bytes";
 import { isComplete } from "../../../core/coverage";
 import { english, render } from "../../../core/text";
+import { holdersOf } from "../../../features/locks/labels";
 import type { Holder, LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
 import { apiMissing, chosenBy } from "../exported-rows";
 import type { ExportedRows, Field } from "../kind";
-import { holdersOf } from "./lock-rows";
 
 /** A snapshot for programs: in English, with exact numbers, and null for what does not exist. */
 export function apiLocks({ takenAt, coverage, locks, missing }: LockSnapshot): ApiLocks {

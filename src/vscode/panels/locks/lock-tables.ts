@@ -1,5 +1,6 @@
 import { shown } from "../../../core/bytes";
 import { count, duration, type Text, text, time, verbatim } from "../../../core/text";
+import { holderText } from "../../../features/locks/labels";
 import type {
   Holder,
   HolderPart,
@@ -10,7 +11,7 @@ import type {
 } from "../../../features/locks/snapshot";
 import type { Cell, Row, Section } from "../../../webview/panel/protocol";
 import type { StateWord, TableWriter } from "../table-writer";
-import { holderText, ttlText } from "./lock-rows";
+import { ttlText } from "./lock-rows";
 
 /** The tables in the details of a lock: its masters, its holders with their connections, and who waits. */
 

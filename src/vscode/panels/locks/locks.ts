@@ -6,25 +6,24 @@ import { coverageOf, missingGap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import { locks as feature } from "../../../features/features";
+import { holdersOf, holderText, lockName } from "../../../features/locks/labels";
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
+import { LockChanges } from "../../../observer/lock-changes";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches } from "../feature";
 import type { TreeRows } from "../feature-overlay";
 import type { InitialChoices, PanelKind } from "../kind";
 import type { Watches } from "../watches";
-import { changeCommands, LockChanges } from "./lock-changes";
+import { changeCommands, runLockEdit } from "./lock-commands";
 import { type LockExtras, lockDetails } from "./lock-details";
 import { apiLocks, lockRecords } from "./lock-export";
 import {
-  holdersOf,
-  holderText,
   inTrouble,
   isSeen,
   LOCK_STATE,
   type LockNotice,
   lifeText,
   lockFrame,
-  lockName,
   lockNoticeOf,
   lockOfId,
   lockRow,
@@ -35,10 +34,11 @@ import {
 import { LockEvents, LockService, rowsOf } from "./lock-service";
 
 export function activateLocks(context: FeatureContext) {
-  const { pool, profiles } = context.services;
+  const { pool } = context.services;
   const service = new LockService(pool, context.logError);
   const events = new LockEvents(service, context.logError);
-  const changes = new LockChanges(service, profiles);
+  const changes = new LockChanges(service);
+  const { editor } = context;
   const tree = treeRows(service);
   const watches = addWatches<LockSnapshot, LockStatus, Seen>(context, feature, {
     service,
@@ -69,13 +69,13 @@ export function activateLocks(context: FeatureContext) {
     },
   });
   const panels = addPanel(context, feature, {
-    kind: lockPanel({ service, watches, events, changes, reveal: context.reveal }),
+    kind: lockPanel({ service, watches, events, changes, editor, reveal: context.reveal }),
     noConnection: text("No profile has a connection with locks yet."),
     wanted: (address) => wantedOf(address, service),
   });
   addPolling(context, feature, { service, panels });
   addTreeRows(context, feature, { service, watches, rowsOf, tree });
-  context.addCommands(changeCommands({ service, changes, panels }));
+  context.addCommands(changeCommands({ service, changes, editor, panels }));
   context.extension.subscriptions.push(events);
   return { api: (address: Address, options: LocksOptions) => readOnce(service, address, options) };
 }
@@ -159,6 +159,7 @@ interface PanelParts {
   readonly watches: Watches<LockSnapshot, LockStatus, Seen>;
   readonly events: LockEvents;
   readonly changes: LockChanges;
+  readonly editor: FeatureContext["editor"];
   reveal(address: Address): Promise<void>;
 }
 
@@ -216,7 +217,7 @@ function extrasOf({ watches, events, changes }: PanelParts, connection: Address,
 }
 
 async function act(parts: PanelParts, action: string, lock: LockStatus, connection: Address): Promise<void> {
-  const { service, watches, events, changes, reveal } = parts;
+  const { service, watches, events, reveal } = parts;
   const { signal } = new AbortController();
   switch (action) {
     case "reveal":
@@ -233,9 +234,8 @@ async function act(parts: PanelParts, action: string, lock: LockStatus, connecti
     case "unlisten":
       return events.stop(connection, lock);
     case "release":
-      return changes.release(connection, lock);
     case "extend":
-      return changes.extend(connection, lock);
+      return runLockEdit(parts, action, connection, lock);
   }
 }
 

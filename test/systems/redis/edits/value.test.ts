@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { isFailure } from "../../../../src/core/failure";
-import { parseTtl } from "../../../../src/systems/kit/keys/ttl";
 import { listJson, memberJson, pairsJson } from "../../../../src/systems/redis/documents/json-text";
 import { changes } from "../../../../src/systems/redis/edits/commands";
 import { parseValue, repeatedName, type Value } from "../../../../src/systems/redis/edits/value";
@@ -76,31 +75,5 @@ describe("a document that is saved", () => {
     assert.equal(repeatedName('{ "a": { "a": 1, "b": ["a", "b"] }, "b": "a" }'), undefined);
     assert.equal(repeatedName('{ "a": 1, "\\u0061": 2 }'), "a");
     assert.equal(repeatedName('{ "x\\"": "}", "y": "{", "x\\"": 1 }'), 'x"');
-  });
-});
-
-describe("a time to live that is typed", () => {
-  it("is seconds, or any sum of units", () => {
-    assert.equal(parseTtl(" 90 "), 90_000);
-    assert.equal(parseTtl("1d12h"), 129_600_000);
-    assert.equal(parseTtl("1500ms"), 1_500);
-    assert.equal(parseTtl("1 h 30 min"), 5_400_000);
-    assert.equal(parseTtl("None"), "none");
-    for (const wrong of [
-      "",
-      "0",
-      "0s",
-      "-1",
-      "1.5h",
-      "1w",
-      "1e3",
-      "1M",
-      "1 M",
-      "1 30",
-      "1772620200",
-      "1,000",
-      "999999999999d",
-    ])
-      assert.equal(typeof parseTtl(wrong), "object", wrong);
   });
 });

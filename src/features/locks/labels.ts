@@ -1,0 +1,29 @@
+import { segment } from "../../core/address";
+import { shown } from "../../core/bytes";
+import { count, type Text, text, verbatim } from "../../core/text";
+import type { Holder, LockStatus } from "./snapshot";
+
+/** The name as the tree shows it, with the server if the lock exists on that one alone. */
+export function lockName({ id, name, database }: Pick<LockStatus, "id" | "name" | "database">): string {
+  if (database !== undefined) return `db${database} › ${shown(name)}`;
+  const own = id.slice(segment(name).length + 1);
+  const said = name.length ? shown(name) : '""';
+  return own ? `${said} @ ${own}` : said;
+}
+
+/** The holders. If nobody has a quorum, those that have acquired some of the masters. */
+export function holdersOf(lock: LockStatus): readonly Holder[] {
+  if (lock.holders.length || !lock.quorum) return lock.holders;
+  const { state } = lock.quorum;
+  if (state === "whole" || state === "free") return [];
+  const seen = new Map(lock.masters.flatMap(({ holders }) => holders).map((holder) => [holder.id, holder]));
+  return [...seen.values()];
+}
+
+/** A holder as its library writes it: `9f86d081…:32 ×2`, `reader 1f3a…`. */
+export function holderText({ id, mode, count: times }: Holder): Text {
+  const name = verbatim(shown(id));
+  const said = times !== undefined && times > 1 ? text("{0} ×{1}", name, count(times)) : name;
+  if (mode === undefined) return said;
+  return mode === "read" ? text("reads: {0}", said) : text("writes: {0}", said);
+}

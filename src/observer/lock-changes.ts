@@ -1,0 +1,52 @@
+import type { Address } from "../core/address";
+import type { Edit, EditSource } from "../core/contract/edit";
+import { Listeners } from "../core/listeners";
+import type { LockStatus } from "../features/locks/snapshot";
+import { type LockService, lockKey } from "../vscode/panels/locks/lock-service";
+import { createLockEdit, type LockChange, type LockEditId } from "./lock-edits";
+
+/** The number of locks whose last change is kept. */
+const MAX_CHANGES = 100;
+
+/** Offers the edits of locks, and keeps the last change of each lock for its details. */
+export class LockChanges {
+  private readonly changes = new Map<string, LockChange>();
+  private readonly listeners = new Listeners();
+  /** Returns a function that removes the listener. */
+  readonly onDidChange = this.listeners.add;
+
+  constructor(private readonly service: LockService) {}
+
+  of(connection: Address, id: string): LockChange | undefined {
+    return this.changes.get(lockKey(connection, id));
+  }
+
+  /** The edits that a lock offers: only safe ones, and only if the profile allows edits. */
+  offered(connection: Address, lock: LockStatus): readonly LockEditId[] {
+    return this.service.mayEdit(connection) ? (["extend", "release"] as const).filter((id) => lock[id]) : [];
+  }
+
+  /** @param lock as it was shown to the user */
+  createEdit(id: LockEditId, connection: Address, lock: LockStatus): { edit: Edit; source: EditSource } {
+    const { service } = this;
+    return createLockEdit(id, {
+      lock,
+      access: service.mayEdit(connection) ? "edit" : "observe",
+      openSource: (signal) => service.run(connection, signal, async (source) => source),
+      onChange: (change) => {
+        this.keep(lockKey(connection, lock.id), change);
+        if (change.results) service.refresh(connection);
+      },
+    });
+  }
+
+  private keep(key: string, change: LockChange): void {
+    this.changes.delete(key);
+    this.changes.set(key, change);
+    for (const oldest of this.changes.keys()) {
+      if (this.changes.size <= MAX_CHANGES) break;
+      this.changes.delete(oldest);
+    }
+    this.listeners.fire();
+  }
+}

@@ -1,0 +1,76 @@
+import { l10n, window } from "vscode";
+import type { Address } from "../../../core/address";
+import { holdersOf, holderText, lockName } from "../../../features/locks/labels";
+import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
+import type { LockChanges } from "../../../observer/lock-changes";
+import type { LockEditId } from "../../../observer/lock-edits";
+import { type Command, pickConnection } from "../../commands/command";
+import { escapeMarkup } from "../../escape-markup";
+import { localize } from "../../localize";
+import { addressOfRow, type Row } from "../../tree/rows";
+import type { FeatureContext } from "../context";
+import type { Panels } from "../panels";
+import { LOCK_STATE } from "./lock-rows";
+import type { LockService } from "./lock-service";
+
+interface CommandParts {
+  readonly service: LockService;
+  readonly changes: LockChanges;
+  readonly editor: FeatureContext["editor"];
+  readonly panels: Panels<LockSnapshot>;
+}
+
+export function runLockEdit(
+  { changes, editor }: Pick<CommandParts, "changes" | "editor">,
+  what: LockEditId,
+  connection: Address,
+  lock: LockStatus,
+): Promise<void> {
+  const { edit, source } = changes.createEdit(what, connection, lock);
+  return editor.run(edit, [connection], {}, source);
+}
+
+/** The commands for a lock in the tree, for the open row of the active panel, or for one that is chosen from a list. */
+export function changeCommands(parts: CommandParts): Record<string, Command> {
+  return {
+    releaseLock: (row?: Row) => change(parts, "release", row),
+    extendLock: (row?: Row) => change(parts, "extend", row),
+  };
+}
+
+async function change(parts: CommandParts, what: LockEditId, row: Row | undefined): Promise<void> {
+  const { service, panels } = parts;
+  const address = row && addressOfRow(row);
+  const selected = address && service.lockAt(address);
+  if (selected) return runLockEdit(parts, what, address, selected);
+  if (panels.active?.actOnOpen(what)) return;
+  const editable = service.connections().filter(({ profile }) => profile.access === "edit");
+  const none = l10n.t("No profile with “access”: “edit” has a connection with locks.");
+  const connection = address ?? (await pickConnection(editable, { title: l10n.t("Lock Status"), none }));
+  const lock = connection && (await pickLock(parts, connection, what));
+  if (lock) await runLockEdit(parts, what, connection, lock);
+}
+
+async function pickLock(
+  { service, changes }: CommandParts,
+  connection: Address,
+  what: LockEditId,
+): Promise<LockStatus | undefined> {
+  const { locks } = await service.monitor(connection).once(new AbortController().signal);
+  const items = locks
+    .filter((lock) => changes.offered(connection, lock).includes(what))
+    .map((lock) => ({
+      label: escapeMarkup(lockName(lock)),
+      description: localize(LOCK_STATE[lock.state].word),
+      detail: holdersOf(lock)
+        .map((holder) => escapeMarkup(localize(holderText(holder))))
+        .join(", "),
+      lock,
+    }));
+  if (!items.length) {
+    await window.showInformationMessage(l10n.t("No lock supports this action at the moment."));
+    return undefined;
+  }
+  const placeHolder = what === "release" ? l10n.t("Select a lock to release") : l10n.t("Select a lock to extend");
+  return (await window.showQuickPick(items, { placeHolder, matchOnDetail: true }))?.lock;
+}
