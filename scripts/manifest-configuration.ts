@@ -1,10 +1,10 @@
 // The settings of the manifest: the schema of profiles, written from the systems' fields, and plain values.
 
 import { isDeepStrictEqual } from "node:util";
-import { COLORS, groupsOf, nested } from "../src/connections/profile";
+import { groupsOf, nested } from "../src/connections/profile";
+import { decodeSchema, PROFILE_FIELDS } from "../src/connections/profile-fields";
 import type { Field, System, SystemSetting } from "../src/core/contract/system";
-import { type LocaleContext, render } from "../src/core/text";
-import { FORMAT_NAMES } from "../src/decoders/format-names";
+import { type LocaleContext, render, type Text } from "../src/core/text";
 import { features, MOST_SECONDS } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { ROUTE_FIELDS } from "../src/systems/kit/connection/route-fields";
@@ -79,17 +79,32 @@ function connectionSchema(system: System): Entry {
   };
 }
 
-/** Rules of `decode`: what things are called, and what they hold. */
-const decodeSchema = (description: string): Entry => ({
-  type: "object",
-  markdownDescription: description,
-  additionalProperties: {
-    type: "string",
-    // What is not one of the formats is a chain of them, or a schema file.
-    anyOf: [{ enum: [...FORMAT_NAMES] }, { pattern: ">|^(csv|jsonl) *\\(|\\.(avsc|proto|json)(:[\\w.]+)?$" }],
-  },
-  defaultSnippets: [{ label: "orders*", body: { "${1:orders*}": "${2:avro}" } }],
-});
+/** The keys in package.nls that are not `setting.profile.<name>`. */
+const PROFILE_KEYS: Readonly<Record<string, string>> = { decode: "setting.decode", search: "setting.search" };
+
+/** The schemas of the profile's fields with references to package.nls, and the texts that these refer to. */
+function buildProfileFields(): { schemas: Entry; texts: ReadonlyMap<string, Text> } {
+  const texts = new Map<string, Text>();
+  const refer = (key: string, description: unknown): string => {
+    texts.set(key, description as Text);
+    return `%${key}%`;
+  };
+  const schemas = Object.entries(PROFILE_FIELDS).map(([name, { schema }]) => {
+    const key = PROFILE_KEYS[name] ?? `setting.profile.${name}`;
+    const { enum: options, enumDescriptions } = schema;
+    const entry = { ...schema };
+    for (const property of ["description", "markdownDescription"])
+      if (property in schema) entry[property] = refer(key, schema[property]);
+    if (Array.isArray(options) && Array.isArray(enumDescriptions))
+      entry.enumDescriptions = options.map((option, index) => refer(`${key}.${option}`, enumDescriptions[index]));
+    return [name, entry];
+  });
+  return { schemas: Object.fromEntries(schemas), texts };
+}
+
+/** The descriptions of the profile's fields for package.nls, in a reader's language. */
+export const profileWords = (reader: LocaleContext): Record<string, string> =>
+  Object.fromEntries([...buildProfileFields().texts].map(([key, description]) => [key, render(description, reader)]));
 
 function profilesSchema(): Entry {
   const example = (system: System): Entry => ({ system: system.id, ...(system.localhost.values as Entry) });
@@ -111,17 +126,7 @@ function profilesSchema(): Entry {
       ],
       properties: {
         name: { type: "string", minLength: 1, description: "%setting.profile.name%" },
-        access: {
-          type: "string",
-          enum: ["observe", "edit"],
-          default: "observe",
-          enumDescriptions: ["%setting.profile.access.observe%", "%setting.profile.access.edit%"],
-          description: "%setting.profile.access%",
-        },
-        color: { type: "string", enum: [...COLORS], description: "%setting.profile.color%" },
-        decode: decodeSchema("%setting.decode%"),
-        search: { type: "array", items: { type: "string" }, markdownDescription: "%setting.search%" },
-        production: { type: "boolean", default: false, description: "%setting.profile.production%" },
+        ...buildProfileFields().schemas,
         ...fieldSchemas(ROUTE_FIELDS),
         connections: {
           type: "array",

@@ -8,7 +8,7 @@ import { fill, type LocaleContext, render } from "../src/core/text";
 import { features } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { withAllowed } from "./allowed-table";
-import { configuration, fieldWords } from "./manifest-configuration";
+import { configuration, fieldWords, profileWords } from "./manifest-configuration";
 import { type Entry, ID, item, rowOfSystem, SINGLE_TREE, viewId } from "./manifest-entry";
 import {
   FEATURE_COMMANDS,
@@ -414,6 +414,7 @@ export function words(current: string, translations?: Readonly<Record<string, st
     : { translate: fill, locale: "en" };
   return written({
     ...Object.fromEntries(kept),
+    ...profileWords({ ...reader, now: 0 }),
     ...fieldWords({ ...reader, now: 0 }),
     ...editWords({ ...reader, now: 0 }),
     ...filterWords({ ...reader, now: 0 }),

@@ -1,37 +1,6 @@
-import { isRecord } from "../core/is-record";
-import { type Text, text, verbatim } from "../core/text";
-import { DecodeError } from "../decoders/budget";
-import { type DecodeRules, parseChain } from "../decoders/rule";
+import { verbatim } from "../core/text";
+import { checkRules, type DecodeRules } from "../decoders/rule";
 import type { Problem, Source } from "./profile";
-
-/**
- * The rules of a `decode` that are understood; the others are reported.
- * @param report gets `["orders*"]`, and why it is no rule
- */
-export function checkRules(raw: unknown, report: (field: string, why: Text) => void): DecodeRules {
-  if (raw === undefined) return {};
-  if (!isRecord(raw)) {
-    report("", text("must be an object like {0}", '{ "orders*": "avro" }'));
-    return {};
-  }
-  const rules = Object.entries(raw).filter((rule): rule is [string, string] => {
-    const [pattern, chain] = rule;
-    const why = typeof chain === "string" ? problemOf(chain) : text("must be a string");
-    if (why) report(`[${JSON.stringify(pattern)}]`, why);
-    return why === undefined;
-  });
-  return Object.fromEntries(rules);
-}
-
-function problemOf(chain: string): Text | undefined {
-  try {
-    parseChain(chain);
-    return undefined;
-  } catch (error) {
-    if (error instanceof DecodeError) return error.why;
-    throw error;
-  }
-}
 
 /** The setting `clusterObserver.decode`, which is for all profiles. */
 export interface SharedRules {

@@ -4,19 +4,16 @@ import type { Access, Connection, System } from "../core/contract/system";
 import { isRecord } from "../core/is-record";
 import { type Text, text, verbatim } from "../core/text";
 import { ROUTE_FIELDS } from "../systems/kit/connection/route-fields";
-import { checkRules } from "./decode-rules";
 import {
   type Checked,
-  COLORS,
   type Environment,
-  isAccess,
-  isColor,
   type Origin,
   type Problem,
   type Profile,
   profileId,
   type Source,
 } from "./profile";
+import { ASKED_FIELDS, PROFILE_FIELDS, type ProfileValues } from "./profile-fields";
 import { unknownField, ValuesCheck } from "./values-check";
 
 /**
@@ -69,13 +66,21 @@ interface Entry {
 
 /** The fields that a profile can set for all of its connections. */
 const INHERITED = ROUTE_FIELDS.map(({ name }) => name);
-const KNOWN = ["name", "access", "color", "production", "decode", "search", ...INHERITED, "connections"];
+const FIELDS = Object.entries(PROFILE_FIELDS);
+/** The properties of a profile, as the message about an unknown one lists them: the basic ones first. */
+const KNOWN = [...new Set(["name", ...ASKED_FIELDS, ...Object.keys(PROFILE_FIELDS), ...INHERITED, "connections"])];
 
 const lettersOf = (word: string): string => [...new Set(word.toLowerCase())].sort().join("");
 
 /** Another case, or swapped or doubled letters: `Proxy`, `porxy`, `shh`. */
 const isMisspelledRoute = (key: string): boolean =>
   ["ssh", "proxy"].some((field) => key !== field && lettersOf(key) === lettersOf(field));
+
+const findInvalidFields = (entry: Readonly<Record<string, unknown>>) =>
+  FIELDS.flatMap(([name, { check, isCritical }]) => {
+    const why = entry[name] === undefined ? undefined : check?.(entry[name]);
+    return why ? [{ name, why, isCritical }] : [];
+  });
 
 class ProfileCheck {
   readonly problems: Problem[] = [];
@@ -103,7 +108,7 @@ class ProfileCheck {
     const { entry } = this;
     if (!isRecord(entry))
       return this.problem("", text("must be an object like {0}", '{ "name": "local", "connections": [] }'));
-    const { name, access = "observe", color, production = false, connections } = entry;
+    const { name, connections } = entry;
     if (typeof name !== "string" || !name.trim())
       return this.problem("name", text("is missing: every profile needs a name"));
     this.title = verbatim(name.trim());
@@ -112,14 +117,13 @@ class ProfileCheck {
     if (!/[\p{L}\p{N}]/u.test(id)) return this.problem("name", text("must contain a letter or a digit"));
     for (const key of Object.keys(entry))
       if (!KNOWN.includes(key) && !isMisspelledRoute(key)) this.problem(key, unknownField(KNOWN));
-    if (!isAccess(access)) {
-      return this.problem("access", text('must be "observe" or "edit", not {0}', JSON.stringify(access)));
-    }
-    if (typeof production !== "boolean") return this.problem("production", text("must be true or false"));
-    if (color !== undefined && !isColor(color)) this.problem("color", text("must be one of {0}", COLORS.join(", ")));
+    const invalid = findInvalidFields(entry);
+    const critical = invalid.find(({ isCritical }) => isCritical);
+    if (critical) return this.problem(critical.name, critical.why);
+    for (const { name, why } of invalid) this.problem(name, why);
     if (!Array.isArray(connections))
       return this.problem("connections", text("is missing: list at least one connection"));
-    const owner = { id, name: name.trim(), access: this.granted(access) };
+    const owner = { id, name: name.trim(), access: this.granted(entry.access) };
     const kept: Connection[] = [];
     connections.forEach((raw: unknown, index) => {
       const connection = this.connection(raw, `connections[${index}]`, owner, entry);
@@ -128,34 +132,22 @@ class ProfileCheck {
       if (kept.some(({ name }) => name === connection.name)) this.problem(`connections[${index}].name`, why);
       else kept.push(connection);
     });
-    return {
-      ...owner,
-      color: isColor(color) ? color : undefined,
-      production,
-      origin: this.origin,
-      decode: checkRules(entry.decode, (field, why) => this.problem(`decode${field}`, why)),
-      search: this.places(entry.search, kept),
-      connections: kept,
-    };
+    return { ...this.readFields(entry, kept), ...owner, origin: this.origin, connections: kept };
   }
 
-  private places(raw: unknown, connections: readonly Connection[]): readonly string[] {
-    if (raw === undefined) return [];
-    if (!Array.isArray(raw)) {
-      this.problem("search", text("must be a list of strings like {0}", '["kafka/topics/orders"]'));
-      return [];
-    }
-    return raw.filter((place: unknown, index): place is string => {
-      const [connection] = typeof place === "string" ? place.split("/") : [];
-      const isKnown = connections.some(({ name }) => name === connection);
-      if (!isKnown) this.problem(`search[${index}]`, text("must begin with the name of a connection of this profile"));
-      return isKnown;
+  private readFields(entry: Readonly<Record<string, unknown>>, connections: readonly Connection[]): ProfileValues {
+    const values = FIELDS.map(([name, { fallback, check, read }]) => {
+      const raw = entry[name];
+      if (raw === undefined || check?.(raw)) return [name, fallback];
+      return [name, read ? read(raw, { connections, report: (path, why) => this.problem(name + path, why) }) : raw];
     });
+    return Object.fromEntries(values);
   }
 
   /** Settings of a workspace or of a remote machine cannot allow edits, which would happen with the user's rights. */
-  private granted(access: Access): Access {
-    if (access === "observe" || this.origin === "user") return access;
+  private granted(access: unknown): Access {
+    if (access !== "edit") return "observe";
+    if (this.origin === "user") return access;
     this.problem("access", text("can be “edit” only in your own user settings: other profiles are observe-only"));
     return "observe";
   }

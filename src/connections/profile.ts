@@ -1,28 +1,17 @@
-import type { Access, Connection, Field } from "../core/contract/system";
+import type { Connection, Field } from "../core/contract/system";
 import { groupBy } from "../core/group-by";
 import { isRecord } from "../core/is-record";
 import { type Text, text } from "../core/text";
-import type { DecodeRules } from "../decoders/rule";
+import type { ProfileValues } from "./profile-fields";
 
 /** A named environment: a validated entry of `clusterObserver.profiles`. */
-export interface Profile {
+export interface Profile extends ProfileValues {
   /** the authority in its addresses; see `profileId` */
   readonly id: string;
   readonly name: string;
-  readonly access: Access;
-  readonly color?: Color;
-  /** marked in every view; edits must be confirmed by typing the profile's name */
-  readonly production: boolean;
   readonly origin: Origin;
-  /** how its values are decoded, in addition to the rules for all profiles */
-  readonly decode: DecodeRules;
-  /** what “Find Everywhere” searches unless something else is chosen: `kafka/topics/orders`; empty: all connections */
-  readonly search: readonly string[];
   readonly connections: readonly Connection[];
 }
-
-export const COLORS = ["blue", "green", "yellow", "orange", "red", "purple"] as const;
-export type Color = (typeof COLORS)[number];
 
 /**
  * The settings that a profile comes from. Only the user's own are trusted: those of a workspace and of a remote machine
@@ -88,9 +77,6 @@ export function profileId(name: string): string {
     .toLowerCase()
     .replace(/[^\p{L}\p{N}._-]+/gu, "-");
 }
-
-export const isAccess = (value: unknown): value is Access => value === "observe" || value === "edit";
-export const isColor = (value: unknown): value is Color => COLORS.some((color) => color === value);
 
 /**
  * A field named `locks.masters` stands in the settings as `"locks": { "masters": … }`; everywhere else it is a field

@@ -1,7 +1,8 @@
 import { bytesOf } from "../core/bytes";
 import type { DecodedThing } from "../core/contract/decoding";
+import { isRecord } from "../core/is-record";
 import { globber } from "../core/matcher";
-import { text } from "../core/text";
+import { type Text, text } from "../core/text";
 import { DecodeError } from "./budget";
 import { COMPRESSION_NAMES, type Compression, FORMAT_NAMES, isCompression, SCHEMA_FORMATS } from "./format-names";
 import type { TextOptions } from "./table";
@@ -122,4 +123,33 @@ function patternOf(pattern: string): (name: string) => boolean {
     }
     return reached.at(-1) === true;
   };
+}
+
+/**
+ * The rules of a `decode` that are understood; the others are reported.
+ * @param report gets `["orders*"]`, and why it is no rule
+ */
+export function checkRules(raw: unknown, report: (field: string, why: Text) => void): DecodeRules {
+  if (raw === undefined) return {};
+  if (!isRecord(raw)) {
+    report("", text("must be an object like {0}", '{ "orders*": "avro" }'));
+    return {};
+  }
+  const rules = Object.entries(raw).filter((rule): rule is [string, string] => {
+    const [pattern, chain] = rule;
+    const why = typeof chain === "string" ? checkChain(chain) : text("must be a string");
+    if (why) report(`[${JSON.stringify(pattern)}]`, why);
+    return why === undefined;
+  });
+  return Object.fromEntries(rules);
+}
+
+function checkChain(chain: string): Text | undefined {
+  try {
+    parseChain(chain);
+    return undefined;
+  } catch (error) {
+    if (error instanceof DecodeError) return error.why;
+    throw error;
+  }
 }

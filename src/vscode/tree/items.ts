@@ -1,5 +1,5 @@
 import { l10n, MarkdownString, ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState } from "vscode";
-import type { Color } from "../../connections/profile";
+import type { Color } from "../../connections/profile-fields";
 import type { ConnectionState, SessionPool } from "../../connections/session-pool";
 import { shown } from "../../core/bytes";
 import type { Fact, Node, Tone } from "../../core/contract/system";

@@ -138,7 +138,7 @@ export class ConnectionSteps {
       void window.showErrorMessage(escapeMarkup(said));
       return undefined;
     }
-    const access = checked.foreign ? checked.profile.access : draft.access;
+    const access = checked.foreign ? checked.profile.access : (draft.answers.access ?? "observe");
     const candidate = { ...checked, profile: { id: "draft", name: draft.name, access } };
     if (!(await services.consent.request(candidate))) return undefined;
     const secrets = (field: string) => connection.secrets[field];

@@ -1,9 +1,10 @@
-import { type Color, flattened, nested, type Origin, type Problem, type Profile } from "../../../connections/profile";
+import { flattened, nested, type Origin, type Problem, type Profile } from "../../../connections/profile";
 import { checkProfiles } from "../../../connections/profile-check";
+import { ASKED_FIELDS, PROFILE_FIELDS, type ProfileValues } from "../../../connections/profile-fields";
 import { routeOf, securityOf } from "../../../connections/secret-keys";
 import { isVariable } from "../../../connections/url-login";
 import type { FoundConnection } from "../../../core/contract/found-connection";
-import type { Access, Connection, System, Value, Values } from "../../../core/contract/system";
+import type { Connection, System, Value, Values } from "../../../core/contract/system";
 import { isRecord } from "../../../core/is-record";
 import { type Text, text } from "../../../core/text";
 import { systemOf, systems } from "../../../systems/index";
@@ -12,9 +13,8 @@ import type { RawProfile } from "../profiles";
 
 export interface Draft {
   name: string;
-  access: Access;
-  color?: Color;
-  production: boolean;
+  /** the values of `ASKED_FIELDS` */
+  answers: Partial<ProfileValues>;
   connections: DraftConnection[];
   /** the properties of the settings entry that the wizard does not edit, such as `decode`, `search` and `ssh` */
   readonly kept?: RawProfile;
@@ -42,13 +42,12 @@ export interface DraftConnection {
 
 export const emptyDraft = (): Draft => ({
   name: "",
-  access: "observe",
-  production: false,
+  answers: Object.fromEntries(ASKED_FIELDS.map((name) => [name, PROFILE_FIELDS[name].fallback])),
   connections: [],
   origin: "user",
 });
 
-const EDITED = ["name", "access", "color", "production", "connections"];
+const EDITED = ["name", ...ASKED_FIELDS, "connections"];
 
 const systemIn = (entry: unknown): System | undefined =>
   isRecord(entry) && typeof entry.system === "string" ? systemOf(entry.system) : undefined;
@@ -58,9 +57,7 @@ export function draftOf(raw: RawProfile, profile: Profile): Draft {
   const connections = Array.isArray(raw.connections) ? raw.connections : [];
   return {
     name: profile.name,
-    access: profile.access,
-    color: profile.color,
-    production: profile.production,
+    answers: Object.fromEntries(ASKED_FIELDS.map((name) => [name, profile[name]])),
     kept: Object.fromEntries(Object.entries(raw).filter(([key]) => !EDITED.includes(key))),
     unknownConnections: connections.filter((entry) => !systemIn(entry)),
     origin: profile.origin,
@@ -91,13 +88,14 @@ export const fingerprint = ({ values, secrets }: DraftConnection): string => JSO
 const valuesIn = (values: Readonly<Record<string, unknown>>): Record<string, Value> =>
   Object.fromEntries(Object.entries(values).filter((entry): entry is [string, Value] => entry[1] !== null));
 
-/** The settings entry: only what differs from the defaults, and never a secret. */
+/** The settings entry: the access and what differs from the defaults, but never a secret. */
 export function rawOf(draft: Draft): RawProfile {
+  const written = ASKED_FIELDS.filter(
+    (name) => name === "access" || draft.answers[name] !== PROFILE_FIELDS[name].fallback,
+  );
   return {
     name: draft.name.trim(),
-    access: draft.access,
-    ...(draft.color ? { color: draft.color } : {}),
-    ...(draft.production ? { production: true } : {}),
+    ...Object.fromEntries(written.map((name) => [name, draft.answers[name]])),
     ...draft.kept,
     connections: [...draft.connections.map(entryOf), ...(draft.unknownConnections ?? [])],
   };

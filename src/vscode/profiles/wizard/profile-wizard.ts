@@ -1,5 +1,6 @@
 import { l10n, type QuickPickItem } from "vscode";
-import { COLORS, type Color, profileId } from "../../../connections/profile";
+import { profileId } from "../../../connections/profile";
+import { listFieldNames, PROFILE_QUESTIONS, type ProfileQuestion } from "../../../connections/profile-fields";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { confirmDone } from "../../notifications";
@@ -31,11 +32,14 @@ export class ProfileWizard {
     private readonly draft: Draft,
   ) {}
 
-  /** For a new profile, asks for name, access, colour and a first connection. Then, or for an existing one, shows the menu. */
+  /** For a new profile, asks for its name, its fields and a first connection. Then, or for an existing one, shows the menu. */
   async run(): Promise<boolean> {
-    return runSteps(
-      this.draft.replaces === undefined ? this.askName(this.askAccess(this.askColor(this.askConnection))) : this.menu,
+    if (this.draft.replaces !== undefined) return runSteps(this.menu);
+    const questions = PROFILE_QUESTIONS.reduceRight(
+      (next, question) => this.askQuestion(question, next),
+      this.askConnection,
     );
+    return runSteps(this.askName(questions));
   }
 
   /** Asks for one field of a connection, and saves. Resolves with false if nothing was saved. */
@@ -86,39 +90,30 @@ export class ProfileWizard {
       : undefined;
   }
 
-  private askAccess(next: Step): Step {
+  private askQuestion({ prompt, choices }: ProfileQuestion, next: Step): Step {
     return async (ask) => {
-      const observe = {
-        label: l10n.t("Observe only"),
-        detail: l10n.t("Nothing can be changed on the servers"),
-        access: "observe" as const,
-      };
-      const edit = {
-        label: l10n.t("Allow editing"),
-        detail: l10n.t("Data can be changed; each change asks for confirmation"),
-        access: "edit" as const,
-      };
-      const active = this.draft.access === "edit" ? edit : observe;
-      const chosen = await ask.pick(this.title(), l10n.t("Select an access level"), [observe, edit], active);
-      this.draft.access = chosen.access;
+      const { answers } = this.draft;
+      const items = choices.map(({ label, detail, values }) => ({
+        label: localize(label),
+        detail: detail && localize(detail),
+        values,
+      }));
+      const active = items.find(({ values }) => listFieldNames(values).every((name) => values[name] === answers[name]));
+      const chosen = await ask.pick(this.title(), localize(prompt), items, active);
+      this.draft.answers = { ...answers, ...chosen.values };
       return next;
     };
   }
 
-  private askColor(next: Step): Step {
-    return async (ask) => {
-      const names = colorNames();
-      const items = [
-        ...COLORS.map((color) => ({ label: names[color], color, production: false })),
-        { label: l10n.t("Red, and marked as production with a lock"), color: "red" as const, production: true },
-        { label: l10n.t("No color"), color: undefined, production: false },
-      ];
-      const { color, production } = this.draft;
-      const active = items.find((item) => item.color === color && item.production === production);
-      const chosen = await ask.pick(this.title(), l10n.t("A color helps to tell environments apart"), items, active);
-      this.draft.color = chosen.color;
-      this.draft.production = chosen.production;
-      return next;
+  /** The menu's item for a question, which shows the value of its field if it has one. */
+  private questionItem(question: ProfileQuestion): Item {
+    const { field, icon, label, choices } = question;
+    const value = this.draft.answers[field];
+    const chosen = value === undefined ? undefined : choices.find(({ values }) => values[field] === value);
+    return {
+      label: `$(${icon}) ${localize(label)}`,
+      description: chosen && localize(chosen.label),
+      go: this.askQuestion(question, this.menu),
     };
   }
 
@@ -140,16 +135,7 @@ export class ProfileWizard {
       })),
       { label: `$(add) ${l10n.t("Add Connection…")}`, go: this.askConnection },
       { label: `$(edit) ${l10n.t("Name")}`, description: escapeMarkup(draft.name), go: this.askName(this.menu) },
-      {
-        label: `$(shield) ${l10n.t("Access")}`,
-        description: draft.access === "edit" ? l10n.t("Allow editing") : l10n.t("Observe only"),
-        go: this.askAccess(this.menu),
-      },
-      {
-        label: `$(symbol-color) ${l10n.t("Color")}`,
-        description: draft.color && colorNames()[draft.color],
-        go: this.askColor(this.menu),
-      },
+      ...PROFILE_QUESTIONS.map((question) => this.questionItem(question)),
     ];
     const chosen = await ask.pick(this.title(), l10n.t("Profile “{0}”", draft.name), items, save);
     return chosen.go ?? this.saveTested;
@@ -181,12 +167,3 @@ export function wizardFor(services: Services, id: string): ProfileWizard | undef
   const raw = profile && services.profiles.entryOf(profile);
   return raw && new ProfileWizard(services, draftOf(raw, profile));
 }
-
-const colorNames = (): Record<Color, string> => ({
-  blue: l10n.t("Blue"),
-  green: l10n.t("Green"),
-  yellow: l10n.t("Yellow"),
-  orange: l10n.t("Orange"),
-  red: l10n.t("Red"),
-  purple: l10n.t("Purple"),
-});
