@@ -25,10 +25,14 @@ const lazy = {
   "data-view": "src/vscode/data/data-view.ts",
   decode: "src/decoders/decode.ts",
   "open-table": "src/decoders/open-table.ts",
-  "packed-text": "src/vscode/decoding/packed-text.ts",
+  "packed-text": "src/observer/decoding/packed-text.ts",
   drafts: "src/vscode/drafts/drafts.ts",
   "record-document": "src/systems/kafka/edits/compose/record-document.ts",
   features: "src/vscode/panels/features.ts",
+  monitors: "src/observer/monitors/monitors.ts",
+  operations: "src/observer/operations/run.ts",
+  "decode-operation": "src/observer/operations/decode.ts",
+  "run-test": "src/connections/connection-test/run-test.ts",
 };
 
 /** What runs in a thread of its own. */
@@ -70,7 +74,7 @@ const shared = {
 
 const host = {
   ...shared,
-  entryPoints: { extension: "src/extension.ts", ...lazy, ...threads },
+  entryPoints: { extension: "src/extension.ts", observer: "src/standalone.ts", ...lazy, ...threads },
   platform: "node",
   format: "cjs",
   target: "node22",

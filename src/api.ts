@@ -5,20 +5,20 @@ import type { Uri } from "vscode";
  * Every method rejects with an `Error` whose message says what happened, why, and what to do; its `code` is one of
  * `FailureCode` in core/failure.ts.
  */
-export interface ClusterObserverApi {
+export interface ClusterObserverApi<Link = Uri> {
   readonly version: 1;
 
   /** The profiles of the settings that passed the checks. */
-  profiles(): readonly ApiProfile[];
+  profiles(): readonly ApiProfile<Link>[] & ApiCompleteness;
 
   /**
    * One page of what is below an address. `limit` rows at most (500 if absent); `cursor` is that of the page before.
    * `complete` is false when the rows and what is behind `cursor` may not be all there is.
    */
-  list(uri: Uri, options?: ListOptions): Promise<ApiPage>;
+  list(uri: Link, options?: ListOptions): Promise<ApiPage<Link>>;
 
   /** A piece of the document at an address: `length` bytes at most (1 MiB if absent) from `offset` (0 if absent). */
-  read(uri: Uri, options?: ReadOptions): Promise<ApiContent>;
+  read(uri: Link, options?: ReadOptions): Promise<ApiContent>;
 
   /**
    * What is at an address, decoded as the views do it: by a rule, by the schema registry, or by what the bytes say. Files of
@@ -28,16 +28,16 @@ export interface ClusterObserverApi {
    * Values are plain: `bigint` for whole numbers beyond 2^53, `Uint8Array` for bytes, text for decimals and for times
    * (ISO 8601). A map is an object, or a list of pairs where not all of its keys are text.
    */
-  decode(uri: Uri, options?: DecodeOptions): Promise<ApiDecoded>;
+  decode(uri: Link, options?: DecodeOptions): Promise<ApiDecoded>;
 
   /** What the tooltip of an address says. */
-  describe(uri: Uri, options?: { readonly signal?: AbortSignal }): Promise<readonly ApiFact[]>;
+  describe(uri: Link, options?: { readonly signal?: AbortSignal }): Promise<readonly ApiFact[] & ApiCompleteness>;
 
   /**
    * Whether the cluster of a connection works, and how many more of its nodes may fail, from one new reading. A cluster
    * that cannot be reached or read is no error: its state is "unknown", and `missing` says why.
    */
-  health(uri: Uri, options?: { readonly signal?: AbortSignal }): Promise<ApiHealth>;
+  health(uri: Link, options?: { readonly signal?: AbortSignal }): Promise<ApiHealth<Link>>;
 
   /**
    * How far consumer groups are behind, and what is thought of it, as the Consumer Lag panel sees it: one reading,
@@ -46,7 +46,7 @@ export interface ClusterObserverApi {
    * named, and of all where they are at most 100. Nothing joins, commits or creates. For Redis, `uri` is that of a
    * connection or a stream, and an id is `<database>/<stream>/<group>`.
    */
-  lag(uri: Uri, options?: LagOptions): Promise<ApiLag>;
+  lag(uri: Link, options?: LagOptions): Promise<ApiLag>;
 
   /**
    * Who holds which locks, as the Lock Status panel sees it: one reading, together with the history that the panel has
@@ -54,7 +54,7 @@ export interface ClusterObserverApi {
    * `[a-z]`), searched for as far as `coverage` says; absent: what the profile names and what a bounded scan has found.
    * Nothing is subscribed, acquired or changed.
    */
-  locks(uri: Uri, options?: LocksOptions): Promise<ApiLocks>;
+  locks(uri: Link, options?: LocksOptions): Promise<ApiLocks>;
 
   /**
    * Finds records of Kafka by text, field, key and time, the newest first, and keys and files by their names and contents.
@@ -63,20 +63,33 @@ export interface ClusterObserverApi {
    * was looked at: only then `complete` is true. `cursor` goes on where an answer ended, with the same options. No group is
    * needed, and none is left behind.
    */
-  search(uri: Uri, options?: SearchOptions): Promise<ApiSearch>;
+  search(uri: Link, options?: SearchOptions): Promise<ApiSearch<Link>>;
 }
 
-export interface ApiProfile {
+/** Every result has these members. On an array they are not enumerable. */
+export interface ApiCompleteness {
+  /** false: a part of what was requested was not read */
+  readonly complete: boolean;
+  /** what is missing and why, one line for each reason; absent if the result is complete */
+  readonly why?: string;
+}
+
+export interface ApiMissing {
+  readonly what: string;
+  readonly why: string;
+}
+
+export interface ApiProfile<Link = Uri> {
   readonly id: string;
   readonly name: string;
   readonly access: "observe" | "edit";
-  readonly connections: readonly ApiConnection[];
+  readonly connections: readonly ApiConnection<Link>[];
 }
 
-export interface ApiConnection {
+export interface ApiConnection<Link = Uri> {
   readonly name: string;
   readonly system: string;
-  readonly uri: Uri;
+  readonly uri: Link;
   readonly state: "closed" | "connecting" | "connected" | "failed";
 }
 
@@ -90,8 +103,8 @@ export interface ListOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface ApiPage {
-  readonly nodes: readonly ApiNode[];
+export interface ApiPage<Link = Uri> {
+  readonly nodes: readonly ApiNode<Link>[];
   readonly cursor?: string;
   readonly complete: boolean;
   readonly coverage: ApiCoverage;
@@ -118,8 +131,8 @@ export interface ApiGap {
   readonly resumable: boolean;
 }
 
-export interface ApiNode {
-  readonly uri: Uri;
+export interface ApiNode<Link = Uri> {
+  readonly uri: Link;
   readonly label: string;
   /** `<system>.<what>`: `hdfs.file`, `redis.key`, `kafka.topic` */
   readonly kind: string;
@@ -139,7 +152,7 @@ export interface ApiOrigin {
   readonly fromReplica?: true;
 }
 
-export interface ApiContent extends ApiOrigin {
+export interface ApiContent extends ApiOrigin, ApiCompleteness {
   readonly bytes: Uint8Array;
   /** bytes of the whole document, where known */
   readonly total?: number;
@@ -186,6 +199,8 @@ export interface ApiDecoded extends ApiOrigin {
   /** false: something is missing that no cursor leads to, and `problem` says why */
   readonly complete: boolean;
   readonly coverage: ApiCoverage;
+  readonly why?: string;
+  /** the same as `why` */
   readonly problem?: string;
 }
 
@@ -195,7 +210,7 @@ export interface ApiFact {
 }
 
 /** Nodes are named by their id in Kafka and ZooKeeper, and elsewhere by `host:port`. */
-export interface ApiHealth<Link = Uri> {
+export interface ApiHealth<Link = Uri> extends ApiCompleteness {
   /** milliseconds since 1970 */
   readonly takenAt: number;
   /** "degraded": all data can be read and written, but a member is down or behind · "unavailable": some reads or writes fail */
@@ -214,7 +229,7 @@ export interface ApiHealth<Link = Uri> {
     readonly shares: readonly { readonly node: string; readonly value: number }[];
   }[];
   /** what could not be read, with the missing permission if that is the cause */
-  readonly missing: readonly { readonly what: string; readonly why: string }[];
+  readonly missing: readonly ApiMissing[];
 }
 
 export interface ApiQuorum {
@@ -251,13 +266,13 @@ export interface LagOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface ApiLag {
+export interface ApiLag extends ApiCompleteness {
   /** milliseconds since 1970 at which the commits were read; the ends were read after them */
   readonly takenAt: number;
   /** worst first */
   readonly groups: readonly ApiGroupLag[];
   /** what could not be read: a broker that did not answer */
-  readonly missing: readonly { readonly what: string; readonly why: string }[];
+  readonly missing: readonly ApiMissing[];
 }
 
 export interface ApiGroupLag {
@@ -322,7 +337,7 @@ export interface LocksOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface ApiLocks {
+export interface ApiLocks extends ApiCompleteness {
   /** milliseconds since 1970, before the first question was sent */
   readonly takenAt: number;
   /** what the scan for names has seen so far; null where nothing was scanned */
@@ -330,7 +345,7 @@ export interface ApiLocks {
   /** worst first */
   readonly locks: readonly ApiLock[];
   /** what could not be read: a master that did not answer */
-  readonly missing: readonly { readonly what: string; readonly why: string }[];
+  readonly missing: readonly ApiMissing[];
 }
 
 export interface ApiLock {
@@ -371,6 +386,14 @@ export interface SearchOptions {
   /** the first one that does not count any more; absent: the end at this moment */
   readonly to?: ApiPosition;
   readonly order?: "newest" | "oldest";
+  /** of times without an offset in `expression`, such as `Asia/Shanghai`; absent: that of this machine */
+  readonly timeZone?: string;
+  /**
+   * For servers on which reading values leaves a trace, such as a reset idle time in Redis. true: values are searched.
+   * false: only names are, and `why` says so. Absent: in the extension API, the search pauses before it reads values, and
+   * `cursor` continues it; elsewhere the same as false.
+   */
+  readonly allowTrace?: boolean;
   readonly limit?: number;
   readonly cursor?: string;
   readonly signal?: AbortSignal;
@@ -382,8 +405,8 @@ export type ApiFieldCondition =
 
 export type ApiPosition = number | { readonly offset: number | bigint } | { readonly group: string };
 
-export interface ApiSearch extends ApiOrigin {
-  readonly hits: readonly ApiHit[];
+export interface ApiSearch<Link = Uri> extends ApiOrigin {
+  readonly hits: readonly ApiHit<Link>[];
   /** Offsets from `from` to before `to` were read, of `of` that were asked for (absent where that is not known); or so many things. */
   readonly searched: readonly ApiSearched[];
   readonly complete: boolean;
@@ -393,8 +416,8 @@ export interface ApiSearch extends ApiOrigin {
   readonly cursor?: string;
 }
 
-export interface ApiHit {
-  readonly uri: Uri;
+export interface ApiHit<Link = Uri> {
+  readonly uri: Link;
   /** milliseconds since 1970; absent where there is none */
   readonly time?: number;
   /** the place that matches, with a few words around it */

@@ -1,6 +1,7 @@
 import { type ExtensionContext, window, workspace } from "vscode";
 import type { ClusterObserverApi } from "./api";
 import type { Address } from "./core/address";
+import { connectionAddress } from "./core/address";
 import type { Answers, Edit } from "./core/contract/edit";
 import { systems } from "./systems/index";
 import { register } from "./vscode/commands/command";
@@ -29,28 +30,28 @@ import { createServices } from "./vscode/services";
 import { SECTION } from "./vscode/settings";
 import { ClusterView, viewAt } from "./vscode/tree/cluster-view";
 import { expandFirstViews } from "./vscode/tree/first-views";
-import { addressOfRow, connectionAddress, type Row } from "./vscode/tree/rows";
+import { addressOfRow, type Row } from "./vscode/tree/rows";
 import { SingleTree } from "./vscode/tree/single-tree";
 
 let closeSessions: () => Promise<void> = async () => {};
 
 export function activate(context: ExtensionContext): ClusterObserverApi {
   const services = createServices(context);
-  const { log, consent, pool, profiles, documents, schemas } = services;
-  closeSessions = () => pool.dispose();
+  const { log, consent, observer, profiles, documents, schemas } = services;
+  closeSessions = () => observer.dispose();
 
   const reveal = async (address: Address) => {
-    await viewAt(views, address, pool)?.reveal(address, new AbortController().signal);
+    await viewAt(views, address, observer)?.reveal(address, new AbortController().signal);
   };
   const showAddress = async (address: Address) => {
-    const view = viewAt(views, address, pool);
+    const view = viewAt(views, address, observer);
     if (view) await show(view, address);
   };
   const reports = new Reports();
   const editor = new EditRunner(
     services,
     reports,
-    (address) => viewAt(views, address, pool),
+    (address) => viewAt(views, address, observer),
     (...draft) => drafts.open(...draft),
   );
   const drafts: DraftLoader = new DraftLoader(context, services, editor);
@@ -63,11 +64,9 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     return new ClusterView(system, services, features.overlaysOf(system), drop || undefined);
   });
   const favorites = new Favorites(context.globalState);
-  const sent = new SentView(pool);
+  const sent = new SentView(observer);
   context.subscriptions.push(
     log,
-    profiles,
-    consent,
     documents,
     schemas,
     sent,
@@ -78,7 +77,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     new ProfilesView(
       services,
       views,
-      () => void expandFirstViews(pool, context.workspaceState).catch((error) => report(error, log)),
+      () => void expandFirstViews(observer, context.workspaceState).catch((error) => report(error, log)),
     ),
     new SingleTree(views, services),
     favorites,
@@ -99,24 +98,26 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
       ...drafts.commands(),
       ...Object.assign({}, ...views.map(titleCommands)),
     }),
-    profiles.onDidChangeRules(() => documents.refreshAll()),
+    { dispose: profiles.onDidChangeRules(() => documents.refreshAll()) },
     schemas.onDidChange(() => {
       documents.refreshAll();
       for (const view of views) view.tree.reload();
     }),
-    consent.onDidAllow(() => {
-      // The others would ask once more for what was just refused.
-      const allowed = pool.connections().filter((one) => one.foreign && consent.isAllowed(one));
-      for (const view of views) view.tree.reloadAt(allowed.map(connectionAddress));
-    }),
+    {
+      dispose: consent.onDidAllow(() => {
+        // The others would ask once more for what was just refused.
+        const allowed = observer.connections().filter((one) => one.foreign && consent.isAllowed(one));
+        for (const view of views) view.tree.reloadAt(allowed.map(connectionAddress));
+      }),
+    },
     workspace.onDidChangeConfiguration((event) => {
       for (const view of views) if (event.affectsConfiguration(`${SECTION}.${view.system.id}`)) view.tree.reload();
     }),
   );
   const setContexts = () => setProfileContexts(services);
-  context.subscriptions.push(profiles.onDidChange(setContexts));
+  context.subscriptions.push({ dispose: profiles.onDidChange(setContexts) });
   setContexts();
-  return createExports(services, features);
+  return createExports(observer);
 }
 
 export async function deactivate(): Promise<void> {

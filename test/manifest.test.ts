@@ -127,10 +127,18 @@ describe("the layers", () => {
     core: [],
     connections: ["core", "systems/kit", "decoders"],
     features: ["core"],
+    observer: ["core", "connections", "decoders", "features", "systems", "systems/kit", "api"],
     webview: ["core"],
     "systems/kit": ["core", "decoders"],
     decoders: ["core"],
   };
+
+  it("let the editor reach servers only through the observer", () => {
+    const direct = files.filter(
+      (file) => /^src\/(vscode\/|extension)/.test(file) && /\bSessionPool\b/.test(readText(file)),
+    );
+    assert.deepEqual(direct, []);
+  });
 
   it("import only what is below them: a system knows the core and the kit, and no other system", () => {
     for (const file of files) {

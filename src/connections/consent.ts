@@ -29,7 +29,7 @@ export const hasConsent = (allowed: readonly string[], connection: Connection, f
   allowed.includes(fingerprintOf(connection, fields)) || allowed.includes(fingerprintOf(connection, fields, "legacy"));
 
 /** The question before a connection from untrusted settings is opened. */
-interface Question {
+export interface Question {
   readonly question: Text;
   readonly detail: readonly Text[];
 }

@@ -28,7 +28,7 @@ export interface SessionHost extends RouteHost {
   readonly decoder?: (profile: string, registry?: SchemaRegistry) => ValueDecoder;
   readonly loadKerberos?: () => unknown;
   /** Called before anything is sent. Throws a failure where the connection may not be opened. */
-  assertAllowed?(connection: Connection): void;
+  assertAllowed(connection: Connection): void;
 }
 
 /** A connection of the settings, and its session where there is one. */
@@ -149,7 +149,7 @@ export class SessionPool {
   private allowedEntry(address: Address): Entry {
     const entry = this.entries.get(connectionKey(address));
     if (!entry) throw unknownConnection(address);
-    this.host.assertAllowed?.(entry.connection);
+    this.host.assertAllowed(entry.connection);
     return entry;
   }
 

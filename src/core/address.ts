@@ -86,18 +86,26 @@ export function parentOf(address: Address): Address | undefined {
 /** The address of a connection itself. */
 export const root = (profile: string, connection: string): Address => ({ profile, connection, path: [] });
 
+export const connectionAddress = (connection: {
+  readonly profile: { readonly id: string };
+  readonly name: string;
+}): Address => root(connection.profile.id, connection.name);
+
 /** The path of the address's Uri, before any percent-encoding: what `Uri.from({ path })` takes. */
 export function uriPath(address: Address): string {
   return `/${[segment(address.connection), ...address.path].join("/")}`;
 }
 
-/** Reads the parts of a Uri (its path decoded, as vscode.Uri gives them); undefined where it is not an address. */
-export function addressOf(uri: {
-  scheme: string;
-  authority: string;
-  path: string;
-  query: string;
-}): Address | undefined {
+/** The parts of a URI without percent-encoding, as vscode.Uri gives them. */
+export interface UriParts {
+  readonly scheme: string;
+  readonly authority: string;
+  readonly path: string;
+  readonly query: string;
+}
+
+/** Undefined if the URI is not an address. */
+export function addressOf(uri: UriParts): Address | undefined {
   if (uri.scheme !== SCHEME || !uri.authority) return undefined;
   const [connection, ...path] = uri.path.replace(/^\//, "").split("/");
   if (!connection) return undefined;
@@ -120,16 +128,22 @@ export function formatAddress(address: Address): string {
 }
 
 export function parseAddress(text: string): Address | undefined {
+  const parts = splitUri(text);
+  return parts && addressOf(parts);
+}
+
+/** Undefined if the text is not a URI. */
+export function splitUri(text: string): UriParts | undefined {
   const match = /^([a-z]+):\/\/([^/?#]*)([^?#]*)(?:\?([^#]*))?$/u.exec(text.trim());
   if (!match) return undefined;
   try {
     const [, scheme = "", authority = "", path = "", query = ""] = match;
-    return addressOf({
+    return {
       scheme,
       authority: decodeURIComponent(authority),
       path: decodeURIComponent(path),
       query: decodeURIComponent(query),
-    });
+    };
   } catch {
     return undefined;
   }

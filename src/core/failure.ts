@@ -83,6 +83,14 @@ export function nothingAt(address: Address): Failure {
   return new Failure({ code: "notFound", what, fix: text("It may have been deleted. Refresh the view.") });
 }
 
+export function notAnAddress(given: string): Failure {
+  return new Failure({
+    code: "invalid",
+    what: text("“{0}” is not an address.", given),
+    fix: text("An address looks like {0}.", "cluster://local/redis/0/app:user:42"),
+  });
+}
+
 /** What happened, why and what to do as one paragraph. Adds full stops, which messages of servers often lack. */
 export function paragraph(
   { what, why, fix }: Pick<FailureParts, "what" | "why" | "fix">,

@@ -35,3 +35,9 @@ export function getOrCreate<K, V>(
   map.set(key, value);
   return value;
 }
+
+/** The items with the given ids, in the order of the ids. */
+export function chosenBy<R>(ids: readonly string[], all: readonly R[], idOf: (row: R) => string): readonly R[] {
+  const byId = new Map(all.map((row) => [idOf(row), row]));
+  return ids.flatMap((id) => byId.get(id) ?? []);
+}

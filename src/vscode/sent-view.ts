@@ -1,7 +1,7 @@
 import { type Disposable, l10n, type OutputChannel, window } from "vscode";
-import type { SessionPool } from "../connections/session-pool";
 import { type SentLog, sentLine } from "../core/contract/sent";
 import type { Connection } from "../core/contract/system";
+import type { Sessions } from "../observer/sessions";
 import { reader } from "./localize";
 
 /** milliseconds between updates */
@@ -13,11 +13,11 @@ const MAX_LINES = 10_000;
 export class SentView implements Disposable {
   private readonly outputs = new Map<string, SentOutput>();
 
-  constructor(private readonly pool: SessionPool) {}
+  constructor(private readonly sessions: Sessions) {}
 
   show(connection: Connection): void {
     const name = `${connection.profile.name} › ${connection.name}`;
-    const log = this.pool.sent(connection);
+    const log = this.sessions.sent(connection);
     let output = this.outputs.get(name);
     if (output?.log !== log) {
       output?.dispose();

@@ -1,21 +1,20 @@
-import { type ExtensionContext, env, type LogOutputChannel, window } from "vscode";
-import { type SessionHost, SessionPool } from "../connections/session-pool";
+import { type ExtensionContext, env, type LogOutputChannel, l10n, window, workspace } from "vscode";
+import { CONSENT_KEY } from "../connections/stored";
 import { shown } from "../core/bytes";
-import { systems } from "../systems/index";
+import { createObserver, type Observer } from "../observer/observer";
 import { Interruptions } from "./access/interruptions";
 import { loadKerberos } from "./access/kerberos-module";
-import { RuledDecoder } from "./decoding/ruled-decoder";
 import { WorkspaceSchemas } from "./decoding/workspace-schemas";
 import { DecodedDocuments } from "./documents/decoded-documents";
 import { DocumentCache } from "./documents/document-cache";
 import { Following } from "./documents/following";
 import { OpeningTabs } from "./documents/opening-tabs";
 import { WantedRows } from "./documents/wanted-rows";
-import { report } from "./notifications";
-import { Consent } from "./profiles/consent";
-import { Profiles } from "./profiles/profiles";
+import { localize } from "./localize";
+import { confirm, report } from "./notifications";
+import { readSources } from "./profiles/profile-settings";
 import { Secrets } from "./profiles/secrets";
-import { settings } from "./settings";
+import { SECTION, settings } from "./settings";
 
 /** Shared by the parts of this folder; created once by `activate`. */
 export interface Services {
@@ -24,11 +23,11 @@ export interface Services {
   /** Takes operations and reasons, never a secret or a value. */
   readonly log: LogOutputChannel;
   readonly secrets: Secrets;
-  readonly consent: Consent;
-  readonly host: SessionHost;
+  /** the product itself; this folder only draws, asks and registers */
+  readonly observer: Observer;
+  readonly consent: Observer["consent"];
+  readonly profiles: Observer["profiles"];
   readonly interruptions: Interruptions;
-  readonly pool: SessionPool;
-  readonly profiles: Profiles;
   /** the schema files that rules of `decode` name */
   readonly schemas: WorkspaceSchemas;
   readonly documents: DocumentCache;
@@ -44,25 +43,34 @@ const loadEditorAccess = async () => (await import("./access/editor-access")).ed
 export function createServices(context: ExtensionContext): Services {
   const log = window.createOutputChannel("Cluster Observer", { log: true });
   const secrets = new Secrets(context.secrets, context.globalStorageUri.fsPath, env.remoteName !== undefined);
-  const consent = new Consent(context.workspaceState);
   const schemas = new WorkspaceSchemas();
   const interruptions = new Interruptions();
-  const host: SessionHost = {
-    timeout: () => settings.timeout(),
-    setting: (system, name, fallback) => settings.of(system, name, fallback),
-    secret: (system, connection, field) => secrets.get(system, connection, field),
+  const observer = createObserver({
+    sources: readSources,
+    environment: process.env,
+    timeout: settings.timeout,
+    setting: settings.of,
+    storedSecret: (system, connection, field) => secrets.get(system, connection, field),
     // The log is also a file that may be printed in a terminal: control characters from servers are made visible.
-    log: (line) => log.info(line.split("\n").map(shown).join("\n")),
+    log: (line, level) => log[level](line.split("\n").map(shown).join("\n")),
+    schemaFiles: schemas,
+    consent: {
+      load: () => context.workspaceState.get(CONSENT_KEY),
+      store: (fingerprints) => context.workspaceState.update(CONSENT_KEY, fingerprints),
+      ask: ({ question, detail }) => confirm(localize(question), detail.map(localize).join("\n"), l10n.t("Allow")),
+    },
     askSsh: async (question, signal) => interruptions.add((await loadEditorAccess()).askSsh(question, signal)),
     editorProxy: async (url) => (await loadEditorAccess()).editorProxy(url),
     loadKerberos: () => loadKerberos(env.appRoot),
-    assertAllowed: (connection) => consent.assertAllowed(connection),
-    decoder: (profile, registry) => new RuledDecoder(() => profiles.rulesOf(profile), schemas, registry),
-  };
-  const pool = new SessionPool(systems, host);
-  const profiles = new Profiles(pool);
-  const documents = new DocumentCache(pool);
-  const decoded = new DecodedDocuments(pool, documents);
+  });
+  const { profiles, consent } = observer;
+  context.subscriptions.push(
+    workspace.onDidChangeConfiguration((event) => {
+      if (["profiles", "decode"].some((name) => event.affectsConfiguration(`${SECTION}.${name}`))) profiles.reload();
+    }),
+  );
+  const documents = new DocumentCache(observer);
+  const decoded = new DecodedDocuments(observer, documents);
   const following = new Following(documents, (error) => void report(error, log));
   const openingTabs = new OpeningTabs(log, decoded);
   const extension = context.extension.id;
@@ -71,9 +79,8 @@ export function createServices(context: ExtensionContext): Services {
     log,
     secrets,
     consent,
-    host,
     interruptions,
-    pool,
+    observer,
     profiles,
     schemas,
     documents,

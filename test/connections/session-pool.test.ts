@@ -48,6 +48,7 @@ function poolOf(...systems: System[]): SessionPool {
   const pool = new SessionPool(systems, {
     timeout: () => 40,
     setting: (_system, _name, fallback) => fallback,
+    assertAllowed: () => {},
     secret: async () => undefined,
     log: () => {},
   });

@@ -73,6 +73,7 @@ export class PooledConnection {
     this.pool = new SessionPool([system], {
       timeout: () => this.timeout,
       setting: (_system, _name, fallback) => fallback,
+      assertAllowed: () => {},
       secret: async (_system, _connection, field) => secrets?.[field],
       log: (line) => {
         for (const word of secretWords) assert.ok(!line.includes(word), `a secret in the log: ${line}`);

@@ -13,9 +13,9 @@ import { root } from "../../src/core/address";
 import type { Access, Connection } from "../../src/core/contract/system";
 import { hasCode } from "../../src/core/failure";
 import { LockChanges } from "../../src/observer/lock-changes";
+import { LockService } from "../../src/observer/monitors/lock-service";
 import { openSession } from "../../src/systems/redis/session";
 import { redis } from "../../src/systems/redis/system";
-import { LockService } from "../../src/vscode/panels/locks/lock-service";
 import { eventually } from "../support/eventually";
 import { api, localProfile, setProfiles } from "./profiles";
 
@@ -125,6 +125,7 @@ describe("locks", () => {
       setting: (_system, _name, fallback) => fallback,
       secret: async () => undefined,
       log: () => {},
+      assertAllowed: () => {},
     };
     const pool = new SessionPool([{ ...redis, open: openSession }], host);
     pool.configure([own]);

@@ -2,7 +2,7 @@ import { formatAddress } from "../../src/core/address";
 import type { HealthSample } from "../../src/core/contract/health";
 import type { Session } from "../../src/core/contract/system";
 import { judgeHealth } from "../../src/features/health/judge";
-import { apiHealth } from "../../src/vscode/panels/health/health-export";
+import { apiHealth } from "../../src/observer/operations/health";
 import { NEVER } from "./session";
 
 /** The verdict on a sample as the extension API returns it, but with uris as strings. */

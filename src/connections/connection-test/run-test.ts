@@ -192,6 +192,10 @@ async function all(steps: AsyncGenerator<Step>): Promise<readonly Step[]> {
   return taken;
 }
 
+export interface PreparedTest extends TestedConnection {
+  close(): Promise<void>;
+}
+
 /**
  * Opens a session of its own for a test, so that no other is disturbed; the caller closes it. Throws a failure
  * "forbidden" where the connection comes from somebody else's settings and nobody has allowed it.
@@ -204,9 +208,9 @@ export function prepareTest(
   connection: Connection,
   host: SessionHost,
   secrets: (field: string) => string | undefined = () => undefined,
-): TestedConnection & { close(): Promise<void> } {
+): PreparedTest {
   // Before the first connection: even a DNS query tells a stranger something.
-  host.assertAllowed?.(connection);
+  host.assertAllowed(connection);
   const missing = new Set<string>();
   const secretOf: SessionHost["secret"] = async (owner, target, field) => {
     const secret = secrets(field) ?? (await host.secret(owner, target, field));

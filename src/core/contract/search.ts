@@ -49,8 +49,11 @@ export interface SearchRequest {
   readonly cursor?: string;
   /** true: a search that would read much pauses before it does, and says how much */
   readonly asksFirst?: boolean;
-  /** true: the user has already accepted that reading contents counts as an access, so the search does not pause for it */
-  readonly mayAccess?: boolean;
+  /**
+   * For servers on which reading contents leaves a trace, such as a reset idle time. true: contents are read · false: they
+   * are a final gap · absent: the search pauses before it reads them, and its cursor continues
+   */
+  readonly allowTrace?: boolean;
   /**
    * true: instead of being complete, the search waits for what is new. Each step with the cursor looks at what has come
    * since; pause between the steps while `state` is "atEnd". Without `from` it begins at the end.

@@ -295,6 +295,8 @@ export interface Fact {
   readonly value: Text;
   /** the beginning of the content, shown below the other facts */
   readonly content?: string;
+  /** true: the fact could not be read, and `value` says why */
+  readonly isMissing?: boolean;
 }
 
 export interface Range {

@@ -1,4 +1,4 @@
-import type { GroupSample, Missing, PartitionSample } from "../../core/contract/lag";
+import type { GroupSample, Missing, PartitionSample, StreamFigures } from "../../core/contract/lag";
 import type { Text } from "../../core/text";
 
 /** The possible verdicts on a partition or a group, worst first. */
@@ -97,3 +97,6 @@ export interface TrendPoint {
   readonly at: number;
   readonly lag: number | null;
 }
+
+/** Undefined unless it is the group of a Redis stream. */
+export const streamOf = ({ partitions }: GroupSample): StreamFigures | undefined => partitions[0]?.queue?.stream;

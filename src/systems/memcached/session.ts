@@ -130,7 +130,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const search = new WalkSearch(session, {
     keys: (folder) =>
       ["top", "namespace"].includes(parseTarget(folder)?.kind ?? "") ? { tree, unreadable } : undefined,
-    reluctance: (values) =>
+    trace: (values) =>
       items.keepsOrder
         ? text(
             "Searched key names only. Searching {0} values counts as one hit each in the server's statistics.",

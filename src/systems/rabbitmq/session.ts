@@ -47,7 +47,7 @@ export async function openSession(connection: Connection, context: SessionContex
     },
   } satisfies Session;
   const search = new WalkSearch(session, {
-    reluctance: (contents) =>
+    cost: (contents) =>
       contents > FEW ? text("Each document requires a request to the server: {0}", contents) : undefined,
     unsearched: text("Messages are not searched: reading them would mark them as redelivered."),
   });

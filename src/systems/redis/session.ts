@@ -75,7 +75,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const search = searchAlongScans(tree, session, documents, {
     keys: keySource(tree),
     together: 1_000,
-    reluctance: (values) =>
+    trace: (values) =>
       opened.noTouch
         ? undefined
         : text("Searched key names only. Searching {0} values resets their idle time on this server.", count(values)),

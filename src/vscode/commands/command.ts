@@ -1,5 +1,5 @@
 import { commands, type Disposable, l10n, type QuickPickItem, type QuickPickOptions, window } from "vscode";
-import { type Address, root } from "../../core/address";
+import { type Address, connectionAddress, root } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import type { Text } from "../../core/text";
 import { systemOf } from "../../systems/index";
@@ -9,7 +9,7 @@ import { inform, report } from "../notifications";
 import type { ProfileRow } from "../profiles/profiles-view";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
-import { addressOfRow, connectionAddress, connectionOf, type Row } from "../tree/rows";
+import { addressOfRow, connectionOf, type Row } from "../tree/rows";
 
 export type Command = (...args: never[]) => Promise<void> | void;
 

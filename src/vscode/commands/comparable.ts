@@ -12,7 +12,7 @@ import type { Services } from "../services";
  * otherwise the exact content. A file on disk can only be compared by its schema: VS Code itself compares text.
  */
 export async function comparable(
-  { documents, pool }: Services,
+  { documents, observer }: Services,
   reports: Reports,
   one: Uri,
   other: Uri,
@@ -20,7 +20,7 @@ export async function comparable(
   const { signal } = new AbortController();
   const isTable = async (uri: Uri) => {
     const address = { ...addressOfUri(uri), part: undefined };
-    const node = await pool.run(address, signal, (session, inner) => session.find(address, inner));
+    const node = await observer.find(address, signal);
     // A directory is only open as a table.
     return node?.readable === false || binaryTable(headOf((await documents.read(uri, signal)).preview.bytes));
   };
@@ -28,14 +28,14 @@ export async function comparable(
   if (isOnDisk || ((await isTable(one)) && (await isTable(other)))) {
     const { schemaAt } = await import("../data/data-view");
     const schemaOf = async (uri: Uri) =>
-      reports.add(`${uri.authority}${uri.path}.schema`, await schemaAt(uri, pool, signal));
+      reports.add(`${uri.authority}${uri.path}.schema`, await schemaAt(uri, observer, signal));
     return [await schemaOf(one), await schemaOf(other)];
   }
   const isText = async (uri: Uri) => {
     const { bytes, language, decodable } = (await documents.read(uri, signal)).preview;
     return !decodable && (language !== undefined || !looksBinary(bytes));
   };
-  const systemOf = (uri: Uri) => pool.connection(addressOfUri(uri))?.system;
+  const systemOf = (uri: Uri) => observer.connection(addressOfUri(uri))?.system;
   if (systemOf(one) === systemOf(other) && (await isText(one)) && (await isText(other))) return [one, other];
   const decoded = (uri: Uri) => decodedUri({ source: uri.with({ query: "" }), part: uri.query || undefined });
   return [decoded(one), decoded(other)];

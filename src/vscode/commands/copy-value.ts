@@ -21,14 +21,12 @@ const MAX_BYTES = 5 * 1024 * 1024;
 export const copyValue = (services: Services, target?: Row | Uri): Promise<void> =>
   !target || target instanceof Uri ? copyField(window.activeTextEditor) : copyValueAt(services, addressOfRow(target));
 
-export async function copyValueAt({ pool }: Services, address: Address): Promise<void> {
+export async function copyValueAt({ observer }: Services, address: Address): Promise<void> {
   const range = { offset: 0, length: MAX_BYTES };
-  const { preview, meaning } = await pool.run(address, new AbortController().signal, async (session, signal) => {
-    const read = session.readValue ? session.readValue(address, range, signal) : session.read(address, range, signal);
-    const preview = await read;
-    if (!preview || preview.isNull) throw new Failure({ code: "notFound", what: text("There is no value to copy.") });
-    return { preview, meaning: await meaningIn(preview, session.decoder, signal) };
-  });
+  const { signal } = new AbortController();
+  const preview = await observer.readValue(address, range, signal);
+  if (!preview || preview.isNull) throw new Failure({ code: "notFound", what: text("There is no value to copy.") });
+  const meaning = await meaningIn(preview, await observer.decoder(address, signal), signal);
   if (meaning !== undefined)
     return copy(meaning, localize(text("Decoded value copied: {0}", size(Buffer.byteLength(meaning)))));
   const { bytes, total, next, language } = preview;

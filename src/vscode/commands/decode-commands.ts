@@ -1,7 +1,7 @@
 import { TabInputText, type Uri, window } from "vscode";
 import { SCHEME } from "../../core/address";
+import { AS_BYTES } from "../../observer/decoding/decoded-document";
 import { chooseFormat } from "../decoding/choose-format";
-import { AS_BYTES } from "../decoding/decode-value";
 import { rememberFormat } from "../decoding/remember-format";
 import { DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri, HEX_SCHEME, uriOf } from "../documents/uris";
 import type { Services } from "../services";
@@ -27,7 +27,7 @@ export function decodeCommands({
       const name = decoded.document(uri)?.thing?.name;
       const profile = profiles.byId(source.authority);
       if (!as || name === undefined || !profile) return;
-      if (await rememberFormat(profiles, profile, name, as)) await replace(uri, { source });
+      if (await rememberFormat(profile, name, as)) await replace(uri, { source });
     },
     showBytes: async (uri: Uri) => {
       const { source, part } = decodedTarget(uri);

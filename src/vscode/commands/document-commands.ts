@@ -22,7 +22,7 @@ export function documentCommands(
     openPart: async (uri: Uri, part: string | undefined) => openDocument(partUri(uri, part)),
     refreshDocument: async (uri?: Uri) => {
       const open = clusterUri(uri);
-      services.pool.allowRetry();
+      services.observer.allowRetry();
       // A table is read by its own editor, and only its visible part.
       if (open && open.toString() === tableUri()?.toString()) services.documents.refresh(open);
       else if (open) await services.documents.reload(open, new AbortController().signal);
@@ -53,7 +53,7 @@ export function documentCommands(
       const open = clusterUri(uri);
       if (!open) return;
       const address = { ...addressOfUri(open), part: undefined };
-      await viewAt(views, address, services.pool)?.reveal(address, new AbortController().signal);
+      await viewAt(views, address, services.observer)?.reveal(address, new AbortController().signal);
     },
     selectForCompare: async (target?: Uri | Row) => {
       chosen = comparedUri(target);
@@ -103,12 +103,9 @@ function tableUri(): Uri | undefined {
 }
 
 /** The schemas that the values of a document were decoded with. */
-async function schemasAt(uri: Uri, { documents, pool }: Services): Promise<readonly SchemaText[]> {
+async function schemasAt(uri: Uri, { documents, observer }: Services): Promise<readonly SchemaText[]> {
   const address = addressOfUri(uri);
-  const read = () =>
-    pool.run(address, new AbortController().signal, (session, signal) =>
-      session.read(address, { offset: 0, length: 1 }, signal),
-    );
+  const read = () => observer.read(address, { offset: 0, length: 1 }, new AbortController().signal);
   return (documents.preview(uri) ?? (await read())).schemas ?? [];
 }
 

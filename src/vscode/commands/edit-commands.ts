@@ -51,8 +51,8 @@ async function openedToSave([address]: readonly Address[], { documents }: Servic
 }
 
 /** Asks for the connection and the target when the command comes from the palette without a suitable selection. */
-async function askTarget(view: ClusterView, { pool }: Services, edit: Edit): Promise<readonly Address[]> {
-  const all = pool
+async function askTarget(view: ClusterView, { observer }: Services, edit: Edit): Promise<readonly Address[]> {
+  const all = observer
     .connections()
     .filter(({ system, profile }) => system === view.system.id && (edit.reads || profile.access === "edit"));
   const title = titleOf(edit);

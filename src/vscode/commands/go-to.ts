@@ -1,14 +1,14 @@
 import { l10n, type QuickPickItem, window } from "vscode";
-import type { SessionPool } from "../../connections/session-pool";
-import { type Address, formatAddress, parseAddress, root } from "../../core/address";
+import { type Address, connectionAddress, formatAddress, parseAddress, root } from "../../core/address";
 import type { Connection, GoTo, System } from "../../core/contract/system";
+import type { Observer } from "../../observer/observer";
 import { systemOf } from "../../systems/index";
 import { openRow } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import type { Services } from "../services";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
-import { connectionAddress, type Row, rowId } from "../tree/rows";
+import { type Row, rowId } from "../tree/rows";
 import { addressOfTarget, type Command, connectionItem, pickConnection, pickOne } from "./command";
 
 /** The “Go to…” commands of each system (`clusterObserver.<system>.<goTo>`), and `clusterObserver.goToAddress`. */
@@ -18,10 +18,11 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
     for (const way of view.system.goTo) {
       commands[`${view.system.id}.${way.id}`] = async (row?: Row) => {
         const { id, title } = view.system;
-        const all = services.pool.connections().filter(({ system }) => system === id);
+        const all = services.observer.connections().filter(({ system }) => system === id);
         const none = l10n.t("No profile has a connection to {0} yet.", title);
         const top = addressOfTarget(row) ?? (await pickConnection(all, { title, none }));
-        const address = top && (await askAddress(services.pool, view.system, way, root(top.profile, top.connection)));
+        const address =
+          top && (await askAddress(services.observer, view.system, way, root(top.profile, top.connection)));
         if (address) await show(view, address);
       };
     }
@@ -30,13 +31,13 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
 }
 
 /** Asks for something below a connection, in the first way that its system has. */
-export async function askPlace(pool: SessionPool, connection: Address): Promise<Address | undefined> {
-  const system = systemOf(pool.connection(connection)?.system ?? "");
+export async function askPlace(observer: Observer, connection: Address): Promise<Address | undefined> {
+  const system = systemOf(observer.connection(connection)?.system ?? "");
   const [way] = system?.goTo ?? [];
-  return system && way && askAddress(pool, system, way, connection);
+  return system && way && askAddress(observer, system, way, connection);
 }
 
-async function goToAddress(views: readonly ClusterView[], { pool }: Services): Promise<void> {
+async function goToAddress(views: readonly ClusterView[], { observer }: Services): Promise<void> {
   const typed = await window.showInputBox({
     title: l10n.t("Go to Address"),
     prompt: l10n.t("An address, as copied by “Copy Address”"),
@@ -45,8 +46,8 @@ async function goToAddress(views: readonly ClusterView[], { pool }: Services): P
       !text || parseAddress(text) ? undefined : escapeMarkup(l10n.t("“{0}” is not an address.", text)),
   });
   const parsed = typed ? parseAddress(typed) : undefined;
-  const address = parsed && (pool.connection(parsed) ? parsed : await askProfile(pool.connections(), parsed));
-  const view = address && viewAt(views, address, pool);
+  const address = parsed && (observer.connection(parsed) ? parsed : await askProfile(observer.connections(), parsed));
+  const view = address && viewAt(views, address, observer);
   if (view) await show(view, address);
 }
 
@@ -80,7 +81,7 @@ interface PlaceItem extends QuickPickItem {
  * Asks for a name below a connection and suggests existing ones. If nothing has that name, the box stays open with what was
  * typed. Resolves with the address of something that exists, or with undefined when the user cancels.
  */
-function askAddress(pool: SessionPool, system: System, way: GoTo, top: Address): Promise<Address | undefined> {
+function askAddress(observer: Observer, system: System, way: GoTo, top: Address): Promise<Address | undefined> {
   const box = window.createQuickPick<PlaceItem>();
   let asking = new AbortController();
   let timer: NodeJS.Timeout | undefined;
@@ -104,8 +105,8 @@ function askAddress(pool: SessionPool, system: System, way: GoTo, top: Address):
   const suggest = async (signal: AbortSignal): Promise<void> => {
     box.busy = true;
     try {
-      const found = await pool.run(top, signal, async (session, inner) => session.suggest?.(way.id, box.value, inner));
-      if (signal.aborted || !found) return;
+      const found = await observer.suggest(top, way.id, box.value, signal);
+      if (signal.aborted) return;
       const others = found.filter(({ label }) => label !== box.value);
       suggested = others.map(({ label, address }) => ({ label: escapeMarkup(label), address, alwaysShow: true }));
       box.items = [typedItem(), ...suggested];
@@ -129,7 +130,7 @@ function askAddress(pool: SessionPool, system: System, way: GoTo, top: Address):
       const signal = restart();
       box.busy = true;
       try {
-        const node = await pool.run(address, signal, (session, inner) => session.find(address, inner));
+        const node = await observer.find(address, signal);
         if (signal.aborted) return;
         if (node) resolve(address);
         else box.items = [typedItem(l10n.t("Nothing with this name was found."))];

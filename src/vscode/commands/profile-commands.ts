@@ -1,5 +1,6 @@
 import { commands, l10n, type Uri, window } from "vscode";
 import type { Origin, Profile } from "../../connections/profile";
+import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { text, verbatim } from "../../core/text";
 import { offerTest } from "../connection-test/offer-test";
@@ -9,10 +10,10 @@ import { confirmEdit } from "../edits/confirm";
 import { escapeMarkup } from "../escape-markup";
 import { confirm, inform } from "../notifications";
 import { loadSetup } from "../profiles/load-setup";
+import { readRawProfile, removeProfile, saveProfile } from "../profiles/profile-settings";
 import type { SentView } from "../sent-view";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
-import { connectionAddress } from "../tree/rows";
 import { type Command, connectionOfTarget, pickConnection, pickOne, type Target } from "./command";
 
 /** The commands that open the settings of each origin as JSON. */
@@ -24,7 +25,7 @@ const SETTINGS_FILES: Readonly<Record<Origin, string>> = {
 
 /** The commands of profiles and connections. From the palette, they ask for which one. */
 export function profileCommands(services: Services, sent: SentView): Record<string, Command> {
-  const { profiles, pool } = services;
+  const { profiles, observer } = services;
   const onProfile = (run: (profile: Profile) => Promise<void>) => async (target?: Target) => {
     const profile = await pickProfile(services, target);
     if (profile) await run(profile);
@@ -32,8 +33,8 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
   const onConnection = (run: (connection: Connection) => unknown) => async (target?: Target) => {
     const none = l10n.t("There are no connections yet. Add one with “Add Profile”.");
     const own = connectionOfTarget(target);
-    const picked = own ? undefined : await pickConnection(pool.connections(), { none });
-    const connection = own ?? (picked && pool.connection(picked));
+    const picked = own ? undefined : await pickConnection(observer.connections(), { none });
+    const connection = own ?? (picked && observer.connection(picked));
     if (connection) await run(connection);
   };
   const setup = () => loadSetup(services);
@@ -47,25 +48,25 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
     removeProfile: onProfile(async (profile) => {
       const detail = l10n.t("Only the entry in the settings is removed. Nothing changes on the servers.");
       const question = l10n.t("Remove the profile “{0}”?", profile.name);
-      if (await confirm(question, detail, l10n.t("Remove"))) await profiles.remove(profile);
+      if (await confirm(question, detail, l10n.t("Remove"))) await removeProfile(profile);
     }),
     allowEditing: async (target?: Target) => {
       const uri = window.activeTextEditor?.document.uri;
       const inFront = target || !uri ? undefined : profileOf(uri, profiles);
       const profile = inFront ?? (await pickProfile(services, target));
-      if (profile) await allowEditing(services, profile);
+      if (profile) await allowEditing(profile);
     },
     testConnection: onConnection(async (connection) => (await setup()).testConnection(connection)),
     connect: onConnection(async (connection) => {
       const { signal } = new AbortController();
-      pool.allowRetry();
+      observer.allowRetry();
       try {
-        await pool.run(connectionAddress(connection), signal, (session, inner) => session.check(inner));
+        await observer.check(connectionAddress(connection), signal);
       } catch (error) {
         await offerTest(services, connection, error);
       }
     }),
-    disconnect: onConnection((connection) => pool.close(connection)),
+    disconnect: onConnection((connection) => observer.disconnect(connection)),
     setPassword: onConnection(async (connection) => (await setup()).setPassword(connection)),
     showSent: onConnection((connection) => sent.show(connection)),
     lookOnLocalhost: async () => (await setup()).findLocalServers(),
@@ -78,7 +79,7 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
 }
 
 /** Changes the access of a profile from “observe” to “edit” after a confirmation. */
-async function allowEditing({ profiles }: Services, profile: Profile): Promise<void> {
+async function allowEditing(profile: Profile): Promise<void> {
   if (profile.access === "edit") {
     await inform(l10n.t("The profile “{0}” already allows editing.", profile.name));
     return;
@@ -101,8 +102,8 @@ async function allowEditing({ profiles }: Services, profile: Profile): Promise<v
     ],
     button: l10n.t("Allow Editing"),
   });
-  const raw = profiles.entryOf(profile);
-  if (confirmed && raw) await profiles.save({ ...raw, access: "edit" }, profile.origin, String(raw.name));
+  const raw = readRawProfile(profile);
+  if (confirmed && raw) await saveProfile({ ...raw, access: "edit" }, profile.origin, String(raw.name));
 }
 
 async function pickProfile({ profiles }: Services, target: Target | undefined): Promise<Profile | undefined> {

@@ -32,7 +32,7 @@ export function titleCommands(view: ClusterView): Record<string, Command> {
 /** The commands of rows, in every view. */
 export function rowCommands(views: readonly ClusterView[], services: Services): Record<string, Command> {
   const viewOf = (row: Row): ClusterView => {
-    const found = viewAt(views, addressOfRow(row), services.pool);
+    const found = viewAt(views, addressOfRow(row), services.observer);
     if (!found) throw new Error(l10n.t("This row belongs to a profile that no longer exists."));
     return found;
   };
@@ -92,8 +92,8 @@ const hasConnection = (all: readonly Connection[], { id }: { readonly id: string
  * Sets the context keys about profiles that package.json uses in `when` clauses. Until then, the welcome texts stay
  * hidden.
  */
-export function setProfileContexts({ pool, profiles }: Services): void {
-  const connections = pool.connections();
+export function setProfileContexts({ observer, profiles }: Services): void {
+  const connections = observer.connections();
   void setContext("noProfiles", profiles.all.length + profiles.problems.length === 0);
   void setContext("hasConnections", connections.length > 0);
   void setContext("mayEdit", connections.some(mayEdit));
@@ -106,11 +106,11 @@ export function setProfileContexts({ pool, profiles }: Services): void {
 }
 
 /** Shows a system's view, even if no profile has a connection to that system. */
-async function showView({ pool }: Services): Promise<void> {
+async function showView({ observer }: Services): Promise<void> {
   if (settings.singleTree()) return commands.executeCommand(`${SECTION}.tree.focus`);
   const items = systems.map(({ id, title }) => ({ label: title, id }));
   const chosen = await window.showQuickPick(items, { title: l10n.t("Show View") });
   if (!chosen) return;
-  if (!hasConnection(pool.connections(), chosen)) await setContext(`${chosen.id}.shown`, "byHand");
+  if (!hasConnection(observer.connections(), chosen)) await setContext(`${chosen.id}.shown`, "byHand");
   await commands.executeCommand(`${SECTION}.${chosen.id}.focus`);
 }

@@ -1,5 +1,5 @@
 import { type Disposable, env, l10n, type QuickPickItem, QuickPickItemKind, window } from "vscode";
-import { prepareTest, runConnectionTest, type TestedConnection } from "../../connections/connection-test/run-test";
+import { runConnectionTest, type TestedConnection } from "../../connections/connection-test/run-test";
 import type { FieldFix, Step } from "../../connections/connection-test/steps";
 import type { Connection, System } from "../../core/contract/system";
 import { hasCode, paragraph } from "../../core/failure";
@@ -28,7 +28,7 @@ interface TestResult {
 export async function showConnectionTest(services: Services, subject: TestSubject): Promise<TestResult> {
   const { system, connection, secrets } = subject;
   const title = l10n.t("Test Connection: {0}", `${connection.profile.name} › ${connection.name}`);
-  const tested = prepareTest(system, connection, services.host, secrets);
+  const tested = await services.observer.prepareTest(system, connection, secrets);
   const box = new StepsBox(title, services.interruptions);
   let result: TestResult;
   try {

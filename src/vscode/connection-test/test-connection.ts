@@ -1,5 +1,6 @@
 import { commands } from "vscode";
 import type { FieldFix, Step } from "../../connections/connection-test/steps";
+import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { health } from "../../features/features";
 import { systemOf } from "../../systems/index";
@@ -7,7 +8,6 @@ import { uriOf } from "../documents/uris";
 import { wizardFor } from "../profiles/wizard/profile-wizard";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
-import { connectionAddress } from "../tree/rows";
 import { showConnectionTest } from "./show-test";
 
 /** Tests a connection of the settings, and again after each correction. Returns the steps of the last test. */
@@ -20,7 +20,7 @@ export async function testConnection(services: Services, connection: Connection)
     await commands.executeCommand(`${SECTION}.${health.show}`, uriOf(connectionAddress(connection)));
   if (next.do === "edit") await wizardFor(services, connection.profile.id)?.run();
   if (next.do === "correct" && (await correctField(services, connection, next.fix))) {
-    const corrected = services.pool.connection(connectionAddress(connection));
+    const corrected = services.observer.connection(connectionAddress(connection));
     if (corrected) return testConnection(services, corrected);
   }
   if (!steps.some(({ state }) => state === "failed")) reconnect(services, connection);
@@ -35,14 +35,14 @@ async function correctField(
 ): Promise<boolean> {
   const saved = await wizardFor(services, connection.profile.id)?.change(connection.name, field, suggestion);
   // A password is not part of the settings, so the session must be reopened explicitly.
-  if (saved) await services.pool.close(connection);
+  if (saved) await services.observer.disconnect(connection);
   return saved ?? false;
 }
 
 /** Reconnects after a successful test, so that the views no longer show the failure. */
-function reconnect({ pool }: Services, connection: Connection): void {
-  if (pool.state(connection).state !== "failed") return;
+function reconnect({ observer }: Services, connection: Connection): void {
+  if (observer.state(connection).state !== "failed") return;
   const { signal } = new AbortController();
-  pool.allowRetry();
-  pool.run(connectionAddress(connection), signal, (session, inner) => session.check(inner)).catch(() => {});
+  observer.allowRetry();
+  observer.check(connectionAddress(connection), signal).catch(() => {});
 }

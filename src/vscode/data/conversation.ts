@@ -5,14 +5,14 @@ import { DecodeError } from "../../decoders/budget";
 import { TABLE_FORMATS } from "../../decoders/file-kind";
 import type { Table } from "../../decoders/table";
 import { OPTION_NAMES, type OptionName, type OptionValues } from "../../decoders/text-options";
+import { rowFilter } from "../../observer/tables/row-filter";
+import { rowOf, textOf } from "../../observer/tables/rows";
+import { SeenGaps } from "../../observer/tables/seen-gaps";
 import type { DataFrame, Fact, FromData, ToData } from "../../webview/data/protocol";
 import { DATA_WORDS } from "../../webview/data/words";
-import { rowOf, textOf } from "./cells";
 import { readMessage } from "./messages";
 import { readPage } from "./read-page";
-import { rowFilter } from "./row-filter";
 import { RowSearch } from "./row-search";
-import { SeenGaps } from "./seen-gaps";
 import { chainWith, OPTION_TITLES, shownOptions } from "./text-choices";
 
 type Message<T extends FromData["type"]> = Extract<FromData, { type: T }>;

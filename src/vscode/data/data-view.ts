@@ -1,39 +1,36 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Disposable, l10n, RelativePattern, Uri, type WebviewPanel, window, workspace } from "vscode";
-import type { SessionPool } from "../../connections/session-pool";
 import { SCHEME } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { count, type Text, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { parseChain } from "../../decoders/rule";
 import type { Table } from "../../decoders/table";
+import type { Observer } from "../../observer/observer";
+import { markedFields } from "../../observer/tables/csv";
+import { exportTable, type TableFormat } from "../../observer/tables/export-table";
+import type { OpenedTable } from "../../observer/tables/open-table";
+import { rulePath, textRuleAt } from "../../observer/tables/table-rule";
 import { rememberFormat } from "../decoding/remember-format";
 import { addressOfUri } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize, reader } from "../localize";
 import { copy, inform, report, withProgress } from "../notifications";
-import { markedFields } from "../panels/exported-rows";
 import type { Services } from "../services";
 import { chooseOption } from "./choose-option";
 import { DataConversation } from "./conversation";
-import { AddressDecoder } from "./decode-address";
-import { exportTable, type TableFormat } from "./export-table";
-import { nameOf, type OpenedTable, openTableAt } from "./sources";
-import { rulePath, textRuleAt } from "./table-rule";
+import { nameOf, openTableAt } from "./sources";
 import { chainWith, isDirectory } from "./text-choices";
 
 /** The schema of a data file as its author wrote it, or one line per column. */
-export async function schemaAt(uri: Uri, pool: SessionPool, signal: AbortSignal): Promise<string> {
-  const { table, close } = await openTableAt(uri, pool, signal).catch((error: unknown) => {
+export async function schemaAt(uri: Uri, observer: Observer, signal: AbortSignal): Promise<string> {
+  const { table, close } = await openTableAt(uri, observer, signal).catch((error: unknown) => {
     if (!(error instanceof DecodeError)) throw error;
     throw new Failure({ code: "invalid", what: text("{0} cannot be shown as a table.", nameOf(uri)), why: error.why });
   });
   await close();
   return table.schema?.text ?? table.columns.map(({ name, type }) => `${name}: ${type}\n`).join("");
 }
-
-/** For the exports. It is in this bundle because it needs the same decoders. */
-export const addressDecoder = (services: Services): AddressDecoder => new AddressDecoder(services);
 
 /** milliseconds without a write after which a changed file counts as complete */
 const REST = 500;
@@ -68,7 +65,7 @@ export class DataFileView {
       },
       report: (error) => void report(error, services.log),
     });
-    const writtenRules = () => JSON.stringify(services.profiles.rulesOf(uri.authority));
+    const writtenRules = () => JSON.stringify(services.profiles.rulesFor(uri.authority));
     let rules = writtenRules();
     const showWantedRow = () => {
       const index = panel.visible ? services.wantedRows.take(uri) : undefined;
@@ -82,11 +79,13 @@ export class DataFileView {
       services.documents.onDidChangeFile((events) => {
         if (events.some((event) => event.uri.toString() === uri.toString())) this.readAgain();
       }),
-      services.profiles.onDidChange(() => {
-        const before = rules;
-        rules = writtenRules();
-        if (rules !== before && this.opened?.table.textOptions) this.readAgain();
-      }),
+      {
+        dispose: services.profiles.onDidChange(() => {
+          const before = rules;
+          rules = writtenRules();
+          if (rules !== before && this.opened?.table.textOptions) this.readAgain();
+        }),
+      },
       ...(uri.scheme === "file" ? [onDidWrite(uri, () => this.readAgain())] : []),
     ];
     panel.onDidDispose(() => {
@@ -114,12 +113,12 @@ export class DataFileView {
   }
 
   private openTable(signal: AbortSignal, chosen?: string): Promise<OpenedTable> {
-    const { pool, profiles } = this.services;
+    const { observer, profiles } = this.services;
     return openTableAt(
       this.uri,
-      pool,
+      observer,
       signal,
-      profiles.rulesOf(this.uri.authority),
+      profiles.rulesFor(this.uri.authority),
       chosen ? parseChain(chosen) : undefined,
     );
   }
@@ -130,9 +129,9 @@ export class DataFileView {
     const path = uri.scheme === SCHEME ? rulePath(addressOfUri(uri)) : uri.path;
     const profile = uri.scheme === SCHEME ? profiles.byId(uri.authority) : undefined;
     const chain = chainWith(table);
-    if (!(await rememberFormat(profiles, profile, isDirectory(table) ? `${path}/` : path, chain))) return false;
+    if (!(await rememberFormat(profile, isDirectory(table) ? `${path}/` : path, chain))) return false;
     // A typed pattern may not match this table.
-    return isDeepStrictEqual(textRuleAt(path, profiles.rulesOf(uri.authority)), parseChain(chain));
+    return isDeepStrictEqual(textRuleAt(path, profiles.rulesFor(uri.authority)), parseChain(chain));
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Gap } from "../../core/contract/coverage";
-import { gap, mergeGaps } from "../../core/coverage";
-import { DecodeError } from "../../decoders/budget";
-import { type Rows, rowPage, type Table } from "../../decoders/table";
+import { mergeGaps } from "../../core/coverage";
+import type { Table } from "../../decoders/table";
+import { damaged } from "../../observer/tables/rows";
 import { COLUMNS_AT_ONCE, type DataCell, ROWS_AT_ONCE } from "../../webview/data/protocol";
 import { cellOf } from "./cells";
 
@@ -9,12 +9,6 @@ interface GridPage {
   readonly cells: readonly (readonly DataCell[])[];
   readonly end: boolean;
   readonly gaps: readonly Gap[];
-}
-
-/** The table ends at damaged rows, and shows what comes before them. */
-export function damaged(error: unknown): Rows {
-  if (error instanceof DecodeError) return rowPage([], false, gap(error.why));
-  throw error;
 }
 
 /**

@@ -2,11 +2,11 @@ import { TimeSlice } from "../../core/deadline";
 import { count, type Text, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import type { Table } from "../../decoders/table";
+import type { RowFilter } from "../../observer/tables/row-filter";
+import { damaged, rowsAtOnce } from "../../observer/tables/rows";
+import type { SeenGaps } from "../../observer/tables/seen-gaps";
 import type { DataRow, DataSort, ToData } from "../../webview/data/protocol";
-import { cellOf, rowsAtOnce } from "./cells";
-import { damaged } from "./read-page";
-import type { RowFilter } from "./row-filter";
-import type { SeenGaps } from "./seen-gaps";
+import { cellOf } from "./cells";
 import { TopRows } from "./top-rows";
 
 export type SearchProgress = Pick<

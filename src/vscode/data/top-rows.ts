@@ -1,8 +1,8 @@
 import type { Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
+import { compareKeys, type SortKey, sortKeys } from "../../observer/tables/sort-key";
 import type { DataCell, DataRow, DataSort } from "../../webview/data/protocol";
 import { cellOf } from "./cells";
-import { compareKeys, type SortKey, sortKeys } from "./sort-key";
 
 /** of the rows that are kept; the characters are those of their cells and keys */
 const LIMITS = { rows: 10_000, characters: 16_000_000 };

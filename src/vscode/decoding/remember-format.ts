@@ -4,19 +4,14 @@ import type { Profile } from "../../connections/profile";
 import { isRecord } from "../../core/is-record";
 import { escapeMarkup } from "../escape-markup";
 import { confirmDone } from "../notifications";
-import type { Profiles } from "../profiles/profiles";
+import { readRawProfile, saveProfile } from "../profiles/profile-settings";
 import { SECTION } from "../settings";
 
 /**
  * Asks which names a format applies to, and saves that as a rule. Resolves with false if nothing was chosen.
  * @param profile the one that the value is in; undefined for a local file
  */
-export async function rememberFormat(
-  profiles: Profiles,
-  profile: Profile | undefined,
-  name: string,
-  format: string,
-): Promise<boolean> {
+export async function rememberFormat(profile: Profile | undefined, name: string, format: string): Promise<boolean> {
   const patterns = patternsFor(name);
   const picker = window.createQuickPick();
   picker.title = l10n.t("Remember {0} for…", escapeMarkup(format));
@@ -36,7 +31,7 @@ export async function rememberFormat(
   });
   picker.dispose();
   if (!chosen) return false;
-  await write(chosen, format, profiles, profile);
+  await write(chosen, format, profile);
   confirmDone(l10n.t("Saved in settings: {0} is decoded as {1}", chosen, format));
   return true;
 }
@@ -46,7 +41,7 @@ export async function rememberFormat(
  * workspace, whose rules would be ignored, it goes into the profile, whose rules count before the user's. New rules
  * come first, because the first match counts.
  */
-async function write(pattern: string, format: string, profiles: Profiles, profile: Profile | undefined): Promise<void> {
+async function write(pattern: string, format: string, profile: Profile | undefined): Promise<void> {
   const withRule = (rules: unknown) => {
     const { [pattern]: _, ...others } = isRecord(rules) ? rules : {};
     return { [pattern]: format, ...others };
@@ -60,6 +55,6 @@ async function write(pattern: string, format: string, profiles: Profiles, profil
     const rules = withRule(configuration.inspect("decode")?.globalValue);
     return configuration.update("decode", rules, ConfigurationTarget.Global);
   }
-  const entry = profiles.entryOf(profile);
-  if (entry) await profiles.save({ ...entry, decode: withRule(entry.decode) }, profile.origin, String(entry.name));
+  const entry = readRawProfile(profile);
+  if (entry) await saveProfile({ ...entry, decode: withRule(entry.decode) }, profile.origin, String(entry.name));
 }

@@ -1,16 +1,12 @@
-import { realpath } from "node:fs/promises";
-import { sep } from "node:path";
 import { Disposable, EventEmitter, RelativePattern, Uri, workspace } from "vscode";
-import { Failure } from "../../core/failure";
-import { size, text } from "../../core/text";
 import type { SchemaFiles } from "../../decoders/schemas/schema-file";
+import {
+  MAX_SCHEMA_FILES,
+  readSchemaFile,
+  readSchemaFiles,
+  staysInFolder,
+} from "../../observer/decoding/schema-limits";
 import { joined } from "../../systems/kit/recent-cache";
-
-/** largest schema file in bytes */
-const LARGEST = 4 * 1024 * 1024;
-/** limits of the search for schemas that no rule names */
-const MAX_FILES = 2_000;
-const MAX_TOTAL_LENGTH = 16 * 1024 * 1024;
 
 /**
  * Reads schema files in the folders of the workspace, and caches each until it changes. Rules may come from somebody
@@ -42,29 +38,22 @@ export class WorkspaceSchemas implements SchemaFiles, Disposable {
   }
 
   private async readAll(): Promise<ReadonlyMap<string, string>> {
-    const sources = new Map<string, string>();
-    let length = 0;
+    const paths: string[] = [];
     for (const folder of this.folders()) {
       const files = await workspace.findFiles(
         new RelativePattern(folder, "**/*.{avsc,proto}"),
         "**/node_modules/**",
-        MAX_FILES,
+        MAX_SCHEMA_FILES,
       );
-      for (const path of files.map((file) => file.path.slice(folder.path.length).replace(/^\//, "")).sort()) {
-        // An unreadable file is reported when a rule names it.
-        const source = await this.read(path).catch(() => undefined);
-        length += source?.length ?? 0;
-        if (length > MAX_TOTAL_LENGTH || sources.size >= MAX_FILES) return sources;
-        if (source !== undefined) sources.set(path, source);
-      }
+      paths.push(...files.map((file) => file.path.slice(folder.path.length).replace(/^\//, "")).sort());
     }
-    return sources;
+    return readSchemaFiles(paths, (path) => this.read(path));
   }
 
   /** If several folders have the file, the first one counts. */
   async find(path: string): Promise<{ readonly file: Uri; readonly written: string } | undefined> {
     this.watcher ??= this.watch();
-    if (!isInside(path)) return undefined;
+    if (!staysInFolder(path)) return undefined;
     for (const folder of this.folders()) {
       const file = Uri.joinPath(folder, path);
       const key = file.toString();
@@ -111,32 +100,10 @@ export class WorkspaceSchemas implements SchemaFiles, Disposable {
   }
 }
 
-const isInside = (path: string): boolean => !/^([\\/]|[a-z]:)|(^|[\\/])\.\.([\\/]|$)/i.test(path);
-
-/** Undefined if the file does not exist, or if a link leads out of the folder. */
-async function readIn(folder: Uri, file: Uri): Promise<string | undefined> {
-  try {
-    if (file.scheme === "file") {
-      const [top, target] = await Promise.all([realpath(folder.fsPath), realpath(file.fsPath)]);
-      if (!target.startsWith(top.endsWith(sep) ? top : top + sep)) return undefined;
-    }
-    if ((await workspace.fs.stat(file)).size > LARGEST) {
-      const what = text(
-        "{0} is larger than {1}, the limit for a schema file.",
-        workspace.asRelativePath(file),
-        size(LARGEST),
-      );
-      throw new Failure({ code: "tooLarge", what });
-    }
-    return decodeText(await workspace.fs.readFile(file));
-  } catch (error) {
-    if (error instanceof Error && "code" in error && ABSENT.test(String(error.code))) return undefined;
-    throw error;
-  }
-}
-
-const ABSENT = /^(ENOENT|ENOTDIR|FileNotFound|FileNotADirectory|FileIsADirectory)$/;
-
-/** Windows PowerShell saves redirected output as UTF-16. */
-const decodeText = (bytes: Uint8Array): string =>
-  new TextDecoder(bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8").decode(bytes);
+const readIn = (folder: Uri, file: Uri): Promise<string | undefined> =>
+  readSchemaFile({
+    name: workspace.asRelativePath(file),
+    local: file.scheme === "file" ? { folder: folder.fsPath, file: file.fsPath } : undefined,
+    stat: () => workspace.fs.stat(file),
+    read: () => workspace.fs.readFile(file),
+  });

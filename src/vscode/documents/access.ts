@@ -11,8 +11,8 @@ import {
 } from "vscode";
 import type { Profile } from "../../connections/profile";
 import { SCHEME } from "../../core/address";
+import type { Profiles } from "../../observer/profiles";
 import { escapeMarkup } from "../escape-markup";
-import type { Profiles } from "../profiles/profiles";
 import type { Services } from "../services";
 import { canBeSaved, type DocumentLanguages } from "./saving";
 
@@ -40,7 +40,7 @@ export class DocumentAccess implements Disposable {
     this.registration = this.register();
     this.status.name = l10n.t("Profile Access");
     this.subscriptions = [
-      services.profiles.onDidChange(() => this.follow()),
+      { dispose: services.profiles.onDidChange(() => this.follow()) },
       window.onDidChangeActiveTextEditor(() => this.show()),
     ];
     this.show();

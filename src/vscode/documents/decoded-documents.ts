@@ -7,12 +7,17 @@ import {
   type Uri,
   workspace,
 } from "vscode";
-import type { SessionPool } from "../../connections/session-pool";
 import { looksBinary, utf8 } from "../../core/bytes";
-import type { Preview, Session } from "../../core/contract/system";
+import type { Preview } from "../../core/contract/system";
 import { isFailure, paragraph } from "../../core/failure";
+import {
+  type DecodedDocument,
+  decodeValue,
+  MAX_VALUE_BYTES,
+  type ReadValue,
+} from "../../observer/decoding/decoded-document";
+import type { Sessions } from "../../observer/sessions";
 import { isAsWritten, mayBeEncoded } from "../../systems/kit/decoded-value";
-import { type DecodedDocument, decodeValue, MAX_VALUE_BYTES, type ReadValue } from "../decoding/decode-value";
 import { localize } from "../localize";
 import { settings } from "../settings";
 import type { DocumentCache } from "./document-cache";
@@ -39,7 +44,7 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
   private readonly subscriptions: readonly Disposable[];
 
   constructor(
-    private readonly pool: SessionPool,
+    private readonly sessions: Sessions,
     private readonly documents: DocumentCache,
   ) {
     this.subscriptions = [
@@ -101,8 +106,8 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
     if (language !== undefined || !thing) return decodable === true;
     // A part from the middle does not tell the format of the whole.
     if (begin !== undefined) return false;
-    const ask = async ({ decoder }: Session) => decoder !== undefined && mayBeEncoded(bytes, thing, decoder);
-    return this.pool.run(addressOfUri(uri), NEVER, ask);
+    const decoder = await this.sessions.decoder(addressOfUri(uri), NEVER);
+    return decoder !== undefined && mayBeEncoded(bytes, thing, decoder);
   }
 
   private async decode({ source, part, as }: DecodedTarget, signal: AbortSignal): Promise<DecodedDocument> {
@@ -113,11 +118,11 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
     // A session decodes the members of its own collections.
     if (language !== undefined) {
       const decoded = { ...range, decoded: true };
-      return this.pool.run(address, signal, (session, inner) => session.read(address, decoded, inner));
+      return this.sessions.read(address, decoded, signal);
     }
     if (total > bytes.length && !as && !looksBinary(bytes))
       return (await this.documents.read(source.with({ query: part ?? "" }), signal)).preview;
-    const document = await decodeValue(read, { address, range, as }, this.pool, signal);
+    const document = await decodeValue(read, { address, range, as, localize }, this.sessions, signal);
     return origin ? { ...document, origin } : document;
   }
 
@@ -125,16 +130,14 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
   private async readValue(source: Uri, signal: AbortSignal): Promise<ReadValue> {
     const address = addressOfUri(source);
     const range = { offset: 0, length: MAX_VALUE_BYTES };
-    const { decoder, value } = await this.pool.run(address, signal, async (session, inner) => ({
-      decoder: session.decoder,
-      // Tombstones, and the documents of groups and brokers, have no value of their own.
-      value: await session.readValue?.(address, range, inner),
-    }));
+    const decoder = await this.sessions.decoder(address, signal);
+    // Tombstones, and the documents of groups and brokers, have no value of their own.
+    const value = await this.sessions.readInnerValue(address, range, signal);
     if (value && !value.isNull) return { value, decoder, isInRecord: true };
     const { preview } = await this.documents.read(source, signal);
     const { bytes, language, total = bytes.length } = preview;
     if (language !== undefined || total <= bytes.length || total > MAX_VALUE_BYTES) return { value: preview, decoder };
-    const whole = await this.pool.run(address, signal, (session, inner) => session.read(address, range, inner));
+    const whole = await this.sessions.read(address, range, signal);
     return { value: whole, decoder };
   }
 

@@ -1,7 +1,7 @@
 import { EventEmitter, type FileChangeEvent, FileChangeType, TabInputCustom, Uri, window, workspace } from "vscode";
-import type { SessionPool } from "../../connections/session-pool";
 import { type Address, addressOf, formatAddress, SCHEME } from "../../core/address";
 import type { Preview } from "../../core/contract/system";
+import type { Sessions } from "../../observer/sessions";
 import { settings } from "../settings";
 import { addressOfUri, sourceUri } from "./uris";
 
@@ -29,7 +29,7 @@ export class DocumentCache {
   readonly onDidRefresh = this.refreshed.event;
   private readonly known = new Map<string, CachedPreview>();
 
-  constructor(private readonly pool: SessionPool) {}
+  constructor(private readonly sessions: Sessions) {}
 
   preview(uri: Uri): Preview | undefined {
     return this.known.get(uri.toString())?.preview;
@@ -120,7 +120,7 @@ export class DocumentCache {
     if (before && !before.isExpired && now - before.takenAt < REMEMBERED) return before;
     const address = addressOfUri(uri);
     const range = { offset: 0, length: settings.previewSize(), lines: true };
-    const preview = await this.pool.run(address, signal, (session, inner) => session.read(address, range, inner));
+    const preview = await this.sessions.read(address, range, signal);
     const same = before && Buffer.from(before.preview.bytes).equals(preview.bytes);
     const reading = { preview, takenAt: now, since: same ? before.since : Math.max(now, (before?.since ?? 0) + 1) };
     this.known.set(key, reading);

@@ -7,10 +7,10 @@ import {
   FileType,
   type Uri,
 } from "vscode";
-import type { SessionPool } from "../../connections/session-pool";
 import { type Address, formatAddress } from "../../core/address";
 import { Failure, isFailure, nothingAt, paragraph } from "../../core/failure";
 import { count, text } from "../../core/text";
+import type { Sessions } from "../../observer/sessions";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { settings } from "../settings";
@@ -27,7 +27,7 @@ export class ClusterFileSystem implements FileSystemProvider {
   readonly onDidChangeFile: FileSystemProvider["onDidChangeFile"];
 
   constructor(
-    private readonly pool: SessionPool,
+    private readonly sessions: Sessions,
     private readonly documents: DocumentCache,
     private readonly saving: Saving,
     private readonly openingTabs: OpeningTabs,
@@ -39,7 +39,7 @@ export class ClusterFileSystem implements FileSystemProvider {
     return this.answer(uri, async (signal) => {
       const address = addressOfUri(uri);
       if (address.path.length === 0) return DIRECTORY;
-      const node = await this.pool.run(address, signal, (session, inner) => session.find(address, inner));
+      const node = await this.sessions.find(address, signal);
       if (!node) throw nothingAt(address);
       if (!node.readable) return DIRECTORY;
       const { preview, since } = await this.documents.read(uri, signal);
@@ -61,9 +61,7 @@ export class ClusterFileSystem implements FileSystemProvider {
       const entries: [string, FileType][] = [];
       for (let cursor: string | undefined, more = true; more; ) {
         const request = { limit: settings.pageSize(), cursor };
-        const page = await this.pool.run(address, signal, (session, inner) =>
-          session.children(address, request, inner),
-        );
+        const page = await this.sessions.children(address, request, signal);
         for (const node of page.nodes) {
           const name = node.address.path.at(-1);
           if (name) entries.push([name, node.readable ? FileType.File : FileType.Directory]);

@@ -1,7 +1,7 @@
 import type { Disposable, TextDocumentContentProvider, Uri } from "vscode";
 import { SCHEME } from "../../core/address";
 import { isFailure, paragraph } from "../../core/failure";
-import { hexText } from "../decoding/decoded-text";
+import { hexText } from "../../observer/decoding/decoded-text";
 import { localize } from "../localize";
 import type { DocumentCache } from "./document-cache";
 import { hexUri } from "./uris";

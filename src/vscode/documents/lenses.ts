@@ -9,13 +9,13 @@ import {
   type TextDocument,
   type Uri,
 } from "vscode";
-import type { SessionPool } from "../../connections/session-pool";
 import { SCHEME } from "../../core/address";
 import type { Preview } from "../../core/contract/system";
 import { decodingText, problemText, schemaTitle } from "../../decoders/decoding-text";
+import { AS_BYTES } from "../../observer/decoding/decoded-document";
+import type { Sessions } from "../../observer/sessions";
 import { systemOf } from "../../systems/index";
 import { isAsWritten } from "../../systems/kit/decoded-value";
-import { AS_BYTES } from "../decoding/decode-value";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import type { DecodedDocuments } from "./decoded-documents";
@@ -35,7 +35,7 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
   readonly onDidChangeCodeLenses = this.changed.event;
 
   constructor(
-    private readonly pool: SessionPool,
+    private readonly sessions: Sessions,
     private readonly documents: DocumentCache,
     private readonly decoded: DecodedDocuments,
   ) {}
@@ -73,7 +73,7 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
 
   /** Offers to add the setting that the connection needs to show more. */
   private missingField(uri: Uri, { lacks }: Preview): readonly Command[] {
-    const connection = lacks === undefined ? undefined : this.pool.connection(addressOfUri(uri));
+    const connection = lacks === undefined ? undefined : this.sessions.connection(addressOfUri(uri));
     const field = connection && systemOf(connection.system)?.fields.find(({ name }) => name === lacks);
     if (!field) return [];
     const title = l10n.t("{0} is not set. Add it…", localize(field.label));

@@ -14,12 +14,12 @@ import { DECODED_SCHEME, HEX_SCHEME } from "./uris";
 
 /** Makes every `cluster://` address a file of VS Code: reading, saving, parts, hex dumps, languages and access. */
 export function registerDocuments(services: Services, editor: EditRunner, reports: Reports): Disposable[] {
-  const { documents, decoded, following, openingTabs, pool, profiles, schemas } = services;
+  const { documents, decoded, following, openingTabs, observer, profiles, schemas } = services;
   const documentLanguages = new DocumentLanguages(documents);
   const saving = new Saving(documents, (...document) => editor.write(...document));
-  const files = new ClusterFileSystem(pool, documents, saving, openingTabs);
+  const files = new ClusterFileSystem(observer, documents, saving, openingTabs);
   const partStatus = new PartStatus(documents);
-  const lenses = new DocumentLenses(pool, documents, decoded);
+  const lenses = new DocumentLenses(observer, documents, decoded);
   return [
     following,
     new AgeStatus(documents, following),
@@ -35,7 +35,7 @@ export function registerDocuments(services: Services, editor: EditRunner, report
       [DECODED_SCHEME, HEX_SCHEME, SCHEME].map((scheme) => ({ scheme })),
       lenses,
     ),
-    profiles.onDidChangeRules(() => decoded.refresh()),
+    { dispose: profiles.onDidChangeRules(() => decoded.refresh()) },
     schemas.onDidChange(() => decoded.refresh()),
     decoded.onDidRead(() => lenses.refresh()),
     // The same bytes may now be from another node.

@@ -1,8 +1,7 @@
 import { commands, type Tab, TabInputText, type TextDocumentShowOptions, Uri, window } from "vscode";
 import { type Address, addressOf, SCHEME, uriPath } from "../../core/address";
 import type { Node } from "../../core/contract/system";
-import { Failure } from "../../core/failure";
-import { text } from "../../core/text";
+import { notAnAddress } from "../../core/failure";
 
 export function uriOf(address: Address): Uri {
   return Uri.from({ scheme: SCHEME, authority: address.profile, path: uriPath(address), query: address.part ?? "" });
@@ -12,11 +11,7 @@ export function uriOf(address: Address): Uri {
 export function addressOfUri(uri: Uri): Address {
   const address = addressOf(uri);
   if (address) return address;
-  throw new Failure({
-    code: "invalid",
-    what: text("“{0}” is not an address.", uri.toString()),
-    fix: text("An address looks like {0}.", "cluster://local/redis/0/app:user:42"),
-  });
+  throw notAnAddress(uri.toString());
 }
 
 /** The address of another part of the same document. */

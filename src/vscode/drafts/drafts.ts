@@ -15,8 +15,7 @@ import {
 import { DRAFTS_FOLDER } from "../../connections/stored";
 import type { Address } from "../../core/address";
 import type { Edit, EditSource, Template } from "../../core/contract/edit";
-import { Failure, nothingAt } from "../../core/failure";
-import { text } from "../../core/text";
+import { nothingAt } from "../../core/failure";
 import type { EditRunner } from "../edits/edit-runner";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
@@ -62,7 +61,7 @@ export class Drafts implements Disposable {
     this.registrations = Disposable.from(
       this.validation,
       languages.registerCodeLensProvider({ scheme: DRAFT_SCHEME }, { provideCodeLenses: ({ uri }) => lensesOf(uri) }),
-      services.profiles.onDidChange(() => this.validation.updateAll()),
+      { dispose: services.profiles.onDidChange(() => this.validation.updateAll()) },
       services.schemas.onDidChange(() => this.validation.updateAll()),
     );
   }
@@ -94,7 +93,7 @@ export class Drafts implements Disposable {
     this.producing.add(key);
     try {
       const target = draftTarget(document.uri);
-      const system = this.host.services.pool.connection(target)?.system ?? "";
+      const system = this.host.services.observer.connection(target)?.system ?? "";
       const edit = this.host.editsOf(system).find(({ id, inEditor }) => inEditor && id === document.uri.query);
       if (!edit) throw nothingAt(target);
       if (document.isDirty) await document.save();
@@ -129,11 +128,7 @@ export class Drafts implements Disposable {
     call: (edits: EditSource, target: Address, signal: AbortSignal) => Promise<T> | undefined,
   ): Promise<T> {
     const target = draftTarget(uri);
-    return this.host.services.pool.run(target, signal, ({ edits }, inner) => {
-      const result = edits && call(edits, target, inner);
-      if (result) return result;
-      throw new Failure({ code: "unsupported", what: text("This connection cannot be edited.") });
-    });
+    return this.host.services.observer.withEdits(target, signal, (edits, inner) => call(edits, target, inner));
   }
 }
 

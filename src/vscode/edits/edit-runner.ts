@@ -185,16 +185,12 @@ export class EditRunner {
   }
 
   private ask<T>(at: Address, call: (source: EditSource, signal: AbortSignal) => Promise<T>): Promise<T> {
-    const { signal } = new AbortController();
-    return this.services.pool.run(at, signal, (session, inner) => {
-      if (session.edits) return call(session.edits, inner);
-      throw new Failure({ code: "unsupported", what: text("This connection cannot be edited.") });
-    });
+    return this.services.observer.withEdits(at, new AbortController().signal, call);
   }
 
   /** The connection, where its profile allows the edit. */
   private connection(at: Address, { reads }: Edit): Connection {
-    const connection = this.services.pool.connection(at);
+    const connection = this.services.observer.connection(at);
     if (connection && (reads || connection.profile.access === "edit")) return connection;
     throw observeOnly(connection?.profile.name ?? at.profile);
   }

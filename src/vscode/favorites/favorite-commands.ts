@@ -70,7 +70,7 @@ async function open({ services, features, reveal }: FavoriteHost, favorite: Stor
   const address = parseAddress(favorite.address);
   // The address of Find Everywhere is that of a profile.
   const isKnown =
-    address && (address.connection ? services.pool.connection(address) : services.profiles.byId(address.profile));
+    address && (address.connection ? services.observer.connection(address) : services.profiles.byId(address.profile));
   if (!address || !isKnown)
     throw new Failure({
       code: "notFound",

@@ -11,7 +11,7 @@ import {
 import type { StoredFavorite } from "../../connections/stored";
 import { parseAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
-import type { Profiles } from "../profiles/profiles";
+import type { Profiles } from "../../observer/profiles";
 import { SECTION } from "../settings";
 import type { Favorites } from "./favorites";
 
@@ -32,7 +32,7 @@ export class FavoritesView implements TreeDataProvider<StoredFavorite>, Disposab
     this.subscriptions = [
       window.registerTreeDataProvider(`${SECTION}.favoritesView`, this),
       favorites.onDidChange(update),
-      profiles.onDidChange(update),
+      { dispose: profiles.onDidChange(update) },
       // No event reports the changes of another window.
       window.onDidChangeWindowState(({ focused }) => focused && update()),
     ];

@@ -72,11 +72,11 @@ function find(line: string): readonly FoundLink[] {
 
 /** `orders-2@1042` says nothing of the cluster: asks for it if there are several. */
 async function addressOfTyped(
-  { pool }: Services,
+  { observer }: Services,
   { system, way, typed }: Extract<LinkTarget, { readonly typed: string }>,
 ): Promise<Address | undefined> {
   const { title = system, goTo = [] } = systemOf(system) ?? {};
-  const all = pool.connections().filter((connection) => connection.system === system);
+  const all = observer.connections().filter((connection) => connection.system === system);
   const none = l10n.t("No profile has a connection to {0} yet.", title);
   const connection = await pickConnection(all, { title: typed, none });
   const parsed =

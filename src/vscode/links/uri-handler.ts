@@ -31,13 +31,13 @@ export class ClusterUriHandler implements UriHandler {
   ) {}
 
   async handleUri({ path, query }: Uri): Promise<void> {
-    const { log, pool } = this.services;
+    const { log, observer } = this.services;
     try {
       const [, authority = "", ...rest] = path.split("/");
       const wanted = new URLSearchParams(query).get("search") ?? undefined;
       const part = wanted === undefined ? query : "";
       const address = addressOf({ scheme: SCHEME, authority, path: `/${rest.join("/")}`, query: part });
-      if (!address || !pool.connection(address)) throw noSuchPlace(path);
+      if (!address || !observer.connection(address)) throw noSuchPlace(path);
       const question = l10n.t("Open this link in Cluster Observer? Opening it does not change any data.");
       const place = shown([formatAddress(address), wanted].filter(Boolean).join("\n"));
       if (!(await confirm(question, place, l10n.t("Open")))) return;

@@ -12,7 +12,7 @@ import type { FeatureContext, FeatureHost, RestorePanel } from "./context";
 import type { ActiveFeatures } from "./features";
 
 /**
- * Stands in for the features, and loads them on first use: a command, an API call, a link, a restored panel, a stored
+ * Stands in for the features, and loads them on first use: a command, a link, a restored panel, a stored
  * watch, or an expanded list whose rows show a feature's state.
  */
 export class FeatureLoader {
@@ -58,7 +58,9 @@ export class FeatureLoader {
   }
 
   load(): Promise<ActiveFeatures> {
-    this.loaded ??= import("./features").then(({ activateFeatures }) => activateFeatures(this.context));
+    this.loaded ??= Promise.all([import("./features"), this.context.services.observer.monitors()]).then(
+      ([{ activateFeatures }, monitors]) => activateFeatures(this.context, monitors),
+    );
     return this.loaded;
   }
 

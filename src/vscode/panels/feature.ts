@@ -6,6 +6,7 @@ import type { FeatureId } from "../../core/contract/system";
 import { type Text, verbatim } from "../../core/text";
 import { type Feature, type FeatureWith, shortcutsOf, treeRowsOf, viewCommandsOf } from "../../features/features";
 import type { Monitor } from "../../features/monitor";
+import type { FeatureService } from "../../observer/monitors/feature-service";
 import { offering, systems } from "../../systems/index";
 import {
   addressOfTarget,
@@ -24,13 +25,12 @@ import { SECTION, settings } from "../settings";
 import { addressOfRow, type Row } from "../tree/rows";
 import type { FeatureContext } from "./context";
 import { FeatureOverlay, type OverlayParts, type TreeRows } from "./feature-overlay";
-import type { FeatureService } from "./feature-service";
 import type { InitialChoices, PanelKind } from "./kind";
 import { Panels } from "./panels";
 import { promptPlace } from "./place-prompt";
 import { type Watch, Watches, type WatchKind, type WatchMessage } from "./watches";
 
-type Service<S> = Pick<FeatureService<FeatureId, S, Monitor<S>>, "subscribe" | "refresh" | "configured" | "dispose">;
+type Service<S> = Pick<FeatureService<FeatureId, S, Monitor<S>>, "subscribe" | "refresh">;
 
 interface PanelOptions<S> {
   readonly kind: PanelKind<S>;
@@ -53,10 +53,10 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
   const panels = new Panels(kind, context, () =>
     polling ? settings.interval({ ...feature, polling }) : PROGRESS_INTERVAL_MS,
   );
-  const { pool } = context.services;
+  const { observer } = context.services;
   const pick = (system?: string) =>
     (feature.perProfile ? pickProfile : pickConnection)(
-      offering(id, pool.connections()).filter((connection) => system === undefined || connection.system === system),
+      offering(id, observer.connections()).filter((connection) => system === undefined || connection.system === system),
       { title: localize(pickTitle), none: localize(noConnection) },
     );
   const open = (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target | Uri) => {
@@ -75,7 +75,7 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
       if (clicked && target?.type === "node" && rows.places.includes(target.node.kind)) return clicked;
       const connection = clicked ? { ...clicked, path: [] } : await pick(system.id);
       if (connection && prompt) return promptPlace(title, prompt, connection);
-      return connection && asksPlace ? askPlace(pool, connection) : connection;
+      return connection && asksPlace ? askPlace(observer, connection) : connection;
     };
     const run = async (target?: Target) => {
       const address = await place(target);
@@ -93,17 +93,13 @@ function givenAddress(target: Target | Uri | undefined): Address | undefined {
   return target?.type === "profile" ? root(target.profile.id, "") : addressOfTarget(target);
 }
 
-/** Adds the refresh command, and restarts the monitors of connections whose settings change. */
+/** Adds the refresh command. */
 export function addPolling<S, P>(
-  { extension, services, addCommands }: FeatureContext,
+  { addCommands }: FeatureContext,
   { polling }: FeatureWith<"polling">,
   { service, panels }: { readonly service: Service<S>; readonly panels: Panels<P> },
 ): void {
   addCommands({ [polling.refresh]: () => (panels.active ?? service).refresh() });
-  extension.subscriptions.push(
-    service,
-    services.profiles.onDidChange(() => service.configured()),
-  );
 }
 
 /** Shows the state of the feature's items on their rows in the trees. */

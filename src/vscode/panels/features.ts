@@ -1,4 +1,5 @@
 import type { FeatureId } from "../../core/contract/system";
+import type { Monitors } from "../../observer/monitors/monitors";
 import type { FeatureContext } from "./context";
 import { activateDiskUsage } from "./disk-usage/disk-usage";
 import { activateEntries } from "./entries/entries";
@@ -8,13 +9,13 @@ import { activateLocks } from "./locks/locks";
 import { activateSearch } from "./search/search";
 import { activateUsage } from "./usage/usage";
 
-/** The entry point of the features' bundle. Each feature returns what it adds to the extension API. */
-export function activateFeatures(context: FeatureContext) {
+/** Adds the panels, commands, tree rows and watches of all features. */
+export function activateFeatures(context: FeatureContext, monitors: Monitors) {
   const search = activateSearch(context);
   return {
-    health: activateHealth(context),
-    lag: activateLag(context, search.open),
-    locks: activateLocks(context),
+    health: activateHealth(context, monitors.health),
+    lag: activateLag(context, monitors.lag, search.open),
+    locks: activateLocks(context, monitors.locks),
     search,
     usage: activateUsage(context),
     diskUsage: activateDiskUsage(context),

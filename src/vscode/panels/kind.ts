@@ -1,9 +1,9 @@
 import type { Address } from "../../core/address";
 import type { Coverage } from "../../core/contract/coverage";
 import type { FeatureId } from "../../core/contract/system";
-import type { Decimal } from "../../core/decoded";
 import type { LocaleContext, Text } from "../../core/text";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
+import type { CsvTable } from "../../observer/tables/csv";
 import type {
   Choices,
   Frame,
@@ -95,11 +95,7 @@ export interface Details {
   readonly actions: readonly string[];
 }
 
-export interface ExportedRows {
-  /** names of the columns for programs, never translated */
-  readonly header: readonly string[];
-  /** undefined and null: an empty field */
-  readonly lines: readonly (readonly Field[])[];
+export interface ExportedRows extends CsvTable {
   /** the same as plain JSON, without bigint */
   readonly json?: unknown;
   /** instead of `json`: writes one line of JSON for each row */
@@ -109,8 +105,6 @@ export interface ExportedRows {
   /** true: the rows may be stale, which is also said after copy and export */
   readonly fromReplica?: boolean;
 }
-
-export type Field = string | number | bigint | Decimal | boolean | null | undefined;
 
 /** What a panel shows first: an open group, or only the groups of a topic. */
 export type InitialChoices = Partial<Pick<Choices, "open" | "facets" | "filter" | "search" | "view">>;

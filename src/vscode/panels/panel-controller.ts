@@ -10,7 +10,7 @@ interface PanelHost {
   readonly title: string;
   readonly intervalMs: number;
   post(message: ToPanel): void;
-  /** See `SessionPool.allowRetry`. */
+  /** See `Sessions.allowRetry`. */
   allowRetry(): void;
   reader(timeZone: string | undefined): LocaleContext;
   /** Runs an action that may take a while, and reports its failure to the user. */

@@ -12,6 +12,7 @@ import {
 import { type Address, formatAddress, parseAddress, shownPath } from "../../core/address";
 import { gapText } from "../../core/coverage";
 import { count, joinSentences, type Text, text, verbatim } from "../../core/text";
+import { BYTE_ORDER_MARK, csv, markedFields } from "../../observer/tables/csv";
 import { offering, systemOf } from "../../systems/index";
 import type { Choices } from "../../webview/panel/protocol";
 import { localize, reader } from "../localize";
@@ -19,7 +20,6 @@ import { copy, inform } from "../notifications";
 import { SECTION } from "../settings";
 import { webviewHtml } from "../webview-html";
 import type { FeatureContext } from "./context";
-import { BYTE_ORDER_MARK, csv, markedFields } from "./exported-rows";
 import type { ExportedRows, InitialChoices, PanelKind } from "./kind";
 import { keptChoices } from "./messages";
 import { PanelController } from "./panel-controller";
@@ -108,8 +108,8 @@ export class Panels<S> implements Disposable {
   }
 
   private title(connection: Address): string {
-    const { pool, profiles } = this.context.services;
-    const known = pool.connection(connection);
+    const { observer, profiles } = this.context.services;
+    const known = observer.connection(connection);
     const profile = profiles.byId(connection.profile)?.name ?? connection.profile;
     const name = known && known.name !== known.system ? connection.connection : undefined;
     // The address of a prefix ends with an empty segment.
@@ -120,9 +120,9 @@ export class Panels<S> implements Disposable {
 
   /** The system's title, if the profile has other connections that can have such a panel. */
   private ambiguousSystem(connection: Address): string | undefined {
-    const { pool } = this.context.services;
-    const all = pool.connections().filter(({ profile }) => profile.id === connection.profile);
-    const known = pool.connection(connection);
+    const { observer } = this.context.services;
+    const all = observer.connections().filter(({ profile }) => profile.id === connection.profile);
+    const known = observer.connection(connection);
     return offering(this.kind.id, all).length > 1 && known ? systemOf(known.system)?.title : undefined;
   }
 
@@ -157,7 +157,7 @@ class Panel<S> implements Disposable {
         intervalMs,
         // Messages to a hidden webview are lost. It gets everything when it is visible again.
         post: (message) => void webview.postMessage(message),
-        allowRetry: () => services.pool.allowRetry(),
+        allowRetry: () => services.observer.allowRetry(),
         reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => void work().catch(report),
         deliver: (records, to, format) =>

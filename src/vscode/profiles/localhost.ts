@@ -1,5 +1,4 @@
 import { l10n } from "vscode";
-import { prepareTest } from "../../connections/connection-test/run-test";
 import { profileId } from "../../connections/profile";
 import type { System } from "../../core/contract/system";
 import { withDeadline } from "../../core/deadline";
@@ -8,6 +7,7 @@ import { verbatim } from "../../core/text";
 import { systems } from "../../systems/index";
 import { inform, withProgress } from "../notifications";
 import type { Services } from "../services";
+import { saveProfile } from "./profile-settings";
 
 const NAME = "local";
 const PROBE_TIMEOUT = 1_500;
@@ -27,7 +27,7 @@ export async function lookOnLocalhost(services: Services): Promise<void> {
   const taken = services.profiles.all.some((profile) => profile.id === profileId(NAME));
   const name = taken ? freeName(services) : NAME;
   const connections = found.map((system) => ({ system: system.id, ...system.localhost.values }));
-  await services.profiles.save({ name, access: "observe", color: "blue", connections }, "user");
+  await saveProfile({ name, access: "observe", color: "blue", connections }, "user");
   const titles = found.map((system) => system.title).join(", ");
   await inform(l10n.t("Found on localhost: {0}. Added to the profile “{1}”.", titles, name));
 }
@@ -39,10 +39,10 @@ function freeName({ profiles }: Services): string {
 }
 
 /** An open port is not enough: the server must speak the protocol. One that requires a password counts. */
-async function answersOnLocalhost(system: System, { host }: Services, signal: AbortSignal): Promise<boolean> {
+async function answersOnLocalhost(system: System, { observer }: Services, signal: AbortSignal): Promise<boolean> {
   const { id, localhost } = system;
   const profile = { id: "localhost", name: "localhost", access: "observe" } as const;
-  const tested = prepareTest(system, { profile, name: id, system: id, values: localhost.values }, host);
+  const tested = await observer.prepareTest(system, { profile, name: id, system: id, values: localhost.values });
   try {
     const { dialer } = await tested.access();
     const probe = (inner: AbortSignal) => dialer.open({ host: "localhost", port: localhost.port }, inner);

@@ -12,6 +12,7 @@ import {
 } from "vscode";
 import type { Problem, Profile } from "../../connections/profile";
 import type { ConnectionState } from "../../connections/session-pool";
+import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { same } from "../../core/same";
 import { duration } from "../../core/text";
@@ -21,7 +22,7 @@ import type { Services } from "../services";
 import { SECTION } from "../settings";
 import type { ClusterView } from "../tree/cluster-view";
 import { connectionIcon, connectionVerdict, failureTooltip, stateWords } from "../tree/items";
-import { connectionAddress, type Extra, nodeOf } from "../tree/rows";
+import { type Extra, nodeOf } from "../tree/rows";
 
 export type ProfileRow =
   | { readonly type: "profile"; readonly profile: Profile }
@@ -45,15 +46,15 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
     private readonly views: readonly ClusterView[],
     onShown: () => void,
   ) {
-    const { pool, profiles } = services;
+    const { observer, profiles } = services;
     const view = window.createTreeView(`${SECTION}.profilesView`, { treeDataProvider: this });
     const refresh = () => this.changed.fire(undefined);
     this.subscriptions = [
       view,
-      { dispose: pool.onDidChange(refresh) },
+      { dispose: observer.onDidChangeState(refresh) },
       ...views.map(({ overlay }) => ({ dispose: overlay.onDidChange(() => this.repaint()) })),
-      profiles.onDidChange(refresh),
-      profiles.onDidChange(() => view.visible && onShown()),
+      { dispose: profiles.onDidChange(refresh) },
+      { dispose: profiles.onDidChange(() => view.visible && onShown()) },
       view.onDidChangeVisibility(({ visible }) => {
         this.setVisible(visible);
         if (visible) onShown();
@@ -72,7 +73,7 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
   getTreeItem(row: ProfileRow): TreeItem {
     return profileTreeItem(
       row,
-      this.services.pool,
+      this.services.observer,
       row.type === "profileConnection" ? this.extraOf(row.connection) : undefined,
     );
   }
@@ -84,7 +85,7 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
 
   /** Overlays change at every poll, but rarely for a connection. */
   private repaint(): void {
-    const extras = this.services.pool.connections().map((connection) => this.extraOf(connection));
+    const extras = this.services.observer.connections().map((connection) => this.extraOf(connection));
     if (same(extras, this.shownExtras)) return;
     this.shownExtras = extras;
     this.changed.fire(undefined);
@@ -95,13 +96,13 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
     this.checkTimer = visible ? setInterval(() => this.checkConnections(), CHECK_INTERVAL) : undefined;
   }
 
-  /** One cheap request per open connection. The pool notifies the view when one has failed. */
+  /** One cheap request per open connection. The observer notifies the view when one has failed. */
   private checkConnections(): void {
-    const { pool } = this.services;
+    const { observer } = this.services;
     const { signal } = new AbortController();
-    for (const connection of pool.connections()) {
-      if (pool.state(connection).state !== "connected") continue;
-      pool.run(connectionAddress(connection), signal, (session, inner) => session.check(inner)).catch(() => {});
+    for (const connection of observer.connections()) {
+      if (observer.state(connection).state !== "connected") continue;
+      observer.check(connectionAddress(connection), signal).catch(() => {});
     }
   }
 
@@ -116,12 +117,12 @@ export const profileRows = ({ all, problems }: Services["profiles"]): ProfileRow
   ...problems.map((problem) => ({ type: "problem" as const, problem })),
 ];
 
-export function profileTreeItem(row: ProfileRow, pool: Services["pool"], extra?: Extra): TreeItem {
+export function profileTreeItem(row: ProfileRow, observer: Services["observer"], extra?: Extra): TreeItem {
   switch (row.type) {
     case "profile":
       return profileItem(row.profile);
     case "profileConnection":
-      return connectionItem(row.connection, row.profile, pool.state(row.connection), extra);
+      return connectionItem(row.connection, row.profile, observer.state(row.connection), extra);
     case "problem":
       return problemItem(row.problem);
   }

@@ -18,10 +18,8 @@ export class Secrets {
     private readonly isRemote: boolean,
   ) {}
 
-  /** An environment variable in the settings (`"password": "${env:REDIS_PASSWORD}"`) takes precedence over the stored secret. */
+  /** The stored secret. The observer prefers one that the settings take from the environment. */
   async get(system: System, connection: Connection, field: string): Promise<string | undefined> {
-    const named = connection.values[field];
-    if (typeof named === "string" && named) return named;
     for (const key of secretKeys(system, connection, field, await this.machine())) {
       const secret = await this.storage.get(key);
       if (secret) return secret;

@@ -7,7 +7,7 @@ import { localize } from "../localize";
 import type { Services } from "../services";
 
 /** “Set Password…” changes one secret, because an empty answer deletes it: skipping the others must not. */
-export async function setPassword({ secrets, pool }: Services, connection: Connection): Promise<void> {
+export async function setPassword({ secrets, observer }: Services, connection: Connection): Promise<void> {
   const system = systemOf(connection.system);
   if (!system) return;
   const title = `${connection.profile.name} › ${connection.name}`;
@@ -27,7 +27,7 @@ export async function setPassword({ secrets, pool }: Services, connection: Conne
   });
   if (secret === undefined) return;
   await secrets.set(system, connection, field.name, secret);
-  await pool.close(connection);
+  await observer.disconnect(connection);
 }
 
 async function pickField(fields: readonly Field[], title: string): Promise<Field | undefined> {

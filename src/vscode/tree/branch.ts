@@ -1,13 +1,13 @@
-import type { SessionPool } from "../../connections/session-pool";
 import type { PageRequest } from "../../core/contract/system";
 import { isFailure, unexpected } from "../../core/failure";
 import { same } from "../../core/same";
+import type { Sessions } from "../../observer/sessions";
 import { settings } from "../settings";
 import { Level } from "./level";
 import { addressOfRow, type ParentRow, type Row } from "./rows";
 
 interface BranchContext {
-  readonly pool: SessionPool;
+  readonly sessions: Sessions;
   readonly filter: () => string | undefined;
   /** false while the view is hidden: then no requests are sent */
   readonly visible: () => boolean;
@@ -129,9 +129,7 @@ export class Branch {
     this.refresh = false;
     const overtaken = () => this.loading?.controller !== controller;
     try {
-      const page = await this.context.pool.run(address, controller.signal, (session, signal) =>
-        session.children(address, { ...request, filter, refresh }, signal),
-      );
+      const page = await this.context.sessions.children(address, { ...request, filter, refresh }, controller.signal);
       if (overtaken()) return;
       if (request.cursor === undefined) this.level.replace(page, filter);
       else this.level.append(page, filter);

@@ -1,16 +1,15 @@
 import { type CancellationToken, type Disposable, EventEmitter, type TreeDataProvider, type TreeItem } from "vscode";
-import type { SessionPool } from "../../connections/session-pool";
-import { type Address, formatAddress, parentOf } from "../../core/address";
+import { type Address, connectionAddress, formatAddress, parentOf } from "../../core/address";
 import type { Connection, Node, System } from "../../core/contract/system";
 import { nothingAt } from "../../core/failure";
 import { same } from "../../core/same";
+import type { Profiles } from "../../observer/profiles";
+import type { Sessions } from "../../observer/sessions";
 import { signalOf } from "../notifications";
-import type { Profiles } from "../profiles/profiles";
 import { Branch } from "./branch";
 import { type ConnectionLook, itemOf, tooltipOf } from "./items";
 import {
   type ConnectionRow,
-  connectionAddress,
   connectionOf,
   type Extra,
   isParent,
@@ -40,18 +39,18 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   constructor(
     private readonly system: System,
-    private readonly pool: SessionPool,
+    private readonly sessions: Sessions,
     private readonly profiles: Profiles,
     private readonly overlay: Overlay,
   ) {
-    this.initial = new Set(pool.connections());
+    this.initial = new Set(sessions.connections());
     const repaintConnection = (connection: Connection) => {
       const row = this.connections.get(formatAddress(connectionAddress(connection)));
       if (!row) return;
       this.changed.fire(row);
       this.reportExpanded();
     };
-    this.stopListening = [pool.onDidChange(repaintConnection), overlay.onDidChange(() => this.repaint())];
+    this.stopListening = [sessions.onDidChangeState(repaintConnection), overlay.onDidChange(() => this.repaint())];
   }
 
   get filter(): string | undefined {
@@ -84,7 +83,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   async resolveTreeItem(item: TreeItem, row: Row, token: CancellationToken): Promise<TreeItem> {
     if (row.type !== "note")
-      item.tooltip = await tooltipOf(row, this.pool, signalOf(token), (node) => this.overlay.facts(node));
+      item.tooltip = await tooltipOf(row, this.sessions, signalOf(token), (node) => this.overlay.facts(node));
     return item;
   }
 
@@ -133,12 +132,12 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     let parent = this.connectionRow(whole);
     // Checked first, so that a mistyped name does not pin rows for its parents.
     const find = async (at: Address): Promise<Node> => {
-      const node = await this.pool.run(at, signal, (session, inner) => session.find(at, inner));
+      const node = await this.sessions.find(at, signal);
       if (!node) throw nothingAt(at);
       return node;
     };
     const wanted = whole.path.length ? await find(whole) : undefined;
-    const above = await this.pool.run(whole, signal, async (session) => session.ancestors?.(whole) ?? prefixes(whole));
+    const above = await this.sessions.ancestors(whole, signal);
     for (const step of [...above, whole].filter((step) => step.path.length > 0)) {
       // An entry of a collection has no row of its own.
       if (parent.type === "node" && !parent.node.expandable) break;
@@ -180,7 +179,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   }
 
   roots(): ConnectionRow[] {
-    const rows = this.pool
+    const rows = this.sessions
       .connections()
       .filter((connection) => connection.system === this.system.id)
       .map((connection): ConnectionRow => {
@@ -202,7 +201,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const known = this.profiles.byId(profile.id);
     return {
       label: name === system ? profile.name : `${profile.name} › ${name}`,
-      state: this.pool.state(connection),
+      state: this.sessions.state(connection),
       color: known?.color,
       production: known?.production ?? false,
       endpoint: this.system.endpoint(connection.values),
@@ -221,7 +220,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const known = this.branches.get(parent);
     if (known) return known;
     const branch = new Branch(parent, {
-      pool: this.pool,
+      sessions: this.sessions,
       filter: () => this.filterText,
       visible: () => this.visible,
       changed: (changed) => {
@@ -261,7 +260,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   /** Polling for a connection's row never makes the first attempt to connect, but continues through failures. */
   private hasConnected(row: ConnectionRow): boolean {
-    const { state } = this.pool.state(row.connection);
+    const { state } = this.sessions.state(row.connection);
     if (state === "connected") this.connected.add(row);
     if (state === "closed") this.connected.delete(row);
     return this.connected.has(row);
@@ -299,12 +298,6 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 }
 
 const parentRow = (row: Row): ParentRow => (row.type === "note" ? row.parent : row);
-
-function prefixes(address: Address): Address[] {
-  const above: Address[] = [];
-  for (let step = parentOf(address); step; step = parentOf(step)) above.unshift(step);
-  return above;
-}
 
 function isBelow(row: ParentRow, ancestor: ParentRow): boolean {
   return row === ancestor || (row.type === "node" && isBelow(row.parent, ancestor));

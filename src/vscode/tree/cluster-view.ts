@@ -1,7 +1,8 @@
 import { commands, type Disposable, l10n, type TreeDragAndDropController, type TreeView, window } from "vscode";
-import { connectionKey, type SessionPool } from "../../connections/session-pool";
+import { connectionKey } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
 import type { System } from "../../core/contract/system";
+import type { Observer } from "../../observer/observer";
 import { localize } from "../localize";
 import type { Services } from "../services";
 import { SECTION, settings } from "../settings";
@@ -11,8 +12,8 @@ import { addressOfRow, connectionOf, isRow, type Overlay, type Row } from "./row
 type HostedRow = { readonly type: string };
 type Host = TreeView<HostedRow>;
 
-export const viewAt = (views: readonly ClusterView[], address: Address, pool: SessionPool): ClusterView | undefined =>
-  views.find(({ system }) => system.id === pool.connection(address)?.system);
+export const viewAt = (views: readonly ClusterView[], address: Address, observer: Observer): ClusterView | undefined =>
+  views.find(({ system }) => system.id === observer.connection(address)?.system);
 
 export class ClusterView implements Disposable {
   readonly tree: ClusterTree;
@@ -27,8 +28,8 @@ export class ClusterView implements Disposable {
     readonly overlay: Overlay,
     readonly drop?: TreeDragAndDropController<Row>,
   ) {
-    const { pool, profiles } = services;
-    this.tree = new ClusterTree(system, pool, profiles, overlay);
+    const { observer, profiles } = services;
+    this.tree = new ClusterTree(system, observer, profiles, overlay);
     this.view = window.createTreeView(`${SECTION}.${system.id}`, {
       treeDataProvider: this.tree,
       showCollapseAll: true,
@@ -39,7 +40,7 @@ export class ClusterView implements Disposable {
       this.view,
       this.tree,
       ...this.showIn(this.view),
-      profiles.onDidChange(() => this.tree.reload()),
+      { dispose: profiles.onDidChange(() => this.tree.reload()) },
       { dispose: overlay.onDidChange(() => this.setBadge(settings.singleTree() ? undefined : overlay.badge())) },
     ];
   }
@@ -67,12 +68,12 @@ export class ClusterView implements Disposable {
 
   /** Reloads rows and open documents at the user's request, which also repeats a rejected or canceled login to a route. */
   refresh(row?: Row): void {
-    const { pool, documents } = this.services;
-    pool.allowRetry();
+    const { observer, documents } = this.services;
+    observer.allowRetry();
     this.tree.reload(row);
     const own = row && connectionKey(addressOfRow(row));
     documents.refreshOpen((address) =>
-      own ? connectionKey(address) === own : pool.connection(address)?.system === this.system.id,
+      own ? connectionKey(address) === own : observer.connection(address)?.system === this.system.id,
     );
   }
 

@@ -1,6 +1,6 @@
 import { commands, type Memento } from "vscode";
-import type { SessionPool } from "../../connections/session-pool";
 import { EXPANDED_VIEWS_KEY } from "../../connections/stored";
+import type { Sessions } from "../../observer/sessions";
 import { EXPANDED_VIEWS, systems } from "../../systems/index";
 import { SECTION } from "../settings";
 
@@ -8,8 +8,8 @@ import { SECTION } from "../settings";
  * package.json can only collapse fixed views. If there is room because the first systems are not in use, this expands
  * later ones, each once: afterwards VS Code remembers what the user chose.
  */
-export async function expandFirstViews(pool: SessionPool, state: Memento): Promise<void> {
-  const inUse = systems.filter(({ id }) => pool.connections().some(({ system }) => system === id));
+export async function expandFirstViews(sessions: Sessions, state: Memento): Promise<void> {
+  const inUse = systems.filter(({ id }) => sessions.connections().some(({ system }) => system === id));
   const done = state.get<string[]>(EXPANDED_VIEWS_KEY, []);
   const due = inUse
     .slice(0, EXPANDED_VIEWS)

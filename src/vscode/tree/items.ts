@@ -1,10 +1,11 @@
 import { l10n, MarkdownString, ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState } from "vscode";
 import type { Color } from "../../connections/profile-fields";
-import type { ConnectionState, SessionPool } from "../../connections/session-pool";
+import type { ConnectionState } from "../../connections/session-pool";
 import { shown } from "../../core/bytes";
 import type { Fact, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, isFailure } from "../../core/failure";
 import { count, text } from "../../core/text";
+import type { Sessions } from "../../observer/sessions";
 import { SHOW_ENTRIES, uriOf } from "../documents/uris";
 import { localize, localizeAll } from "../localize";
 import {
@@ -224,19 +225,19 @@ function failureWords(code: FailureCode): string {
 /** The tooltip of a row. Data from servers is added as text, never as markdown. */
 export async function tooltipOf(
   row: ParentRow,
-  pool: SessionPool,
+  sessions: Sessions,
   signal: AbortSignal,
   more: (node: Node) => readonly Fact[],
 ): Promise<MarkdownString | undefined> {
   if (row.type === "connection") {
-    const state = pool.state(row.connection);
+    const state = sessions.state(row.connection);
     if (state.state === "failed") return failureTooltip(state.failure);
     // Hovering must not open a connection.
     if (state.state !== "connected") return undefined;
   }
   const address = addressOfRow(row);
   try {
-    const facts = await pool.run(address, signal, (session, inner) => session.describe(address, inner));
+    const facts = await sessions.describe(address, signal);
     const verdict = more(nodeOf(row));
     if (row.type === "connection") {
       const title = `${row.connection.profile.name} › ${row.connection.name}`;

@@ -1,4 +1,4 @@
-import { type Address, formatAddress, root } from "../../core/address";
+import { type Address, connectionAddress, formatAddress } from "../../core/address";
 import type { Gap } from "../../core/contract/coverage";
 import { CONNECTION_KIND, type Connection, type Fact, type Node, type Tone } from "../../core/contract/system";
 import type { Failure } from "../../core/failure";
@@ -42,8 +42,6 @@ export type Note =
 export const isRow = (row: { readonly type: string }): row is Row => ["connection", "node", "note"].includes(row.type);
 
 export const isParent = (row: Row): row is ParentRow => row.type !== "note";
-
-export const connectionAddress = (connection: Connection): Address => root(connection.profile.id, connection.name);
 
 /** What an overlay sees of a row. */
 export function nodeOf(row: ParentRow): Node {

@@ -83,7 +83,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
   }
 
   getTreeItem(row: AnyRow): TreeItem {
-    if (!isRow(row)) return profileTreeItem(row, this.services.pool);
+    if (!isRow(row)) return profileTreeItem(row, this.services.observer);
     const view = this.viewOf(row);
     if (!view) throw new Error(`No view for ${connectionOf(row).system}`);
     const item = view.tree.getTreeItem(row);

@@ -13,8 +13,9 @@ import { child, root } from "../../../src/core/address";
 import type { Connection } from "../../../src/core/contract/system";
 import { isComplete } from "../../../src/core/coverage";
 import { openTable } from "../../../src/decoders/open-table";
+import { Sessions } from "../../../src/observer/sessions";
+import { openClusterFile } from "../../../src/observer/tables/cluster-files";
 import { hdfs } from "../../../src/systems/hdfs/system";
-import { openClusterFile } from "../../../src/vscode/decoding/cluster-files";
 import { NEVER } from "../../support/session";
 
 const ROWS = 100;
@@ -114,6 +115,7 @@ async function firstRows({ url }: HdfsServer): Promise<Run> {
   const pool = new SessionPool([hdfs], {
     timeout: () => 60_000,
     setting: (_system, _name, fallback) => fallback,
+    assertAllowed: () => {},
     secret: async () => undefined,
     log: () => {},
   });
@@ -121,7 +123,7 @@ async function firstRows({ url }: HdfsServer): Promise<Run> {
   // The code is loaded before: in the extension it is a bundle that is read once.
   await Promise.all([import("../../../src/systems/hdfs/session"), import("../../../src/decoders/tables/parquet")]);
   const begin = performance.now();
-  const file = await openClusterFile(child(root("bench", "hdfs"), FILE), pool, NEVER);
+  const file = await openClusterFile(child(root("bench", "hdfs"), FILE), new Sessions(pool), NEVER);
   if (file === "directory") throw new Error(`${FILE} is a directory`);
   const table = await openTable(file, FILE, NEVER);
   const { rows, coverage } = await table.rows(0, ROWS, NEVER);

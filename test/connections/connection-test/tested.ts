@@ -19,6 +19,7 @@ export async function tested(system: System, values: Values, options: Options = 
     timeout: () => timeout,
     setting: <T extends string | number | boolean>(_system: string, _name: string, fallback: T) => fallback,
     secret: async () => undefined,
+    assertAllowed: () => {},
     log: () => {},
   };
   const subject = prepareTest(system, connection, host, (field) => secrets[field]);

@@ -38,6 +38,7 @@ describe("SSH routes", function () {
     const pool = new SessionPool([system], {
       timeout: () => 60_000,
       setting: (_system, _name, fallback) => fallback,
+      assertAllowed: () => {},
       secret: async () => undefined,
       log: () => {},
       ...host,

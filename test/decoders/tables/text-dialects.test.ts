@@ -7,7 +7,7 @@ import { openTable } from "../../../src/decoders/open-table";
 import { parseChain } from "../../../src/decoders/rule";
 import { bytesSource, type Table } from "../../../src/decoders/table";
 import { openDirectory } from "../../../src/decoders/tables/directory";
-import { tableFormats } from "../../../src/vscode/data/table-rule";
+import { tableFormats } from "../../../src/observer/tables/table-rule";
 
 const { signal } = new AbortController();
 const open = (content: string | Uint8Array, rule?: string, name = "data") =>

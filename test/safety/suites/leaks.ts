@@ -19,6 +19,7 @@ export async function connect(system: System, values: Values, secret: string) {
   const pool = new SessionPool([system], {
     timeout: () => TIMEOUT_MS,
     setting: (_system, _name, fallback) => fallback,
+    assertAllowed: () => {},
     async secret(_system, _connection, field) {
       usedSecrets.add(field);
       return secret;

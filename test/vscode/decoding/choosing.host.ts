@@ -2,12 +2,13 @@
 
 import assert from "node:assert/strict";
 import { commands, type QuickPick, type QuickPickItem, Uri, window, workspace } from "vscode";
-import type { SessionPool } from "../../../src/connections/session-pool";
+import { createObserver } from "../../../src/observer/observer";
 import { chooseFormat } from "../../../src/vscode/decoding/choose-format";
 import { rememberFormat } from "../../../src/vscode/decoding/remember-format";
 import { WorkspaceSchemas } from "../../../src/vscode/decoding/workspace-schemas";
-import { Profiles } from "../../../src/vscode/profiles/profiles";
+import { readSources } from "../../../src/vscode/profiles/profile-settings";
 import { localProfile, setProfiles } from "../../host/profiles";
+import { testHost } from "../../observer/test-host";
 import { eventually } from "../../workbench/eventually";
 
 describe("choosing a format", () => {
@@ -57,22 +58,24 @@ describe("choosing a format", () => {
   it("is remembered where it counts: without a trusted workspace, before the other rules of the profile", async () => {
     replace(workspace, "isTrusted", { get: () => false });
     await setProfiles([{ ...localProfile(), decode: { "choosing:?": "text" } }]);
-    const profiles = new Profiles({ configure: () => {} } as unknown as SessionPool);
+    const { profiles } = createObserver(testHost({ sources: readSources }));
     try {
       const profile = profiles.byId("local");
       assert.ok(profile);
-      const remembered = rememberFormat(profiles, profile, "choosing:1", "msgpack");
+      const remembered = rememberFormat(profile, "choosing:1", "msgpack");
       await labels((all) => all.length > 0);
       await commands.executeCommand("workbench.action.acceptSelectedQuickOpenItem");
       assert.equal(await remembered, true);
       await eventually(
         "the rule",
-        async () => Object.entries(profiles.rulesOf("local")),
+        async () => {
+          profiles.reload();
+          return Object.entries(profiles.rulesFor("local"));
+        },
         ([first]) => first?.join() === "choosing:*,msgpack",
       );
-      assert.equal(profiles.rulesOf("local")["choosing:?"], "text");
+      assert.equal(profiles.rulesFor("local")["choosing:?"], "text");
     } finally {
-      profiles.dispose();
       await setProfiles([localProfile()]);
     }
   });

@@ -7,6 +7,7 @@ import { bytesOf } from "../../../src/core/bytes";
 import type { Preview, Session } from "../../../src/core/contract/system";
 import { Failure } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
+import { Sessions } from "../../../src/observer/sessions";
 import { DecodedDocuments } from "../../../src/vscode/documents/decoded-documents";
 import { DocumentCache } from "../../../src/vscode/documents/document-cache";
 import { HexView } from "../../../src/vscode/documents/hex-view";
@@ -27,11 +28,11 @@ describe("documents beside an address", () => {
     },
     readValue: async () => undefined,
   };
-  const pool = {
+  const sessions = new Sessions({
     run: (_: unknown, inner: AbortSignal, call: (one: unknown, inner: AbortSignal) => unknown) => call(session, inner),
-  } as unknown as SessionPool;
-  const documents = new DocumentCache(pool);
-  const decoded = new DecodedDocuments(pool, documents);
+  } as unknown as SessionPool);
+  const documents = new DocumentCache(sessions);
+  const decoded = new DecodedDocuments(sessions, documents);
   const subscriptions: Disposable[] = [documents, decoded];
 
   before(() => {

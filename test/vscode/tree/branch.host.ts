@@ -6,6 +6,7 @@ import { root } from "../../../src/core/address";
 import type { Connection, Page, PageRequest, Session, System } from "../../../src/core/contract/system";
 import { coverageOf } from "../../../src/core/coverage";
 import { text } from "../../../src/core/text";
+import { Sessions } from "../../../src/observer/sessions";
 import { Branch } from "../../../src/vscode/tree/branch";
 import { eventually } from "../../support/eventually";
 
@@ -54,6 +55,7 @@ class Stage {
     const pool = new SessionPool([system], {
       timeout: () => 60_000,
       setting: (_system, _name, fallback) => fallback,
+      assertAllowed: () => {},
       secret: async () => undefined,
       log: () => {},
     });
@@ -62,7 +64,7 @@ class Stage {
     const filter = () => undefined;
     this.branch = new Branch(
       { type: "connection", connection },
-      { pool, filter, visible: () => this.visible, changed: () => {} },
+      { sessions: new Sessions(pool), filter, visible: () => this.visible, changed: () => {} },
     );
   }
 }

@@ -7,7 +7,7 @@ import type { Node, Page } from "../../../core/contract/system";
 import { coverageOf, gap, IN_PROGRESS, pendingGap, searchStatus } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { hasCode, isFailure, isUnanswered, nothingAt } from "../../../core/failure";
-import { count, size, type Text, text } from "../../../core/text";
+import { count, joinSentences, size, type Text, text } from "../../../core/text";
 import { isDecodeError } from "../../../decoders/budget";
 import type { ByteList } from "../names/byte-list";
 import { keyValue } from "../names/name-address";
@@ -49,8 +49,10 @@ interface KeySource {
 }
 
 export interface WalkOptions {
-  /** Why so many contents are read only when somebody asks for it: the server would count it as a use. */
-  readonly reluctance?: (contents: number) => Text | undefined;
+  /** The trace that reading this many contents leaves on the server; undefined if there is none. */
+  readonly trace?: (contents: number) => Text | undefined;
+  /** Why reading this many contents is so expensive that the search pauses first. */
+  readonly cost?: (contents: number) => Text | undefined;
   /** contents to read at the same time; default 32 */
   readonly together?: number;
   /** folders to list at the same time; default 1 */
@@ -94,6 +96,8 @@ export class Walk {
   private scanning: Text | undefined;
   private hasAsked = false;
   private isOver = false;
+  /** the contents, if they were not read because that leaves a trace */
+  private refusedTrace: Gap | undefined;
   private readonly skipped = new Skipped();
   /** steps of one search never overlap, also after one of them was cancelled */
   private idle: Promise<unknown> = Promise.resolve();
@@ -137,7 +141,7 @@ export class Walk {
       hits,
       searched: this.searched(),
       progress: this.progress(),
-      ...searchStatus(coverageOf(this.names, rest, ...this.skipped.gaps), undefined),
+      ...searchStatus(coverageOf(this.names, rest, this.refusedTrace, ...this.skipped.gaps), undefined),
       read: { records: this.names + this.readable.read - before, bytes: this.readable.readBytes - bytesBefore },
       isOver,
     };
@@ -283,16 +287,22 @@ export class Walk {
   }
 
   /** After all names, the contents are read. Returns why that has to be asked for first. */
-  private endNames({ filter, asksFirst, mayAccess }: SearchRequest): Text | undefined {
+  private endNames({ filter, asksFirst, allowTrace }: SearchRequest): Text | undefined {
     const { count: files, bytes } = this.readable;
     const isOnlyName = filter.key !== undefined && filter.matchesName !== undefined;
     if (this.reads === "contents" || files === 0 || isOnlyName) {
       this.isOver = true;
       return undefined;
     }
+    const trace = this.options.trace?.(files);
+    if (trace && allowTrace === false) {
+      this.refusedTrace = gap(joinSentences(trace, text("Set “{0}” to search them.", "allowTrace")));
+      this.isOver = true;
+      return undefined;
+    }
     const isMuch = asksFirst && (files > MANY || bytes > LARGE);
     const why =
-      (mayAccess ? undefined : this.options.reluctance?.(files)) ??
+      (allowTrace ? undefined : (trace ?? this.options.cost?.(files))) ??
       (isMuch &&
         (bytes
           ? text("Contents to read: {0} ({1})", count(files), size(bytes))

@@ -1,8 +1,4 @@
-import type { SessionPool } from "../../../connections/session-pool";
 import { type Address, child, formatAddress, parentOf, segmentText } from "../../../core/address";
-import type { DiskUsageSource } from "../../../core/contract/disk-usage";
-import type { Session } from "../../../core/contract/system";
-import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { Measurement } from "../../../features/disk-usage/measurement";
 import { diskUsage as feature } from "../../../features/features";
@@ -24,10 +20,10 @@ export function activateDiskUsage(context: FeatureContext): void {
 }
 
 function diskUsagePanel(
-  { services: { pool }, reveal }: FeatureContext,
+  { services: { observer }, reveal }: FeatureContext,
   navigate: (from: Address, to: Address) => boolean,
 ): PanelKind<DiskSnapshot> {
-  const source = pooledSource(pool);
+  const source = observer.diskUsage;
   /** passes measurements from a directory's scan to that of the next directory, by its address */
   const starts = new Map<string, DiskStart>();
   const goTo = (from: Address, to: Address, start: DiskStart = {}): void => {
@@ -58,19 +54,5 @@ function diskUsagePanel(
       else if (action === "copyPath")
         await copy(`/${address.path.map(segmentText).join("/")}`, localize(text("Path copied")));
     },
-  };
-}
-
-/** Each request goes through the pool, which gives it a deadline and reconnects if needed. */
-function pooledSource(pool: SessionPool): DiskUsageSource {
-  const sourceOf = ({ diskUsage }: Session): DiskUsageSource => {
-    if (diskUsage) return diskUsage;
-    throw new Failure({ code: "unsupported", what: text("This connection does not report disk usage.") });
-  };
-  return {
-    list: (directory, cursor, signal) =>
-      pool.run(directory, signal, (session, inner) => sourceOf(session).list(directory, cursor, inner)),
-    measure: (address, signal) =>
-      pool.run(address, signal, (session, inner) => sourceOf(session).measure(address, inner)),
   };
 }

@@ -50,10 +50,7 @@ export function activateEntries(context: FeatureContext): void {
 function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<LabeledEntries> {
   const { services, editor } = context;
   const read = (address: Address, request: EntryRequest, signal: AbortSignal) =>
-    services.pool.run(address, signal, ({ entries }, inner) => {
-      if (entries) return entries.read(address, request, inner);
-      throw new Failure({ code: "unsupported", what: text("This connection has no collections.") });
-    });
+    services.observer.entries(address, request, signal);
   return {
     id: feature.id,
     title: text("Table"),

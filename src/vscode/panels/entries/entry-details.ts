@@ -1,11 +1,12 @@
 import { clip } from "../../../core/bytes";
 import { contentsOf, type Entry, type EntryContent } from "../../../core/contract/entries";
 import { coverageOf, gap } from "../../../core/coverage";
+import { chosenBy } from "../../../core/group-by";
 import { count, size, type Text, text, timestamp, verbatim } from "../../../core/text";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
+import type { Field } from "../../../observer/tables/csv";
 import type { Section } from "../../../webview/panel/protocol";
-import { chosenBy } from "../exported-rows";
-import type { Details, ExportedRows, Field, RowView } from "../kind";
+import type { Details, ExportedRows, RowView } from "../kind";
 import { MAX_CODE_LENGTH, TableWriter } from "../table-writer";
 import { actionsOf, type LabeledEntries, progressText, timeOf } from "./entry-rows";
 

@@ -1,53 +1,9 @@
-import type { ApiHealth } from "../../../api";
-import { type Address, formatAddress } from "../../../core/address";
-import type { NodeSample } from "../../../core/contract/health";
+import { formatAddress } from "../../../core/address";
 import { coverageOf, gap, missingGap } from "../../../core/coverage";
-import { english, render, text } from "../../../core/text";
+import { text } from "../../../core/text";
 import type { ProfileHealth } from "../../../features/health/profile-subscription";
-import type { Health } from "../../../features/health/snapshot";
-import { apiMissing } from "../exported-rows";
+import { apiHealth } from "../../../observer/operations/health";
 import type { ExportedRows } from "../kind";
-
-const IS_UP: Readonly<Record<NodeSample["status"], boolean | null>> = {
-  up: true,
-  down: false,
-  unreachable: null,
-  unknown: null,
-};
-
-/** A verdict for programs: in English, and with null for what is unknown. */
-export function apiHealth<Link>(health: Health, linkTo: (address: Address) => Link): ApiHealth<Link> {
-  const reader = english();
-  const isUp = new Map(health.nodes.map(({ id, status }) => [id, IS_UP[status]]));
-  return {
-    takenAt: health.takenAt,
-    state: health.state,
-    tolerates: health.tolerates ?? null,
-    critical: health.critical,
-    summary: render(health.summary, reader),
-    quorums: health.quorums.map(({ name, protocol, leader = null, term, members }) => ({
-      name,
-      protocol,
-      leader,
-      ...(term !== undefined && { term: Number(term) }),
-      members: members.map(({ id, role, lag }) => ({
-        id,
-        role,
-        up: isUp.get(id) ?? null,
-        ...(lag && { lag: Number(lag.value), lagUnit: lag.unit }),
-      })),
-    })),
-    findings: health.findings.map(({ rule, severity, text, fix, address }) => ({
-      rule,
-      severity,
-      text: render(text, reader),
-      fix: render(fix, reader),
-      ...(address && { uri: linkTo(address) }),
-    })),
-    balance: health.balance.map(({ what, shares }) => ({ what, shares })),
-    missing: apiMissing(health.missing),
-  };
-}
 
 const HEADER = ["connection", "system", "time", "state", "tolerates", "critical", "summary"];
 const FINDING_HEADER = ["rule", "severity", "finding", "fix", "uri"];

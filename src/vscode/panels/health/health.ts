@@ -1,29 +1,22 @@
 import { commands } from "vscode";
-import type { ApiHealth } from "../../../api";
-import { type Address, parseAddress, root } from "../../../core/address";
+import { parseAddress, root } from "../../../core/address";
 import type { Connection } from "../../../core/contract/system";
-import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { indexBy } from "../../../core/group-by";
 import { text, verbatim } from "../../../core/text";
 import { health as feature } from "../../../features/features";
-import { healthAfter } from "../../../features/health/failed";
-import { HealthMonitor } from "../../../features/health/monitor";
 import { type ProfileHealth, ProfileSubscription } from "../../../features/health/profile-subscription";
 import type { HealthSnapshot, HealthState } from "../../../features/health/snapshot";
-import { uriOf } from "../../documents/uris";
+import type { HealthService } from "../../../observer/monitors/health-service";
 import { SECTION } from "../../settings";
 import type { ConnectionRow } from "../../tree/rows";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches } from "../feature";
 import type { TreeRows } from "../feature-overlay";
-import { FeatureService } from "../feature-service";
 import type { PanelKind } from "../kind";
 import type { Watches } from "../watches";
 import { healthDetails } from "./health-details";
-import { apiHealth, exportedHealth } from "./health-export";
+import { exportedHealth } from "./health-export";
 import { healthFrame, healthTable, noticeOf, STATES, treeFacts } from "./health-rows";
-
-type HealthService = FeatureService<"health", HealthSnapshot, HealthMonitor>;
 
 /** A snapshot is one row, whose id is the name of its connection. */
 const rowsOf = indexBy(
@@ -31,9 +24,8 @@ const rowsOf = indexBy(
   ({ connection }) => connection.connection,
 );
 
-export function activateHealth(context: FeatureContext) {
-  const { pool, consent } = context.services;
-  const service = healthService(context);
+export function activateHealth(context: FeatureContext, service: HealthService): void {
+  const { observer, consent } = context.services;
   const watches = addWatches<HealthSnapshot, HealthSnapshot, string>(context, feature, {
     service,
     rowsOf,
@@ -43,7 +35,7 @@ export function activateHealth(context: FeatureContext) {
       readTold: (value) => (typeof value === "string" ? value : undefined),
       noticeOf(told, health) {
         const { profile, connection } = health.connection;
-        const profileName = pool.connection(health.connection)?.profile.name ?? profile;
+        const profileName = observer.connection(health.connection)?.profile.name ?? profile;
         return noticeOf(told, health, verbatim(`${profileName} › ${connection}`));
       },
     },
@@ -66,54 +58,10 @@ export function activateHealth(context: FeatureContext) {
   });
   addPolling(context, feature, { service, panels });
   addTreeRows(context, feature, { service, watches, rowsOf, tree: treeRows(service) });
-  context.extension.subscriptions.push(
-    consent.onDidAllow(({ profile, name }) => service.refresh(root(profile.id, name))),
-  );
-  return {
-    async api(address: Address, signal: AbortSignal): Promise<ApiHealth> {
-      // Rejects for an unknown connection, and for one without consent.
-      await pool.access(address);
-      const health = await service
-        .monitor(address)
-        .once(signal)
-        .catch((error: unknown) => {
-          if (!isFailure(error) || hasCode(error, "cancelled")) throw error;
-          return healthAfter(error, Date.now());
-        });
-      return apiHealth(health, uriOf);
-    },
-  };
 }
 
 const connectionsOf = (service: HealthService, profile: string): readonly Connection[] =>
   service.connections().filter((connection) => connection.profile.id === profile);
-
-function healthService({ services: { pool, consent }, logError }: FeatureContext): HealthService {
-  return new FeatureService<"health", HealthSnapshot, HealthMonitor>({
-    feature: "health",
-    pool,
-    monitor: ({ run, ...parts }, connection) =>
-      new HealthMonitor({
-        ...parts,
-        connection,
-        async sample(signal) {
-          const known = pool.connection(connection);
-          // The pool would ask for consent at every poll.
-          if (known && !consent.isAllowed(known)) throw withoutConsent();
-          return run(signal, (source, inner) => source.sample(inner));
-        },
-      }),
-    unsupported: (name) => text("{0} does not report its health.", name),
-    report: logError,
-  });
-}
-
-const withoutConsent = (): Failure =>
-  new Failure({
-    code: "forbidden",
-    what: text("You have not allowed this connection."),
-    fix: text("Use “Test Connection” to be asked again."),
-  });
 
 const TREE_ICONS: Partial<Record<HealthState, string>> = {
   unavailable: "error",
@@ -133,7 +81,7 @@ const treeRows = (service: HealthService): TreeRows<HealthSnapshot> => ({
 function healthPanel(
   service: HealthService,
   watches: Watches<HealthSnapshot, HealthSnapshot, string>,
-  { services: { pool, profiles }, reveal }: FeatureContext,
+  { services: { observer, profiles }, reveal }: FeatureContext,
 ): PanelKind<ProfileHealth> {
   const actionsOf = ({ profile, name }: Connection): readonly string[] => [
     "reveal",
@@ -151,10 +99,7 @@ function healthPanel(
         {
           connections: () => connectionsOf(service, profile),
           subscribe: (connection, own) => service.subscribe(connection, own),
-          onDidChange: (listener) => {
-            const listening = profiles.onDidChange(listener);
-            return () => listening.dispose();
-          },
+          onDidChange: profiles.onDidChange,
         },
         options,
       ),
@@ -167,7 +112,7 @@ function healthPanel(
     async act(action, row, { profile }) {
       // The link of a finding has its address in place of a row.
       const address = action === "revealFinding" ? parseAddress(row) : root(profile, row);
-      const connection = address?.profile === profile ? pool.connection(address) : undefined;
+      const connection = address?.profile === profile ? observer.connection(address) : undefined;
       if (!address || !connection) return;
       if (action === "watch") await watches.watch(address, row);
       else if (action === "unwatch") await watches.stop(address, row);

@@ -3,21 +3,11 @@ import type { MemberSample } from "../../../core/contract/lag";
 import { groupBy } from "../../../core/group-by";
 import { count, duration, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
 import type { GroupLag, LagSnapshot, PartitionLag, TrendPoint } from "../../../features/lag/snapshot";
+import { streamOf } from "../../../features/lag/snapshot";
 import type { Row, Section, Sentence, Series } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
-import {
-  groupLag,
-  groupName,
-  isQueue,
-  members,
-  outWord,
-  rate,
-  streamOf,
-  timeLag,
-  timeLagMethod,
-  VERDICT,
-} from "./group-rows";
+import { groupLag, groupName, isQueue, members, outWord, rate, timeLag, timeLagMethod, VERDICT } from "./group-rows";
 import { partitionTable } from "./partition-table";
 import { consumerTable, streamFacts } from "./stream-details";
 

@@ -5,6 +5,7 @@ import {
   type GroupLag,
   type LagSnapshot,
   type PartitionLag,
+  streamOf,
   type TimeLag,
   VERDICTS,
   type Verdict,
@@ -95,9 +96,6 @@ const streamCells = ({ undelivered, pending }: StreamFigures, write: TableWriter
   undelivered: write.figure(undelivered === undefined ? text("unknown") : count(undelivered), undelivered?.toString()),
   pending: write.figure(count(pending), pending.toString()),
 });
-
-/** Undefined unless it is the group of a Redis stream. */
-export const streamOf = ({ partitions }: GroupSample): StreamFigures | undefined => partitions[0]?.queue?.stream;
 
 /** Shows a name as the tree does: control characters are escaped, and an empty name becomes `""`. */
 export const groupName = (id: string): string => (id === "" ? '""' : shown(id));

@@ -1,74 +1,8 @@
-import type { ApiGroupLag, ApiLag, ApiPartitionLag, ApiStreamGroup } from "../../../api";
-import type { MemberSample, StreamFigures } from "../../../core/contract/lag";
-import { english, render } from "../../../core/text";
-import type { GroupLag, LagSnapshot, PartitionLag } from "../../../features/lag/snapshot";
-import { apiMissing, chosenBy } from "../exported-rows";
-import type { ExportedRows, Field } from "../kind";
-import { streamOf } from "./group-rows";
-
-/** A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist. */
-export function apiLag({ takenAt, groups, missing }: LagSnapshot, wanted?: ReadonlySet<string>): ApiLag {
-  const chosen = wanted ? groups.filter(({ sample }) => wanted.has(sample.id)) : groups;
-  return {
-    takenAt,
-    groups: chosen.map(apiGroup),
-    missing: apiMissing(missing),
-  };
-}
-
-function apiGroup({ sample, verdict, lag, partitions }: GroupLag): ApiGroupLag {
-  const reader = english();
-  const stream = streamOf(sample);
-  return {
-    group: sample.id,
-    type: sample.type ?? null,
-    state: sample.state ?? null,
-    verdict: {
-      state: verdict.state,
-      rule: render(verdict.rule, reader),
-      inputs: verdict.inputs,
-      text: render(verdict.text, reader),
-    },
-    lag: lag.total?.toString() ?? null,
-    complete: lag.complete,
-    partitions: partitions.map(apiPartition),
-    ...(stream ? { stream: apiStream(stream, sample.members) } : {}),
-    ...(sample.problem ? { problem: { kind: sample.problem.kind, why: render(sample.problem.why, reader) } } : {}),
-  };
-}
-
-function apiStream(stream: StreamFigures, members: readonly MemberSample[] | undefined): ApiStreamGroup {
-  return {
-    undelivered: stream.undelivered?.toString() ?? null,
-    exact: stream.isExact,
-    pending: stream.pending.toString(),
-    lost: typeof stream.lost === "string" ? null : (stream.lost ?? 0n).toString(),
-    lastDeliveredId: stream.lastDelivered,
-    consumers:
-      members?.map(({ clientId, pending = 0n, idle = 0 }) => ({
-        name: clientId,
-        pending: `${pending}`,
-        idleMs: idle,
-      })) ?? null,
-  };
-}
-
-function apiPartition({ sample, timeLag }: PartitionLag): ApiPartitionLag {
-  const { topic, partition, member, problem } = sample;
-  const digits = (value: bigint | undefined): string | null => value?.toString() ?? null;
-  return {
-    topic,
-    partition,
-    logStart: digits(sample.logStart),
-    committed: digits(sample.committed),
-    lastStable: digits(sample.lastStable),
-    end: digits(sample.end),
-    lag: digits(sample.lag),
-    ...(timeLag ? { timeLag: { ms: Math.round(timeLag.ms), method: timeLag.method } } : {}),
-    ...(member === undefined ? {} : { member }),
-    ...(problem ? { problem: { kind: problem.kind, why: render(problem.why, english()) } } : {}),
-  };
-}
+import { chosenBy } from "../../../core/group-by";
+import type { GroupLag, LagSnapshot } from "../../../features/lag/snapshot";
+import { apiLag } from "../../../observer/operations/lag";
+import type { Field } from "../../../observer/tables/csv";
+import type { ExportedRows } from "../kind";
 
 const HEADER = [
   "group",

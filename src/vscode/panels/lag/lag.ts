@@ -1,16 +1,14 @@
-import type { ApiLag, LagOptions } from "../../../api";
 import type { Address } from "../../../core/address";
 import type { Fact } from "../../../core/contract/system";
 import { coverageOf, missingGap } from "../../../core/coverage";
 import { indexBy } from "../../../core/group-by";
 import { text, verbatim } from "../../../core/text";
 import { lag as feature } from "../../../features/features";
-import { LagMonitor } from "../../../features/lag/monitor";
 import { type GroupLag, type LagSnapshot, VERDICTS, type VerdictState } from "../../../features/lag/snapshot";
+import type { LagService } from "../../../observer/monitors/lag-service";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches } from "../feature";
 import type { TreeRows } from "../feature-overlay";
-import { FeatureService } from "../feature-service";
 import type { PanelKind } from "../kind";
 import type { OpenSearch } from "../search/search";
 import { isTrouble } from "../table-writer";
@@ -30,24 +28,14 @@ import {
   VERDICT,
   verdictWords,
 } from "./group-rows";
-import { apiLag, lagRecords } from "./lag-export";
-
-type LagService = FeatureService<"lag", LagSnapshot, LagMonitor>;
+import { lagRecords } from "./lag-export";
 
 const rowsOf = indexBy(
   ({ groups }: LagSnapshot) => groups,
   ({ sample }) => sample.id,
 );
 
-export function activateLag(context: FeatureContext, search: OpenSearch) {
-  const { pool } = context.services;
-  const service = new FeatureService<"lag", LagSnapshot, LagMonitor>({
-    feature: "lag",
-    pool,
-    monitor: (parts) => new LagMonitor(parts),
-    unsupported: (name) => text("{0} does not report consumer lag.", name),
-    report: context.logError,
-  });
+export function activateLag(context: FeatureContext, service: LagService, search: OpenSearch): void {
   const tree = treeRows(service);
   const watches = addWatches<LagSnapshot, GroupLag, VerdictState>(context, feature, {
     service,
@@ -74,12 +62,6 @@ export function activateLag(context: FeatureContext, search: OpenSearch) {
       watching: (name) => text("You will be notified when “{0}” becomes unhealthy or recovers.", name),
     },
   });
-  /** Returns the stream at an address, which is read from now on: the scan for streams may not reach it. */
-  function includeStream(address: Address): string | undefined {
-    const stream = service.offer(address)?.areStreams ? service.target(address).topic : undefined;
-    if (stream !== undefined) service.monitor(address).include(stream);
-    return stream;
-  }
   const panels = addPanel(context, feature, {
     kind: lagPanel(service, watches, context, search),
     noConnection: text("No profile has a connection that reports lag yet."),
@@ -87,25 +69,13 @@ export function activateLag(context: FeatureContext, search: OpenSearch) {
     wanted(address) {
       const { group, topic } = service.target(address);
       if (group === undefined && topic === undefined) return {};
-      if (includeStream(address) !== undefined) service.refresh(address);
+      if (service.includeStream(address) !== undefined) service.refresh(address);
       const facets = { verdict: [], type: [], topic: topic === undefined ? [] : [topic] };
       return { filter: "", facets, ...(group === undefined ? {} : { open: group }) };
     },
   });
   addPolling(context, feature, { service, panels });
   addTreeRows(context, feature, { service, watches, rowsOf, tree });
-  return {
-    api: async (address: Address, { groups, signal = new AbortController().signal }: LagOptions): Promise<ApiLag> => {
-      const { group } = service.target(address);
-      const wanted = groups ?? (group === undefined ? undefined : [group]);
-      const stream = includeStream(address);
-      const snapshot = await readOnce(service.monitor(address), wanted, signal);
-      const own = snapshot.groups.filter(
-        ({ sample }) => stream === undefined || sample.partitions[0]?.topic === stream,
-      );
-      return apiLag({ ...snapshot, groups: own }, wanted && new Set(wanted));
-    },
-  };
 }
 
 const treeRows = (service: LagService): TreeRows<GroupLag> => ({
@@ -132,7 +102,7 @@ function lagPanel(
   search: OpenSearch,
 ): PanelKind<LagSnapshot> {
   const addressOf = (connection: Address, group: string) =>
-    service.run(connection, new AbortController().signal, async (source) => source.groupAddress(group));
+    service.groupAddress(connection, group, new AbortController().signal);
 
   const areQueues = (connection: Address) => service.offer(connection)?.areQueues === true;
   const areStreams = (connection: Address) => service.offer(connection)?.areStreams === true;
@@ -177,24 +147,3 @@ const treeFacts = (lag: GroupLag): readonly Fact[] => [
   ...(lag.rates.in === undefined ? [] : [{ label: text("Written"), value: rate(lag.rates.in) }]),
   ...(lag.rates.out === undefined ? [] : [{ label: outWord(lag), value: rate(lag.rates.out) }]),
 ];
-
-/** Up to this number of groups, members and times of records are read for all. They cost additional requests. */
-const FEW = 100;
-
-/**
- * A fresh snapshot, judged with the existing history.
- * @param groups ids of groups to read in detail; absent: all, if they are few
- */
-async function readOnce(
-  monitor: LagMonitor,
-  groups: readonly string[] | undefined,
-  signal: AbortSignal,
-): Promise<LagSnapshot> {
-  if (groups) return monitor.once(signal, groups);
-  const idsOf = (snapshot: LagSnapshot | undefined) => (snapshot?.groups ?? []).map(({ sample }) => sample.id);
-  const first = idsOf(monitor.last);
-  const snapshot = await monitor.once(signal, first.length <= FEW ? first : []);
-  const all = idsOf(snapshot);
-  const isNew = all.some((id) => !first.includes(id));
-  return isNew && all.length <= FEW ? monitor.once(signal, all) : snapshot;
-}

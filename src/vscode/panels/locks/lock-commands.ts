@@ -4,6 +4,7 @@ import { holdersOf, holderText, lockName } from "../../../features/locks/labels"
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
 import type { LockChanges } from "../../../observer/lock-changes";
 import type { LockEditId } from "../../../observer/lock-edits";
+import type { LockService } from "../../../observer/monitors/lock-service";
 import { type Command, pickConnection } from "../../commands/command";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
@@ -11,7 +12,6 @@ import { addressOfRow, type Row } from "../../tree/rows";
 import type { FeatureContext } from "../context";
 import type { Panels } from "../panels";
 import { LOCK_STATE } from "./lock-rows";
-import type { LockService } from "./lock-service";
 
 interface CommandParts {
   readonly service: LockService;

@@ -1,4 +1,3 @@
-import type { ApiLocks, LocksOptions } from "../../../api";
 import { type Address, segment } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Fact } from "../../../core/contract/system";
@@ -9,6 +8,7 @@ import { locks as feature } from "../../../features/features";
 import { holdersOf, holderText, lockName } from "../../../features/locks/labels";
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
 import { LockChanges } from "../../../observer/lock-changes";
+import { LockEvents, type LockService, rowsOf } from "../../../observer/monitors/lock-service";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches } from "../feature";
 import type { TreeRows } from "../feature-overlay";
@@ -16,7 +16,7 @@ import type { InitialChoices, PanelKind } from "../kind";
 import type { Watches } from "../watches";
 import { changeCommands, runLockEdit } from "./lock-commands";
 import { type LockExtras, lockDetails } from "./lock-details";
-import { apiLocks, lockRecords } from "./lock-export";
+import { lockRecords } from "./lock-export";
 import {
   inTrouble,
   isSeen,
@@ -31,11 +31,8 @@ import {
   type Seen,
   typeText,
 } from "./lock-rows";
-import { LockEvents, LockService, rowsOf } from "./lock-service";
 
-export function activateLocks(context: FeatureContext) {
-  const { pool } = context.services;
-  const service = new LockService(pool, context.logError);
+export function activateLocks(context: FeatureContext, service: LockService): void {
   const events = new LockEvents(service, context.logError);
   const changes = new LockChanges(service);
   const { editor } = context;
@@ -77,7 +74,6 @@ export function activateLocks(context: FeatureContext) {
   addTreeRows(context, feature, { service, watches, rowsOf, tree });
   context.addCommands(changeCommands({ service, changes, editor, panels }));
   context.extension.subscriptions.push(events);
-  return { api: (address: Address, options: LocksOptions) => readOnce(service, address, options) };
 }
 
 const treeRows = (service: LockService): TreeRows<LockStatus> => ({
@@ -92,29 +88,13 @@ const treeRows = (service: LockService): TreeRows<LockStatus> => ({
   badge: (number) => text("Lock alerts: {0}", number),
 });
 
-async function readOnce(
-  service: LockService,
-  address: Address,
-  { patterns = [], signal = new AbortController().signal }: LocksOptions,
-): Promise<ApiLocks> {
-  const { name, database: asked } = service.target(address);
-  const monitor = service.monitor(address);
-  if (!name) return apiLocks(await monitor.once(signal, patterns));
-  const isOther = (await service.otherDatabase(address, asked)) !== undefined;
-  const database = isOther ? asked : undefined;
-  monitor.follow(name, "lock", database);
-  const snapshot = await monitor.once(signal, patterns);
-  const isWanted = (lock: LockStatus) => lock.database === database && Buffer.compare(lock.name, name) === 0;
-  return apiLocks({ ...snapshot, locks: snapshot.locks.filter(isWanted) });
-}
-
 /** A key is opened; a prefix filters the table by the locks below it that have been found. */
 async function wantedOf(address: Address, service: LockService): Promise<InitialChoices> {
   const { name, prefix, database } = service.target(address);
   if (!name && !prefix && database === undefined) return {};
   // It may be a lock, or have locks below it: the filter finds both.
   if (name && prefix) return { filter: shown(prefix), facets: NO_FACETS };
-  const other = await service.otherDatabase(address, database);
+  const other = await service.otherDatabase(address, database, new AbortController().signal);
   if (other !== undefined && prefix) throw otherDatabase(other, database ?? "");
   if (!name) return { filter: prefix ? shown(prefix) : "", facets: NO_FACETS };
   const id = segment(name);
@@ -221,7 +201,7 @@ async function act(parts: PanelParts, action: string, lock: LockStatus, connecti
   const { signal } = new AbortController();
   switch (action) {
     case "reveal":
-      return reveal(await service.run(connection, signal, async (source) => source.address(lock.name, lock.database)));
+      return reveal(await service.lockAddress(connection, lock, signal));
     case "watch":
       return watches.watch(connection, lock.id);
     case "unwatch":

@@ -1,13 +1,12 @@
 import { commands, l10n, type QuickPickItem, window } from "vscode";
-import type { SessionPool } from "../../../connections/session-pool";
 import { type Address, shownPath } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { SearchHit } from "../../../core/contract/search";
 import { filterOf } from "../../../features/search/filter";
+import type { Sessions } from "../../../observer/sessions";
 import { uriOf } from "../../documents/uris";
 import { escapeMarkup } from "../../escape-markup";
 import { inform, withProgress } from "../../notifications";
-import { searchStep } from "./search-step";
 
 /** others that are offered */
 const OTHERS_MOST = 1_000;
@@ -18,7 +17,7 @@ interface Other extends QuickPickItem {
 }
 
 /** Opens the difference between a hit and another one, or the previous value of the same key. */
-export async function compare(pool: SessionPool, hit: SearchHit, hits: readonly SearchHit[]): Promise<void> {
+export async function compare(sessions: Sessions, hit: SearchHit, hits: readonly SearchHit[]): Promise<void> {
   const previous = { label: `$(history) ${l10n.t("Previous value of this key")}` };
   const others = hits.filter((other) => other !== hit).slice(0, OTHERS_MOST);
   const isKeyed = hit.item.key !== null && hit.item.facts.has("offset");
@@ -34,7 +33,7 @@ export async function compare(pool: SessionPool, hit: SearchHit, hits: readonly 
   const title = l10n.t("Compare {0} with…", nameOf(hit.address));
   const chosen = await window.showQuickPick(items, { title, matchOnDescription: true, matchOnDetail: true });
   if (!chosen) return;
-  const other = chosen.hit ?? (await previousValue(pool, hit));
+  const other = chosen.hit ?? (await previousValue(sessions, hit));
   if (!other) return void (await inform(l10n.t("There is no earlier record with this key in its partition.")));
   const diff = `${nameOf(other.address)} ↔ ${nameOf(hit.address)}`;
   await commands.executeCommand("vscode.diff", uriOf(other.address), uriOf(hit.address), diff);
@@ -43,13 +42,13 @@ export async function compare(pool: SessionPool, hit: SearchHit, hits: readonly 
 /** `orders/2/1042` */
 const nameOf = ({ path }: Address): string => shownPath(path.slice(1));
 
-async function previousValue(pool: SessionPool, { address, item }: SearchHit): Promise<SearchHit | undefined> {
+async function previousValue(sessions: Sessions, { address, item }: SearchHit): Promise<SearchHit | undefined> {
   const partition = { ...address, path: address.path.slice(0, -1) };
   const filter = filterOf({ key: item.key ?? undefined });
   const to = { offset: BigInt(String(item.facts.get("offset"))) };
   return withProgress(l10n.t("Looking for the previous value…"), async (signal) => {
     for (let cursor: string | undefined; ; ) {
-      const step = await searchStep(pool, partition, { filter, to, limit: 1, cursor }, signal);
+      const step = await sessions.searchStep(partition, { filter, to, limit: 1, cursor }, signal);
       if (step.hits[0] || step.state !== "searching") return step.hits[0];
       cursor = step.cursor;
     }

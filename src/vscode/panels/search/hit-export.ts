@@ -5,6 +5,7 @@ import { coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
 import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
 import { count, text } from "../../../core/text";
+import { exportedMatch } from "../../../observer/operations/search";
 import type { ExportedRows } from "../kind";
 import { partsOf } from "./hit-rows";
 import type { PlacesSnapshot } from "./panel-search";
@@ -31,10 +32,6 @@ export function exportCoverage({ hits, places, order }: PlacesSnapshot): Coverag
   });
   return coverageOf(hits.length, ...gaps);
 }
-
-/** Marks a record that consumers may never get, for programs that only read the matching text. */
-export const exportedMatch = ({ found, outcome }: SearchHit): string =>
-  outcome ? `[${outcome === "aborted" ? "aborted" : "open"} transaction] ${found}` : found;
 
 const written = (value: Decoded | undefined): string | undefined =>
   value === undefined || value === null || typeof value === "string"

@@ -1,4 +1,4 @@
-import { connectionKey, type SessionPool } from "../../../connections/session-pool";
+import { connectionKey } from "../../../connections/session-pool";
 import { type Address, formatAddress, parseAddress } from "../../../core/address";
 import type { Origin } from "../../../core/contract/origin";
 import type { SearchHit, SearchPosition, Subscriber } from "../../../core/contract/search";
@@ -11,9 +11,9 @@ import { filterOf } from "../../../features/search/filter";
 import { hiding } from "../../../features/search/hidden";
 import { inOrder, RunningSearch, type SearchPlan, type SearchSnapshot } from "../../../features/search/running-search";
 import type { MonitorState, SubscribeOptions } from "../../../features/subscription";
+import type { Sessions } from "../../../observer/sessions";
 import type { Position, Query } from "../../../webview/panel/protocol";
 import type { PanelSubscription } from "../kind";
-import { searchStep } from "./search-step";
 
 /** What was found in several places, and how far each of them was searched. */
 export interface PlacesSnapshot {
@@ -51,7 +51,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
 
   /** @param rules expressions: what fulfils one of them is hidden */
   constructor(
-    private readonly pool: SessionPool,
+    private readonly sessions: Sessions,
     private readonly address: Address,
     private readonly rules: () => readonly string[],
     private readonly options: SubscribeOptions<PlacesSnapshot>,
@@ -141,11 +141,10 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   private begin(address: Address, plan: SearchPlan, share: number): RunningSearch {
-    const mayAccess = this.continued.has(connectionKey(address));
-    const search = new RunningSearch(mayAccess ? { ...plan, mayAccess } : plan, {
+    const allowTrace = this.continued.has(connectionKey(address));
+    const search = new RunningSearch(allowTrace ? { ...plan, allowTrace } : plan, {
       step: async (request, signal) => {
-        const step = await searchStep(
-          this.pool,
+        const step = await this.sessions.searchStep(
           address,
           { ...request, subscriber: this.subscriberAt(address) },
           signal,

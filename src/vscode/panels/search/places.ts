@@ -1,10 +1,10 @@
 import { l10n, type QuickPickItem, window } from "vscode";
 import { type Address, formatAddress, shownPath } from "../../../core/address";
+import { profilePlaces } from "../../../observer/search/profile-places";
 import { pickConnection } from "../../commands/command";
 import { askPlace } from "../../commands/go-to";
 import { escapeMarkup } from "../../escape-markup";
 import type { Services } from "../../services";
-import { profilePlaces } from "./profile-places";
 
 interface PlaceItem extends QuickPickItem {
   readonly address?: Address;
@@ -19,7 +19,7 @@ export async function choosePlaces(
   profile: string,
   chosen: readonly Address[],
 ): Promise<readonly Address[] | undefined> {
-  const { searchable, connections, named, usual } = profilePlaces(services, profile);
+  const { searchable, connections, named, usual } = profilePlaces(services.observer, profile);
   const ticked = new Set((chosen.length ? chosen : usual).map(formatAddress));
   const all = new Map([...connections, ...named, ...chosen].map((address) => [formatAddress(address), address]));
   const items: PlaceItem[] = [...all].map(([id, address]) => ({
@@ -40,6 +40,6 @@ export async function choosePlaces(
   const places = picked?.flatMap(({ address }) => address ?? []);
   if (!picked?.includes(another)) return places?.length ? places : undefined;
   const connection = await pickConnection(searchable, { title: another.label, none: "" });
-  const added = connection && (await askPlace(services.pool, connection));
+  const added = connection && (await askPlace(services.observer, connection));
   return choosePlaces(services, profile, [...(places ?? []), ...(added ? [added] : [])]);
 }

@@ -1,8 +1,8 @@
-import { l10n, type Uri, window, workspace } from "vscode";
-import type { SearchOptions } from "../../../api";
+import { l10n, window, workspace } from "vscode";
 import { type Address, formatAddress, parseAddress, root, shownPath } from "../../../core/address";
 import type { SearchHit } from "../../../core/contract/search";
 import { Failure } from "../../../core/failure";
+import { chosenBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { search as feature } from "../../../features/features";
 import { parseExpression } from "../../../features/search/expression";
@@ -16,7 +16,6 @@ import { localize } from "../../localize";
 import { copy } from "../../notifications";
 import { SECTION, settings } from "../../settings";
 import type { FeatureContext } from "../context";
-import { chosenBy } from "../exported-rows";
 import { addPanel } from "../feature";
 import type { FrameParts, InitialChoices, PanelKind } from "../kind";
 import { keptSearch } from "../messages";
@@ -27,7 +26,6 @@ import { searchFrame, searchTable } from "./hit-rows";
 import { openMatch } from "./open-match";
 import { PanelSearch, type PlacesSnapshot } from "./panel-search";
 import { choosePlaces } from "./places";
-import { search } from "./search-api";
 import { editAndResend, sendAgain } from "./send";
 
 /** Opens the Search panel at an address. @param wanted a text to look for; absent: everything, or what a group has not read */
@@ -46,7 +44,7 @@ export function activateSearch(context: FeatureContext) {
   const open: OpenSearch = (address, wanted) => panels.show(address, initialChoices(address, wanted));
 
   const findEverywhere: Command = async (target?: Target) => {
-    const searchable = offering(feature.id, services.pool.connections());
+    const searchable = offering(feature.id, services.observer.connections());
     const question = { title: l10n.t("Find Everywhere"), none: localize(noConnection) };
     const profile = target?.type === "profile" ? target.profile.id : (await pickProfile(searchable, question))?.profile;
     if (profile === undefined) return;
@@ -85,7 +83,7 @@ export function activateSearch(context: FeatureContext) {
     panels.show(address, { search });
   }
 
-  return { open, active, restore, api: (uri: Uri, options: SearchOptions) => search(services, uri, options) };
+  return { open, active, restore };
 }
 
 function initialChoices({ path: [kind, group] }: Address, wanted?: string): InitialChoices {
@@ -97,7 +95,7 @@ function initialChoices({ path: [kind, group] }: Address, wanted?: string): Init
 
 function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
   const { services, reveal } = context;
-  const mayEdit = () => services.pool.connections().some(({ profile }) => profile.access === "edit");
+  const mayEdit = () => services.observer.connections().some(({ profile }) => profile.access === "edit");
   const find = ({ hits }: PlacesSnapshot, id: string) => hits.find((hit) => hitId(hit) === id);
   return {
     id: feature.id,
@@ -108,7 +106,7 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
       ...searchFrame(reader, mayEdit(), snapshot),
       ...controlsFor(snapshot?.places.map((place) => place.address) ?? [address]),
     }),
-    subscribe: (address, options) => new PanelSearch(services.pool, address, settings.hidden, options),
+    subscribe: (address, options) => new PanelSearch(services.observer, address, settings.hidden, options),
     table: searchTable,
     details: (snapshot, id, { reader }) => {
       const hit = find(snapshot, id);
@@ -130,7 +128,7 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
       if (action === "open") await open(hit, snapshot);
       else if (action === "copyAddress") await copy(uriOf(hit.address).toString(), localize(text("Address copied")));
       else if (action === "copyValue") await copyValueAt(services, hit.address);
-      else if (action === "compare") await compare(services.pool, hit, snapshot.hits);
+      else if (action === "compare") await compare(services.observer, hit, snapshot.hits);
       else if (action === "send") await sendAgain(context, [hit]);
       else if (action === "resend") await editAndResend(context, hit);
       else if (action === "hide") await hide();
@@ -139,7 +137,7 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
   };
 
   function controlsFor(places: readonly Address[]): Pick<FrameParts, "withoutRange" | "withoutLive"> {
-    const offerAt = (place: Address) => systemOf(services.pool.connection(place)?.system ?? "")?.offers?.search;
+    const offerAt = (place: Address) => systemOf(services.observer.connection(place)?.system ?? "")?.offers?.search;
     return {
       withoutRange: !places.some((place) => offerAt(place)?.hasTimes),
       withoutLive: !places.some((place) => offerAt(place)?.follows?.(place)),
@@ -149,7 +147,7 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
   async function open(hit: SearchHit, { wanted }: PlacesSnapshot): Promise<void> {
     const { address } = hit;
     const { signal } = new AbortController();
-    const node = await services.pool.run(address, signal, (session, inner) => session.find(address, inner));
+    const node = await services.observer.find(address, signal);
     if (node && !node.readable) await reveal(address);
     else if (hit.file?.row !== undefined) await services.wantedRows.show(uriOf(address), hit.file.row);
     else await openMatch(services.documents, hit, wanted);

@@ -10,14 +10,16 @@ import { sentRecord } from "./sent-record";
 
 /** Sends records again: to the topic they are in, to the one that a dead letter comes from, or to another one. */
 export async function sendAgain(
-  { services: { pool }, editor, report }: FeatureContext,
+  { services: { observer }, editor, report }: FeatureContext,
   hits: readonly SearchHit[],
 ): Promise<void> {
   const found = hits.filter(({ item }) => item.facts.has("offset"));
   const [first] = found;
-  const own = first && pool.connection(first.address);
+  const own = first && observer.connection(first.address);
   const title = l10n.t("Send Again");
-  const all = pool.connections().filter(({ system, profile }) => system === own?.system && profile.access === "edit");
+  const all = observer
+    .connections()
+    .filter(({ system, profile }) => system === own?.system && profile.access === "edit");
   // The connection that the records come from is the first to choose.
   all.sort((one, other) => Number(other === own) - Number(one === own));
   const none = l10n.t("No profile allows editing. Run “Allow Editing…” from the Command Palette.");
@@ -26,7 +28,7 @@ export async function sendAgain(
   let to = await askTarget(title);
   while (to) {
     try {
-      return await editor.send(connection, await recordsOf(pool, found), to);
+      return await editor.send(connection, await recordsOf(observer, found), to);
     } catch (error) {
       if (to.to !== "topic" || !isFailure(error) || error.unconfirmed || hasCode(error, "cancelled")) throw error;
       // Nothing was sent, so the typed topic is offered for correction.
@@ -38,20 +40,20 @@ export async function sendAgain(
 
 /** Opens a record as a draft for its own topic. */
 export async function editAndResend({ services, editor }: FeatureContext, { address }: SearchHit): Promise<void> {
-  const edits = systemOf(services.pool.connection(address)?.system ?? "")?.edits;
+  const edits = systemOf(services.observer.connection(address)?.system ?? "")?.edits;
   const edit = edits?.find(({ id }) => id === "editAndResend");
   if (edit) await editor.run(edit, [address]);
 }
 
 /** One search may have hits in several connections. */
 async function recordsOf(
-  pool: FeatureContext["services"]["pool"],
+  observer: FeatureContext["services"]["observer"],
   hits: readonly SearchHit[],
 ): Promise<readonly SentRecord[]> {
   const { signal } = new AbortController();
   const records: SentRecord[] = [];
-  for (const own of groupBy(hits, ({ address }) => pool.connection(address)).values()) {
-    const origin = own[0] && (await pool.run(own[0].address, signal, async (session) => session.edits?.origin));
+  for (const own of groupBy(hits, ({ address }) => observer.connection(address)).values()) {
+    const origin = own[0] && (await observer.recordOrigin(own[0].address, signal));
     if (origin) for (const hit of own) records.push(sentRecord(hit, origin));
   }
   return records;

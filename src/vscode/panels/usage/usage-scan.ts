@@ -1,13 +1,12 @@
-import type { SessionPool } from "../../../connections/session-pool";
 import type { Address } from "../../../core/address";
 import type { Coverage, Gap } from "../../../core/contract/coverage";
 import type { Origin } from "../../../core/contract/origin";
 import { IN_PROGRESS, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
-import { Failure, isFailure, unexpected } from "../../../core/failure";
-import { text } from "../../../core/text";
+import { isFailure, unexpected } from "../../../core/failure";
 import type { MonitorState, SubscribeOptions, Subscription } from "../../../features/subscription";
 import { UsageTable } from "../../../features/usage/usage-table";
+import type { Sessions } from "../../../observer/sessions";
 
 /** What was measured so far: the same table, which grows, in a new object for each change. */
 export interface UsageSnapshot {
@@ -33,7 +32,7 @@ export class UsageScan implements Subscription<UsageSnapshot> {
   private isDone = false;
 
   constructor(
-    private readonly pool: SessionPool,
+    private readonly sessions: Sessions,
     private readonly address: Address,
     private readonly options: SubscribeOptions<UsageSnapshot>,
   ) {}
@@ -73,10 +72,7 @@ export class UsageScan implements Subscription<UsageSnapshot> {
     let shown = Number.NEGATIVE_INFINITY;
     try {
       while (!this.isDone) {
-        const step = await this.pool.run(address, signal, (session, inner) => {
-          if (session.usage) return session.usage.measure(address, this.cursor, inner);
-          throw new Failure({ code: "unsupported", what: text("This connection does not support key analysis.") });
-        });
+        const step = await this.sessions.measureKeys(address, this.cursor, signal);
         if (signal.aborted) return;
         const table = this.table ?? new UsageTable(step.delimiter);
         this.table = table;

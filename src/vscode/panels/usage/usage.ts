@@ -23,7 +23,7 @@ export function activateUsage(context: FeatureContext): void {
 }
 
 function usagePanel(
-  { services: { pool }, reveal, editor }: FeatureContext,
+  { services: { observer }, reveal, editor }: FeatureContext,
   showKeys: (address: Address, choices: InitialChoices) => void,
 ): PanelKind<UsageSnapshot> {
   const keyOf = ({ table, top }: UsageSnapshot, id: string): Address | undefined => {
@@ -32,7 +32,7 @@ function usagePanel(
   };
   /** what the profile allows to do with a key */
   const editsAt = (address: Address): readonly Edit[] => {
-    const { profile, system = "" } = pool.connection(address) ?? {};
+    const { profile, system = "" } = observer.connection(address) ?? {};
     const { edits = [], offers } = systemOf(system) ?? {};
     const kind = offers?.usage?.keyKind;
     return profile?.access === "edit" && kind ? edits.filter(({ on }) => on.includes(kind)) : [];
@@ -44,7 +44,7 @@ function usagePanel(
     perAddress: true,
     gone: text("This key is no longer in the list."),
     frame: (reader, address) => usageFrame(reader, editsAt(address)),
-    subscribe: (address, options) => new UsageScan(pool, address, options),
+    subscribe: (address, options) => new UsageScan(observer, address, options),
     table: (snapshot, view) => usageTable(snapshot, view, editsAt(view.connection)),
     details: (snapshot, id, view) => usageDetails(snapshot, id, view, editsAt(view.connection)),
     exported: exportedUsage,

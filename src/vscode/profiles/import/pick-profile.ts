@@ -3,9 +3,10 @@ import { profileId, sourcesOf } from "../../../connections/profile";
 import { Failure } from "../../../core/failure";
 import { isRecord } from "../../../core/is-record";
 import { text } from "../../../core/text";
+import type { Profiles } from "../../../observer/profiles";
 import { escapeMarkup } from "../../escape-markup";
 import { SECTION } from "../../settings";
-import type { Profiles, RawProfile } from "../profiles";
+import type { RawProfile } from "../profile-settings";
 
 const MAX_NAME_LENGTH = 50;
 

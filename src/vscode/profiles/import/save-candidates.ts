@@ -12,7 +12,8 @@ import { systems } from "../../../systems/index";
 import { localize } from "../../localize";
 import { confirm, inform } from "../../notifications";
 import type { Services } from "../../services";
-import type { RawProfile } from "../profiles";
+import type { RawProfile } from "../profile-settings";
+import { saveProfile } from "../profile-settings";
 import type { Secrets } from "../secrets";
 import { candidateLabel } from "./pick-candidates";
 import { freeName, userEntry } from "./pick-profile";
@@ -37,7 +38,7 @@ export async function saveCandidates(
   const conflicts = await storeSecrets(additions, secrets);
   // The settings may have changed while the dialog was open.
   const { entry } = append(userEntry(name), candidates);
-  await profiles.save(entry, "user", String(entry.name));
+  await saveProfile(entry, "user", String(entry.name));
   const names = additions.map(({ connection }) => connection.name).join(", ");
   const kept = l10n.t(
     "A different stored password was kept for {0}. Change it with “Set Password”.",

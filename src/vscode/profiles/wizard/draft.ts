@@ -9,7 +9,7 @@ import { isRecord } from "../../../core/is-record";
 import { type Text, text } from "../../../core/text";
 import { systemOf, systems } from "../../../systems/index";
 import { ROUTE_FIELDS } from "../../../systems/kit/connection/route-fields";
-import type { RawProfile } from "../profiles";
+import type { RawProfile } from "../profile-settings";
 
 export interface Draft {
   name: string;

@@ -5,6 +5,7 @@ import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { confirmDone } from "../../notifications";
 import type { Services } from "../../services";
+import { readRawProfile } from "../profile-settings";
 import { askConnection, type ConnectionChoice } from "./ask-connection";
 import type { Suggestion } from "./ask-field";
 import { ConnectionSteps } from "./connection-steps";
@@ -164,6 +165,6 @@ export class ProfileWizard {
 /** The wizard for a profile of the settings; undefined if it is no longer there. */
 export function wizardFor(services: Services, id: string): ProfileWizard | undefined {
   const profile = services.profiles.byId(id);
-  const raw = profile && services.profiles.entryOf(profile);
+  const raw = profile && readRawProfile(profile);
   return raw && new ProfileWizard(services, draftOf(raw, profile));
 }

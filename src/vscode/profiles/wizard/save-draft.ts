@@ -1,8 +1,9 @@
 import type { Services } from "../../services";
+import { saveProfile } from "../profile-settings";
 import { checkDraft, type Draft, rawOf } from "./draft";
 
 /** Writes a draft's secrets to secret storage, and the rest to the settings. */
-export async function saveDraft({ consent, profiles, secrets }: Services, draft: Draft): Promise<void> {
+export async function saveDraft({ consent, secrets }: Services, draft: Draft): Promise<void> {
   // The key of a secret depends on the checked values, which include variables and the profile's route.
   const { profile } = checkDraft(draft);
   for (const connection of draft.connections) {
@@ -15,5 +16,5 @@ export async function saveDraft({ consent, profiles, secrets }: Services, draft:
     for (const [field, secret] of Object.entries(connection.secrets))
       await secrets.set(connection.system, known, field, secret);
   }
-  await profiles.save(rawOf(draft), draft.origin, draft.replaces);
+  await saveProfile(rawOf(draft), draft.origin, draft.replaces);
 }

@@ -2,6 +2,7 @@ import type { SessionPool } from "../../../../src/connections/session-pool";
 import type { Address } from "../../../../src/core/address";
 import type { Session } from "../../../../src/core/contract/system";
 import { decodedLine } from "../../../../src/core/decoded-json";
+import { Sessions } from "../../../../src/observer/sessions";
 import { PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
 import type { SearchChoices } from "../../../../src/webview/panel/protocol";
 import { EVERYTHING, queryOf } from "../../../../src/webview/panel/search/choices";
@@ -19,7 +20,10 @@ export class Listener {
     choices: Partial<SearchChoices> = {},
   ) {
     const run: SessionPool["run"] = (_, signal, call) => call(this.session, signal);
-    this.panel = new PanelSearch({ run } as SessionPool, address, () => [], { intervalMs: 1_000, listener: () => {} });
+    this.panel = new PanelSearch(new Sessions({ run } as SessionPool), address, () => [], {
+      intervalMs: 1_000,
+      listener: () => {},
+    });
     this.search(choices);
   }
 

@@ -8,7 +8,7 @@ import { valkeyProgram } from "../../../../dev/servers/valkey";
 import type { LagRequest, LagSample } from "../../../../src/core/contract/lag";
 import type { Session } from "../../../../src/core/contract/system";
 import { LagJudge, LagMonitor } from "../../../../src/features/lag/monitor";
-import { apiLag } from "../../../../src/vscode/panels/lag/lag-export";
+import { apiLag } from "../../../../src/observer/operations/lag";
 import { eventually } from "../../../support/eventually";
 import { facts, NEVER, say } from "../../../support/session";
 import { keyAt, withSession } from "../opened";

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { text, verbatim } from "../../../../src/core/text";
-import { csv } from "../../../../src/vscode/panels/exported-rows";
-import { apiLag, lagRecords } from "../../../../src/vscode/panels/lag/lag-export";
+import { apiLag } from "../../../../src/observer/operations/lag";
+import { csv } from "../../../../src/observer/tables/csv";
+import { lagRecords } from "../../../../src/vscode/panels/lag/lag-export";
 import { group, partition, snapshot, TAKEN_AT, verdict } from "./snapshot";
 
 const BIG = 9007199254740993n;
@@ -61,13 +62,11 @@ describe("consumer lag for programs", () => {
     assert.deepEqual(JSON.parse(JSON.stringify(groups)), groups);
   });
 
-  it("has the groups that were asked for, and what is missing", () => {
+  it("says what is missing", () => {
     const missing = [{ what: text("The groups of broker {0}", 2), why: verbatim("it did not answer") }];
-    const lag = apiLag({ ...taken, missing }, new Set(["good"]));
-    assert.deepEqual(
-      lag.groups.map((one) => one.group),
-      ["good"],
-    );
+    const lag = apiLag({ ...taken, missing });
+    assert.equal(lag.complete, false);
+    assert.match(lag.why ?? "", /^The groups of broker 2: it did not answer\n.*no permission/s);
     assert.deepEqual(lag.missing, [{ what: "The groups of broker 2", why: "it did not answer" }]);
   });
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { csv } from "../../../../src/vscode/panels/exported-rows";
-import { apiLocks, lockRecords } from "../../../../src/vscode/panels/locks/lock-export";
+import { apiLocks } from "../../../../src/observer/operations/locks";
+import { csv } from "../../../../src/observer/tables/csv";
+import { lockRecords } from "../../../../src/vscode/panels/locks/lock-export";
 import { lockOfId } from "../../../../src/vscode/panels/locks/lock-rows";
 import { held, holder, lock, snapshot, split, TAKEN_AT } from "./snapshot";
 

@@ -1,0 +1,72 @@
+import { fingerprintOf, hasConsent, questionOf } from "../connections/consent";
+import type { Connection, Field } from "../core/contract/system";
+import { Failure } from "../core/failure";
+import { Listeners } from "../core/listeners";
+import { text, verbatim } from "../core/text";
+import { systemOf } from "../systems/index";
+import type { ConsentHost } from "./host";
+
+const systemFields = ({ system }: Connection): readonly Field[] => systemOf(system)?.fields ?? [];
+
+/**
+ * The user's permission for connections from the settings of a workspace or a remote machine, which somebody else may
+ * have written. It is requested once for each connection, and again whenever the connection changes.
+ */
+export class Consent {
+  private readonly listeners = new Listeners<[connection: Connection]>();
+  /** Returns a function that removes the listener. */
+  readonly onDidAllow = this.listeners.add;
+  /** fingerprints of the connections whose prompt is open */
+  private readonly asking = new Set<string>();
+
+  constructor(private readonly host: ConsentHost | undefined) {}
+
+  /** Throws a failure "forbidden" if the connection is not allowed yet, and asks without waiting for the answer. */
+  assertAllowed(connection: Connection): void {
+    if (this.isAllowed(connection)) return;
+    void this.ask(connection);
+    throw new Failure({
+      code: "forbidden",
+      what: text(
+        "{0} comes from the settings of this workspace or machine, and you have not allowed it to connect.",
+        verbatim(`${connection.profile.name} › ${connection.name}`),
+      ),
+      fix: this.host
+        ? text("Answer the prompt, or refresh to be asked again.")
+        : text("Copy the profile to your user settings."),
+    });
+  }
+
+  /** Asks if the connection is not allowed yet, and waits for the answer. */
+  async request(connection: Connection): Promise<boolean> {
+    if (!this.isAllowed(connection)) await this.ask(connection);
+    return this.isAllowed(connection);
+  }
+
+  async allow(connection: Connection): Promise<void> {
+    if (!this.host || this.isAllowed(connection)) return;
+    await this.host.store([...this.allowed(), fingerprintOf(connection, systemFields(connection))]);
+    this.listeners.fire(connection);
+  }
+
+  isAllowed(connection: Connection): boolean {
+    return !connection.foreign || hasConsent(this.allowed(), connection, systemFields(connection));
+  }
+
+  private allowed(): readonly string[] {
+    const stored = this.host?.load();
+    return Array.isArray(stored) ? stored.filter((one) => typeof one === "string") : [];
+  }
+
+  private async ask(connection: Connection): Promise<void> {
+    const system = systemOf(connection.system);
+    const fingerprint = fingerprintOf(connection, systemFields(connection));
+    if (!this.host || !system || this.asking.has(fingerprint)) return;
+    this.asking.add(fingerprint);
+    try {
+      if (await this.host.ask(questionOf(connection, system))) await this.allow(connection);
+    } finally {
+      this.asking.delete(fingerprint);
+    }
+  }
+}

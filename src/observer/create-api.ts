@@ -1,0 +1,37 @@
+import type { ApiCompleteness, ClusterObserverApi } from "../api";
+import type { Observer } from "./observer";
+import type { FrontEnd } from "./operations/call";
+import type { OperationName, Results } from "./operations/operations";
+import { listProfiles } from "./operations/profiles";
+
+/** The operations as the methods of src/api.ts. Their code is loaded with the first call, so activation does without. */
+export function createApi<Link>(observer: Observer, frontEnd: FrontEnd<Link>): ClusterObserverApi<Link> {
+  const method =
+    <Name extends OperationName>(name: Name) =>
+    async (link: Link, options?: object): Promise<Results<Link>[Name]> =>
+      (await import("./operations/run")).runOperation(observer, frontEnd, name, link, options);
+  return {
+    version: 1,
+    profiles() {
+      const { profiles, ...completeness } = listProfiles({ observer, frontEnd });
+      return withCompleteness(profiles, completeness);
+    },
+    list: method("list"),
+    read: method("read"),
+    decode: method("decode"),
+    async describe(link, options) {
+      const { facts, ...completeness } = await method("describe")(link, options);
+      return withCompleteness(facts, completeness);
+    },
+    health: method("health"),
+    lag: method("lag"),
+    locks: method("locks"),
+    search: method("search"),
+  };
+}
+
+/** For results that were released as arrays. The members are not enumerable, so the array still equals a plain one. */
+function withCompleteness<T>(items: readonly T[], { complete, why }: ApiCompleteness): readonly T[] & ApiCompleteness {
+  const members = { complete: { value: complete }, ...(why !== undefined && { why: { value: why } }) };
+  return Object.defineProperties(items, members) as readonly T[] & ApiCompleteness;
+}

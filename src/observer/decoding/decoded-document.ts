@@ -1,0 +1,78 @@
+import { type Address, uriPath } from "../../core/address";
+import type { Decoding, ValueDecoder } from "../../core/contract/decoding";
+import type { Preview, Range } from "../../core/contract/system";
+import { layOutJson } from "../../core/json-layout";
+import { size, type Text, text } from "../../core/text";
+import { compressionOf, headOf } from "../../decoders/file-kind";
+import { isAsWritten } from "../../systems/kit/decoded-value";
+import { partOfBytes } from "../../systems/kit/document-part";
+import type { Sessions } from "../sessions";
+import { openClusterFile } from "../tables/cluster-files";
+import { decodedText } from "./decoded-text";
+
+/** Largest value that is decoded as a whole, in bytes. */
+export const MAX_VALUE_BYTES = 16 * 1024 * 1024;
+
+/** Stands for a hex dump in place of a format, for values that have no address of their own. */
+export const AS_BYTES = "bytes";
+
+/** The content of a decoded document. */
+export interface DecodedDocument extends Preview {
+  /** absent for a collection, whose members each have a format, and for a large compressed text */
+  readonly decoding?: Decoding;
+  /** true if the document of the address shows more than this value, as for a Kafka record */
+  readonly isInRecord?: boolean;
+}
+
+export interface ReadValue {
+  readonly value: Preview;
+  readonly decoder?: ValueDecoder;
+  readonly isInRecord?: boolean;
+}
+
+interface DocumentRequest {
+  readonly address: Address;
+  readonly range: Range;
+  /** the requested format; absent: chosen automatically */
+  readonly as?: string;
+  /** Renders the notes in the document. */
+  localize(text: Text): string;
+}
+
+/** Turns a value into the document that an editor shows. Compressed text that is too large is streamed instead. */
+export async function decodeValue(
+  { value, decoder, isInRecord }: ReadValue,
+  { address, range, as, localize }: DocumentRequest,
+  sessions: Sessions,
+  signal: AbortSignal,
+): Promise<DecodedDocument> {
+  const { bytes, total = bytes.length, thing } = value;
+  const isWhole = total <= bytes.length;
+  const compression = !isWhole && !as && compressionOf(headOf(bytes), uriPath(address));
+  if (compression) {
+    const file = await openClusterFile({ ...address, part: undefined }, sessions, signal);
+    const { readPackedText } = await import("./packed-text");
+    const streamed = file !== "directory" && (await readPackedText(file, compression, address.part, range, signal));
+    if (streamed) return streamed;
+  }
+  const decoding =
+    decoder && thing && isWhole && as !== AS_BYTES
+      ? await (as ? decoder.decodeAs(bytes, as, thing, signal) : decoder.decode(bytes, thing, signal))
+      : undecoded(bytes, as, isWhole);
+  // From the bytes, so that numbers, escapes and repeated names stay as they are stored.
+  const isJson = decoding.format.join() === "json" && isAsWritten(decoding);
+  const { bytes: written, language } = isJson
+    ? { bytes: layOutJson(bytes), language: "json" }
+    : decodedText(decoding, localize);
+  const shown = language ? { bytes: written } : partOfBytes(written, address.part, range);
+  return { ...shown, language, thing, decoding, schemas: decoding.schema && [decoding.schema], isInRecord };
+}
+
+const TOO_LARGE = text("It is larger than the decoding limit of {0}.", size(MAX_VALUE_BYTES));
+
+const undecoded = (value: Uint8Array, as: string | undefined, isWhole: boolean): Decoding => ({
+  format: ["bytes"],
+  chosen: as === undefined ? "content" : "asked",
+  value,
+  problems: as === undefined || isWhole ? [] : [{ format: as, why: TOO_LARGE }],
+});

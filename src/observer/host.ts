@@ -1,0 +1,32 @@
+import type { Question } from "../connections/consent";
+import type { RouteHost } from "../connections/dialer/route";
+import type { Environment, Source } from "../connections/profile";
+import type { SessionHost } from "../connections/session-pool";
+import type { SchemaFiles } from "../decoders/schemas/schema-file";
+
+/**
+ * What the observer needs from the program that runs it. A host only supplies data and prompts: the rules for consent,
+ * secrets and redaction are in the observer, so that no host can forget them.
+ */
+export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "loadKerberos"> {
+  /** The raw values of a setting, by the scope that defines them. Call `profiles.reload` after a change. */
+  sources(setting: "profiles" | "decode"): readonly Source[];
+  /** the variables that `${env:NAME}` can name */
+  readonly environment: Environment;
+  /** Writes one line, from which known secrets are already removed. */
+  log(line: string, level: "info" | "error"): void;
+  /** Absent: secrets come only from the environment and from commands. */
+  readonly storedSecret?: SessionHost["secret"];
+  /** the files that decoding rules name; absent: there are none */
+  readonly schemaFiles?: SchemaFiles;
+  /** Absent: connections from untrusted settings are never opened. */
+  readonly consent?: ConsentHost;
+}
+
+export interface ConsentHost {
+  /** The value that `store` has stored last; undefined at first. */
+  load(): unknown;
+  store(fingerprints: readonly string[]): PromiseLike<void>;
+  /** Resolves with true if the user allows the connection. */
+  ask(question: Question): Promise<boolean>;
+}

@@ -1,0 +1,64 @@
+import type { SessionPool } from "../../connections/session-pool";
+import type { Address } from "../../core/address";
+import { text } from "../../core/text";
+import { LagMonitor } from "../../features/lag/monitor";
+import type { LagSnapshot } from "../../features/lag/snapshot";
+import { FeatureService } from "./feature-service";
+
+/** Up to this number of groups, members and record times are read for all of them. They cost additional requests. */
+const MAX_DETAILED_GROUPS = 100;
+
+/** The consumer groups and queues of each connection. */
+export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
+  constructor(pool: SessionPool, report: (error: unknown) => void) {
+    super({
+      feature: "lag",
+      pool,
+      monitor: (parts) => new LagMonitor(parts),
+      unsupported: (name) => text("{0} does not report consumer lag.", name),
+      report,
+    });
+  }
+
+  /** Returns the stream at an address, which is read from now on: the scan for streams may not reach it. */
+  includeStream(address: Address): string | undefined {
+    const stream = this.offer(address)?.areStreams ? this.target(address).topic : undefined;
+    if (stream !== undefined) this.monitor(address).include(stream);
+    return stream;
+  }
+
+  groupAddress(connection: Address, group: string, signal: AbortSignal): Promise<Address> {
+    return this.run(connection, signal, async (source) => source.groupAddress(group));
+  }
+
+  /**
+   * A new snapshot of the groups at an address, judged with the existing history.
+   * @param groups ids of the groups to return; absent: the group at the address, or else all
+   */
+  async readOnce(address: Address, groups: readonly string[] | undefined, signal: AbortSignal): Promise<LagSnapshot> {
+    const { group } = this.target(address);
+    const ids = groups ?? (group === undefined ? undefined : [group]);
+    const stream = this.includeStream(address);
+    const monitor = this.monitor(address);
+    const snapshot = await (ids ? monitor.once(signal, ids) : readAllGroups(monitor, signal));
+    const wanted = ids && new Set(ids);
+    const chosen = snapshot.groups.filter(
+      ({ sample }) =>
+        (!wanted || wanted.has(sample.id)) && (stream === undefined || sample.partitions[0]?.topic === stream),
+    );
+    return { ...snapshot, groups: chosen };
+  }
+}
+
+/** Reads a second time if the first snapshot has new groups, and they are few enough to be read in detail. */
+async function readAllGroups(monitor: LagMonitor, signal: AbortSignal): Promise<LagSnapshot> {
+  const known = groupIds(monitor.last);
+  const snapshot = await monitor.once(signal, known.length <= MAX_DETAILED_GROUPS ? known : []);
+  const all = groupIds(snapshot);
+  return all.length <= MAX_DETAILED_GROUPS && all.some((id) => !known.includes(id))
+    ? monitor.once(signal, all)
+    : snapshot;
+}
+
+const groupIds = (snapshot: LagSnapshot | undefined): readonly string[] =>
+  (snapshot?.groups ?? []).map(({ sample }) => sample.id);

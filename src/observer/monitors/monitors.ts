@@ -1,0 +1,44 @@
+import type { SessionPool } from "../../connections/session-pool";
+import { connectionAddress } from "../../core/address";
+import type { Consent } from "../consent";
+import type { Profiles } from "../profiles";
+import { HealthService } from "./health-service";
+import { LagService } from "./lag-service";
+import { LockService } from "./lock-service";
+
+/** The features that poll. Panels, trees, watches and the API share them, and with that their history. */
+export interface Monitors {
+  readonly health: HealthService;
+  readonly lag: LagService;
+  readonly locks: LockService;
+  dispose(): void;
+}
+
+interface MonitorsParts {
+  readonly pool: SessionPool;
+  readonly profiles: Profiles;
+  readonly consent: Consent;
+  /** Logs an error that no caller waits for. */
+  report(error: unknown): void;
+}
+
+export function createMonitors({ pool, profiles, consent, report }: MonitorsParts): Monitors {
+  const services = {
+    health: new HealthService(pool, consent, report),
+    lag: new LagService(pool, report),
+    locks: new LockService(pool, report),
+  };
+  const listening = [
+    profiles.onDidChange(() => {
+      for (const service of Object.values(services)) service.configured();
+    }),
+    consent.onDidAllow((connection) => services.health.refresh(connectionAddress(connection))),
+  ];
+  return {
+    ...services,
+    dispose() {
+      for (const stop of listening) stop();
+      for (const service of Object.values(services)) service.dispose();
+    },
+  };
+}

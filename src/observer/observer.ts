@@ -1,0 +1,95 @@
+import type { PreparedTest } from "../connections/connection-test/run-test";
+import { type SessionHost, SessionPool } from "../connections/session-pool";
+import type { SchemaRegistry, ValueDecoder } from "../core/contract/decoding";
+import type { Connection, System } from "../core/contract/system";
+import { messageOf } from "../core/failure";
+import { withoutSecrets } from "../core/known-secrets";
+import { systems as allSystems } from "../systems/index";
+import { Consent } from "./consent";
+import { RuledDecoder } from "./decoding/ruled-decoder";
+import type { ObserverHost } from "./host";
+import type { Monitors } from "./monitors/monitors";
+import { Profiles } from "./profiles";
+import { Sessions } from "./sessions";
+
+/** Reads the host's profiles. Connects to nothing until the first call. */
+export const createObserver = (host: ObserverHost, systems: readonly System[] = allSystems): Observer =>
+  new Observer(host, systems);
+
+/**
+ * The product without a front end: profiles, decoding rules, consent, sessions and monitors. Its methods take an
+ * `Address` and return `Text`, which the views translate. Programs use it through the table in `operations/`.
+ */
+export class Observer extends Sessions {
+  readonly profiles: Profiles;
+  readonly consent: Consent;
+  private readonly sessionHost: SessionHost;
+  private loadedMonitors: Promise<Monitors> | undefined;
+
+  constructor(
+    private readonly host: ObserverHost,
+    systems: readonly System[],
+  ) {
+    const consent = new Consent(host.consent);
+    const sessionHost = createSessionHost(host, consent, (profile, registry) => this.createDecoder(profile, registry));
+    super(new SessionPool(systems, sessionHost));
+    this.consent = consent;
+    this.sessionHost = sessionHost;
+    this.profiles = new Profiles(host, systems, this.pool);
+  }
+
+  /** The monitors of health, lag and locks. Their code is loaded with the first call. */
+  monitors(): Promise<Monitors> {
+    const { pool, profiles, consent, host } = this;
+    const report = (error: unknown) => host.log(withoutSecrets(messageOf(error)), "error");
+    this.loadedMonitors ??= import("./monitors/monitors").then(({ createMonitors }) =>
+      createMonitors({ pool, profiles, consent, report }),
+    );
+    return this.loadedMonitors;
+  }
+
+  /** A decoder that follows the current rules of a profile. */
+  createDecoder(profile: string, registry?: SchemaRegistry): ValueDecoder {
+    return new RuledDecoder(() => this.profiles.rulesFor(profile), this.host.schemaFiles, registry);
+  }
+
+  /**
+   * Prepares a connection test in a session of its own, which the caller closes.
+   * @param connection need not be in the settings
+   * @param secrets returns what the user has typed and is not stored yet
+   */
+  async prepareTest(
+    system: System,
+    connection: Connection,
+    secrets?: (field: string) => string | undefined,
+  ): Promise<PreparedTest> {
+    const { prepareTest } = await import("../connections/connection-test/run-test");
+    return prepareTest(system, connection, this.sessionHost, secrets);
+  }
+
+  /** Stops the monitors and closes all sessions. */
+  async dispose(): Promise<void> {
+    (await this.loadedMonitors)?.dispose();
+    await this.pool.dispose();
+  }
+}
+
+function createSessionHost(host: ObserverHost, consent: Consent, decoder: SessionHost["decoder"]): SessionHost {
+  const { askSsh, editorProxy, loadKerberos } = host;
+  return {
+    askSsh,
+    editorProxy,
+    loadKerberos,
+    decoder,
+    timeout: () => host.timeout(),
+    setting: (system, name, fallback) => host.setting(system, name, fallback),
+    log: (line) => host.log(line, "info"),
+    assertAllowed: (connection) => consent.assertAllowed(connection),
+    async secret(system, connection, field) {
+      // A secret in the settings is the value of `${env:NAME}`, and takes precedence over a stored one.
+      const fromEnvironment = connection.values[field];
+      if (typeof fromEnvironment === "string" && fromEnvironment) return fromEnvironment;
+      return host.storedSecret?.(system, connection, field);
+    },
+  };
+}

@@ -1,0 +1,51 @@
+import type { ApiCompleteness, ApiContent, ApiFact, ApiPage } from "../../api";
+import type { PageRequest, Range } from "../../core/contract/system";
+import { gap, missingGap } from "../../core/coverage";
+import { english, render, renderAll, text } from "../../core/text";
+import type { Call } from "./call";
+import { apiCompleteness, apiCoverage, apiOrigin } from "./completeness";
+
+export async function list<Link>(
+  { observer, address, signal, frontEnd }: Call<Link>,
+  request: PageRequest,
+): Promise<ApiPage<Link>> {
+  const page = await observer.children(address, request, signal);
+  const locale = english();
+  return {
+    nodes: page.nodes.map(({ address: child, label, kind, detail, expandable }) => ({
+      uri: frontEnd.toLink(child),
+      label,
+      kind,
+      detail: renderAll(detail, locale),
+      expandable,
+    })),
+    cursor: page.next,
+    ...apiCoverage(page.coverage),
+  };
+}
+
+export async function read({ observer, address, signal }: Call, range: Range): Promise<ApiContent> {
+  const { bytes, begin = 0, total, next, notice, omitted, origin } = await observer.read(address, range, signal);
+  const continues = next !== undefined || Math.max(begin, range.offset) + bytes.length < (total ?? 0);
+  const rest = notice ? text("Only a part was read: {0}", notice) : text("Only a part was read.");
+  return {
+    bytes,
+    total,
+    ...apiCompleteness([continues ? gap(rest) : undefined, omitted && gap(omitted)]),
+    ...apiOrigin(origin),
+  };
+}
+
+export interface Description extends ApiCompleteness {
+  readonly facts: readonly ApiFact[];
+}
+
+export async function describe({ observer, address, signal }: Call): Promise<Description> {
+  const facts = await observer.describe(address, signal);
+  const locale = english();
+  const missing = facts.filter(({ isMissing }) => isMissing);
+  return {
+    facts: facts.map(({ label, value }) => ({ label: render(label, locale), value: render(value, locale) })),
+    ...apiCompleteness(missing.map(({ label, value }) => missingGap({ what: label, why: value }))),
+  };
+}

@@ -1,0 +1,40 @@
+import type { ApiCompleteness, ApiDecoded, ApiMissing, ApiOrigin, ApiPage } from "../../api";
+import type { Coverage, Gap } from "../../core/contract/coverage";
+import type { Missing } from "../../core/contract/lag";
+import type { Origin } from "../../core/contract/origin";
+import { coverageOf, gapText, isComplete, warningLines } from "../../core/coverage";
+import { english, render, type Text } from "../../core/text";
+
+/** `complete` and `why` of a result that has no `coverage`. */
+export function apiCompleteness(gaps: readonly (Gap | undefined)[]): ApiCompleteness {
+  const coverage = coverageOf(0, ...gaps);
+  return { complete: isComplete(coverage), ...explain(coverage.gaps.map(gapText)) };
+}
+
+/** `complete`, `coverage` and `why` of a result that a cursor continues. Reading that is in progress has no `why`. */
+export function apiCoverage(coverage: Coverage): Pick<ApiPage, "complete" | "coverage" | "why"> {
+  const locale = english();
+  const gaps = coverage.gaps.map(({ why, amount, state }) => ({
+    why: render(why, locale),
+    ...amount,
+    resumable: state !== "final",
+  }));
+  return { complete: isComplete(coverage), coverage: { ...coverage, gaps }, ...explain(warningLines(coverage)) };
+}
+
+/** `decode` was released with the name `problem` for `why`, and has both. */
+export function apiDecodeCoverage(coverage: Coverage): Pick<ApiDecoded, "complete" | "coverage" | "why" | "problem"> {
+  const members = apiCoverage(coverage);
+  return members.why === undefined ? members : { ...members, problem: members.why };
+}
+
+export const apiMissing = (missing: readonly Missing[]): readonly ApiMissing[] =>
+  missing.map(({ what, why }) => ({ what: render(what, english()), why: render(why, english()) }));
+
+/** `fromReplica` is absent, and not false, in a result from a primary. */
+export const apiOrigin = (origin: Origin | undefined): ApiOrigin => (origin?.isReplica ? { fromReplica: true } : {});
+
+function explain(lines: readonly Text[]): Pick<ApiCompleteness, "why"> {
+  const locale = english();
+  return lines.length ? { why: lines.map((line) => render(line, locale)).join("\n") } : {};
+}

@@ -1,0 +1,68 @@
+import type { ApiDecoded, ApiGuess } from "../../api";
+import { utf8 } from "../../core/bytes";
+import type { DecodedThing, Decoding, ValueDecoder } from "../../core/contract/decoding";
+import type { Preview } from "../../core/contract/system";
+import { coverageOf, gap } from "../../core/coverage";
+import type { Decoded } from "../../core/decoded";
+import { plainValue } from "../../core/plain-value";
+import { size, text } from "../../core/text";
+import { problemText } from "../../decoders/decoding-text";
+import { apiDecodeCoverage } from "./completeness";
+
+/** Number of headers that are decoded. A crafted record may have half a million; the others are returned as bytes. */
+const HEADERS_MOST = 1_000;
+
+const UNNAMED: DecodedThing = { name: "", role: "value" };
+
+/** The decoded content of an address for programs. For a Kafka record, it includes key and headers. */
+export async function exportedValue(
+  preview: Preview,
+  as: string | undefined,
+  decoder: ValueDecoder,
+  signal: AbortSignal,
+): Promise<ApiDecoded> {
+  const { bytes, total = bytes.length, next, isNull, thing = UNNAMED } = preview;
+  const decode = (part: Uint8Array | null, of: DecodedThing) =>
+    part ? decoder.decode(part, of, signal) : Promise.resolve(NOTHING);
+  const asked = as !== undefined && !isNull;
+  const own = await (asked ? decoder.decodeAs(bytes, as, thing, signal) : decode(isNull ? null : bytes, thing));
+  const { format, chosen, schema } = own;
+  const reasons = (own.problems ?? []).map(problemText);
+  if (next !== undefined || total > bytes.length)
+    reasons.push(text("Only the first {0} were read.", size(bytes.length)));
+  let value = plainValue(own.value);
+  const guesses: ApiGuess[] = chosen === "guess" ? [{ part: "value", format }] : [];
+  if (thing.recordKey !== undefined) {
+    const key = await decode(thing.recordKey, { ...thing, role: "key" });
+    if (key.chosen === "guess") guesses.push({ part: "key", format: key.format });
+    const headers: [string | Uint8Array, Decoded][] = [];
+    for (const [index, header] of (thing.headers ?? []).entries()) {
+      const isOne = index < HEADERS_MOST && header.value;
+      const name = utf8(header.key);
+      const decoded = isOne && (await decode(header.value, { name: thing.name, role: "header", header: name }));
+      if (decoded && decoded.chosen === "guess")
+        guesses.push({ part: "header", name: name ?? header.key, format: decoded.format });
+      headers.push([name ?? header.key, decoded ? decoded.value : header.value]);
+    }
+    reasons.push(...(key.problems ?? []).map(problemText));
+    value = { key: plainValue(key.value), value, headers: headersOf(headers) };
+  }
+  return {
+    format,
+    chosen,
+    ...(schema ? { schema } : {}),
+    value,
+    ...(guesses.length > 0 && thing.recordKey !== undefined && { guesses }),
+    ...apiDecodeCoverage(coverageOf(1, ...reasons.map((why) => gap(why)))),
+  };
+}
+
+const NOTHING: Decoding = { format: [], chosen: "content", value: null };
+
+/** An object by name, or a list of pairs if a name occurs twice or is not text. */
+function headersOf(headers: readonly (readonly [string | Uint8Array, Decoded])[]): unknown {
+  const named = new Map<Decoded, Decoded>(headers);
+  return named.size === headers.length
+    ? plainValue(named)
+    : headers.map((pair) => pair.map((part) => plainValue(part)));
+}

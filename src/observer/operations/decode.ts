@@ -1,0 +1,122 @@
+import type { ApiDecoded } from "../../api";
+import { formatAddress } from "../../core/address";
+import { coverageOf, gap } from "../../core/coverage";
+import { Failure, nothingAt } from "../../core/failure";
+import { plainValue } from "../../core/plain-value";
+import { text, verbatim } from "../../core/text";
+import { DecodeError } from "../../decoders/budget";
+import { binaryTable, HEAD, headOf, isUnicodeText, TABLE_FORMATS } from "../../decoders/file-kind";
+import { type Chain, parseChain } from "../../decoders/rule";
+import type { Table } from "../../decoders/table";
+import { MAX_VALUE_BYTES } from "../decoding/decoded-document";
+import type { Observer } from "../observer";
+import { openClusterFile } from "../tables/cluster-files";
+import { fileName, openClusterTable } from "../tables/open-table";
+import { damaged } from "../tables/rows";
+import { isTableChain, ruleAt, rulePath, tableFormats, textRuleAt } from "../tables/table-rule";
+import type { Call } from "./call";
+import { apiDecodeCoverage, apiOrigin } from "./completeness";
+import { exportedValue } from "./decode-value";
+
+interface DecodeInput {
+  readonly as?: string;
+  readonly columns?: readonly string[];
+  /** the index of the first row */
+  readonly cursor?: number;
+  readonly limit: number;
+}
+
+/** The table of each observer's last page, since the next page usually continues it. */
+const lastTables = new WeakMap<Observer, { readonly key: string; readonly table: Table }>();
+
+/** A page of rows if the address is a table, and otherwise its value. */
+export async function decode(call: Call, input: DecodeInput): Promise<ApiDecoded> {
+  const { observer, address, signal } = call;
+  const asked = parseFormat(input.as);
+  const node = await observer.find(address, signal);
+  if (!node) throw nothingAt(address);
+  if (!node.tabular) return decodeValue(call, input.as);
+  const rules = observer.profiles.rulesFor(address.profile);
+  const chain =
+    asked ?? (node.readable ? await ruleAt(address, rules, observer, signal) : textRuleAt(rulePath(address), rules));
+  if (node.readable && !(await hasRows(call, chain))) return decodeValue(call, input.as);
+  const chosen = asked ? "asked" : chain ? "rule" : "content";
+  try {
+    return { chosen, ...(await decodeRows(call, input, chain)) };
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+    const what = text("This file cannot be shown as a table.");
+    if (!node.readable || input.cursor !== undefined) throw new Failure({ code: "invalid", what, why: error.why });
+    // No table: returns the value itself, and why there are no rows.
+    const value = await decodeValue(call, undefined);
+    const gaps = value.coverage.gaps.map(({ why }) => gap(verbatim(why)));
+    return { ...value, ...apiDecodeCoverage(coverageOf(0, gap(error.why), ...gaps)) };
+  }
+}
+
+async function decodeValue({ observer, address, signal }: Call, as: string | undefined): Promise<ApiDecoded> {
+  const range = { offset: 0, length: MAX_VALUE_BYTES, decoded: true };
+  const part = (await observer.readInnerValue(address, range, signal)) ?? (await observer.read(address, range, signal));
+  const decoder = (await observer.decoder(address, signal)) ?? observer.createDecoder(address.profile);
+  return { ...(await exportedValue(part, as, decoder, signal)), ...apiOrigin(part.origin) };
+}
+
+/** Whether a file is a table: by the requested format, by its name (also `.csv.gz`), or by its first bytes. */
+async function hasRows({ observer, address, signal }: Call, chain: Chain | undefined): Promise<boolean> {
+  if (chain?.format !== undefined) return isTableChain(chain);
+  const name = `${fileName(address).toLowerCase()}.`;
+  if (TABLE_FORMATS.some(({ endings }) => endings.some((ending) => name.includes(`.${ending}.`)))) return true;
+  const head = headOf((await observer.read(address, { offset: 0, length: HEAD }, signal)).bytes);
+  return binaryTable(head) !== undefined || isUnicodeText(head);
+}
+
+async function decodeRows(
+  call: Call,
+  input: DecodeInput,
+  chain: Chain | undefined,
+): Promise<Omit<ApiDecoded, "chosen">> {
+  const { cursor: first = 0, limit, columns: names } = input;
+  const table = await openOrContinue(call, input, chain);
+  const wanted = names?.map((name) => findColumn(table, name));
+  const reading = table.rows(first, limit, call.signal, wanted);
+  const { rows, end, coverage } = await (first > 0 ? reading.catch(damaged) : reading);
+  const columns = wanted ? wanted.flatMap((index) => table.columns[index] ?? []) : table.columns;
+  const { schema, format } = table;
+  return {
+    format,
+    ...(schema ? { schema: { name: fileName(call.address), text: schema.text } } : {}),
+    columns: columns.map(({ name, type }) => ({ name, type })),
+    rows: rows.map((row) => columns.map((_, index) => (row[index] === undefined ? undefined : plainValue(row[index])))),
+    ...(end || rows.length === 0 ? {} : { cursor: `${first + rows.length}` }),
+    ...apiDecodeCoverage(coverage),
+  };
+}
+
+async function openOrContinue(
+  { observer, address, signal }: Call,
+  { as, cursor }: DecodeInput,
+  chain: Chain | undefined,
+): Promise<Table> {
+  const key = JSON.stringify([formatAddress(address), as]);
+  const last = lastTables.get(observer);
+  if (cursor !== undefined && last?.key === key) return last.table;
+  const file = await openClusterFile(address, observer, signal);
+  const table = await openClusterTable(file, address, observer, signal, chain && tableFormats(chain));
+  lastTables.set(observer, { key, table });
+  return table;
+}
+
+function parseFormat(input: string | undefined): Chain | undefined {
+  try {
+    return input === undefined ? undefined : parseChain(input);
+  } catch (error) {
+    throw error instanceof DecodeError ? new Failure({ code: "invalid", what: error.why }) : error;
+  }
+}
+
+function findColumn({ columns }: Table, name: string): number {
+  const index = columns.findIndex((column) => column.name === name);
+  if (index >= 0) return index;
+  const known = columns.map((column) => column.name).join(", ");
+  throw new Failure({ code: "invalid", what: text("There is no column “{0}”. Available columns: {1}", name, known) });
+}

@@ -1,0 +1,17 @@
+import type { Decoded } from "../../core/decoded";
+import { decodedLine } from "../../core/decoded-json";
+
+/**
+ * A result as one line of JSON, in the form of the views' documents: a `bigint` keeps every digit, bytes are
+ * `{"base64":…}`, and NaN and the infinities are strings. `JSON.stringify` would throw, or lose those.
+ */
+export const exactJson = (result: object): string => decodedLine(toDecoded(result), Number.POSITIVE_INFINITY);
+
+/** As in `JSON.stringify`, undefined is left out of an object, and is null in a list. */
+function toDecoded(value: unknown): Decoded {
+  if (value === undefined || value === null) return null;
+  if (Array.isArray(value)) return value.map(toDecoded);
+  if (typeof value !== "object" || value instanceof Uint8Array) return value as Decoded;
+  const members = Object.entries(value).filter(([, member]) => member !== undefined);
+  return new Map(members.map(([name, member]) => [name, toDecoded(member)]));
+}

@@ -1,0 +1,80 @@
+import type { ApiGroupLag, ApiLag, ApiPartitionLag, ApiStreamGroup } from "../../api";
+import { shown } from "../../core/bytes";
+import type { Gap } from "../../core/contract/coverage";
+import type { MemberSample, StreamFigures } from "../../core/contract/lag";
+import { missingGap } from "../../core/coverage";
+import { english, render, text, verbatim } from "../../core/text";
+import { type GroupLag, type LagSnapshot, type PartitionLag, streamOf } from "../../features/lag/snapshot";
+import { apiCompleteness, apiMissing } from "./completeness";
+
+/** A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist. */
+export function apiLag({ takenAt, groups, missing }: LagSnapshot): ApiLag {
+  return {
+    takenAt,
+    groups: groups.map(apiGroup),
+    missing: apiMissing(missing),
+    ...apiCompleteness([...missing.map(missingGap), ...groups.flatMap(groupGaps)]),
+  };
+}
+
+/** Why the lag of a group is unknown or only a lower bound. A group that has no partitions lacks nothing. */
+function groupGaps({ sample, lag }: GroupLag): readonly Gap[] {
+  const problem = sample.problem ?? (lag.complete ? undefined : sample.partitions.find((one) => one.problem)?.problem);
+  if (!problem && (lag.complete || sample.partitions.length === 0)) return [];
+  const why = problem?.why ?? text("The lag of some partitions is unknown.");
+  return [missingGap({ what: verbatim(shown(sample.id)), why })];
+}
+
+function apiGroup({ sample, verdict, lag, partitions }: GroupLag): ApiGroupLag {
+  const reader = english();
+  const stream = streamOf(sample);
+  return {
+    group: sample.id,
+    type: sample.type ?? null,
+    state: sample.state ?? null,
+    verdict: {
+      state: verdict.state,
+      rule: render(verdict.rule, reader),
+      inputs: verdict.inputs,
+      text: render(verdict.text, reader),
+    },
+    lag: lag.total?.toString() ?? null,
+    complete: lag.complete,
+    partitions: partitions.map(apiPartition),
+    ...(stream ? { stream: apiStream(stream, sample.members) } : {}),
+    ...(sample.problem ? { problem: { kind: sample.problem.kind, why: render(sample.problem.why, reader) } } : {}),
+  };
+}
+
+function apiStream(stream: StreamFigures, members: readonly MemberSample[] | undefined): ApiStreamGroup {
+  return {
+    undelivered: stream.undelivered?.toString() ?? null,
+    exact: stream.isExact,
+    pending: stream.pending.toString(),
+    lost: typeof stream.lost === "string" ? null : (stream.lost ?? 0n).toString(),
+    lastDeliveredId: stream.lastDelivered,
+    consumers:
+      members?.map(({ clientId, pending = 0n, idle = 0 }) => ({
+        name: clientId,
+        pending: `${pending}`,
+        idleMs: idle,
+      })) ?? null,
+  };
+}
+
+function apiPartition({ sample, timeLag }: PartitionLag): ApiPartitionLag {
+  const { topic, partition, member, problem } = sample;
+  const digits = (value: bigint | undefined): string | null => value?.toString() ?? null;
+  return {
+    topic,
+    partition,
+    logStart: digits(sample.logStart),
+    committed: digits(sample.committed),
+    lastStable: digits(sample.lastStable),
+    end: digits(sample.end),
+    lag: digits(sample.lag),
+    ...(timeLag ? { timeLag: { ms: Math.round(timeLag.ms), method: timeLag.method } } : {}),
+    ...(member === undefined ? {} : { member }),
+    ...(problem ? { problem: { kind: problem.kind, why: render(problem.why, english()) } } : {}),
+  };
+}

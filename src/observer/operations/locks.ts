@@ -1,0 +1,69 @@
+import type { ApiHolder, ApiLock, ApiLocks } from "../../api";
+import { shown } from "../../core/bytes";
+import { isComplete, missingGap } from "../../core/coverage";
+import { english, render } from "../../core/text";
+import { holdersOf } from "../../features/locks/labels";
+import type { Holder, LockSnapshot, LockStatus } from "../../features/locks/snapshot";
+import { apiCompleteness, apiMissing } from "./completeness";
+
+/** A snapshot for programs: in English, with exact numbers, and null for what does not exist. */
+export function apiLocks({ takenAt, coverage, locks, missing }: LockSnapshot): ApiLocks {
+  return {
+    takenAt,
+    coverage: coverage
+      ? {
+          scanned: coverage.read,
+          ...(coverage.of === undefined ? {} : { of: coverage.of }),
+          complete: isComplete(coverage),
+        }
+      : null,
+    locks: locks.map(apiLock),
+    missing: apiMissing(missing),
+    ...apiCompleteness([...(coverage?.gaps ?? []), ...missing.map(missingGap)]),
+  };
+}
+
+function apiLock(lock: LockStatus): ApiLock {
+  const { acquiredCount, fencing, quorum, waiters } = lock;
+  const reader = english();
+  const holders = holdersOf(lock).map(apiHolder);
+  const [holder] = lock.holders;
+  return {
+    name: shown(lock.name),
+    convention: lock.convention.id,
+    confidence: lock.confidence,
+    state: lock.state,
+    ...(holder ? { holder: shown(holder.id) } : {}),
+    ...(holders.length ? { holders } : {}),
+    ttlMs: lock.ttlMs ?? null,
+    ...(acquiredCount === undefined ? {} : { acquiredCount }),
+    ...(fencing === undefined ? {} : { fencing }),
+    ...(quorum
+      ? { quorum: { have: quorum.have, need: quorum.need, of: quorum.of, unreachable: quorum.unreachable } }
+      : {}),
+    waiters:
+      waiters === "unknown"
+        ? waiters
+        : {
+            count: waiters.count,
+            ...(waiters.order
+              ? {
+                  order: waiters.order.map(({ id, deadline }) => ({
+                    id: shown(id),
+                    ...(deadline === undefined ? {} : { deadline }),
+                  })),
+                }
+              : {}),
+          },
+    evidence: lock.evidence.map((sentence) => render(sentence, reader)),
+  };
+}
+
+function apiHolder({ id, mode, count, client }: Holder): ApiHolder {
+  return {
+    id: shown(id),
+    ...(mode === undefined ? {} : { mode }),
+    ...(count === undefined ? {} : { count }),
+    ...(client ? { client: { address: client.address, ...(client.name ? { name: client.name } : {}) } } : {}),
+  };
+}

@@ -1,0 +1,92 @@
+import * as v from "valibot";
+import type { ApiContent, ApiDecoded, ApiHealth, ApiLag, ApiLocks, ApiPage, ApiSearch } from "../../api";
+import { type Description, describe, list, read } from "./browse";
+import type { Call } from "./call";
+import { apiHealth } from "./health";
+import { flag, parseInput, string, strings, wholeNumber } from "./input";
+import { apiLag } from "./lag";
+import { apiLocks } from "./locks";
+import { listProfiles, type ProfileList } from "./profiles";
+import { SEARCH_INPUT, search } from "./search";
+
+/** The result of each operation; src/api.ts describes them. They are plain data, which `exactJson` writes. */
+export interface Results<Link> {
+  readonly profiles: ProfileList<Link>;
+  readonly list: ApiPage<Link>;
+  readonly read: ApiContent;
+  readonly decode: ApiDecoded;
+  readonly describe: Description;
+  readonly health: ApiHealth<Link>;
+  readonly lag: ApiLag;
+  readonly locks: ApiLocks;
+  readonly search: ApiSearch<Link>;
+}
+
+export type OperationName = keyof Results<unknown>;
+
+export interface Operation<Name extends OperationName> {
+  /** "address": a connection or anything in it · "profile": also a whole profile · "none": it takes no address */
+  readonly target: "address" | "profile" | "none";
+  /** the schema of each option */
+  readonly input: v.ObjectEntries;
+  /** Validates the options, and runs the operation. */
+  run<Link>(call: Call<Link>, options: unknown): Promise<Results<Link>[Name]>;
+}
+
+const PAGE_SIZE = 500;
+
+/** Every public operation. All of them only read. A front end is a loop over this table; see `runOperation`. */
+export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } = {
+  profiles: operation("none", {}, async (call) => listProfiles(call)),
+  list: operation(
+    "address",
+    {
+      cursor: v.optional(string),
+      limit: v.optional(wholeNumber(1), PAGE_SIZE),
+      filter: v.optional(string),
+      resume: v.optional(flag),
+    },
+    list,
+  ),
+  read: operation(
+    "address",
+    { offset: v.optional(wholeNumber(0), 0), length: v.optional(wholeNumber(0), 1024 * 1024) },
+    read,
+  ),
+  decode: operation(
+    "address",
+    {
+      as: v.optional(string),
+      columns: v.optional(strings),
+      cursor: v.optional(v.pipe(v.union([v.string(), v.number()], "a string"), v.transform(Number), wholeNumber(0))),
+      limit: v.optional(wholeNumber(1), PAGE_SIZE),
+    },
+    // The readers of tables are large, and no other operation needs them.
+    async (call, input) => (await import("./decode")).decode(call, input),
+  ),
+  describe: operation("address", {}, describe),
+  health: operation("address", {}, async ({ observer, address, signal, frontEnd }) => {
+    const { health } = await observer.monitors();
+    return apiHealth(await health.readOnce(address, signal), frontEnd.toLink);
+  }),
+  lag: operation("address", { groups: v.optional(strings) }, async ({ observer, address, signal }, { groups }) => {
+    const { lag } = await observer.monitors();
+    return apiLag(await lag.readOnce(address, groups, signal));
+  }),
+  locks: operation("address", { patterns: v.optional(strings, []) }, async (call, { patterns }) => {
+    const { locks } = await call.observer.monitors();
+    return apiLocks(await locks.readOnce(call.address, patterns, call.signal));
+  }),
+  search: operation("profile", SEARCH_INPUT, search),
+};
+
+function operation<Name extends OperationName, Entries extends v.ObjectEntries>(
+  target: Operation<Name>["target"],
+  input: Entries,
+  run: <Link>(
+    call: Call<Link>,
+    input: v.InferOutput<v.ObjectSchema<Entries, undefined>>,
+  ) => Promise<Results<Link>[NoInfer<Name>]>,
+): Operation<Name> {
+  return { target, input, run: async (call, options) => run(call, parseInput(input, options)) };
+}

@@ -1,0 +1,36 @@
+import type { ApiCompleteness, ApiProfile } from "../../api";
+import { connectionAddress } from "../../core/address";
+import { missingGap } from "../../core/coverage";
+import { text } from "../../core/text";
+import type { Call } from "./call";
+import { apiCompleteness } from "./completeness";
+
+export interface ProfileList<Link> extends ApiCompleteness {
+  readonly profiles: readonly ApiProfile<Link>[];
+}
+
+/** The valid profiles. `why` has the problems of the settings, for which a connection, a field or a rule was left out. */
+export function listProfiles<Link>({
+  observer,
+  frontEnd,
+}: Pick<Call<Link>, "observer" | "frontEnd">): ProfileList<Link> {
+  const { all, problems } = observer.profiles;
+  return {
+    profiles: all.map(({ id, name, access, connections }) => ({
+      id,
+      name,
+      access,
+      connections: connections.map((connection) => ({
+        name: connection.name,
+        system: connection.system,
+        uri: frontEnd.toLink(connectionAddress(connection)),
+        state: observer.state(connection).state,
+      })),
+    })),
+    ...apiCompleteness(
+      problems.map(({ profile, field, why }) =>
+        missingGap({ what: profile, why: field ? text("{0} {1}", field, why) : why }),
+      ),
+    ),
+  };
+}

@@ -1,0 +1,108 @@
+import * as v from "valibot";
+import type { ApiSearch, ApiSearched } from "../../api";
+import type { SearchedRange, SearchHit, SearchPosition } from "../../core/contract/search";
+import { Failure } from "../../core/failure";
+import { english, render, text } from "../../core/text";
+import { filterOf } from "../../features/search/filter";
+import { profilePlaces } from "../search/profile-places";
+import { type PlaceStep, searchPlaces } from "../search/search-places";
+import type { Call } from "./call";
+import { apiCoverage, apiOrigin } from "./completeness";
+import { flag, string, wholeNumber } from "./input";
+
+const POSITION = "a whole number of milliseconds, { offset } with a whole number, or { group }";
+const integer = v.pipe(v.number(), v.safeInteger(POSITION));
+
+/** An offset may be given as digits, since JSON numbers lose those beyond 2^53. */
+const position: v.GenericSchema<unknown, SearchPosition> = v.union(
+  [
+    v.pipe(
+      integer,
+      v.transform((time) => ({ time })),
+    ),
+    v.object({ group: v.string() }),
+    v.object({
+      offset: v.pipe(
+        v.union([integer, v.bigint(), v.pipe(v.string(), v.digits(POSITION))]),
+        v.transform((offset) => BigInt(offset)),
+      ),
+    }),
+  ],
+  POSITION,
+);
+
+const condition = v.union(
+  [
+    v.object({ field: v.string(), equals: v.union([v.string(), v.number(), v.bigint(), v.boolean(), v.null()]) }),
+    v.object({ field: v.string(), contains: v.string() }),
+  ],
+  "{ field, equals } or { field, contains }",
+);
+
+export const SEARCH_INPUT = {
+  text: v.optional(string),
+  matchCase: v.optional(flag),
+  where: v.optional(v.array(condition, "a list of conditions")),
+  key: v.optional(v.union([v.string(), v.instance(Uint8Array)], "a string or bytes")),
+  expression: v.optional(string),
+  timeZone: v.optional(string),
+  from: v.optional(position),
+  to: v.optional(position),
+  order: v.optional(v.picklist(["newest", "oldest"], '"newest" or "oldest"')),
+  limit: v.optional(wholeNumber(1), 100),
+  cursor: v.optional(string),
+  allowTrace: v.optional(flag),
+};
+
+type SearchInput = v.InferOutput<v.ObjectSchema<typeof SEARCH_INPUT, undefined>>;
+
+/** Searches an address, or the default locations of a profile one after the other. */
+export async function search<Link>(
+  { observer, address, signal, frontEnd }: Call<Link>,
+  {
+    limit,
+    cursor,
+    from,
+    to,
+    order,
+    allowTrace = frontEnd.cursorAllowsTrace ? undefined : false,
+    ...query
+  }: SearchInput,
+): Promise<ApiSearch<Link>> {
+  const locations = address.connection ? [address] : profilePlaces(observer, address.profile).usual;
+  if (!locations.length) throw nothingToSearch(address.profile);
+  const request = { filter: filterOf(query), from, to, order, allowTrace };
+  const steps = locations.map(
+    (location): PlaceStep =>
+      (left, after) =>
+        observer.searchStep(location, { ...request, limit: left, cursor: after }, signal),
+  );
+  const result = await searchPlaces(steps, limit, cursor);
+  return {
+    hits: result.hits.map((hit) => ({
+      uri: frontEnd.toLink(hit.address),
+      ...(hit.time === undefined ? {} : { time: hit.time }),
+      found: exportedMatch(hit),
+      ...(hit.outcome && { transaction: hit.outcome === "aborted" ? "aborted" : "open" }),
+    })),
+    searched: result.searched.map(apiSearched),
+    ...apiCoverage(result.coverage),
+    ...apiOrigin(result.origin),
+    ...(result.cursor === undefined ? {} : { cursor: result.cursor }),
+  };
+}
+
+/** Marks a record that consumers may never get, for programs that only read the matching text. */
+export const exportedMatch = ({ found, outcome }: SearchHit): string =>
+  outcome ? `[${outcome === "aborted" ? "aborted" : "open"} transaction] ${found}` : found;
+
+const nothingToSearch = (profile: string): Failure =>
+  new Failure({ code: "notFound", what: text("The profile {0} has nothing that can be searched.", profile) });
+
+const apiSearched = ({ what, from, to, of, problem }: SearchedRange): ApiSearched => ({
+  what,
+  from: Number(from),
+  to: Number(to),
+  ...(of === undefined ? {} : { of: Number(of) }),
+  ...(problem ? { problem: render(problem, english()) } : {}),
+});

@@ -1,0 +1,100 @@
+import * as v from "valibot";
+import type { Coverage } from "../../core/contract/coverage";
+import { UNITS } from "../../core/contract/coverage";
+import type { Origin } from "../../core/contract/origin";
+import type { SearchedRange, SearchHit, SearchStep } from "../../core/contract/search";
+import { addCoverage, coverageOf, gap, IN_PROGRESS } from "../../core/coverage";
+import { Failure } from "../../core/failure";
+import { english, render, text, verbatim } from "../../core/text";
+
+const index = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const amount = v.object({ count: v.number(), unit: v.picklist(UNITS) });
+
+/** Released cursors have only `place` and `cursor`. */
+const cursorSchema = v.object({
+  place: index,
+  cursor: v.optional(v.string()),
+  /** the places after this one; default: all that follow it */
+  rest: v.optional(v.array(v.object({ place: index, cursor: v.optional(v.string()) }))),
+  /** the coverage of the places that are finished */
+  read: v.optional(index, 0),
+  gaps: v.optional(v.array(v.object({ why: v.string(), amount: v.optional(amount) })), []),
+});
+
+interface OpenPlace {
+  readonly place: number;
+  readonly cursor?: string;
+}
+
+export interface PlacesResult {
+  readonly hits: readonly SearchHit[];
+  readonly searched: readonly SearchedRange[];
+  readonly coverage: Coverage;
+  readonly cursor?: string;
+  /** of a step that a replica has answered */
+  readonly origin?: Origin;
+}
+
+export type PlaceStep = (limit: number, cursor: string | undefined) => Promise<SearchStep>;
+
+/** Searches one place after the other. A place that pauses does not hold up the others, and the cursor returns to it. */
+export async function searchPlaces(
+  places: readonly PlaceStep[],
+  limit: number,
+  cursor?: string,
+): Promise<PlacesResult> {
+  const start = readCursor(cursor, places.length);
+  const hits: SearchHit[] = [];
+  let searched: readonly SearchedRange[] = [];
+  let origin: Origin | undefined;
+  let { finished } = start;
+  let unfinished = coverageOf(0);
+  const next: OpenPlace[] = [];
+  const paused: OpenPlace[] = [];
+  for (const open of start.open) {
+    const search = places[open.place];
+    if (!search) throw invalidCursor();
+    if (hits.length >= limit) {
+      next.push(open);
+      unfinished = addCoverage(unfinished, coverageOf(0, IN_PROGRESS));
+      continue;
+    }
+    let step: SearchStep | undefined;
+    do {
+      step = await search(limit - hits.length, step?.cursor ?? open.cursor);
+      for (const hit of step.hits) hits.push(hit);
+      if (step.origin?.isReplica) origin = step.origin;
+    } while (step.state === "searching" && hits.length < limit);
+    searched = searched.concat(step.searched);
+    if (step.cursor === undefined) finished = addCoverage(finished, step.coverage);
+    else {
+      unfinished = addCoverage(unfinished, step.coverage);
+      (step.state === "searching" ? next : paused).push({ place: open.place, cursor: step.cursor });
+    }
+  }
+  return {
+    hits,
+    searched,
+    coverage: addCoverage(finished, unfinished),
+    cursor: writeCursor([...next, ...paused], finished),
+    ...(origin && { origin }),
+  };
+}
+
+function writeCursor([first, ...rest]: readonly OpenPlace[], { read, gaps }: Coverage): string | undefined {
+  const rendered = gaps.map((one) => ({ why: render(one.why, english()), amount: one.amount }));
+  return first && JSON.stringify({ ...first, rest, read, gaps: rendered });
+}
+
+function readCursor(written: string | undefined, places: number): { open: readonly OpenPlace[]; finished: Coverage } {
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), cursorSchema), written ?? '{"place":0}');
+  if (!parsed.success) throw invalidCursor();
+  const { place, cursor, rest, read, gaps } = parsed.output;
+  const following = Array.from({ length: places }, (_, at) => ({ place: at })).slice(place + 1);
+  return {
+    open: [{ place, cursor }, ...(rest ?? following)],
+    finished: coverageOf(read, ...gaps.map((one) => gap(verbatim(one.why), one.amount))),
+  };
+}
+
+const invalidCursor = (): Failure => new Failure({ code: "invalid", what: text("Invalid search cursor.") });

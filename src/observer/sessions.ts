@@ -1,0 +1,157 @@
+import type { ConnectionState, SessionPool } from "../connections/session-pool";
+import { type Address, parentOf } from "../core/address";
+import type { ValueDecoder } from "../core/contract/decoding";
+import type { DiskUsageSource } from "../core/contract/disk-usage";
+import type { EditSource, RecordOrigin } from "../core/contract/edit";
+import type { EntryPage, EntryRequest } from "../core/contract/entries";
+import type { SearchRequest, SearchStep } from "../core/contract/search";
+import type { SentLog } from "../core/contract/sent";
+import type { Connection, Fact, Node, Page, PageRequest, Preview, Range, Suggestion } from "../core/contract/system";
+import type { UsageStep } from "../core/contract/usage";
+import { Failure } from "../core/failure";
+import { type Text, text } from "../core/text";
+
+/**
+ * The calls of all sessions, by address; `Session` describes each. A call checks consent, opens the session if
+ * necessary, has a deadline, and rejects with a `Failure`.
+ */
+export class Sessions {
+  constructor(protected readonly pool: SessionPool) {}
+
+  connections(): readonly Connection[] {
+    return this.pool.connections();
+  }
+
+  connection(address: Address): Connection | undefined {
+    return this.pool.connection(address);
+  }
+
+  state(connection: Connection): ConnectionState {
+    return this.pool.state(connection);
+  }
+
+  /** Returns a function that removes the listener. */
+  onDidChangeState(listener: (connection: Connection) => void): () => void {
+    return this.pool.onDidChange(listener);
+  }
+
+  /** The requests that all sessions of a connection have sent. */
+  sent(connection: Connection): SentLog {
+    return this.pool.sent(connection);
+  }
+
+  /** Lets the next calls repeat rejected or canceled logins to routes. For actions of the user, never for polls. */
+  allowRetry(): void {
+    this.pool.allowRetry();
+  }
+
+  /** Closes the session; the next call opens a new one. */
+  disconnect(connection: Connection): Promise<void> {
+    return this.pool.close(connection);
+  }
+
+  check(address: Address, signal: AbortSignal): Promise<readonly Fact[]> {
+    return this.pool.run(address, signal, (session, inner) => session.check(inner));
+  }
+
+  children(address: Address, request: PageRequest, signal: AbortSignal): Promise<Page> {
+    return this.pool.run(address, signal, (session, inner) => session.children(address, request, inner));
+  }
+
+  find(address: Address, signal: AbortSignal): Promise<Node | undefined> {
+    return this.pool.run(address, signal, (session, inner) => session.find(address, inner));
+  }
+
+  /** The rows from the connection down to an address, without the address itself. */
+  ancestors(address: Address, signal: AbortSignal): Promise<readonly Address[]> {
+    return this.pool.run(address, signal, async (session) => session.ancestors?.(address) ?? prefixes(address));
+  }
+
+  describe(address: Address, signal: AbortSignal): Promise<readonly Fact[]> {
+    return this.pool.run(address, signal, (session, inner) => session.describe(address, inner));
+  }
+
+  read(address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
+    return this.pool.run(address, signal, (session, inner) => session.read(address, range, inner));
+  }
+
+  /** The value inside a larger document, such as that of a Kafka record; undefined if the document has none. */
+  readInnerValue(address: Address, range: Range, signal: AbortSignal): Promise<Preview | undefined> {
+    return this.pool.run(address, signal, async (session, inner) => session.readValue?.(address, range, inner));
+  }
+
+  /** The value that “Copy Value” copies: the inner value in systems that have those, otherwise the document. */
+  readValue(address: Address, range: Range, signal: AbortSignal): Promise<Preview | undefined> {
+    return this.pool.run(address, signal, (session, inner) =>
+      session.readValue ? session.readValue(address, range, inner) : session.read(address, range, inner),
+    );
+  }
+
+  /** The decoder of a connection's values; undefined if its system shows them as they are. */
+  decoder(address: Address, signal: AbortSignal): Promise<ValueDecoder | undefined> {
+    return this.pool.run(address, signal, async (session) => session.decoder);
+  }
+
+  /** @param way the id of a `GoTo` */
+  suggest(address: Address, way: string, typed: string, signal: AbortSignal): Promise<readonly Suggestion[]> {
+    return this.pool.run(address, signal, async (session, inner) => session.suggest?.(way, typed, inner) ?? []);
+  }
+
+  searchStep(address: Address, request: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
+    return this.pool.run(address, signal, ({ search }, inner) =>
+      required(search, text("This connection cannot be searched.")).search(address, request, inner),
+    );
+  }
+
+  entries(address: Address, request: EntryRequest, signal: AbortSignal): Promise<EntryPage> {
+    return this.pool.run(address, signal, ({ entries }, inner) =>
+      required(entries, text("This connection has no collections.")).read(address, request, inner),
+    );
+  }
+
+  measureKeys(address: Address, cursor: string | undefined, signal: AbortSignal): Promise<UsageStep> {
+    return this.pool.run(address, signal, ({ usage }, inner) =>
+      required(usage, text("This connection does not support key analysis.")).measure(address, cursor, inner),
+    );
+  }
+
+  readonly diskUsage: DiskUsageSource = {
+    list: (directory, cursor, signal) =>
+      this.pool.run(directory, signal, ({ diskUsage }, inner) =>
+        required(diskUsage, NO_DISK_USAGE).list(directory, cursor, inner),
+      ),
+    measure: (address, signal) =>
+      this.pool.run(address, signal, ({ diskUsage }, inner) =>
+        required(diskUsage, NO_DISK_USAGE).measure(address, inner),
+      ),
+  };
+
+  /** Identifies the source of records that are sent again; undefined if the connection has no records. */
+  recordOrigin(address: Address, signal: AbortSignal): Promise<RecordOrigin | undefined> {
+    return this.pool.run(address, signal, async (session) => session.edits?.origin);
+  }
+
+  /** Runs a call on the edits of a connection. Nothing changes until a plan is applied. */
+  withEdits<T>(
+    address: Address,
+    signal: AbortSignal,
+    call: (edits: EditSource, signal: AbortSignal) => Promise<T> | undefined,
+  ): Promise<T> {
+    const unsupported = text("This connection cannot be edited.");
+    return this.pool.run(address, signal, ({ edits }, inner) => required(edits && call(edits, inner), unsupported));
+  }
+}
+
+const NO_DISK_USAGE = text("This connection does not report disk usage.");
+
+/** Throws a failure "unsupported" if a session lacks an optional part. */
+function required<T>(part: T | undefined, what: Text): T {
+  if (part === undefined) throw new Failure({ code: "unsupported", what });
+  return part;
+}
+
+function prefixes(address: Address): Address[] {
+  const above: Address[] = [];
+  for (let step = parentOf(address); step; step = parentOf(step)) above.unshift(step);
+  return above;
+}

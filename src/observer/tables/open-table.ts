@@ -1,0 +1,74 @@
+import { open, stat } from "node:fs/promises";
+import { basename } from "node:path";
+import { type Address, segment } from "../../core/address";
+import { openTable } from "../../decoders/open-table";
+import type { Chain, DecodeRules } from "../../decoders/rule";
+import type { ByteSource, Table } from "../../decoders/table";
+import { openDirectory } from "../../decoders/tables/directory";
+import type { Sessions } from "../sessions";
+import { clusterFolder, openClusterFile } from "./cluster-files";
+import { localFiles, localFolder } from "./local-files";
+import { isTableChain, ruleAt, rulePath, tableFormats, textRuleAt } from "./table-rule";
+
+export interface OpenedTable {
+  readonly table: Table;
+  close(): Promise<void>;
+}
+
+/** for sources that need no closing */
+export const closeNothing = async (): Promise<void> => {};
+
+/** The last segment of an address, as it is written there. */
+export const fileName = ({ connection, path }: Address): string => path.at(-1) ?? segment(connection);
+
+/**
+ * Opens a file or a directory of a cluster as a table.
+ * @param rules of the profile: they give the format of files whose name and content do not
+ * @param chosen overrides the rules
+ */
+export async function openTableAtAddress(
+  address: Address,
+  sessions: Sessions,
+  signal: AbortSignal,
+  rules: DecodeRules,
+  chosen?: Chain,
+): Promise<OpenedTable> {
+  const file = await openClusterFile(address, sessions, signal);
+  const rule =
+    chosen ??
+    (file === "directory" ? textRuleAt(rulePath(address), rules) : await ruleAt(address, rules, sessions, signal));
+  const as = rule && isTableChain(rule) ? tableFormats(rule) : undefined;
+  return { table: await openClusterTable(file, address, sessions, signal, as), close: closeNothing };
+}
+
+/** @param as the requested format, or the one of a rule, as `openTable` takes it */
+export const openClusterTable = (
+  file: ByteSource | "directory",
+  address: Address,
+  sessions: Sessions,
+  signal: AbortSignal,
+  as?: readonly string[],
+): Promise<Table> =>
+  file === "directory"
+    ? openDirectory(...clusterFolder(address, sessions), signal, as)
+    : openTable(file, address.path.at(-1) ?? "", signal, as);
+
+/** Opens a file or a directory of this machine as a table. */
+export async function openLocalTable(path: string, signal: AbortSignal, as?: readonly string[]): Promise<OpenedTable> {
+  if ((await stat(path)).isDirectory())
+    return { table: await openDirectory(localFiles, await localFolder(path), signal, as), close: closeNothing };
+  const file = await open(path, "r");
+  try {
+    const source: ByteSource = {
+      size: (await file.stat()).size,
+      read: async (offset, length) => {
+        const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset);
+        return buffer.subarray(0, bytesRead);
+      },
+    };
+    return { table: await openTable(source, basename(path), signal, as), close: () => file.close() };
+  } catch (error) {
+    await file.close();
+    throw error;
+  }
+}

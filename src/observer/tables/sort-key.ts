@@ -1,0 +1,98 @@
+import { Decimal, type Decoded } from "../../core/decoded";
+import { DAY_MS, readTime } from "../../core/input/time";
+import type { Table } from "../../decoders/table";
+import { NUMBER } from "../../decoders/tables/text/cell-types";
+import { compareNumbers, compareTexts } from "../../features/search/compare-numbers";
+import { unwrap } from "../../features/search/unwrap";
+import { textOf } from "./rows";
+
+/** The order of the kinds of values in one column, which is the same in both directions. */
+const RANK = { number: 0, time: 1, text: 2, bytes: 3, nan: 4, missing: 5 } as const;
+
+export interface SortKey {
+  readonly rank: number;
+  /** the nearest double, which decides most comparisons */
+  readonly rough: number;
+  /** decides the others: all digits of a number, the nanoseconds of a time, or text */
+  readonly exact: string;
+}
+
+const MISSING: SortKey = { rank: RANK.missing, rough: 0, exact: "" };
+const NAN: SortKey = { rank: RANK.nan, rough: 0, exact: "" };
+
+export function compareKeys(one: SortKey, other: SortKey, descending: boolean): number {
+  if (one.rank !== other.rank) return one.rank - other.rank;
+  const sign = descending ? -1 : 1;
+  if (one.rough !== other.rough) return one.rough < other.rough ? -sign : sign;
+  if (one.exact === other.exact) return 0;
+  const isText = one.rank > RANK.time || areAligned(one.exact, other.exact);
+  return sign * (isText ? compareTexts : compareNumbers)(one.exact, other.exact);
+}
+
+const UNSIGNED = /^[\d.]+$/;
+
+/** Such numbers compare as text, which is much faster. Neighbouring 64-bit ids often share a double. */
+const areAligned = (one: string, other: string): boolean =>
+  one.length === other.length && one.indexOf(".") === other.indexOf(".") && UNSIGNED.test(one) && UNSIGNED.test(other);
+
+/** Makes the keys of one column. */
+export function sortKeys(
+  { format, columns }: Pick<Table, "format" | "columns">,
+  column: number,
+): (value: Decoded | undefined) => SortKey {
+  // The type of a CSV column is a guess from its first rows, so each cell decides for itself.
+  const isCsv = format.includes("csv");
+  const isJson = format.some((name) => name.startsWith("json"));
+  // Partition values, such as `month=9`, have no type either.
+  const isPartition = format.includes("directory") && columns[column]?.type === "text" && !isJson;
+  const hasNumbers = isCsv || isPartition || columns[column]?.numeric;
+  const hasTimes = isCsv || isJson || /date|time/i.test(columns[column]?.type ?? "");
+  return (wrapped) => {
+    const value = unwrap(wrapped ?? null);
+    if (value === null || (isCsv && value === "")) return MISSING;
+    if (typeof value === "number" || typeof value === "bigint") return numberKey(`${value}`);
+    if (value instanceof Decimal) return numberKey(value.digits);
+    if (value instanceof Uint8Array)
+      return { rank: RANK.bytes, rough: 0, exact: Buffer.from(value).toString("latin1") };
+    if (typeof value !== "string") return textKey(textOf(value));
+    if (hasNumbers && value.length <= MAX_NUMBER_LENGTH && NUMBER.test(value.trim())) return numberKey(value.trim());
+    return (hasTimes && timeKey(value)) || textKey(value);
+  };
+}
+
+/** Longer cells of a text table are sorted as text. */
+const MAX_NUMBER_LENGTH = 1_000;
+
+function numberKey(digits: string): SortKey {
+  const rough = Number(digits);
+  return Number.isNaN(rough) ? NAN : { rank: RANK.number, rough, exact: digits };
+}
+
+/** Moves surrogates behind the other UTF-16 units, which gives the order of code points and of UTF-8 bytes. */
+const textKey = (value: string): SortKey => ({
+  rank: RANK.text,
+  rough: 0,
+  exact: value.replace(/[\ud800-\uffff]/g, (unit) => {
+    const code = unit.charCodeAt(0);
+    return String.fromCharCode(code < 0xe000 ? code + 0x2000 : code - 0x800);
+  }),
+});
+
+/** The calendar repeats after 400 years. */
+const CYCLE = { years: 400, ms: 146_097 * DAY_MS };
+
+/** A time without a zone counts as UTC. Also reads what `isoTime` and `isoDate` write outside the years 0 to 9999. */
+function timeKey(value: string): SortKey | undefined {
+  const time = readTime(value);
+  if (typeof time === "object")
+    return { rank: RANK.time, rough: time.wallClock - (time.offset ?? 0), exact: `${time.nanos}` };
+  const [, year, rest] = /^([+-]\d{6})(-.*)$/.exec(value) ?? [];
+  if (year) {
+    const cycles = Math.floor((Number(year) - 2_000) / CYCLE.years);
+    const key = timeKey(`${Number(year) - cycles * CYCLE.years}${rest}`);
+    return key && { ...key, rough: key.rough + cycles * CYCLE.ms };
+  }
+  const [, amount, digits] = /^(-?\d+) (?:days|× 10\^-(\d) s) since 1970/.exec(value) ?? [];
+  if (!amount) return undefined;
+  return { rank: RANK.time, rough: Number(amount) * (digits ? 10 ** (3 - Number(digits)) : DAY_MS), exact: amount };
+}

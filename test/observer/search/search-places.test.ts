@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { root } from "../../../src/core/address";
+import type { Gap } from "../../../src/core/contract/coverage";
+import { coverageOf, gap, IN_PROGRESS, isComplete, searchStatus } from "../../../src/core/coverage";
+import { verbatim } from "../../../src/core/text";
+import { type PlaceStep, searchPlaces } from "../../../src/observer/search/search-places";
+import { itemOf } from "../../features/search/items";
+
+const PAUSED: Gap = { why: verbatim("Paused."), state: "resume" };
+
+/** A place with one event per step. */
+const placeOf =
+  (events: readonly string[], place: number): PlaceStep =>
+  async (_, cursor = "0") => {
+    const at = Number(cursor);
+    const skips = events.slice(0, at + 1).filter((event) => event === "skip");
+    const gaps = skips.map(() => gap(verbatim("Denied."), { count: 1, unit: "keys" }));
+    const pending = at >= events.length ? undefined : events[at] === "pause" ? PAUSED : IN_PROGRESS;
+    return {
+      hits: events[at] === "hit" ? [{ address: root("p", "c"), found: `${place}/${at}`, item: itemOf({}) }] : [],
+      searched: [],
+      progress: verbatim(""),
+      read: { records: 1, bytes: 0 },
+      ...searchStatus(coverageOf(at, ...gaps, pending), pending && `${at + 1}`),
+    };
+  };
+
+describe("a search of several places", () => {
+  it("reaches every hit once by its cursors, and ends with all that was skipped", async () => {
+    const places = fc.array(fc.array(fc.constantFrom("hit", "pause", "skip")), { minLength: 1, maxLength: 4 });
+    const property = fc.asyncProperty(places, fc.integer({ min: 1, max: 5 }), async (events, limit) => {
+      const steps = events.map(placeOf);
+      let page = await searchPlaces(steps, limit);
+      const hits = [...page.hits];
+      while (page.cursor) {
+        assert.ok(page.hits.length <= limit && !isComplete(page.coverage));
+        page = await searchPlaces(steps, limit, page.cursor);
+        hits.push(...page.hits);
+      }
+      const expected = events.flatMap((own, place) =>
+        own.flatMap((event, at) => (event === "hit" ? `${place}/${at}` : [])),
+      );
+      assert.deepEqual(hits.map(({ found }) => found).sort(), expected.sort());
+      const skipped = events.flat().filter((event) => event === "skip").length;
+      assert.deepEqual(
+        page.coverage.gaps.map(({ amount }) => amount?.count),
+        skipped ? [skipped] : [],
+      );
+      assert.equal(page.coverage.read, events.flat().length);
+    });
+    await fc.assert(property, { seed: 1 });
+  });
+
+  it("continues a released cursor, and rejects an invalid one", async () => {
+    const steps = [["hit"], ["hit", "hit"], ["hit"]].map(placeOf);
+    const { hits } = await searchPlaces(steps, 9, '{"place":1,"cursor":"1"}');
+    assert.deepEqual(
+      hits.map(({ found }) => found),
+      ["1/1", "2/0"],
+    );
+    for (const cursor of ["", "{}", '{"place":3}'])
+      await assert.rejects(searchPlaces(steps, 9, cursor), { code: "invalid" });
+  });
+});

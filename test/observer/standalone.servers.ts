@@ -1,0 +1,151 @@
+// @needs own:redis @core
+
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { deserialize } from "node:v8";
+import type { Redis } from "ioredis";
+import { REPOSITORY } from "../../dev/servers/folders";
+import type { ApiGroupLag, ApiHit, ApiLock, ApiNode } from "../../src/api";
+import { formatAddress, splitUri } from "../../src/core/address";
+import { createApi } from "../../src/observer/create-api";
+import { createObserver } from "../../src/observer/observer";
+import { openObserver } from "../../src/standalone";
+import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { testHost } from "./test-host";
+
+const PASSWORD = "plain-node-password";
+
+describe("the observer without the editor", () => {
+  let server: OwnServer;
+  let client: Redis;
+
+  before(async () => {
+    server = await ownServer();
+    client = writer(server);
+  });
+
+  after(async () => {
+    client.disconnect();
+    await server.stop();
+  });
+
+  const profilesWith = (user: string, fields: object) => [
+    { name: "shop", connections: [{ system: "redis", url: `redis://${user}@127.0.0.1:${server.port}`, ...fields }] },
+  ];
+
+  it("runs all nine methods from the built package in plain Node, and lets the process end", async () => {
+    await client.acl("SETUSER", "reader", "on", `>${PASSWORD}`, "~*", "&*", "+@all");
+    await client.set("greeting", "hello world");
+    // Avro's encoding of 2^53 + 1
+    await client.set("user:1", Buffer.from("8280808080808020", "hex"));
+    await client.set("lock:report", "6f1c0c1e-52d4-4f0b-9d0e-3a7b1c2d4e5f", "PX", 3_600_000, "NX");
+    for (const id of ["1-1", "1-2"]) await client.xadd("orders", id, "state", "new");
+    await client.xgroup("CREATE", "orders", "billing", "0");
+    await client.xgroup("CREATE", "orders", "mail", "$");
+
+    // A folder without node_modules shows that the package needs nothing else.
+    const folder = mkdtempSync(join(tmpdir(), "standalone-"));
+    cpSync(join(REPOSITORY, "dist"), join(folder, "dist"), { recursive: true });
+    const schema = { type: "record", name: "User", fields: [{ name: "id", type: "long" }] };
+    writeFileSync(join(folder, "user.avsc"), JSON.stringify(schema));
+    const profiles = JSON.stringify(profilesWith("reader", { password: "${env:SHOP_PASSWORD}" }));
+    const { stdout, stderr } = await promisify(execFile)(
+      process.execPath,
+      [join(__dirname, "plain-node.cjs"), folder, profiles],
+      { cwd: folder, env: { SHOP_PASSWORD: PASSWORD }, encoding: "buffer" },
+    ).finally(() => rmSync(folder, { recursive: true }));
+    const results = deserialize(stdout);
+
+    assert.equal(stderr.toString(), "");
+    assert.equal(results.profiles[0].connections[0].uri, "cluster://shop/redis");
+    assert.deepEqual(
+      results.list.nodes.map(({ uri }: ApiNode<string>) => uri),
+      ["cluster://shop/redis/0/user:1"],
+    );
+    assert.equal(Buffer.from(results.read.bytes).toString(), "hello world");
+    assert.equal(results.readPart.complete, false);
+    assert.match(results.readPart.why, /^Only a part was read: .* of 11/);
+    assert.deepEqual(results.decode.value, { id: 9007199254740993n });
+    assert.deepEqual(results.describe[0], { label: "Expires", value: "no TTL" });
+    assert.equal(results.health.state, "available");
+    const lags = ({ groups }: { groups: ApiGroupLag[] }) => groups.map(({ group, lag }) => `${group} ${lag}`).sort();
+    assert.deepEqual(lags(results.lag), ["0/orders/billing 2", "0/orders/mail 0"]);
+    assert.deepEqual(lags(results.lagOfOne), ["0/orders/mail 0"]);
+    assert.deepEqual(
+      results.locks.locks.map(({ name, state }: ApiLock) => [name, state]),
+      [["lock:report", "held"]],
+    );
+    assert.deepEqual(
+      results.search.hits.map(({ uri }: ApiHit<string>) => uri),
+      ["cluster://shop/redis/0/greeting"],
+    );
+    for (const name of ["list", "read", "decode", "health", "lag", "locks", "search"])
+      assert.deepEqual([name, results[name].complete, results[name].why], [name, true, undefined]);
+    assert.match(results.decodeJson, /"value":\{"id":9007199254740993\}/);
+    assert.deepEqual(JSON.parse(results.readJson), {
+      bytes: { base64: btoa("hello world") },
+      total: 11,
+      complete: true,
+    });
+  });
+
+  describe("where reading a value resets its idle time", () => {
+    const DATABASE = "cluster://shop/redis/1";
+    const IDLE_SECONDS = 100_000;
+    let values: Redis;
+    let profiles: object[];
+    const isUntouched = async () => Number(await values.object("IDLETIME", "cart")) >= IDLE_SECONDS;
+
+    before(async () => {
+      // Without CLIENT NO-TOUCH, every version of Redis leaves that trace.
+      await client.acl("SETUSER", "touching", "on", "nopass", "~*", "+@all", "-client");
+      profiles = profilesWith("touching", { passwordCommand: [process.execPath, "-p", "'any'"] });
+      values = writer(server, 1);
+    });
+
+    beforeEach(async () => {
+      await values.set("cart", "needle");
+      await values.restore("cart", 0, await values.dumpBuffer("cart"), "REPLACE", "IDLETIME", IDLE_SECONDS);
+    });
+
+    after(() => values.disconnect());
+
+    it("searches values only with allowTrace, and offers no cursor that would", async () => {
+      const { api, close } = openObserver({ profiles });
+      try {
+        const { hits, complete, why, cursor } = await api.search(DATABASE, { text: "needle" });
+        assert.deepEqual({ hits, complete, cursor }, { hits: [], complete: false, cursor: undefined });
+        assert.match(why ?? "", /resets their idle time on this server\. Set “allowTrace”/);
+        assert.ok(await isUntouched());
+
+        const allowed = await api.search(DATABASE, { text: "needle", allowTrace: true });
+        assert.deepEqual([allowed.hits.length, allowed.complete], [1, true]);
+        assert.ok(!(await isUntouched()));
+      } finally {
+        await close();
+      }
+    });
+
+    it("continues with the cursor in the extension API, unless allowTrace is false", async () => {
+      const observer = createObserver(
+        testHost({ sources: (setting) => (setting === "profiles" ? [{ origin: "user", value: profiles }] : []) }),
+      );
+      const api = createApi(observer, { toLink: formatAddress, toParts: splitUri, cursorAllowsTrace: true });
+      try {
+        const start = async () => (await api.search(DATABASE, { text: "needle" })).cursor ?? assert.fail("no pause");
+        const refused = await api.search(DATABASE, { text: "needle", cursor: await start(), allowTrace: false });
+        assert.deepEqual([refused.hits, refused.complete, refused.cursor], [[], false, undefined]);
+        assert.ok(await isUntouched());
+
+        const continued = await api.search(DATABASE, { text: "needle", cursor: await start() });
+        assert.deepEqual([continued.hits.length, continued.complete], [1, true]);
+      } finally {
+        await observer.dispose();
+      }
+    });
+  });
+});
