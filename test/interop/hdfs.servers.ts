@@ -1,4 +1,4 @@
-// @needs hdfs python @core
+// @needs hdfs python
 
 import assert from "node:assert/strict";
 import { addresses, python, runExample, runPython } from "../../dev/servers/python";

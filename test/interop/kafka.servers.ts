@@ -1,4 +1,4 @@
-// @needs kafka python @core
+// @needs kafka python
 
 import assert from "node:assert/strict";
 import { addresses, python, runExample, runPython } from "../../dev/servers/python";

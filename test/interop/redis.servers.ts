@@ -1,4 +1,4 @@
-// @needs redis python @core
+// @needs redis python
 
 import assert from "node:assert/strict";
 import { addresses, python, runExample, runPython } from "../../dev/servers/python";

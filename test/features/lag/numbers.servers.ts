@@ -1,4 +1,4 @@
-// @needs kafka @core
+// @needs kafka @exclusive
 
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually";

@@ -1,59 +1,92 @@
 import type { SharedServer } from "../../../dev/servers/shared";
-import { sharedServersOf } from "./declaration";
+import { type Need, sharedServersOf } from "./declaration";
 import type { Job } from "./scheduler";
-import type { Stage, TestFile } from "./selection";
+import { type Stage, type TestFile, usesWorkbench } from "./selection";
 
 /** Files that run in one process, which saves loading the sources and starting Java tools for each of them. */
 export interface Batch extends Job {
-  readonly stage: Stage;
+  readonly stage: Stage | "check";
+  /** Test files, or the name of a check. */
   readonly paths: readonly string[];
   readonly locks: readonly SharedServer[];
   readonly alone: boolean;
+  /** The estimated duration. */
+  readonly seconds: number;
 }
 
 /** The weight of a batch that keeps a core busy. Server tests weigh half of it, because they often wait. */
 export const CORE_WEIGHT = 2;
 
-const MAX_FILES: Readonly<Record<Stage, number>> = {
-  unit: 48,
+/** Rough seconds per file on an idle machine. They only decide the size and the order of batches. */
+const STAGE_SECONDS: Readonly<Record<Stage, number>> = {
+  unit: 0.5,
   servers: 8,
-  host: Infinity,
-  ui: Infinity,
-  faults: 1,
-  load: 1,
+  host: 6,
+  ui: 40,
+  faults: 200,
+  load: 600,
 };
+const NEED_SECONDS: Readonly<Partial<Record<Need, number>>> = {
+  "own:cassandra": 100,
+  "own:rabbitmq": 100,
+  "own:hdfs": 50,
+  "own:kafka": 40,
+  "own:mongodb": 20,
+  "own:zookeeper": 20,
+  kafka: 8,
+  hdfs: 8,
+};
+const CHECK_SECONDS = 20;
+/** Longer batches would leave a core idle at the end of a run. */
+const MAX_BATCH_SECONDS = 100;
 
 /** Groups files with the same servers, and returns the batches in the order in which they should start. */
-export function planBatches(files: readonly TestFile[]): Batch[] {
+export function planBatches(files: readonly TestFile[], checks: readonly string[] = []): Batch[] {
   const groups: { key: string; stage: Stage; members: TestFile[] }[] = [];
   for (const file of files) {
-    const key = keyOf(file);
-    const open = groups.find((group) => group.key === key && group.members.length < MAX_FILES[file.stage]);
+    const key = batchKey(file);
+    const fits = (members: readonly TestFile[]) =>
+      usesWorkbench(file.stage) || estimateSeconds([...members, file]) <= MAX_BATCH_SECONDS;
+    const open = groups.find((group) => group.key === key && fits(group.members));
     if (open) open.members.push(file);
     else groups.push({ key, stage: file.stage, members: [file] });
   }
-  return groups
-    .map(({ stage, members }) => ({
-      stage,
-      paths: members.map(({ path }) => path),
-      locks: sharedServersOf(members),
-      weight: stage === "servers" ? CORE_WEIGHT / 2 : CORE_WEIGHT,
-      alone: members.some(({ alone }) => alone),
-    }))
-    .sort((a, b) => rank(a) - rank(b) || a.locks.length - b.locks.length);
+  const tests = groups.map(({ stage, members }) => ({
+    stage,
+    paths: members.map(({ path }) => path),
+    locks: sharedServersOf(members),
+    // A window shows whole servers: the names of other tests would move its rows.
+    exclusive: usesWorkbench(stage) || members.some(({ exclusive }) => exclusive),
+    weight: stage === "servers" ? CORE_WEIGHT / 2 : CORE_WEIGHT,
+    alone: members.some(({ alone }) => alone),
+    seconds: estimateSeconds(members),
+  }));
+  return [...checks.map(checkBatch), ...tests].sort((a, b) => rank(a) - rank(b) || b.seconds - a.seconds);
 }
 
-function keyOf(file: TestFile): string {
+function checkBatch(name: string): Batch {
+  const job = { locks: [], exclusive: false, weight: CORE_WEIGHT };
+  return { ...job, stage: "check", paths: [name], alone: false, seconds: CHECK_SECONDS };
+}
+
+function estimateSeconds(files: readonly TestFile[]): number {
+  const parts = files.flatMap(({ stage, needs }) => [
+    STAGE_SECONDS[stage],
+    ...(stage === "servers" ? needs.map((need) => NEED_SECONDS[need] ?? 0) : []),
+  ]);
+  return parts.reduce((sum, seconds) => sum + seconds, 0);
+}
+
+function batchKey(file: TestFile): string {
   // Starting an extension host takes longer than most of its suites.
   if (file.stage === "host") return file.stage;
-  if (file.stage === "ui") return `ui ${file.window ?? file.path}`;
+  if (usesWorkbench(file.stage)) return `${file.stage} ${file.window ?? file.path}`;
   const own = file.needs.filter((need) => need.startsWith("own:"));
-  return [file.stage, file.alone, ...sharedServersOf([file]), ...own].join(" ");
+  return [file.stage, file.alone, file.exclusive, ...sharedServersOf([file]), ...own].join(" ");
 }
 
-/** Unit tests run while the servers start. The queues for shared servers are the longest path; the others fill gaps. */
-function rank({ stage, locks }: Batch): number {
-  if (stage === "unit") return 0;
-  if (locks.length === 0) return 3;
-  return stage === "servers" ? 1 : 2;
+/** Exclusive batches form a queue, which is the longest path of a run. The others fill the time beside and after it. */
+function rank({ stage, locks, exclusive }: Batch): number {
+  if (!exclusive || locks.length === 0) return 2;
+  return stage === "servers" ? 0 : 1;
 }

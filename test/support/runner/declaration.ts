@@ -36,11 +36,13 @@ export interface Declaration {
   readonly core: boolean;
   /** Whether nothing else may run at the same time. */
   readonly alone: boolean;
+  /** Whether the file needs its shared servers for itself, because it compares or changes a whole server. */
+  readonly exclusive: boolean;
   /** From `@window:<name>`. Workbench files with the same name run in one process, so they can share a window. */
   readonly window?: string;
 }
 
-const KEYWORDS = ["nothing", "@core", "@alone"];
+const KEYWORDS = ["nothing", "@core", "@alone", "@exclusive"];
 const WINDOW = /^@window:([\w-]+)$/;
 
 /** Returns undefined if the source has no declaration. Throws on an unknown word. */
@@ -59,6 +61,7 @@ export function parseDeclaration(path: string, source: string): Declaration | un
     optional: words.filter((word) => word.endsWith("?")).map(requireNeed),
     core: words.includes("@core"),
     alone: words.includes("@alone"),
+    exclusive: words.includes("@exclusive"),
     window: words.map((word) => WINDOW.exec(word)?.[1]).find(Boolean),
   };
 }

@@ -16,10 +16,11 @@ import { findTestFiles, select, type TestFile, usesWorkbench } from "./selection
 import { SharedServers } from "./shared-servers";
 
 /** With more, the memory of the servers is the limit. */
-const MAX_CORES = 4;
-const CAPACITY = Math.min(availableParallelism(), MAX_CORES) * CORE_WEIGHT;
+const MAX_CAPACITY = 4 * CORE_WEIGHT;
+/** One more than the cores hold, so that they stay busy while a test waits. */
+const CAPACITY = Math.min(availableParallelism() * CORE_WEIGHT + 1, MAX_CAPACITY);
 const TSC = ["node_modules/typescript/bin/tsc", "--noEmit"];
-const CHECKS = {
+const CHECKS: Readonly<Record<string, readonly string[]>> = {
   types: TSC,
   "types of the webviews": [...TSC, "-p", "src/webview"],
   lint: ["node_modules/@biomejs/biome/bin/biome", "check", "--error-on-warnings", "."],
@@ -38,25 +39,25 @@ const { signal } = stopping;
 
 async function runTests(args: readonly string[]): Promise<void> {
   const { check, files } = select(args, findTestFiles());
-  const batches = planBatches(await runnable(files));
+  const batches = planBatches(await runnable(files), check ? Object.keys(CHECKS) : []);
   const parallel = batches.filter(({ alone }) => !alone);
   const serial = batches.filter(({ alone }) => alone);
 
   // Downloads and starts overlap with checks and unit tests. The batch that needs one reports its failure.
   const workbench = batches.some(({ stage }) => usesWorkbench(stage)) && installWorkbench({ signal, log: console.log });
   void Promise.allSettled([workbench, servers.get(parallel.flatMap(({ locks }) => locks))]);
-  const run = async (batch: Batch) => {
+  const run = async (batch: Batch): Promise<Results> => {
     signal.throwIfAborted();
+    const [name = ""] = batch.paths;
+    if (batch.stage === "check") return { [name]: await runScript(name, CHECKS[name] ?? [], signal) };
     if (usesWorkbench(batch.stage)) await workbench;
     return runBatch(batch, await servers.get(batch.locks), signal);
   };
 
   results.build = await runScript("build", ["scripts/build.mjs"], signal);
-  if (check) {
-    for (const [name, script] of Object.entries(CHECKS)) results[name] = await runScript(name, script, signal);
-    results["npm audit"] = await audit();
-  }
+  const audited = check ? audit() : undefined;
   Object.assign(results, await runBatches(parallel, CAPACITY, run));
+  if (audited) results["npm audit"] = await audited;
   // Even idle servers take processor time from the tests that need a quiet machine.
   await servers.stop();
   Object.assign(results, await runBatches(serial, 1, run));

@@ -35,7 +35,7 @@ describe("the test runner", () => {
     const batches = planBatches([file("a", "own:kafka"), file("b", "redis"), file("c", "redis python")]);
     assert.deepEqual(
       batches.map(({ paths, locks }) => `${paths}: ${locks}`),
-      ["b,c: redis", "a: "],
+      ["a: ", "b,c: redis"],
     );
   });
 
@@ -47,17 +47,44 @@ describe("the test runner", () => {
     assert.deepEqual(outcomes("redis"), [undefined, undefined]);
   });
 
-  it("overlaps jobs only if they have no common lock and fit the capacity", async () => {
-    const job = (name: string, weight: number, ...locks: string[]) => ({ name, weight, locks });
-    const jobs = [job("a", 1, "x"), job("b", 1, "x", "y"), job("c", 1, "y"), job("d", 1), job("e", 9), job("f", 1)];
+  /** The jobs that are running at each start. A job is `name:weight:locks`, and exclusive if its name is a capital. */
+  async function overlaps(capacity: number, ...specs: readonly string[]): Promise<string[]> {
+    const jobs = specs.map((spec) => {
+      const [name = "", weight, locks = ""] = spec.split(":");
+      return { name, weight: Number(weight), locks: [...locks], exclusive: /[A-Z]/.test(name) };
+    });
     const running = new Set<string>();
     const seen: string[] = [];
-    await schedule(jobs, 2, async ({ name }) => {
+    await schedule(jobs, capacity, async ({ name }) => {
       seen.push([...running.add(name)].join(""));
       await tick();
       running.delete(name);
     });
-    assert.deepEqual(seen, ["a", "ad", "db", "c", "e", "f"]);
+    return seen;
+  }
+
+  it("starts no job while the capacity is used up", async () => {
+    assert.deepEqual(await overlaps(2, "a:1", "b:1", "c:9", "d:1"), ["a", "ab", "bc", "d"]);
+    assert.deepEqual(await overlaps(1, "A:1:x", "b:2", "C:1:y"), ["A", "b", "C"]);
+  });
+
+  it("overlaps jobs with a common lock only if none is exclusive, and keeps their order", async () => {
+    assert.deepEqual(await overlaps(2, "A:1:x", "B:1:xy", "C:1:y", "d:1"), ["A", "Ad", "dB", "C"]);
+    assert.deepEqual(await overlaps(9, "a:1:x", "b:1:x", "C:1:x", "d:1:x", "e:1:x"), ["a", "ab", "C", "d", "de"]);
+  });
+
+  it("starts with the queue for exclusive use, then the longest batches", () => {
+    const files = [
+      file("unit", "nothing", "unit"),
+      file("shares", "kafka"),
+      file("window", "kafka", "ui"),
+      file("ring", "own:cassandra"),
+      file("whole", "kafka @exclusive"),
+    ];
+    assert.deepEqual(
+      planBatches(files, ["types"]).map(({ paths, exclusive }) => `${paths}${exclusive ? "!" : ""}`),
+      ["whole!", "window!", "ring", "types", "shares", "unit"],
+    );
   });
 
   it("retries only workbench files, once, and names them", async () => {
@@ -68,10 +95,10 @@ describe("the test runner", () => {
       runs.push(path);
       return { [path]: passes ? PASSED : failed("no") };
     });
-    assert.deepEqual(runs, ["safety", "flaky", "broken", "flaky", "broken"]);
+    assert.deepEqual(runs, ["flaky", "broken", "safety", "flaky", "broken"]);
     assert.equal(
       summarize(results),
-      "Retried once, after:\n  flaky: no\n  broken: no\n\nFailed:\n  safety: no\n  broken: no\n\n1 passed, 2 failed",
+      "Retried once, after:\n  flaky: no\n  broken: no\n\nFailed:\n  broken: no\n  safety: no\n\n1 passed, 2 failed",
     );
   });
 

@@ -1,11 +1,19 @@
 export interface Job {
-  /** Jobs with a common lock run one after the other, in the given order. */
+  /** What the job uses. */
   readonly locks: readonly string[];
+  /** Whether it needs its locks for itself. Otherwise it shares them with other jobs that are not exclusive. */
+  readonly exclusive: boolean;
   /** The part of the capacity that the job takes. */
   readonly weight: number;
 }
 
-/** Runs each job as soon as its locks and enough capacity are free. A job heavier than `capacity` runs alone. */
+const conflict = (a: Job, b: Job): boolean =>
+  (a.exclusive || b.exclusive) && a.locks.some((lock) => b.locks.includes(lock));
+
+/**
+ * Starts jobs in the given order while the running ones weigh less than `capacity`. A job that waits for a lock is
+ * overtaken only by jobs that do not conflict with it.
+ */
 export async function schedule<T extends Job>(
   jobs: readonly T[],
   capacity: number,
@@ -14,14 +22,12 @@ export async function schedule<T extends Job>(
   const waiting = new Set(jobs);
   const running = new Map<T, Promise<unknown>>();
   while (waiting.size > 0 || running.size > 0) {
-    const taken = new Set([...running.keys()].flatMap(({ locks }) => locks));
+    const ahead = [...running.keys()];
     for (const job of waiting) {
-      const isBlocked = job.locks.some((lock) => taken.has(lock));
-      for (const lock of job.locks) taken.add(lock);
+      if ([...running.keys()].reduce((load, { weight }) => load + weight, 0) >= capacity) break;
+      const isBlocked = ahead.some((other) => conflict(job, other));
+      ahead.push(job);
       if (isBlocked) continue;
-      const load = [...running.keys()].reduce((sum, { weight }) => sum + weight, 0);
-      // Lighter jobs must not overtake this one, or it would wait until the end.
-      if (load > 0 && load + job.weight > capacity) break;
       waiting.delete(job);
       running.set(
         job,

@@ -19,9 +19,10 @@ export interface Selection {
   readonly files: readonly TestFile[];
 }
 
-const UNIT_DEFAULT: Declaration = { needs: [], optional: [], core: true, alone: false };
+const UNIT_DEFAULT: Declaration = { needs: [], optional: [], core: true, alone: false, exclusive: false };
 
-export const usesWorkbench = (stage: Stage): boolean => stage === "host" || stage === "ui" || stage === "load";
+export const usesWorkbench = (stage: Stage | "check"): boolean =>
+  stage === "host" || stage === "ui" || stage === "load";
 
 /** All test files, in the order of the stages. */
 export function findTestFiles(): TestFile[] {

@@ -1,4 +1,4 @@
-// @needs hdfs @core
+// @needs hdfs @core @exclusive
 
 import assert from "node:assert/strict";
 import { connect, createServer } from "node:net";

@@ -1,4 +1,4 @@
-// @needs kafka
+// @needs kafka @exclusive
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
