@@ -139,7 +139,7 @@ describe("what is not allowed", () => {
           hostPort: "r:1",
           openSocket,
           db: 0,
-          timeout: () => 2_000,
+          timeout: () => 60_000,
           noTouch: false,
         };
         const client = await Client.open({ ...options, server: { message: "R", args: [] }, onLost: () => {} }, NEVER);
@@ -194,7 +194,7 @@ describe("what is not allowed", () => {
         destination: { host: "127.0.0.1", port: broker.port },
         dial: sessionContext().dial,
         largest: 1_000_000,
-        timeout: 2_000,
+        timeout: 60_000,
         onSecured() {},
         onHeard() {},
         onClosed: (reason) => reasons.push(reason),

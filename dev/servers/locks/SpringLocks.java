@@ -34,7 +34,7 @@ final class SpringLocks {
 
     private Lock lockOf(String owner, String registry, String key) {
         return registries.computeIfAbsent(owner + " " + registry, name -> {
-            RedisLockRegistry made = new RedisLockRegistry(connections, registry);
+            RedisLockRegistry made = new RedisLockRegistry(connections, registry, 600_000);
             made.setRedisLockType(RedisLockRegistry.RedisLockType.PUB_SUB_LOCK);
             return made;
         }).obtain(key);

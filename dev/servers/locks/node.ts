@@ -42,6 +42,8 @@ interface Redlock5 {
 }
 interface Lock5 {
   readonly value: string;
+  /** Each resolves when all masters have responded. */
+  readonly attempts: readonly Promise<unknown>[];
   extend(ms: number): Promise<Lock5>;
   release(): Promise<unknown>;
 }
@@ -55,6 +57,8 @@ export function redlock5(servers: readonly RedisServer[]): NodeHolder {
   return {
     async acquire(name, ms) {
       let lock = await redlock.acquire([name], ms);
+      // The library returns once it has a quorum. Tests look at every master.
+      await Promise.all(lock.attempts);
       return {
         value: lock.value,
         extend: async (more) => {

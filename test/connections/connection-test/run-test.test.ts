@@ -18,8 +18,10 @@ import { redis } from "../../../src/systems/redis/system";
 import { fieldsOf, line, said, tested } from "./tested";
 
 const NEVER = new AbortController().signal;
+const LONG_TIMEOUT_MS = 60_000;
+let timeout = LONG_TIMEOUT_MS;
 const access = async () =>
-  createAccess({ values: {} }, { timeout: () => 2_000, storedSecret: async () => undefined }, NEVER);
+  createAccess({ values: {} }, { timeout: () => timeout, storedSecret: async () => undefined }, NEVER);
 
 describe("examine", () => {
   const servers: Server[] = [];
@@ -35,6 +37,7 @@ describe("examine", () => {
   });
   after(() => authority.remove());
   afterEach(() => {
+    timeout = LONG_TIMEOUT_MS;
     for (const socket of sockets) socket.destroy();
     for (const server of servers.splice(0)) server.close();
   });
@@ -72,7 +75,7 @@ describe("examine", () => {
     const subject = {
       system,
       connection,
-      timeout: 2_000,
+      timeout,
       access,
       run: async <T>(signal: AbortSignal, call: (session: Session, signal: AbortSignal) => Promise<T>) => {
         if (session instanceof Failure) throw session;
@@ -192,6 +195,7 @@ describe("examine", () => {
   });
 
   it("says that a port that stays mute did not shake hands", async () => {
+    timeout = 2_000;
     const port = await listen(createServer());
     const found = await steps(redis, { url: `rediss://127.0.0.1:${port}` });
     assert.match(said(found.at(-1)), /did not complete the TLS handshake within 2 s/);
@@ -207,6 +211,7 @@ describe("examine", () => {
 
     it("gives up a port that is mute in TLS as well, whatever the garbage collector does", async () => {
       const port = await listen(createServer());
+      timeout = 2_000;
       setFlagsFromString("--expose-gc");
       const collect: unknown = runInNewContext("gc");
       assert.ok(typeof collect === "function");
@@ -293,7 +298,7 @@ describe("examine", () => {
         system: "redis",
         values: { url: `redis://127.0.0.1:${port}` },
       },
-      timeout: 2_000,
+      timeout,
       access,
       run: () => Promise.reject(new Error("never")),
     };

@@ -1,6 +1,7 @@
 // @needs kafka
 
 import assert from "node:assert/strict";
+import type { PartitionLag } from "../../../src/features/lag/snapshot";
 import { say } from "../../support/session";
 import { Watched } from "./watched";
 
@@ -9,6 +10,7 @@ const READ_COMMITTED = { "isolation.level": "read_committed" };
 
 describe("the verdict on a group of another kind", () => {
   let all: Watched;
+  let catchingUp: PartitionLag;
 
   before(async () => {
     all = await Watched.start("protocols.servers");
@@ -60,7 +62,10 @@ describe("the verdict on a group of another kind", () => {
       all.consume("hangs", "feed", { config: NEW }).then(hang),
       all.consume("left", "feed", { config: NEW }),
       all.consume("never", "feed", { commits: 0, config: NEW }),
-      all.consume("quick", "backlog", { rate: 500, config: NEW }),
+      // Read now: it has caught up before a slow machine reaches its test.
+      all.consume("quick", "backlog", { rate: 500, config: NEW }).then(async () => {
+        catchingUp = await all.until("quick", "CATCHING_UP");
+      }),
       all.consume("seeks", "still", { config: NEW }),
       all.consume("lost", "still", { config: NEW }),
       all.consume("gives-back", "feed", { revoke: 60_000, config: NEW }),
@@ -91,12 +96,11 @@ describe("the verdict on a group of another kind", () => {
 
     it("is FALLING_BEHIND or CATCHING_UP as it reads less or more than is written", async () => {
       await all.until("slow", "FALLING_BEHIND");
-      const { verdict } = await all.until("quick", "CATCHING_UP");
-      assert.ok((verdict.eta ?? 0) > 0);
+      assert.ok((catchingUp.verdict.eta ?? 0) > 0);
     });
 
     it("is NO_COMMIT where a member reads and never commits", async () => {
-      const { sample } = await all.until("never", "NO_COMMIT");
+      const { sample } = await all.until("never", "NO_COMMIT", ({ sample }) => sample.member !== undefined);
       assert.deepEqual([sample.committed, sample.lag, typeof sample.member], [undefined, undefined, "string"]);
     });
 
@@ -139,7 +143,7 @@ describe("the verdict on a group of another kind", () => {
     });
 
     it("is OK beside it where all records are read", async () => {
-      const { sample } = await all.until("reads-all", "OK");
+      const { sample } = await all.until("reads-all", "OK", ({ sample }) => sample.committed === 19n);
       assert.deepEqual([sample.committed, sample.lastStable, sample.end], [19n, 10n, 19n]);
     });
 
@@ -159,7 +163,9 @@ describe("the verdict on a group of another kind", () => {
       await all.actors.tell({ do: "end", name: "next", outcome: "commit" });
       for (const group of ["waits", "waits-too"]) {
         const { sample } = await all.untilSeen(group, "at the end", ({ partitions: [partition] }) =>
-          partition && ["OK", "TXN_TAIL"].includes(partition.verdict.state) ? partition : undefined,
+          partition?.sample.lastStable === 24n && ["OK", "TXN_TAIL"].includes(partition.verdict.state)
+            ? partition
+            : undefined,
         );
         assert.deepEqual([sample.lastStable, sample.end], [24n, 24n]);
         assert.ok((sample.lag ?? 99n) <= 1n);
@@ -177,7 +183,7 @@ describe("the verdict on a group of another kind", () => {
   });
 
   it("knows the group of a streams application (KIP-1071)", async () => {
-    const { sample } = await all.until("streams", "STALLED");
+    const { sample } = await all.until("streams", "STALLED", ({ sample }) => sample.committed === 5n);
     assert.deepEqual([sample.committed, sample.end, sample.lag], [5n, 20n, 15n]);
     const { type, members } = all.group("streams")?.sample ?? {};
     assert.equal(type, "streams");

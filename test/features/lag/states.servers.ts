@@ -10,6 +10,7 @@ import { Watched } from "./watched";
 /** Real groups, brought into each state at the same time; the tests wait for what is thought of them. */
 describe("the verdict on a real group", () => {
   let all: Watched;
+  let catchingUp: PartitionLag;
   let python: Awaited<ReturnType<typeof pythonMember>> | undefined;
 
   before(async () => {
@@ -37,7 +38,10 @@ describe("the verdict on a real group", () => {
       all.consume("busy", "feed", { config: { "max.poll.interval.ms": "600000" } }),
       all.consume("left", "feed"),
       all.consume("never", "feed", { commits: 0 }),
-      all.consume("quick", "backlog", { rate: 500 }),
+      // Read now: it has caught up before a slow machine reaches its test.
+      all.consume("quick", "backlog", { rate: 500 }).then(async () => {
+        catchingUp = await all.until("quick", "CATCHING_UP");
+      }),
       all.consume("partly", "still", { commits: 0 }),
       all.consume("beyond", "still", { commits: 0 }),
       all.consume("lost", "lost", { rate: 10, config: { "max.poll.records": "10" } }),
@@ -71,8 +75,8 @@ describe("the verdict on a real group", () => {
     assert.ok(Number(spanMs) >= 3_000 && Number(samples) >= 2);
   });
 
-  it("is CATCHING_UP where it reads more than is written, with the time that it will take", async () => {
-    const { verdict, timeLag, sample } = await all.until("quick", "CATCHING_UP");
+  it("is CATCHING_UP where it reads more than is written, with the time that it will take", () => {
+    const { verdict, timeLag, sample } = catchingUp;
     const { lag = 0n } = sample;
     const pace = (-Number(verdict.inputs.lagChange) / Number(verdict.inputs.spanMs)) * 1_000;
     const left = (Number(lag) / pace) * 1_000;
@@ -104,7 +108,7 @@ describe("the verdict on a real group", () => {
   });
 
   it("is NO_COMMIT where a member reads and never commits: its lag is not known, and not 0", async () => {
-    const { sample } = await all.until("never", "NO_COMMIT");
+    const { sample } = await all.until("never", "NO_COMMIT", ({ sample }) => sample.member !== undefined);
     assert.deepEqual([sample.committed, sample.lag, typeof sample.member], [undefined, undefined, "string"]);
     assert.deepEqual(all.group("never")?.lag, { complete: false });
   });

@@ -51,22 +51,22 @@ describe("locks of real libraries, found and recognised without a word of the pr
 
   it("by shape, by guess, and not what only looks a little like one", async () => {
     const redlock = redlock5([server]);
-    const { value } = await redlock.acquire("f:node", 60_000);
-    await python.ask("a", "redis_py", "f:py", 30);
-    await python.ask("a", "redis_lock", "f:prl", 30, "");
+    const { value } = await redlock.acquire("f:node", 600_000);
+    await python.ask("a", "redis_py", "f:py", 600);
+    await python.ask("a", "redis_lock", "f:prl", 600, "");
     await java.ask("a", "lock", "plain", "f:r", -1);
     await java.ask("a", "lock", "fair", "f:fair", -1);
     await java.ask("a", "lock", "fenced", "f:fenced", -1);
     await java.ask("a", "lock", "read", "f:rw", -1);
     await java.ask("a", "permits", "f:sem", 2);
-    await java.ask("a", "acquire", "f:sem", 60_000);
+    await java.ask("a", "acquire", "f:sem", 600_000);
     await java.ask("a", "spring", "orders", "42");
-    await java.ask("a", "begin", "nightly", 60_000, 0);
-    job = await bullmqJob(server, "f-queue", 30_000);
+    await java.ask("a", "begin", "nightly", 600_000, 0);
+    job = await bullmqJob(server, "f-queue", 600_000);
     const pipeline = client.pipeline();
-    for (let index = 0; index < 3_000; index++) pipeline.set(`cache:page:${index}`, "x".repeat(300), "PX", 60_000);
+    for (let index = 0; index < 3_000; index++) pipeline.set(`cache:page:${index}`, "x".repeat(300), "PX", 600_000);
     pipeline.hset("user:1", "name", "Ada", "mode", "dark");
-    pipeline.set("session:1", JSON.stringify({ user: 1, cart: [1, 2, 3] }), "PX", 60_000);
+    pipeline.set("session:1", JSON.stringify({ user: 1, cart: [1, 2, 3] }), "PX", 600_000);
     pipeline.set("visits", "12345");
     pipeline.zadd("board", 1, "a");
     await pipeline.exec();
@@ -125,7 +125,7 @@ describe("locks of real libraries, found and recognised without a word of the pr
   it("Redisson's fenced lock: the token grows from hold to hold, also after a release from here", async () => {
     const tokens = [];
     for (const worker of ["d", "e"]) {
-      tokens.push(await java.ask(worker, "lock", "fenced", "f:token", 60_000));
+      tokens.push(await java.ask(worker, "lock", "fenced", "f:token", 600_000));
       const status = await watching.see("f:token");
       assert.deepEqual([status.fencing, holdersOf(status)], [tokens.at(-1), [await who(worker)]]);
       assert.deepEqual(await release("f:token"), ["done"]);
@@ -159,7 +159,7 @@ describe("locks of real libraries, found and recognised without a word of the pr
     await watching.end();
     watching = await Watching.begin(server, { "locks.conventions": { "jobs:*": "hash holder:owner fencing:epoch" } });
     await client.hset("jobs:1", "owner", "worker-7", "epoch", "9007199254740993", "started", "x");
-    await client.pexpire("jobs:1", 60_000);
+    await client.pexpire("jobs:1", 600_000);
     const status = await watching.see("jobs:1");
     assert.deepEqual(
       [titleOf(status), status.confidence, status.state, holdersOf(status), status.fencing],

@@ -34,13 +34,13 @@ describe("a lock that is taken while the panel is open", () => {
     await panel.read();
     assert.deepEqual(watching.monitor.last?.locks, []);
     const holder = redlock5([server]);
-    const held = await holder.acquire("order:7", 60_000);
+    const held = await holder.acquire("order:7", 600_000);
     await panel.shows("order:7", "held");
     await held.release();
     await panel.shows("order:7", "free");
     assert.match(panel.history(), /released$/);
     // Whoever holds it next is shown in the same row, with what happened before.
-    await holder.acquire("order:7", 60_000);
+    await holder.acquire("order:7", 600_000);
     await panel.shows("order:7", "held");
     assert.match(panel.history(), /released acquired$/);
     holder.close();
@@ -53,7 +53,7 @@ describe("a lock that is taken while the panel is open", () => {
     const server = await ownServer();
     const [home, other] = [writer(server), writer(server, 3)];
     await home.set("order:7", "paid");
-    await other.set("order:7", "a6bc18c6a3c62ca8dd9ae91c1c74e3b5", "PX", 60_000);
+    await other.set("order:7", "a6bc18c6a3c62ca8dd9ae91c1c74e3b5", "PX", 600_000);
     const watching = await Watching.begin(server, {});
     watching.monitor.follow(Buffer.from("order:7"), "key", "3");
     const seen = async () => (await watching.all()).locks.map(({ id, state, release }) => [id, state, release]);
@@ -73,7 +73,7 @@ describe("a lock that is taken while the panel is open", () => {
     const panel = panelOn(watching);
     await panel.read();
     const holder = redlock5(three);
-    await holder.acquire("order:7", 60_000);
+    await holder.acquire("order:7", 600_000);
     await panel.shows("order:7", "held");
     assert.deepEqual(watching.monitor.last?.locks[0]?.quorum?.have, 3);
     holder.close();
@@ -94,7 +94,7 @@ describe("a lock that is taken while the panel is open", () => {
     await panel.read();
     const client = new Cluster(nodes.map(({ port }) => ({ host: "127.0.0.1", port })));
     for (const name of ["lock:a", "lock:b", "lock:c", "lock:d"]) {
-      await client.set(name, "0123456789abcdef", "PX", 60_000);
+      await client.set(name, "0123456789abcdef", "PX", 600_000);
       await panel.shows(name, "held");
     }
     client.disconnect();

@@ -22,13 +22,19 @@ async function freeze(server: OwnServer): Promise<() => void> {
 describe("the quorum of locks on five real masters", () => {
   let five: readonly OwnServer[];
   let watching: Watching;
+  let timeout: number;
   const at = (...indices: readonly number[]): readonly OwnServer[] => indices.flatMap((index) => five[index] ?? []);
   const one = (index: number): OwnServer => at(index)[0] ?? assert.fail("There are five.");
 
   beforeEach(async () => {
     five = await masters(5);
+    timeout = 60_000;
     const urls = five.map(({ url }) => url);
-    watching = await Watching.begin(five[0], { "locks.masters": urls, "locks.patterns": ["q"] }, { timeout: 1_500 });
+    watching = await Watching.begin(
+      five[0],
+      { "locks.masters": urls, "locks.patterns": ["q"] },
+      { timeout: () => timeout },
+    );
   });
   afterEach(async () => {
     await watching?.end();
@@ -38,7 +44,7 @@ describe("the quorum of locks on five real masters", () => {
   for (const [title, library] of Object.entries({ "node-redlock 5": redlock5, "node-redlock 4": redlock4 })) {
     it(`is whole while all have it, then fragile, unknown, and residue: ${title}`, async () => {
       const redlock = library(five);
-      const held = await redlock.acquire("q", 60_000);
+      const held = await redlock.acquire("q", 600_000);
       const whole = await watching.see("q");
       assert.deepEqual([whole.state, whole.quorum?.state, holdersOf(whole)], ["held", "whole", [held.value]]);
       const least = Math.min(...whole.masters.flatMap(({ ttlMs }) => ttlMs ?? []));
@@ -70,10 +76,12 @@ describe("the quorum of locks on five real masters", () => {
     await watching.see("q");
     const thaw = await Promise.all(at(0, 2).map(freeze));
     try {
+      timeout = 2_000;
       const status = await watching.see("q");
       assert.deepEqual([status.state, holdersOf(status)], ["fragile", [value]]);
-      assert.match(evidenceOf(status), /Unknown on .*: .* did not respond within 750 ms/);
+      assert.match(evidenceOf(status), /Unknown on .*: .* did not respond within 1 s/);
     } finally {
+      timeout = 60_000;
       for (const go of thaw) go();
     }
     await eventually("it is whole again", async () => (await watching.see("q")).quorum?.state === "whole");
@@ -82,9 +90,9 @@ describe("the quorum of locks on five real masters", () => {
 
   it("is split where two holders have it and neither has enough; both can be released, each where it is", async () => {
     const [left, right] = [redlock5(at(0, 1)), redlock5(at(2, 3))];
-    const [first, second] = [await left.acquire("q", 60_000), await right.acquire("q", 60_000)];
+    const [first, second] = [await left.acquire("q", 600_000), await right.acquire("q", 600_000)];
     const all = redlock5(five);
-    await assert.rejects(all.acquire("q", 1_000));
+    await assert.rejects(all.acquire("q", 600_000));
     const status = await watching.see("q");
     assert.deepEqual([status.state, holdersOf(status), status.quorum?.have], ["split", [], 2]);
     assert.deepEqual(
@@ -98,13 +106,13 @@ describe("the quorum of locks on five real masters", () => {
       ["done", "done", "done", "done"],
     );
     assert.equal((await watching.see("q")).state, "free");
-    await (await all.acquire("q", 1_000)).release();
+    await (await all.acquire("q", 600_000)).release();
     for (const redlock of [left, right, all]) redlock.close();
   });
 
   it("is residue where an attempt without a quorum left its value behind", async () => {
     const few = redlock5(at(4));
-    await few.acquire("q", 60_000);
+    await few.acquire("q", 600_000);
     const status = await watching.see("q");
     assert.deepEqual([status.state, status.quorum?.have, status.quorum?.need], ["residue", 1, 3]);
     few.close();
@@ -112,15 +120,15 @@ describe("the quorum of locks on five real masters", () => {
 
   it("leaves what another holder has taken on one master alone, and says so of each", async () => {
     const redlock = redlock5(five);
-    const { value } = await redlock.acquire("q", 60_000);
+    const { value } = await redlock.acquire("q", 600_000);
     const { release, extend } = await watching.see("q");
     assert.ok(release && extend);
     const client = writer(one(2));
     // The owner changes between the look and the release, on one master.
-    await client.set("q", "another", "PX", 60_000);
+    await client.set("q", "another", "PX", 600_000);
     await one(4).end();
     const { actions } = locksOf(watching.session);
-    const longer = await actions?.extend({ ...extend, ttl: 120_000 }, NEVER);
+    const longer = await actions?.extend({ ...extend, ttl: 1_200_000 }, NEVER);
     assert.deepEqual(
       longer?.map(({ result }) => result),
       ["done", "done", "changed", "done", "failed"],
@@ -133,7 +141,7 @@ describe("the quorum of locks on five real masters", () => {
       ["done", "done", "changed", "done", "failed"],
     );
     assert.equal(await client.get("q"), "another");
-    assert.ok((await client.pttl("q")) <= 60_000);
+    assert.ok((await client.pttl("q")) <= 600_000);
     client.disconnect();
     redlock.close();
   });

@@ -39,18 +39,17 @@ describe("the states of locks that real libraries hold", () => {
   for (const [title, library] of Object.entries({ "node-redlock 5": redlock5, "node-redlock 4": redlock4 })) {
     it(`held, renewing, and free again: ${title}`, async () => {
       const redlock = library([server]);
-      const held = await redlock.acquire("st:node", 5_000);
+      const held = await redlock.acquire("st:node", 300_000);
       const first = await watching.see("st:node");
       assert.deepEqual(
         [first.state, first.convention.id, first.confidence],
         ["held", redlockOrPython(held.value), "pattern"],
       );
       assert.deepEqual([holdersOf(first), first.waiters], [[held.value], "unknown"]);
-      await new Promise((resolve) => setTimeout(resolve, 100));
-      await held.extend(60_000);
+      await held.extend(600_000);
       const second = await watching.see("st:node");
       assert.equal(second.state, "renewing");
-      assert.ok((second.ttlMs ?? 0) > 5_000 && (second.ttlMs ?? 0) <= 60_000);
+      assert.ok((second.ttlMs ?? 0) > 300_000 && (second.ttlMs ?? 0) <= 600_000);
       await held.release();
       const third = await watching.see("st:node");
       assert.deepEqual([third.state, events(third)], ["free", "found renewed released"]);
@@ -58,9 +57,11 @@ describe("the states of locks that real libraries hold", () => {
     });
   }
 
-  it("expiring under a second, then free; nobody can tell whether it expired", async () => {
+  it("expiring, then free; nobody can tell whether it expired", async () => {
     const redlock = redlock5([server]);
-    await redlock.acquire("st:short", 900);
+    await redlock.acquire("st:short", 600_000);
+    assert.equal((await watching.see("st:short")).state, "held");
+    await client.pexpire("st:short", 5_000);
     assert.equal((await watching.see("st:short")).state, "expiring");
     const after = await watching.until("st:short", "free");
     assert.equal(events(after), "found gone");
@@ -69,11 +70,11 @@ describe("the states of locks that real libraries hold", () => {
 
   it("handed over from one CAS lock to the next", async () => {
     const [one, two] = [casLock(server), casLock(server)];
-    const first = await one.acquire("st:cas", 60_000);
+    const first = await one.acquire("st:cas", 600_000);
     const seen = await watching.see("st:cas");
     assert.deepEqual([titleOf(seen), holdersOf(seen)], ["CAS lock", [first.value]]);
     await first.release();
-    const next = await two.acquire("st:cas", 60_000);
+    const next = await two.acquire("st:cas", 600_000);
     const after = await watching.see("st:cas");
     assert.deepEqual([after.state, holdersOf(after), events(after)], ["handedOver", [next.value], "found handedOver"]);
     for (const holder of [one, two]) holder.close();
@@ -88,28 +89,29 @@ describe("the states of locks that real libraries hold", () => {
   });
 
   it("stuck: python-redis-lock, which keeps renewing", async () => {
-    await watching.end();
-    watching = await Watching.begin(server, { "locks.patterns": ["lock:st:*"] }, { limits: { stuckAfter: 2_000 } });
-    await python.ask("b", "redis_lock", "st:stuck", 2, "renewed");
-    const renewing = await watching.until("lock:st:stuck", "renewing");
+    const strict = await Watching.begin(server, { "locks.patterns": ["lock:st:*"] }, { limits: { stuckAfter: 2_000 } });
+    await python.ask("b", "redis_lock", "st:stuck", 9, "renewed");
+    const [renewing, stuck] = await Promise.all([
+      watching.until("lock:st:stuck", "renewing"),
+      strict.until("lock:st:stuck", "stuck"),
+    ]).finally(() => strict.end());
     assert.equal(renewing.convention.id, "python-redis-lock");
-    const stuck = await watching.until("lock:st:stuck", "stuck");
     assert.match(evidenceOf(stuck), /has kept renewing it for .*, longer than 2 s/);
     await python.ask("b", "release", "st:stuck");
   });
 
   it("cooling down: ShedLock, whose task has ended", async () => {
-    assert.equal(await java.ask("a", "begin", "nightly", 600_000, 30_000), "true");
+    assert.equal(await java.ask("a", "begin", "nightly", 3_600_000, 300_000), "true");
     const running = await watching.see("job-lock:test:nightly");
     assert.deepEqual([running.state, titleOf(running)], ["held", "ShedLock"]);
     await java.ask("a", "finish", "nightly");
     const ended = await watching.see("job-lock:test:nightly");
     assert.deepEqual([ended.state, events(ended)], ["coolingDown", "found state"]);
-    assert.ok((ended.ttlMs ?? 0) <= 30_000);
+    assert.ok((ended.ttlMs ?? 0) <= 300_000);
   });
 
   it("stalled: a job of BullMQ that is active after its lock has expired", async () => {
-    const job = await bullmqJob(server, "stalling", 30_000);
+    const job = await bullmqJob(server, "stalling", 600_000);
     await watching.all();
     await client.del(job.name);
     const stalled = await watching.until(job.name, "stalled");
@@ -153,7 +155,7 @@ describe("the states of locks that real libraries hold", () => {
   });
 
   it("BullMQ's job, with its id and its worker", async () => {
-    const job = await bullmqJob(server, "st-queue", 30_000);
+    const job = await bullmqJob(server, "st-queue", 600_000);
     const status = await watching.see(job.name);
     assert.deepEqual([titleOf(status), holdersOf(status)], ["BullMQ", [job.token]]);
     await job.close();

@@ -2,7 +2,7 @@ import type { Session, Values } from "../../../src/core/contract/system";
 import { LockMonitor, type LockMonitorParts } from "../../../src/features/locks/monitor";
 import type { LockSnapshot, LockState, LockStatus } from "../../../src/features/locks/snapshot";
 import { eventually } from "../../support/eventually";
-import { NEVER } from "../../support/session";
+import { NEVER, type SessionOptions } from "../../support/session";
 import { locksOf } from "../../systems/redis/locks/masters";
 import { opened } from "../../systems/redis/opened";
 import type { OwnServer } from "../../systems/redis/own-server";
@@ -19,9 +19,9 @@ export class Watching {
   static async begin(
     server: OwnServer | undefined,
     values: Values,
-    parts: Partial<LockMonitorParts> & { readonly timeout?: number } = {},
+    parts: Partial<LockMonitorParts> & Pick<SessionOptions, "timeout"> = {},
   ): Promise<Watching> {
-    const { timeout = 10_000, ...more } = parts;
+    const { timeout, ...more } = parts;
     return Watching.on(await opened({ url: server?.url ?? "", ...values }, { access: "edit", timeout }), more);
   }
 

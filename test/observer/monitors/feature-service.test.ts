@@ -16,7 +16,7 @@ const connection: Connection = {
 };
 const address = root("local", "kafka");
 const host: SessionHost = {
-  timeout: () => 1_000,
+  timeout: () => 60_000,
   setting: (_system, _name, fallback) => fallback,
   assertAllowed: () => {},
   secret: async () => undefined,

@@ -55,7 +55,7 @@ async function answering(
   }
 }
 
-const open = (port: number, timeout = 2_000) =>
+const open = (port: number, timeout?: () => number) =>
   openSystem(cassandra, "cassandra", { servers: [`127.0.0.1:${port}`] }, { timeout });
 
 /** Rows as a RESULT has them, without metadata. */
@@ -238,9 +238,16 @@ describe("Cassandra", () => {
         first = false;
         return told;
       };
-      await answering(later, (port) =>
-        using(open(port), (session) => askEverything(session, addresses, settle).then(() => settle(healthOf(session)))),
-      );
+      await answering(later, (port) => {
+        let timeout = 60_000;
+        return using(
+          open(port, () => timeout),
+          (session) => {
+            timeout = 2_000;
+            return askEverything(session, addresses, settle).then(() => settle(healthOf(session)));
+          },
+        );
+      });
     };
     for (const told of answers) await everything(() => told);
 
@@ -349,15 +356,18 @@ describe("Cassandra", () => {
     const unlessSilent = (told: Uint8Array) => () => (isSilent ? undefined : told);
     const goOn = (first: number) => async (second: number) => {
       const servers = [first, second].map((port) => `127.0.0.1:${port}`);
-      await using(openSystem(cassandra, "cassandra", { servers }, { timeout: 1_000 }), async (session) => {
-        await Promise.all([1, 2, 3].map(() => session.check(NEVER)));
-        isSilent = true;
-        const check = (ms: number) => withDeadline(text("It"), ms, NEVER, (signal) => session.check(signal));
-        await assert.rejects(check(300), { code: "timeout" });
-        // Its connection ends a moment after the caller has the failure.
-        await setTimeout(50);
-        assert.equal(facts(await check(5_000)).Cluster, "second");
-      });
+      await using(
+        openSystem(cassandra, "cassandra", { servers }, { timeout: () => (isSilent ? 3_000 : 60_000) }),
+        async (session) => {
+          await Promise.all([1, 2, 3].map(() => session.check(NEVER)));
+          isSilent = true;
+          const check = (ms: number) => withDeadline(text("It"), ms, NEVER, (signal) => session.check(signal));
+          await assert.rejects(check(300), { code: "timeout" });
+          // Its connection ends a moment after the caller has the failure.
+          await setTimeout(50);
+          assert.equal(facts(await check(60_000)).Cluster, "second");
+        },
+      );
     };
     await answering(
       unlessSilent(rows(3, "5.0", "first", "dc")),

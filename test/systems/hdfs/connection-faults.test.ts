@@ -76,16 +76,18 @@ describe("a server whose answers break off, never end or never come", () => {
       response.write('{"RemoteException":');
     };
     for (const handler of [() => {}, drip, halfError]) {
+      let timeout = 60_000;
       const failure = await failureWith(
         { LISTSTATUS_BATCH: handler, GETFILESTATUS: handler, OPEN: handler },
         async (session, fake) => {
+          timeout = 200;
           const results = await Promise.allSettled([list(session), find(session), session.describe(at("f"), NEVER)]);
           // Not one of the sockets is left waiting; mocha ends this where one is.
           while (fake.sockets.size) await sleep(5);
           for (const result of results) if (result.status === "rejected") assert.equal(result.reason.code, "timeout");
           return list(session);
         },
-        { timeout: 200 },
+        { timeout: () => timeout },
       );
       assert.equal(failure.code, "timeout");
       assert.match(failure.message, /within 200 ms/);

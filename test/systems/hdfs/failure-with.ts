@@ -14,7 +14,7 @@ const RANGE = { offset: 0, length: 100 };
 export async function failureWith(
   handlers: Readonly<Record<string, Handler>>,
   use: (session: Session, fake: Fake) => Promise<unknown>,
-  options: { timeout?: number; secret?: string } = {},
+  options: { timeout?: () => number; secret?: string } = {},
 ): Promise<Failure> {
   const fake = await startFake(handlers);
   try {

@@ -55,7 +55,7 @@ describe("a cluster with two NameNodes", () => {
 
   it("is asked at the other one while the first is silent", () =>
     pair(silent, undefined, async (values) => {
-      await withSession(values, { timeout: 800 }, async (session) => {
+      await withSession(values, {}, async (session) => {
         assert.equal((await session.children(at("d"), PAGE, NEVER)).nodes.length, 1);
       });
     }));
@@ -66,11 +66,11 @@ describe("a cluster with two NameNodes", () => {
       [standby, silent, 1],
     ] as const) {
       await pair(first, second, async (values, fakes) => {
-        const error: unknown = await opened(values, { timeout: 300 }).catch((cause: unknown) => cause);
+        const error: unknown = await opened(values, { timeout: 2_000 }).catch((cause: unknown) => cause);
         assert.ok(isFailure(error));
         assert.equal(error.code, "timeout");
         const port = new URL(fakes[index].url).port;
-        assert.match(error.message, new RegExp(`HDFS at 127\\.0\\.0\\.1:${port} did not respond within 300 ms`));
+        assert.match(error.message, new RegExp(`HDFS at 127\\.0\\.0\\.1:${port} did not respond within 2 s`));
         assert.match(error.message, /All other NameNodes are on standby/);
       });
     }

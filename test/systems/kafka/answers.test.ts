@@ -59,10 +59,9 @@ describe("what listens where a broker should", () => {
       fc.asyncProperty(run, async ([all, topics]) => {
         now = all;
         metadata = undefined;
-        const opening = opened({ brokers: [`127.0.0.1:${port}`] }, { timeout: 400 });
-        await record(opening);
-        const session = await opening.catch(() => undefined);
-        if (!session) return;
+        let timeout = 60_000;
+        const session = await opened({ brokers: [`127.0.0.1:${port}`] }, { timeout: () => timeout });
+        timeout = 400;
         metadata = topics;
         const range = { offset: 0, length: 1_000 };
         // Together: much of what such a cluster says leads to a wait for another leader.

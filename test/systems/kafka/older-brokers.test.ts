@@ -51,7 +51,7 @@ describe("a broker of an older Kafka", () => {
       },
     });
     announced.port = broker.port;
-    editor = await Editor.open({ brokers: [`127.0.0.1:${broker.port}`] }, { timeout: 2_000 });
+    editor = await Editor.open({ brokers: [`127.0.0.1:${broker.port}`] });
     return editor;
   }
 

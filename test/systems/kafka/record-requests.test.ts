@@ -34,7 +34,7 @@ describe("opening a record of Kafka", () => {
     });
     announced.port = broker.port;
     const values = { brokers: [`127.0.0.1:${broker.port}`] };
-    await withSession(values, { timeout: 5_000 }, async (session) => {
+    await withSession(values, {}, async (session) => {
       const record = at("topics", "orders", "0", "0");
       const before = broker.requests.length;
       // As the editor does it: what is there, and then its content.

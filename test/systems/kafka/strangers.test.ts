@@ -6,11 +6,14 @@ import { eventually } from "../../support/eventually";
 import { type Answer, type FakeBroker, fakeBroker, listen } from "./fake-broker";
 import { opened } from "./opened";
 
-const TIMEOUT = 700;
-
 /** Opening fails with this failure, nothing is left open, and nothing is thrown past it. */
-async function failsToOpen(port: number, expected: object, peer?: Pick<FakeBroker, "open">): Promise<void> {
-  await assert.rejects(opened({ brokers: [`127.0.0.1:${port}`] }, { timeout: TIMEOUT }), expected);
+async function failsToOpen(
+  port: number,
+  expected: { code: string; message?: RegExp },
+  peer?: Pick<FakeBroker, "open">,
+): Promise<void> {
+  const timeout = expected.code === "timeout" ? 700 : undefined;
+  await assert.rejects(opened({ brokers: [`127.0.0.1:${port}`] }, { timeout }), expected);
   if (peer) await eventually(async () => assert.equal(peer.open(), 0));
 }
 
@@ -84,7 +87,7 @@ describe("whatever listens where a broker should", () => {
   it("a broker that answers the question for its versions with anything", async () => {
     for (const hex of ["", "00", "0000ffffffff", "00007fffffff0001", "0023", "000000000001"]) {
       const broker = await fakeBroker({ answers: { ApiVersions: () => Buffer.from(hex, "hex") } });
-      await assert.rejects(opened({ brokers: [`127.0.0.1:${broker.port}`] }, { timeout: TIMEOUT }), (error: Error) => {
+      await assert.rejects(opened({ brokers: [`127.0.0.1:${broker.port}`] }, { timeout: 700 }), (error: Error) => {
         assert.equal(error.name, "Failure", hex);
         return true;
       });

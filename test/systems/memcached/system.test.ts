@@ -94,12 +94,14 @@ describe("Memcached", () => {
         good.delete(line);
         return first ?? other;
       };
+      let timeout = 60_000;
       await answering(answer, (server) =>
-        using(openSystem(memcached, "memcached", { server }, { timeout: 300 }), (session) =>
-          askEverything(withDeadlines(session), [...addresses, slabs, child(slabs, "1")], async (call) => {
+        using(openSystem(memcached, "memcached", { server }, { timeout: () => timeout }), (session) => {
+          timeout = 300;
+          return askEverything(withDeadlines(session), [...addresses, slabs, child(slabs, "1")], async (call) => {
             await call?.catch((error: unknown) => assert.ok(isFailure(error), String(error)));
-          }),
-        ),
+          });
+        }),
       );
     }
   });
@@ -115,9 +117,12 @@ describe("Memcached", () => {
     };
     const listed = (lists: number, use: (rows: Promise<Page>) => Promise<unknown>) =>
       answering(answerAfter(lists), (server) =>
-        using(openSystem(memcached, "memcached", { server }, { timeout: 1_200 }), async (session) => {
-          await use(session.children(ROOT, { limit: 10 }, NEVER));
-        }),
+        using(
+          openSystem(memcached, "memcached", { server }, { timeout: lists === 2 ? 60_000 : 3_000 }),
+          async (session) => {
+            await use(session.children(ROOT, { limit: 10 }, NEVER));
+          },
+        ),
       );
     await listed(2, async (rows) => assert.equal((await rows).nodes.length, 2));
     await listed(Number.POSITIVE_INFINITY, (rows) => assert.rejects(rows, { name: "Failure", code: "unavailable" }));

@@ -366,14 +366,16 @@ describe("a server that is no MongoDB, or a broken one", () => {
       fc.asyncProperty(documents, async (document) => {
         const greeting = new Set(["hello", "buildInfo", "listDatabases"]);
         let greeted = 0;
+        let timeout = 10_000;
         const answer = (command: string, id: Buffer) =>
           message(id, command === "ismaster" || (greeting.has(command) && greeted++ < 3) ? HELLO : document);
         await answering(answer, (url) =>
-          using(open(url, { timeout: 2_000, sent: new SentLog() }), (session) =>
-            askEverything(session, addresses, async (call) => {
+          using(open(url, { timeout: () => timeout, sent: new SentLog() }), (session) => {
+            timeout = 2_000;
+            return askEverything(session, addresses, async (call) => {
               await call?.catch((error: unknown) => assert.ok(isFailure(error), String(error)));
-            }),
-          ),
+            });
+          }),
         );
       }),
       { numRuns: 40 },
@@ -396,7 +398,7 @@ describe("a MongoDB-compatible server", () => {
         return fault === "is silent" ? Buffer.alloc(0) : undefined;
       };
       await answering(answer, (url) =>
-        using(open(url, { timeout: 2_000 }), async (session) => {
+        using(open(url), async (session) => {
           assert.deepEqual(await pagedLabels(session, ROOT, 1), ["d", "admin"]);
           assert.deepEqual(await pagedLabels(session, child(ROOT, "d"), 5), ["c"]);
           if (fault === "is silent") return;

@@ -9,6 +9,7 @@ import { rabbitmq } from "../../../src/systems/rabbitmq/system";
 import { nameIn, readName } from "../../../src/systems/rabbitmq/tree/target";
 import { askEverything } from "../../support/contract";
 import { planned, SessionEditor } from "../../support/editor";
+import { eventually } from "../../support/eventually";
 import { facts, NEVER, openSystem, say, sessionContext, using } from "../../support/session";
 import { opened, queueAt, TOP } from "./opened";
 
@@ -197,12 +198,14 @@ describe("a management API that", () => {
 
   it("never answers is left when the caller gives up", async () => {
     let asked = 0;
+    let timeout = 60_000;
     await answering(
       (_, response) => void (asked++ || response.end(OVERVIEW)),
       (port) =>
-        using(opened({ port }, { timeout: 300 }), (session) =>
-          assert.rejects(session.children(TOP, { limit: 5 }, NEVER), { name: "Failure", code: "timeout" }),
-        ),
+        using(opened({ port }, { timeout: () => timeout }), (session) => {
+          timeout = 300;
+          return assert.rejects(session.children(TOP, { limit: 5 }, NEVER), { name: "Failure", code: "timeout" });
+        }),
     );
   });
 
@@ -304,11 +307,15 @@ describe("an AMQP port that", () => {
         socket.on("data", (chunk) => heard.push(chunk));
       },
       async (port) => {
-        const opening = Amqp.open({ ...options, timeout: 200, server: { host: "127.0.0.1", port } }, NEVER);
-        await assert.rejects(opening, { code: "timeout" });
+        const done = new AbortController();
+        const opening = Amqp.open({ ...options, timeout: 60_000, server: { host: "127.0.0.1", port } }, done.signal);
+        const cancelled = assert.rejects(opening, { code: "cancelled" });
+        const tuneOk = Buffer.from([0, 10, 0, 31, 0, 0, 0, 0x10, 0, 0, 0, 0]);
+        await eventually("a limit for frames", () => Buffer.concat(heard).includes(tuneOk));
+        done.abort();
+        await cancelled;
       },
     );
-    assert.ok(Buffer.concat(heard).includes(Buffer.from([0, 10, 0, 31, 0, 0, 0, 0x10, 0, 0, 0, 0])));
   });
 });
 

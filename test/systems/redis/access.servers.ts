@@ -143,11 +143,14 @@ describe("a Redis that comes and goes", () => {
 
   it("freezes: a call ends in time or when it is given up, and goes on working afterwards", async () => {
     const { pid } = running("redis", server.dir) ?? assert.fail("it should run");
-    await withSession({ url: server.url }, { timeout: 300 }, async (session) => {
+    let timeout = 60_000;
+    await withSession({ url: server.url }, { timeout: () => timeout }, async (session) => {
       assert.ok(await session.find(keyAt(0, "key"), NEVER));
       signalGroup(pid, "SIGSTOP");
       try {
+        timeout = 300;
         const { code, message } = await failureIn(session.find(keyAt(0, "key"), NEVER));
+        timeout = 60_000;
         assert.equal(code, "timeout");
         assert.match(message, /did not respond within 300 ms/);
         const controller = new AbortController();

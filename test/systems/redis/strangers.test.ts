@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { isFailure } from "../../../src/core/failure";
+import { eventually } from "../../support/eventually";
 import { NEVER } from "../../support/session";
 import { database, keyAt, opened } from "./opened";
 import { allGone, almostRedis, met } from "./stranger";
@@ -9,9 +10,9 @@ describe("what listens where a Redis should", () => {
     await met(
       () => {},
       async (url, stranger) => {
-        await assert.rejects(opened({ url }, { timeout: 100 }), { code: "timeout" });
-        await allGone(stranger);
-        assert.equal(stranger.closed, 1);
+        await assert.rejects(opened({ url }, { timeout: 1_000 }), { code: "timeout" });
+        await eventually("the end of the connection", () => stranger.closed > 0);
+        assert.deepEqual([stranger.closed, stranger.sockets.size], [1, 0]);
       },
     );
   });

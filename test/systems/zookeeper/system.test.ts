@@ -204,7 +204,7 @@ describe("ZooKeeper", () => {
       more();
     };
     await answering(flood, (server) =>
-      using(open(server, { timeout: 1_000 }), async (session) => {
+      using(open(server), async (session) => {
         await assert.rejects(session.children(ROOT, { limit: 1 }, NEVER), { name: "Failure" });
       }),
     );

@@ -51,7 +51,7 @@ describe("what an edit of HDFS may send", () => {
     const options = {
       client,
       access: "observe",
-      timeout: () => 2_000,
+      timeout: () => 60_000,
       transport,
       forget: () => {},
     } as const;

@@ -8,8 +8,6 @@ import { type FakeBroker, fakeBroker, metadataOf } from "../fake-broker";
 import { at, withSession } from "../opened";
 import { batchOf } from "./records/written";
 
-const TIMEOUT = 700;
-
 describe("a broker of a cluster", () => {
   let broker: FakeBroker | undefined;
   afterEach(() => broker?.close());
@@ -36,7 +34,7 @@ describe("a broker of a cluster", () => {
 
   it("that announces a name of its own network is named, with the way out", async () => {
     const values = await cluster("kafka.invalid", 9092);
-    await withSession(values, { timeout: 5_000 }, async (session) => {
+    await withSession(values, {}, async (session) => {
       const reading = session.children(at("topics", "orders", "0"), { limit: 5 }, NEVER);
       await assert.rejects(reading, {
         code: "unresolvable",
@@ -50,7 +48,7 @@ describe("a broker of a cluster", () => {
   it("is reached where the profile says", async () => {
     const values = await cluster("kafka.invalid", 9092, { ListOffsets: () => offsets(0n) });
     const hostMap = { "kafka.invalid:9092": values.brokers[0] ?? "" };
-    await withSession({ ...values, hostMap }, { timeout: TIMEOUT }, async (session) => {
+    await withSession({ ...values, hostMap }, {}, async (session) => {
       const page = await session.children(at("topics", "orders", "0"), { limit: 5 }, NEVER);
       assert.deepEqual(page, { nodes: [], coverage: coverageOf(0) });
     });
@@ -74,19 +72,25 @@ describe("a broker of a cluster", () => {
   });
 
   it("that never answers costs its own answer only, and its connection", async () => {
-    const values = await cluster("127.0.0.1", undefined);
-    await withSession(values, { timeout: TIMEOUT }, async (session) => {
+    const values = await cluster("127.0.0.1", undefined, { ListOffsets: () => offsets(0n) });
+    let timeout = 60_000;
+    await withSession(values, { timeout: () => timeout }, async (session) => {
+      timeout = 700;
       await assert.rejects(session.children(at("groups"), { limit: 5 }, NEVER), { code: "timeout" });
+      timeout = 60_000;
       await eventually(async () => assert.equal(broker?.open(), 0));
       assert.equal((await session.children(at("topics"), { limit: 5 }, NEVER)).nodes.length, 1);
     });
   });
 
   it("is let go when the caller gives up", async () => {
-    const values = await cluster("127.0.0.1", undefined);
-    await withSession(values, { timeout: 20_000 }, async (session) => {
-      const controller = new AbortController();
-      setTimeout(() => controller.abort(), 50);
+    const controller = new AbortController();
+    const ListGroups = () => {
+      controller.abort();
+      return "nothing" as const;
+    };
+    const values = await cluster("127.0.0.1", undefined, { ListGroups });
+    await withSession(values, { timeout: 60_000 }, async (session) => {
       await assert.rejects(session.children(at("groups"), { limit: 5 }, controller.signal), { code: "cancelled" });
       await eventually(async () => assert.equal(broker?.open(), 0));
     });
@@ -97,7 +101,7 @@ describe("a broker of a cluster", () => {
     const values = await cluster("127.0.0.1", undefined, {
       ListOffsets: () => (closes++ === 0 ? "close" : offsets(0n)),
     });
-    await withSession(values, { timeout: 5_000 }, async (session) => {
+    await withSession(values, {}, async (session) => {
       const page = await session.children(at("topics", "orders"), { limit: 5 }, NEVER);
       assert.deepEqual(
         page.nodes.map(({ kind }) => kind),
@@ -135,7 +139,7 @@ describe("a broker of a cluster", () => {
       ListOffsets: () => offsets(9n),
       Fetch: () => fetched(broken),
     });
-    await withSession(values, { timeout: 5_000 }, async (session) => {
+    await withSession(values, {}, async (session) => {
       // The fake says 9 for the beginning as well; the records are asked for by their address.
       const node = await session.find(at("topics", "orders", "0", "4"), NEVER);
       assert.equal(node?.label, "@0–8");

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { servers } from "../../../../dev/servers/shared";
 import { planned, told } from "../../../support/editor";
 import { eventually } from "../../../support/eventually";
+import { NEVER } from "../../../support/session";
 import { at } from "../opened";
 import { Tools } from "../tools";
 import { Editor } from "./editor";
@@ -73,7 +74,7 @@ describe("changing several things of a real Kafka", () => {
         [ONE, "1", "–", "0"],
       ],
     );
-    const outcome = await plan.apply(() => {}, AbortSignal.timeout(60_000));
+    const outcome = await plan.apply(() => {}, NEVER);
     assert.match(told(outcome).join(), /2 of 2 partitions/);
     assert.deepEqual(await committed(GROUP), [`${ONE}/0/2`, `${ONE}/1/0`, `${TWO}/0/1`]);
   });
@@ -115,10 +116,8 @@ describe("changing several things of a real Kafka", () => {
     await admin.connect();
     await admin.deleteTopics({ topics: [ONE] });
     await admin.disconnect();
-    await eventually(async () =>
-      assert.equal(await editor.session.find(at("topics", ONE), AbortSignal.timeout(9_000)), undefined),
-    );
-    const outcome = await plan.apply(() => {}, AbortSignal.timeout(60_000));
+    await eventually(async () => assert.equal(await editor.session.find(at("topics", ONE), NEVER), undefined));
+    const outcome = await plan.apply(() => {}, NEVER);
     assert.deepEqual(
       told(outcome).map((line) => line.slice(0, 51)),
       ["1 of 2 topics were deleted: edits.more-two.", "The topic edits.more-one had already been deleted."],
@@ -131,7 +130,7 @@ describe("changing several things of a real Kafka", () => {
   it("creates a topic by the brokers' defaults", async () => {
     const plan = await editor.plan("createTopic", at(), { name: TWO });
     assert.match(planned(plan), /Partitions: 1\. Replication factor: 1\./);
-    const outcome = await plan.apply(() => {}, AbortSignal.timeout(60_000));
+    const outcome = await plan.apply(() => {}, NEVER);
     assert.deepEqual(outcome.reveal, at("topics", TWO));
     assert.match(await tools.tool("TopicCommand", ["--describe", "--topic", TWO]), /PartitionCount: 1\s/);
   });

@@ -19,10 +19,20 @@ const newTopic = {
   configs: [],
 };
 
+/** A plan reads the newest records first, and would wait for a silent broker. */
+const DENIED_OFFSETS: Answer = {
+  throttleTimeMs: 0,
+  topics: [
+    { name: "orders", partitions: [{ partitionIndex: 0, errorCode: 29, timestamp: -1n, offset: -1n, leaderEpoch: 0 }] },
+  ],
+};
+
 describe("an edit of Kafka", () => {
   let broker: FakeBroker | undefined;
   let editor: Editor | undefined;
+  let timeout: number | undefined;
   afterEach(async () => {
+    timeout = undefined;
     await editor?.close();
     await broker?.close();
   });
@@ -32,9 +42,11 @@ describe("an edit of Kafka", () => {
     access: "edit" | "observe" = "edit",
   ) => {
     const announced = { host: "127.0.0.1", port: 0 };
-    broker = await fakeBroker({ answers: { Metadata: () => metadataOf(announced, "orders"), ...answers } });
+    broker = await fakeBroker({
+      answers: { Metadata: () => metadataOf(announced, "orders"), ListOffsets: () => DENIED_OFFSETS, ...answers },
+    });
     announced.port = broker.port;
-    editor = await Editor.open({ brokers: [`127.0.0.1:${broker.port}`] }, { timeout: 700, access });
+    editor = await Editor.open({ brokers: [`127.0.0.1:${broker.port}`] }, { timeout: () => timeout ?? 10_000, access });
     return editor;
   };
   const sent = () => broker?.requests.filter((name) => WRITES.includes(name)) ?? [];
@@ -79,7 +91,11 @@ describe("an edit of Kafka", () => {
   });
 
   it("sends nothing before it was said yes to, and once afterwards", async () => {
-    const plan = await (await open({ Produce: () => produced(0, 7n) })).plan("produce", at("topics", "orders"), record);
+    const plan = await (await open({ Produce: () => produced(0, 7n), ListOffsets: () => "nothing" })).plan(
+      "produce",
+      at("topics", "orders"),
+      record,
+    );
     assert.equal(
       planned(plan),
       "Write a record to orders, partition 0? Nothing is deleted or overwritten. Value (1 B): x It has no key. The encoding of the newest records there could not be determined.",
@@ -97,7 +113,9 @@ describe("an edit of Kafka", () => {
 
   for (const fault of ["nothing", "close"] as const) {
     it(`says that it is not known what was done where the answer is: ${fault}`, async () => {
-      const outcome = await write(fault);
+      const plan = await (await open({ Produce: () => fault })).plan("produce", at("topics", "orders"), record);
+      if (fault === "nothing") timeout = 2_000;
+      const outcome = await plan.apply(() => {}, NEVER);
       assert.match(told(outcome).join(), /^It is not known whether the record was written to orders, partition 0\./);
       assert.equal(outcome.failed[0]?.unconfirmed, true);
       assert.deepEqual([outcome.done, outcome.reveal], [[], undefined]);

@@ -90,8 +90,10 @@ describe("changing the keys of a real Redis", () => {
 
   it("gives a time to live and takes it away, of one key and of several", async () => {
     await client.mset("one", "1", "two", "2");
+    const before = Date.now();
     assert.equal(told(await editor.do("setTtl", keyAt(DB, "one"), { ttl: "10m" })), "one will expire in 10 min.");
-    assert.ok((await client.pttl("one")) > 590_000);
+    const setAt = (await client.pexpiretime("one")) - 600_000;
+    assert.ok(before <= setAt && setAt <= Date.now());
     const both = [keyAt(DB, "one"), keyAt(DB, "two"), keyAt(DB, "gone")];
     const plan = await editor.plan("setTtl", both, { ttl: "none" });
     assert.equal(plan.review?.text, "one\ntwo\ngone");
@@ -102,7 +104,7 @@ describe("changing the keys of a real Redis", () => {
   });
 
   it("renames, never onto another key", async () => {
-    await client.set("from", "v", "EX", 100);
+    await client.set("from", "v", "EX", 10_000);
     await client.set("taken", "theirs");
     assert.match(
       await saidBy(editor.plan("rename", keyAt(DB, "from"), { name: "taken" })),
@@ -117,7 +119,7 @@ describe("changing the keys of a real Redis", () => {
     assert.equal(await client.get("to:1"), "theirs");
     await editor.do("rename", keyAt(DB, "from"), { name: "to:2" });
     assert.equal(await client.get("to:2"), "v");
-    assert.ok((await client.ttl("to:2")) > 90);
+    assert.ok((await client.ttl("to:2")) > 9_000);
     const again = await editor.plan("rename", keyAt(DB, "to:2"), { name: "x" });
     await client.del("to:2");
     assert.match(await saidBy(again.apply(() => {}, NEVER)), /^changed: The key to:2 no longer exists/);

@@ -48,14 +48,14 @@ describe("acting on locks", () => {
     await client.call("ACL", "SETUSER", "few", "on", ">secret", "~*", "&*", "+@all", "-@scripting", "-multi");
     const session = await opened({ url: server.url, user: "few" }, { access: "edit", secrets: { password: "secret" } });
     try {
-      await client.set("few", "mine", "PX", 50_000);
+      await client.set("few", "mine", "PX", 500_000);
       const at = [{ master: `127.0.0.1:${server.port}`, guard: stringGuard("few", "mine") }];
       const released = await actionsOf(session).release({ name: bytes("few"), at, remove: [], wake: [] }, NEVER);
       assert.deepEqual(results(released), ["failed"]);
       const extended = await actionsOf(session).extend({ name: bytes("few"), at, also: [], ttl: 900_000 }, NEVER);
       assert.deepEqual(results(extended), ["failed"]);
       assert.equal(await client.get("few"), "mine");
-      assert.ok((await client.pttl("few")) <= 50_000);
+      assert.ok((await client.pttl("few")) <= 500_000);
     } finally {
       await session.close();
       client.disconnect();
@@ -141,31 +141,31 @@ describe("acting on locks", () => {
       });
 
       it("extends a lock that is the one shown, and what lives as long as it", async () => {
-        await client.set("d:lock", "mine", "PX", 5_000);
-        await client.set("d:short", "1", "PX", 5_000);
-        await client.set("d:long", "1", "PX", 500_000);
+        await client.set("d:lock", "mine", "PX", 500_000);
+        await client.set("d:short", "1", "PX", 500_000);
+        await client.set("d:long", "1", "PX", 500_000_000);
         await client.set("d:endless", "1");
         const also = ["d:short", "d:long", "d:endless", "d:none"];
-        assert.deepEqual(await extend(stringGuard("d:lock", "theirs"), 60_000, also), ["changed"]);
-        assert.ok((await client.pttl("d:lock")) <= 5_000);
-        assert.deepEqual(await extend(stringGuard("d:lock", "mine"), 60_000, also), ["done"]);
+        assert.deepEqual(await extend(stringGuard("d:lock", "theirs"), 6_000_000, also), ["changed"]);
+        assert.ok((await client.pttl("d:lock")) <= 500_000);
+        assert.deepEqual(await extend(stringGuard("d:lock", "mine"), 6_000_000, also), ["done"]);
         const [lock = 0, short = 0, long = 0, endless] = await Promise.all(
           ["d:lock", "d:short", "d:long", "d:endless"].map((key) => client.pttl(key)),
         );
-        assert.ok(lock > 50_000 && lock <= 60_000 && short > 50_000 && short <= 60_000, `${lock} ${short}`);
-        assert.ok(long > 400_000);
+        assert.ok(lock > 5_000_000 && lock <= 6_000_000 && short > 5_000_000 && short <= 6_000_000, `${lock} ${short}`);
+        assert.ok(long > 40_000_000);
         assert.equal(endless, -1);
         assert.equal(await client.exists("d:none"), 0);
       });
 
       it("never shortens, and never gives an end to a lock without one", async () => {
-        await client.set("e:lock", "mine", "PX", 500_000);
+        await client.set("e:lock", "mine", "PX", 500_000_000);
         await client.hset("e:hash", "u:1", "1");
-        assert.deepEqual(await extend(stringGuard("e:lock", "mine"), 60_000), ["shorter"]);
-        assert.ok((await client.pttl("e:lock")) > 400_000);
-        assert.deepEqual(await extend(hashGuard("e:hash", { "u:1": "1" }), 60_000), ["noTtl"]);
+        assert.deepEqual(await extend(stringGuard("e:lock", "mine"), 6_000_000), ["shorter"]);
+        assert.ok((await client.pttl("e:lock")) > 40_000_000);
+        assert.deepEqual(await extend(hashGuard("e:hash", { "u:1": "1" }), 6_000_000), ["noTtl"]);
         assert.equal(await client.pttl("e:hash"), -1);
-        assert.deepEqual(await extend(stringGuard("e:none", "mine"), 60_000), ["gone"]);
+        assert.deepEqual(await extend(stringGuard("e:none", "mine"), 6_000_000), ["gone"]);
       });
 
       it("never takes a lock from its next owner, however the release and the change of hands fall together", async () => {
@@ -189,14 +189,14 @@ describe("acting on locks", () => {
       it("never gives the next owner another time to live, however the extension and the change of hands fall together", async () => {
         let done = 0;
         for (let round = 0; round < 40; round++) {
-          await client.set("f:extend", "first", "PX", 5_000);
-          const extended = extend(stringGuard("f:extend", "first"), 600_000);
+          await client.set("f:extend", "first", "PX", 500_000);
+          const extended = extend(stringGuard("f:extend", "first"), 60_000_000);
           for (let wait = 0; wait < (round % 20) * 2; wait++) await client.ping();
-          await client.set("f:extend", "second", "PX", 5_000);
+          await client.set("f:extend", "second", "PX", 500_000);
           const [result] = await extended;
           if (result === "done") done++;
           else assert.equal(result, "changed");
-          assert.ok((await client.pttl("f:extend")) <= 5_000);
+          assert.ok((await client.pttl("f:extend")) <= 500_000);
         }
         assert.ok(done > 0 && done < 40, `${done} of 40: one side always won`);
       });
@@ -234,7 +234,7 @@ describe("acting on locks", () => {
     assert.equal(locksOf(session).actions, undefined);
     await session.close();
     const client = writer(server);
-    await client.set("i:lock", "mine", "PX", 60_000);
+    await client.set("i:lock", "mine", "PX", 300_000);
     const context = sessionContext({}, { timeout: 10_000 });
     const actor = new RedisLockActions([{ id: "here", values: { url: server.url } }], context, "observe");
     const guard = stringGuard("i:lock", "mine");
@@ -265,7 +265,7 @@ describe("acting on a lock of five masters", () => {
   it("has a result for each of them, also for those that are away", async () => {
     const session = await openedOn(five, "edit");
     const redlock = redlock5(five);
-    const { value } = await redlock.acquire("five", 60_000);
+    const { value } = await redlock.acquire("five", 600_000);
     const ids = locksOf(session).masters.map(({ id }) => id);
     await five[1]?.end();
     await five[3]?.end();

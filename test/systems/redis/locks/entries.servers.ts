@@ -24,7 +24,7 @@ describe("reading the entries of locks", () => {
 
   it("reads each type as it is, at the first look and at later ones", async () => {
     const client = writer(server);
-    await client.set("e:string", "token", "PX", 60_000);
+    await client.set("e:string", "token", "PX", 600_000);
     await client.hset("e:hash", "owner", "1");
     await client.rpush("e:list", "a", "b");
     await client.sadd("e:set", "x", "y");
@@ -47,7 +47,7 @@ describe("reading the entries of locks", () => {
         expected,
       );
       const ttl = ttlOf(entriesAt(sample)[0]);
-      assert.ok(ttl > 0 && ttl <= 60_000 && ttl >= (await client.pttl("e:string")), `${ttl}`);
+      assert.ok(ttl > 0 && ttl <= 600_000 && ttl >= (await client.pttl("e:string")), `${ttl}`);
     }
     client.disconnect();
   });
@@ -119,7 +119,7 @@ describe("reading the entries of locks", () => {
     const client = writer(server);
     const names = Array.from({ length: 3_000 }, (_, index) => `m:${index}`);
     const pipeline = client.pipeline();
-    for (const [index, name] of names.entries()) pipeline.set(name, name, "PX", index % 10 === 0 ? 5 : 60_000);
+    for (const [index, name] of names.entries()) pipeline.set(name, name, "PX", index % 10 === 0 ? 5 : 600_000);
     await pipeline.exec();
     await new Promise((resolve) => setTimeout(resolve, 20));
     for (let look = 0; look < 2; look++) {

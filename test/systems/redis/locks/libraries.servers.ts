@@ -48,13 +48,13 @@ describe("reading what real lock libraries write", () => {
   for (const [title, library] of Object.entries({ "node-redlock 5": redlock5, "node-redlock 4": redlock4 })) {
     it(`${title}: the value, the time to live, and an extension of it`, async () => {
       const holder = library([server]);
-      const held = await holder.acquire(`lib:${title}`, 10_000);
+      const held = await holder.acquire(`lib:${title}`, 300_000);
       assert.match(held.value, /^[0-9a-f]{32}$/);
       const [entry] = (await look(wanted([read(`lib:${title}`, "string")]))).entries;
       assert.equal(brief(entry), `string '${held.value}'`);
-      assert.ok(ttlOf(entry) > 0 && ttlOf(entry) <= 10_000);
-      await held.extend(60_000);
-      assert.ok(ttlOf((await look(wanted([read(`lib:${title}`, "string")]))).entries[0]) > 50_000);
+      assert.ok(ttlOf(entry) > 0 && ttlOf(entry) <= 300_000);
+      await held.extend(600_000);
+      assert.ok(ttlOf((await look(wanted([read(`lib:${title}`, "string")]))).entries[0]) > 300_000);
       await held.release();
       assert.deepEqual(await briefs(wanted([read(`lib:${title}`, "string")])), ["none"]);
       holder.close();
@@ -63,18 +63,18 @@ describe("reading what real lock libraries write", () => {
 
   it("a lock by compare and swap", async () => {
     const holder = casLock(server);
-    const held = await holder.acquire("lib:cas", 10_000);
-    await assert.rejects(holder.acquire("lib:cas", 10_000));
+    const held = await holder.acquire("lib:cas", 600_000);
+    await assert.rejects(holder.acquire("lib:cas", 600_000));
     assert.deepEqual(await briefs(wanted([read("lib:cas", "any")])), [`string '${held.value}'`]);
     await held.release();
     holder.close();
   });
 
   it("BullMQ: the lock of a job that is active", async () => {
-    const job = await bullmqJob(server, "lib-queue", 30_000);
+    const job = await bullmqJob(server, "lib-queue", 600_000);
     const [entry] = (await look(wanted([read(job.name, "string")]))).entries;
     assert.equal(brief(entry), `string '${job.token}'`);
-    assert.ok(ttlOf(entry) > 0 && ttlOf(entry) <= 30_000);
+    assert.ok(ttlOf(entry) > 0 && ttlOf(entry) <= 600_000);
     await job.close();
     assert.deepEqual(await briefs(wanted([read(job.name, "string")])), ["none"]);
   });
@@ -91,19 +91,19 @@ describe("reading what real lock libraries write", () => {
       const [entry] = (await look(wanted([read("lib:py", "string")]))).entries;
       assert.equal(brief(entry), `string '${token}'`);
       assert.ok(entry?.type === "string" && entry.ttl === null);
-      const timed = await python.ask("a", "redis_py", "lib:py-timed", 20);
+      const timed = await python.ask("a", "redis_py", "lib:py-timed", 600);
       const [second] = (await look(wanted([read("lib:py-timed", "string")]))).entries;
       assert.equal(brief(second), `string '${timed}'`);
-      assert.ok(ttlOf(second) > 0 && ttlOf(second) <= 20_000);
+      assert.ok(ttlOf(second) > 0 && ttlOf(second) <= 600_000);
       await python.ask("a", "release", "lib:py");
       assert.deepEqual(await briefs(wanted([read("lib:py", "string")])), ["none"]);
     });
 
     it("python-redis-lock, with one who waits in BLPOP", async () => {
-      const id = await python.ask("a", "redis_lock", "lib:prl", 30, "renewed");
+      const id = await python.ask("a", "redis_lock", "lib:prl", 600, "renewed");
       const lock = wanted([read("lock:lib:prl", "string"), read("lock-signal:lib:prl", "list")]);
       assert.deepEqual(await briefs(lock), [`string '${id}'`, "none"]);
-      const second = python.ask("b", "redis_lock", "lib:prl", 30, "");
+      const second = python.ask("b", "redis_lock", "lib:prl", 600, "");
       await eventually("one is blocked", async () => /cmd=blpop/.test(String(await client.client("LIST"))));
       const sample = await locksOf(session).sample({ locks: [lock], clients: true }, NEVER);
       const waiting = sample.masters[0]?.clients?.filter(({ command }) => command === "blpop") ?? [];
@@ -218,25 +218,25 @@ describe("reading what real lock libraries write", () => {
     });
 
     it("read-write lock: the mode and all who read", async () => {
-      await redisson.ask("a", "lock", "read", "lib:rw", 60_000);
-      await redisson.ask("e", "lock", "read", "lib:rw", 60_000);
+      await redisson.ask("a", "lock", "read", "lib:rw", 600_000);
+      await redisson.ask("e", "lock", "read", "lib:rw", 600_000);
       const lock = wanted([read("lib:rw", "hash")], ["redisson_rwlock:{lib:rw}"]);
       const [entry] = (await look(lock)).entries;
       assert.ok(entry?.type === "hash");
       const fields = entry.fields.map((pair) => pair.map((one) => Buffer.from(one).toString()).join("="));
       assert.deepEqual(new Set(fields), new Set(["mode=read", `${await who("a")}=1`, `${await who("e")}=1`]));
-      void redisson.ask("f", "lock", "write", "lib:rw", 60_000);
+      void redisson.ask("f", "lock", "write", "lib:rw", 600_000);
       await eventually("the writer is subscribed", async () => (await look(lock)).subscribers?.[0] === 1);
-      await redisson.ask("a", "lock", "write", "lib:w", 60_000);
+      await redisson.ask("a", "lock", "write", "lib:w", 600_000);
       assert.deepEqual(await briefs(wanted([read("lib:w", "any")])), [`hash mode=write ${await who("a")}:write=1`]);
     });
 
     it("fenced lock: the token, which grows from one hold to the next", async () => {
-      const token = await redisson.ask("a", "lock", "fenced", "lib:fenced", 60_000);
+      const token = await redisson.ask("a", "lock", "fenced", "lib:fenced", 600_000);
       const lock = wanted([read("lib:fenced", "hash"), read("redisson_lock_token:{lib:fenced}", "string")]);
       assert.deepEqual(await briefs(lock), [`hash ${await who("a")}=1`, `string '${token}'`]);
       await redisson.ask("a", "unlock", "fenced", "lib:fenced");
-      const next = await redisson.ask("b3", "lock", "fenced", "lib:fenced", 60_000);
+      const next = await redisson.ask("b3", "lock", "fenced", "lib:fenced", 600_000);
       assert.ok(BigInt(next) > BigInt(token));
       assert.deepEqual(await briefs(lock), [`hash ${await who("b3")}=1`, `string '${next}'`]);
     });
@@ -244,15 +244,15 @@ describe("reading what real lock libraries write", () => {
     it("permit semaphore: what is left, and each permit with its end", async () => {
       await redisson.ask("a", "permits", "lib:sem", 3);
       const ids = [
-        await redisson.ask("a", "acquire", "lib:sem", 60_000),
-        await redisson.ask("a", "acquire", "lib:sem", 90_000),
+        await redisson.ask("a", "acquire", "lib:sem", 600_000),
+        await redisson.ask("a", "acquire", "lib:sem", 900_000),
       ];
       const lock = wanted([read("lib:sem", "string"), read("{lib:sem}:timeout", "sortedSet")]);
       const [left, permits] = (await look(lock)).entries;
       assert.equal(brief(left), "string '1'");
       assert.ok(permits?.type === "sortedSet");
       assert.deepEqual(new Set(permits.members.map(([member]) => Buffer.from(member).toString("hex"))), new Set(ids));
-      assert.ok(permits.members.every(([, until]) => until > Date.now() && until <= Date.now() + 90_000));
+      assert.ok(permits.members.every(([, until]) => until > Date.now() && until <= Date.now() + 900_000));
     });
   });
 });

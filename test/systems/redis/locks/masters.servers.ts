@@ -54,12 +54,12 @@ describe("the five masters of a Redlock", () => {
   for (const [title, library] of Object.entries({ "node-redlock 5": redlock5, "node-redlock 4": redlock4 })) {
     it(`have the same value each, with what is left of it: ${title}`, async () => {
       const redlock = library(five);
-      const { value } = await redlock.acquire("m:whole", 30_000);
+      const { value } = await redlock.acquire("m:whole", 600_000);
       const sample = await sampled(session, ["m:whole"], "string");
       for (const master of [0, 1, 2, 3, 4]) {
         const [entry] = entriesAt(sample, 0, master);
         assert.equal(brief(entry), `string '${value}'`);
-        assert.ok(ttlOf(entry) > 0 && ttlOf(entry) <= 30_000);
+        assert.ok(ttlOf(entry) > 0 && ttlOf(entry) <= 600_000);
       }
       redlock.close();
     });
@@ -67,7 +67,7 @@ describe("the five masters of a Redlock", () => {
 
   it("are each on their own: those that are away have a problem, and come back", async () => {
     const redlock = redlock5(five);
-    const held = `string '${(await redlock.acquire("m:fragile", 60_000)).value}'`;
+    const held = `string '${(await redlock.acquire("m:fragile", 600_000)).value}'`;
     await at(0).end();
     await at(2).end();
     assert.deepEqual(await seen("m:fragile"), ["unreachable", held, "unreachable", held, held]);
@@ -86,8 +86,8 @@ describe("the five masters of a Redlock", () => {
     await at(0).end();
     await at(1).end();
     const [left, right] = [redlock5([at(2), at(3)]), redlock5([at(4)])];
-    const one = await left.acquire("m:split", 60_000);
-    const two = await right.acquire("m:split", 60_000);
+    const one = await left.acquire("m:split", 600_000);
+    const two = await right.acquire("m:split", 600_000);
     assert.deepEqual(await seen("m:split"), [
       "unreachable",
       "unreachable",
@@ -110,17 +110,19 @@ describe("the five masters of a Redlock", () => {
     await session.close();
     const urls = five.map(({ url }) => url);
     const log: string[] = [];
-    const options = { timeout: 1_000, log: (line: string) => void log.push(line) };
+    let timeout = 60_000;
+    const options = { timeout: () => timeout, log: (line: string) => void log.push(line) };
     session = await opened({ url: at(0).url, "locks.masters": urls }, options);
     await sampled(session, ["m:hang"]);
     const pid = await pidOf(at(4));
     signalGroup(pid, "SIGSTOP");
     try {
+      timeout = 2_000;
       assert.deepEqual(await seen("m:hang"), ["none", "none", "none", "none", "unreachable"]);
       log.length = 0;
       for (let look = 0; look < 3; look++) {
         const sample = await sampled(session, ["m:hang"]);
-        assert.match(say(sample.masters[4]?.problem?.why), /did not respond within 500 ms/);
+        assert.match(say(sample.masters[4]?.problem?.why), /did not respond within 1 s/);
       }
       // It is left alone meanwhile: another attempt would begin with a new connection, and hold up each look.
       assert.deepEqual(log, []);

@@ -20,7 +20,7 @@ describe("the keys of a Redis, measured", () => {
     client = writer(server);
     const writes = client.pipeline();
     for (let at = 0; at < 3_000; at++) writes.set(`app:${at}`, "x".repeat(at % 500));
-    writes.set("big", "y".repeat(100_000)).set("soon", "z", "EX", 100);
+    writes.set("big", "y".repeat(100_000)).set("soon", "z", "EX", 1_000);
     writes.rpush("list", ...Array.from({ length: 700 }, (_, at) => `${at}`));
     writes.hset("odd[1]*:x", "field", "value").sadd("set", "a", "b");
     await writes.exec();
@@ -64,7 +64,7 @@ describe("the keys of a Redis, measured", () => {
     const before = await client.object("FREQ", "big").catch(() => client.object("IDLETIME", "big"));
     const entries = await measured();
     const { ttl = 0 } = entries.get("soon") ?? {};
-    assert.ok(ttl > 0 && ttl <= 100_000);
+    assert.ok(ttl > 0 && ttl <= 1_000_000);
     assert.equal(entries.get("big")?.ttl, -1);
     const after = await client.object("IDLETIME", "big");
     assert.ok(Number(after) >= Number(before));
