@@ -181,9 +181,10 @@ describe("an operation", () => {
     const facts = [
       { label: text("Type"), value: verbatim("hash") },
       { label: text("Length"), value: verbatim("denied"), isMissing: true },
+      { label: text("Version"), value: text("unknown") },
     ];
     const { complete, why } = await observe({}, { describe: async () => facts }).api.describe(ADDRESS);
-    assert.deepEqual({ complete, why }, { complete: false, why: "Length: denied" });
+    assert.deepEqual({ complete, why }, { complete: false, why: "Length: denied\nVersion: unknown" });
   });
 });
 

@@ -130,6 +130,14 @@ describe("the observer without the editor", () => {
       }
     });
 
+    it("says that the description of a key lacks its length", async () => {
+      const { json, close } = openObserver({ profiles });
+      const { complete, why } = JSON.parse(await json("describe", `${DATABASE}/cart`).finally(close));
+      assert.equal(complete, false);
+      assert.match(why, /the length is not read/);
+      assert.ok(await isUntouched());
+    });
+
     it("continues with the cursor in the extension API, unless allowTrace is false", async () => {
       const observer = createObserver(
         testHost({ sources: (setting) => (setting === "profiles" ? [{ origin: "user", value: profiles }] : []) }),

@@ -295,7 +295,7 @@ export interface Fact {
   readonly value: Text;
   /** the beginning of the content, shown below the other facts */
   readonly content?: string;
-  /** true: the fact could not be read, and `value` says why */
+  /** true: the fact could not be read, and `value` says why. A value whose text begins with "unknown" needs no mark. */
   readonly isMissing?: boolean;
 }
 

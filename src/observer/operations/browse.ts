@@ -1,5 +1,5 @@
 import type { ApiCompleteness, ApiContent, ApiFact, ApiPage } from "../../api";
-import type { PageRequest, Range } from "../../core/contract/system";
+import type { Fact, PageRequest, Range } from "../../core/contract/system";
 import { gap, missingGap } from "../../core/coverage";
 import { english, render, renderAll, text } from "../../core/text";
 import type { Call } from "./call";
@@ -43,9 +43,12 @@ export interface Description extends ApiCompleteness {
 export async function describe({ observer, address, signal }: Call): Promise<Description> {
   const facts = await observer.describe(address, signal);
   const locale = english();
-  const missing = facts.filter(({ isMissing }) => isMissing);
+  const missing = facts.filter(isMissing);
   return {
     facts: facts.map(({ label, value }) => ({ label: render(label, locale), value: render(value, locale) })),
     ...apiCompleteness(missing.map(({ label, value }) => missingGap({ what: label, why: value }))),
   };
 }
+
+const isMissing = ({ isMissing, value }: Fact): boolean =>
+  isMissing === true || ("message" in value && value.message.startsWith("unknown"));

@@ -142,6 +142,9 @@ export async function tableFacts(view: View, keyspace: string, table: string, si
     ...(!mebibytes
       ? []
       : [{ label: text("Disk space on this node"), value: text("at most {0}", size(Number(mebibytes) * 1_048_576)) }]),
+    ...(estimates && disk
+      ? []
+      : [{ label: text("Missing details"), value: text("the size could not be read"), isMissing: true }]),
   ];
 }
 

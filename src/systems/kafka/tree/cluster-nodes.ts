@@ -186,8 +186,12 @@ export async function brokerFacts(cluster: Cluster, id: number): Promise<readonl
     fetchRelease(cluster, id).catch(orFailure(cluster.signal)),
     fetchLogDirectories(cluster, id, []).catch(orFailure(cluster.signal)),
   ]);
-  if (release) facts.push({ label: text("Version"), value: isFailure(release) ? release.what : releaseText(release) });
-  return [...facts, ...(isFailure(disks) ? [{ label: text("Disks"), value: disks.what }] : disks.flatMap(diskFact))];
+  if (isFailure(release)) facts.push({ label: text("Version"), value: release.what, isMissing: true });
+  else if (release) facts.push({ label: text("Version"), value: releaseText(release) });
+  return [
+    ...facts,
+    ...(isFailure(disks) ? [{ label: text("Disks"), value: disks.what, isMissing: true }] : disks.flatMap(diskFact)),
+  ];
 }
 
 const diskFact = ({ path, total, free }: LogDirectory): readonly Fact[] =>

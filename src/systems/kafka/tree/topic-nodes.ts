@@ -104,11 +104,11 @@ export async function topicFacts(call: CallContext, name: string): Promise<reado
     ...topicTrouble(topic).map((value) => ({ label: text("Problem"), value })),
     { label: text("Messages"), value: mostText(mostRecords(topic.partitions.map(({ index }) => extent(name, index)))) },
     { label: text("Partitions"), value: count(topic.partitions.length) },
-    ...[...failures.values()].map(({ what }) => ({ label: text("Unknown because"), value: what })),
+    ...[...failures.values()].map(({ what }) => ({ label: text("Unknown because"), value: what, isMissing: true })),
     { label: text("Replicas"), value: verbatim(String(topic.partitions[0]?.replicas.length ?? 0)) },
     // Some users may not see configurations, but the other facts are shown.
     ...(isFailure(config)
-      ? [{ label: text("Configuration"), value: config.what }]
+      ? [{ label: text("Configuration"), value: config.what, isMissing: true }]
       : config.map((entry) => ({ label: verbatim(entry.name), value: verbatim(entry.value ?? "") }))),
     { label: text("Topic"), value: verbatim(name) },
   ];
@@ -211,6 +211,6 @@ export async function partitionFacts(call: CallContext, name: string, index: num
     { label: text("End (high watermark)"), value: offset(end) },
     { label: text("Last stable offset"), value: offset(stable.found.get(name)?.get(index)?.offset) },
     { label: text("Replicas"), value: verbatim(partition.replicas.join(", ")) },
-    ...[...failures.values()].map(({ what }) => ({ label: text("Unknown because"), value: what })),
+    ...[...failures.values()].map(({ what }) => ({ label: text("Unknown because"), value: what, isMissing: true })),
   ];
 }

@@ -54,7 +54,10 @@ export async function collectionFacts(
   const validator = valueAt(known, "options", "validator");
   return [
     ...facts,
-    { label: text("Indexes"), value: isFailure(indexes) ? indexes.what : verbatim(shown(names.join(", "))) },
+    {
+      label: text("Indexes"),
+      ...(isFailure(indexes) ? { value: indexes.what, isMissing: true } : { value: verbatim(shown(names.join(", "))) }),
+    },
     ...(validator ? [{ label: text("Validator"), value: verbatim(clip(shown(jsonOfValue(validator)), 300)) }] : []),
   ];
 }

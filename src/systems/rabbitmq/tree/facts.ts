@@ -46,7 +46,13 @@ export async function serverFacts(api: Api, signal: AbortSignal): Promise<readon
     ...figure(text("Unacknowledged"), numberIn(fields, "queue_totals.messages_unacknowledged")),
     ...figure(text("Connections"), numberIn(fields, "object_totals.connections")),
     ...(fields.disable_stats === true
-      ? [{ label: text("Statistics"), value: text("turned off on the server, so consumers and rates are unknown") }]
+      ? [
+          {
+            label: text("Statistics"),
+            value: text("turned off on the server, so consumers and rates are unknown"),
+            isMissing: true,
+          },
+        ]
       : []),
   ];
 }
@@ -79,6 +85,9 @@ async function queueFacts(api: Api, vhost: string, name: string, signal: AbortSi
     ...figure(text("Read"), out, perSecond),
     ...figure(text("Oldest message"), oldestAt, age),
     ...words(text("Bound to"), [...sources.slice(0, BINDINGS), ...more].join(", ")),
+    ...(bindings
+      ? []
+      : [{ label: text("Missing details"), value: text("the bindings could not be read"), isMissing: true }]),
     ...words(text("Type"), type),
     ...words(text("State"), state),
     ...policyFacts(fields),

@@ -204,10 +204,11 @@ const fact = (label: Text, value: Text): Fact => ({ label, value });
 const notShown = (reasons: readonly Text[]): readonly Fact[] =>
   reasons.length
     ? [
-        fact(
-          text("Missing details"),
-          reasons.reduce((all, next) => text("{0}; {1}", all, next)),
-        ),
+        {
+          label: text("Missing details"),
+          value: reasons.reduce((all, next) => text("{0}; {1}", all, next)),
+          isMissing: true,
+        },
       ]
     : [];
 
@@ -304,10 +305,11 @@ async function describeDatabase(opened: Routed, db: number, signal: AbortSignal)
   const keys = known ? (facts?.keys ?? 0) : await countKeys(opened, db, signal);
   return [
     fact(text("Database"), count(db)),
-    fact(
-      text("Keys"),
-      keys === undefined ? text("unknown") : known?.missing ? text("≥ {0}", count(keys)) : count(keys),
-    ),
+    {
+      label: text("Keys"),
+      value: keys === undefined ? text("unknown") : known?.missing ? text("≥ {0}", count(keys)) : count(keys),
+      ...(known?.missing ? { isMissing: true } : {}),
+    },
     ...(facts ? [fact(text("Keys with a TTL"), count(facts.expires))] : []),
     ...(facts?.averageTtl ? [fact(text("Average TTL"), duration(facts.averageTtl))] : []),
     ...notShown(isFailure(databases) ? [refusalText("INFO", databases)] : []),
@@ -335,7 +337,7 @@ async function describeServer({ deployment, home }: Opened, signal: AbortSignal)
         return [fact(label, verbatim(info.get("redis_version") ?? "?")), ...aboutServer(info)];
       } catch (error) {
         if (signal.aborted || !isFailure(error)) throw error;
-        return [fact(label, error.what)];
+        return [{ label, value: error.what, isMissing: true }];
       }
     }),
   );
