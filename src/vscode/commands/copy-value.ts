@@ -6,13 +6,13 @@ import type { Preview } from "../../core/contract/system";
 import { decodedJson } from "../../core/decoded-json";
 import { Failure } from "../../core/failure";
 import { count, size, text } from "../../core/text";
+import { valueAt } from "../../observer/decoding/json-value-at";
 import { isAsWritten, mayBeEncoded } from "../../systems/kit/decoded-value";
 import { DECODED_SCHEME } from "../documents/uris";
 import { localize } from "../localize";
 import { copy, inform } from "../notifications";
 import type { Services } from "../services";
 import { addressOfRow, type Row } from "../tree/rows";
-import { valueAt } from "./json-value-at";
 
 /** largest value that is copied to the clipboard */
 const MAX_BYTES = 5 * 1024 * 1024;

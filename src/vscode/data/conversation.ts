@@ -8,12 +8,12 @@ import { OPTION_NAMES, type OptionName, type OptionValues } from "../../decoders
 import { rowFilter } from "../../observer/tables/row-filter";
 import { rowOf, textOf } from "../../observer/tables/rows";
 import { SeenGaps } from "../../observer/tables/seen-gaps";
+import { chainWith, OPTION_TITLES, shownOptions } from "../../observer/tables/text-choices";
 import type { DataFrame, Fact, FromData, ToData } from "../../webview/data/protocol";
 import { DATA_WORDS } from "../../webview/data/words";
 import { readMessage } from "./messages";
 import { readPage } from "./read-page";
 import { RowSearch } from "./row-search";
-import { chainWith, OPTION_TITLES, shownOptions } from "./text-choices";
 
 type Message<T extends FromData["type"]> = Extract<FromData, { type: T }>;
 

@@ -6,11 +6,12 @@ import { count, type Text, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { parseChain } from "../../decoders/rule";
 import type { Table } from "../../decoders/table";
+import { markedFields } from "../../observer/exports/csv";
+import { exportTable, type TableFormat } from "../../observer/exports/export-table";
 import type { Observer } from "../../observer/observer";
-import { markedFields } from "../../observer/tables/csv";
-import { exportTable, type TableFormat } from "../../observer/tables/export-table";
 import type { OpenedTable } from "../../observer/tables/open-table";
 import { rulePath, textRuleAt } from "../../observer/tables/table-rule";
+import { chainWith, isDirectory } from "../../observer/tables/text-choices";
 import { rememberFormat } from "../decoding/remember-format";
 import { addressOfUri } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
@@ -20,7 +21,6 @@ import type { Services } from "../services";
 import { chooseOption } from "./choose-option";
 import { DataConversation } from "./conversation";
 import { nameOf, openTableAt } from "./sources";
-import { chainWith, isDirectory } from "./text-choices";
 
 /** The schema of a data file as its author wrote it, or one line per column. */
 export async function schemaAt(uri: Uri, observer: Observer, signal: AbortSignal): Promise<string> {

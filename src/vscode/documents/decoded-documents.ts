@@ -16,12 +16,12 @@ import {
   MAX_VALUE_BYTES,
   type ReadValue,
 } from "../../observer/decoding/decoded-document";
+import { isCompactJson } from "../../observer/decoding/json-value";
 import type { Sessions } from "../../observer/sessions";
 import { isAsWritten, mayBeEncoded } from "../../systems/kit/decoded-value";
 import { localize } from "../localize";
 import { settings } from "../settings";
 import type { DocumentCache } from "./document-cache";
-import { isCompactJson } from "./json-value";
 import { languageOf } from "./language-of";
 import { addressOfUri, DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri } from "./uris";
 

@@ -13,6 +13,7 @@ import { SCHEME } from "../../core/address";
 import type { Preview } from "../../core/contract/system";
 import { decodingText, problemText, schemaTitle } from "../../decoders/decoding-text";
 import { AS_BYTES } from "../../observer/decoding/decoded-document";
+import { isCompactJson } from "../../observer/decoding/json-value";
 import type { Sessions } from "../../observer/sessions";
 import { systemOf } from "../../systems/index";
 import { isAsWritten } from "../../systems/kit/decoded-value";
@@ -20,7 +21,6 @@ import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import type { DecodedDocuments } from "./decoded-documents";
 import type { DocumentCache } from "./document-cache";
-import { isCompactJson } from "./json-value";
 import { openPart, otherParts } from "./part-links";
 import { addressOfUri, DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri, HEX_SCHEME } from "./uris";
 

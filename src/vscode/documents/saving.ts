@@ -15,10 +15,10 @@ import type { Preview } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { isRecord } from "../../core/is-record";
 import { text } from "../../core/text";
+import { isJsonValue } from "../../observer/decoding/json-value";
 import { localize } from "../localize";
 import { inform } from "../notifications";
 import type { DocumentCache } from "./document-cache";
-import { isJsonValue } from "./json-value";
 import { languageOf } from "./language-of";
 import { addressOfUri } from "./uris";
 

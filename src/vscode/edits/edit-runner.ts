@@ -15,6 +15,8 @@ import type { Connection } from "../../core/contract/system";
 import { planLines } from "../../core/edit-plan";
 import { Failure, isFailure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
+import { type Answer, askAll } from "../../observer/edits/ask";
+import { reportOf, summaryOf } from "../../observer/edits/outcome";
 import { RecentCache } from "../../systems/kit/recent-cache";
 import { uriOf } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
@@ -22,9 +24,7 @@ import { localize } from "../localize";
 import { type Action, inform, report, withProgress } from "../notifications";
 import type { Services } from "../services";
 import type { ClusterView } from "../tree/cluster-view";
-import { type Answer, askAll } from "./ask";
 import { confirmEdit } from "./confirm";
-import { reportOf, summaryOf } from "./outcome";
 import type { Reports } from "./reports";
 import { WindowAsker } from "./window-asker";
 

@@ -4,11 +4,11 @@ import { clip, shown, utf8 } from "../../core/bytes";
 import type { EditInput } from "../../core/contract/edit";
 import { Failure } from "../../core/failure";
 import { size, text, verbatim } from "../../core/text";
+import { type Answer, type Asker, problemOf, type Step } from "../../observer/edits/ask";
 import type { DocumentCache } from "../documents/document-cache";
 import { DECODED_SCHEME } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
-import { type Answer, type Asker, problemOf, type Step } from "./ask";
 import { REPORT_SCHEME } from "./reports";
 
 type AnswerItem = QuickPickItem & { answer: () => Promise<Answer | undefined> };

@@ -1,9 +1,8 @@
 import type { Address } from "../../core/address";
-import type { Coverage } from "../../core/contract/coverage";
 import type { FeatureId } from "../../core/contract/system";
 import type { LocaleContext, Text } from "../../core/text";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
-import type { CsvTable } from "../../observer/tables/csv";
+import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type {
   Choices,
   Frame,
@@ -93,17 +92,6 @@ export interface Details {
   readonly title: string;
   readonly sections: readonly Section[];
   readonly actions: readonly string[];
-}
-
-export interface ExportedRows extends CsvTable {
-  /** the same as plain JSON, without bigint */
-  readonly json?: unknown;
-  /** instead of `json`: writes one line of JSON for each row */
-  readonly jsonLines?: () => string;
-  /** of the data that the rows come from; its warning is shown after copy and export */
-  readonly coverage?: Coverage;
-  /** true: the rows may be stale, which is also said after copy and export */
-  readonly fromReplica?: boolean;
 }
 
 /** What a panel shows first: an open group, or only the groups of a topic. */

@@ -2,8 +2,9 @@ import { type Address, formatAddress } from "../../core/address";
 import { same } from "../../core/same";
 import { type LocaleContext, render } from "../../core/text";
 import type { MonitorState } from "../../features/subscription";
+import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protocol";
-import type { Details, ExportedRows, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
+import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
 
 interface PanelHost {

@@ -12,7 +12,8 @@ import {
 import { type Address, formatAddress, parseAddress, shownPath } from "../../core/address";
 import { gapText } from "../../core/coverage";
 import { count, joinSentences, type Text, text, verbatim } from "../../core/text";
-import { BYTE_ORDER_MARK, csv, markedFields } from "../../observer/tables/csv";
+import { BYTE_ORDER_MARK, csv, markedFields } from "../../observer/exports/csv";
+import type { ExportedRows } from "../../observer/exports/exported-rows";
 import { offering, systemOf } from "../../systems/index";
 import type { Choices } from "../../webview/panel/protocol";
 import { localize, reader } from "../localize";
@@ -20,7 +21,7 @@ import { copy, inform } from "../notifications";
 import { SECTION } from "../settings";
 import { webviewHtml } from "../webview-html";
 import type { FeatureContext } from "./context";
-import type { ExportedRows, InitialChoices, PanelKind } from "./kind";
+import type { InitialChoices, PanelKind } from "./kind";
 import { keptChoices } from "./messages";
 import { PanelController } from "./panel-controller";
 

@@ -3,7 +3,8 @@ import { root } from "../../../src/core/address";
 import { Failure } from "../../../src/core/failure";
 import { english, verbatim } from "../../../src/core/text";
 import type { MonitorState } from "../../../src/features/subscription";
-import type { ExportedRows, PanelKind } from "../../../src/vscode/panels/kind";
+import type { ExportedRows } from "../../../src/observer/exports/exported-rows";
+import type { PanelKind } from "../../../src/vscode/panels/kind";
 import { PanelController } from "../../../src/vscode/panels/panel-controller";
 import type { Choices, ToPanel } from "../../../src/webview/panel/protocol";
 

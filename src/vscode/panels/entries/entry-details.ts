@@ -4,9 +4,10 @@ import { coverageOf, gap } from "../../../core/coverage";
 import { chosenBy } from "../../../core/group-by";
 import { count, size, type Text, text, timestamp, verbatim } from "../../../core/text";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
-import type { Field } from "../../../observer/tables/csv";
+import type { Field } from "../../../observer/exports/csv";
+import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Section } from "../../../webview/panel/protocol";
-import type { Details, ExportedRows, RowView } from "../kind";
+import type { Details, RowView } from "../kind";
 import { MAX_CODE_LENGTH, TableWriter } from "../table-writer";
 import { actionsOf, type LabeledEntries, progressText, timeOf } from "./entry-rows";
 

@@ -6,6 +6,7 @@ import { text, verbatim } from "../../../core/text";
 import { health as feature } from "../../../features/features";
 import { type ProfileHealth, ProfileSubscription } from "../../../features/health/profile-subscription";
 import type { HealthSnapshot, HealthState } from "../../../features/health/snapshot";
+import { exportedHealth } from "../../../observer/exports/health-export";
 import type { HealthService } from "../../../observer/monitors/health-service";
 import { SECTION } from "../../settings";
 import type { ConnectionRow } from "../../tree/rows";
@@ -15,7 +16,6 @@ import type { TreeRows } from "../feature-overlay";
 import type { PanelKind } from "../kind";
 import type { Watches } from "../watches";
 import { healthDetails } from "./health-details";
-import { exportedHealth } from "./health-export";
 import { healthFrame, healthTable, noticeOf, STATES, treeFacts } from "./health-rows";
 
 /** A snapshot is one row, whose id is the name of its connection. */

@@ -5,6 +5,7 @@ import { indexBy } from "../../../core/group-by";
 import { text, verbatim } from "../../../core/text";
 import { lag as feature } from "../../../features/features";
 import { type GroupLag, type LagSnapshot, VERDICTS, type VerdictState } from "../../../features/lag/snapshot";
+import { lagRecords } from "../../../observer/exports/lag-export";
 import type { LagService } from "../../../observer/monitors/lag-service";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches } from "../feature";
@@ -28,7 +29,6 @@ import {
   VERDICT,
   verdictWords,
 } from "./group-rows";
-import { lagRecords } from "./lag-export";
 
 const rowsOf = indexBy(
   ({ groups }: LagSnapshot) => groups,

@@ -4,7 +4,7 @@ import { holdersOf, lockName } from "../../../features/locks/labels";
 import { clockDifference } from "../../../features/locks/observe";
 import { explainResult } from "../../../features/locks/plan-steps";
 import type { LockSnapshot, LockStatus, TimelineEntry } from "../../../features/locks/snapshot";
-import type { LockChange } from "../../../observer/lock-edits";
+import type { LockChange } from "../../../observer/edits/lock-edits";
 import type { Section, Tone } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { NONE, type StateWord, TableWriter } from "../table-writer";

@@ -7,7 +7,8 @@ import { type Text, text, verbatim } from "../../../core/text";
 import { locks as feature } from "../../../features/features";
 import { holdersOf, holderText, lockName } from "../../../features/locks/labels";
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
-import { LockChanges } from "../../../observer/lock-changes";
+import { LockChanges } from "../../../observer/edits/lock-changes";
+import { lockRecords } from "../../../observer/exports/lock-export";
 import { LockEvents, type LockService, rowsOf } from "../../../observer/monitors/lock-service";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches } from "../feature";
@@ -16,7 +17,6 @@ import type { InitialChoices, PanelKind } from "../kind";
 import type { Watches } from "../watches";
 import { changeCommands, runLockEdit } from "./lock-commands";
 import { type LockExtras, lockDetails } from "./lock-details";
-import { lockRecords } from "./lock-export";
 import {
   inTrouble,
   isSeen,

@@ -3,10 +3,10 @@ import type { SendTarget, SentRecord } from "../../../core/contract/edit";
 import type { SearchHit } from "../../../core/contract/search";
 import { hasCode, isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
+import { sentRecord } from "../../../observer/edits/sent-record";
 import { systemOf } from "../../../systems/index";
 import { pickConnection } from "../../commands/command";
 import type { FeatureContext } from "../context";
-import { sentRecord } from "./sent-record";
 
 /** Sends records again: to the topic they are in, to the one that a dead letter comes from, or to another one. */
 export async function sendAgain(

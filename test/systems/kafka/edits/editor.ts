@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { AppliedEdit, EditPlan, RecordOrigin, SendTarget, SentRecord } from "../../../../src/core/contract/edit";
 import type { Values } from "../../../../src/core/contract/system";
 import { filterOf } from "../../../../src/features/search/filter";
-import { sentRecord } from "../../../../src/vscode/panels/search/sent-record";
+import { sentRecord } from "../../../../src/observer/edits/sent-record";
 import { SessionEditor } from "../../../support/editor";
 import { NEVER } from "../../../support/session";
 import { type Options, opened } from "../opened";

@@ -2,16 +2,16 @@
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
-import type { EditOutcome } from "../../src/core/contract/edit";
-import type { Access } from "../../src/core/contract/system";
-import { createLockEdit, type LockChange, type LockEditId } from "../../src/observer/lock-edits";
-import { Watching } from "../features/locks/watching";
-import { CutProxy } from "../support/cut-proxy";
-import { planned, told } from "../support/editor";
-import { NEVER, say } from "../support/session";
-import { locksOf, masters, stopAll } from "../systems/redis/locks/masters";
-import { keyAt, ROOT } from "../systems/redis/opened";
-import { type OwnServer, writer } from "../systems/redis/own-server";
+import type { EditOutcome } from "../../../src/core/contract/edit";
+import type { Access } from "../../../src/core/contract/system";
+import { createLockEdit, type LockChange, type LockEditId } from "../../../src/observer/edits/lock-edits";
+import { Watching } from "../../features/locks/watching";
+import { CutProxy } from "../../support/cut-proxy";
+import { planned, told } from "../../support/editor";
+import { NEVER, say } from "../../support/session";
+import { locksOf, masters, stopAll } from "../../systems/redis/locks/masters";
+import { keyAt, ROOT } from "../../systems/redis/opened";
+import { type OwnServer, writer } from "../../systems/redis/own-server";
 
 const HOUR_MS = 3_600_000;
 const PATTERNS = { "locks.patterns": ["job"] };

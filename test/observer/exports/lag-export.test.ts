@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { text, verbatim } from "../../../../src/core/text";
-import { apiLag } from "../../../../src/observer/operations/lag";
-import { csv } from "../../../../src/observer/tables/csv";
-import { lagRecords } from "../../../../src/vscode/panels/lag/lag-export";
-import { group, partition, snapshot, TAKEN_AT, verdict } from "./snapshot";
+import { text, verbatim } from "../../../src/core/text";
+import { csv } from "../../../src/observer/exports/csv";
+import { lagRecords } from "../../../src/observer/exports/lag-export";
+import { apiLag } from "../../../src/observer/operations/lag";
+import { group, partition, snapshot, TAKEN_AT, verdict } from "../../vscode/panels/lag/snapshot";
 
 const BIG = 9007199254740993n;
 const denied = { kind: "denied", why: verbatim("no permission") } as const;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { csv } from "../../../src/observer/tables/csv";
+import { csv } from "../../../src/observer/exports/csv";
 
 describe("CSV", () => {
   it("is what RFC 4180 says", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { valueAt } from "../../../src/vscode/commands/json-value-at";
+import { valueAt } from "../../../src/observer/decoding/json-value-at";
 
 describe("the value at a place of a JSON document", () => {
   const json = `{

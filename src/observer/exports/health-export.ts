@@ -1,9 +1,9 @@
-import { formatAddress } from "../../../core/address";
-import { coverageOf, gap, missingGap } from "../../../core/coverage";
-import { text } from "../../../core/text";
-import type { ProfileHealth } from "../../../features/health/profile-subscription";
-import { apiHealth } from "../../../observer/operations/health";
-import type { ExportedRows } from "../kind";
+import { formatAddress } from "../../core/address";
+import { coverageOf, gap, missingGap } from "../../core/coverage";
+import { text } from "../../core/text";
+import type { ProfileHealth } from "../../features/health/profile-subscription";
+import { apiHealth } from "../operations/health";
+import type { ExportedRows } from "./exported-rows";
 
 const HEADER = ["connection", "system", "time", "state", "tolerates", "critical", "summary"];
 const FINDING_HEADER = ["rule", "severity", "finding", "fix", "uri"];

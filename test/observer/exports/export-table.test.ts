@@ -9,7 +9,7 @@ import { DecodeError } from "../../../src/decoders/budget";
 import { openTable } from "../../../src/decoders/open-table";
 import { bytesSource, type Table } from "../../../src/decoders/table";
 import { openJsonLines } from "../../../src/decoders/tables/json-lines";
-import { exportTable, type TableFormat } from "../../../src/observer/tables/export-table";
+import { exportTable, type TableFormat } from "../../../src/observer/exports/export-table";
 
 const { signal } = new AbortController();
 

@@ -1,11 +1,11 @@
-import { shown } from "../../../core/bytes";
-import { chosenBy } from "../../../core/group-by";
-import { english, render } from "../../../core/text";
-import { holdersOf } from "../../../features/locks/labels";
-import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
-import { apiLocks } from "../../../observer/operations/locks";
-import type { Field } from "../../../observer/tables/csv";
-import type { ExportedRows } from "../kind";
+import { shown } from "../../core/bytes";
+import { chosenBy } from "../../core/group-by";
+import { english, render } from "../../core/text";
+import { holdersOf } from "../../features/locks/labels";
+import type { LockSnapshot, LockStatus } from "../../features/locks/snapshot";
+import { apiLocks } from "../operations/locks";
+import type { Field } from "./csv";
+import type { ExportedRows } from "./exported-rows";
 
 const HEADER = [
   "lock",

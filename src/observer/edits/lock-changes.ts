@@ -1,9 +1,9 @@
-import type { Address } from "../core/address";
-import type { Edit, EditSource } from "../core/contract/edit";
-import { Listeners } from "../core/listeners";
-import type { LockStatus } from "../features/locks/snapshot";
+import type { Address } from "../../core/address";
+import type { Edit, EditSource } from "../../core/contract/edit";
+import { Listeners } from "../../core/listeners";
+import type { LockStatus } from "../../features/locks/snapshot";
+import { type LockService, lockKey } from "../monitors/lock-service";
 import { createLockEdit, type LockChange, type LockEditId } from "./lock-edits";
-import { type LockService, lockKey } from "./monitors/lock-service";
 
 /** The number of locks whose last change is kept. */
 const MAX_CHANGES = 100;

@@ -1,17 +1,17 @@
-import type { Address } from "../core/address";
-import type { Edit, EditInput, EditOutcome, EditSource } from "../core/contract/edit";
-import type { ActionResult, LockActions } from "../core/contract/lock-actions";
-import type { LockSource } from "../core/contract/locks";
-import type { Access } from "../core/contract/system";
-import { knownLoss, NO_LOSS } from "../core/edit-plan";
-import { Failure, isFailure } from "../core/failure";
-import { DAY_MS } from "../core/input/time";
-import { count, duration, type Text, text, verbatim } from "../core/text";
-import { holdersOf, holderText, lockName } from "../features/locks/labels";
-import { explainResult, extendSteps, releaseSteps } from "../features/locks/plan-steps";
-import type { LockStatus } from "../features/locks/snapshot";
-import { type EditDraft, type EditKind, editSource, required, unusable } from "../systems/kit/edits";
-import { parseDuration } from "../systems/kit/keys/ttl";
+import type { Address } from "../../core/address";
+import type { Edit, EditInput, EditOutcome, EditSource } from "../../core/contract/edit";
+import type { ActionResult, LockActions } from "../../core/contract/lock-actions";
+import type { LockSource } from "../../core/contract/locks";
+import type { Access } from "../../core/contract/system";
+import { knownLoss, NO_LOSS } from "../../core/edit-plan";
+import { Failure, isFailure } from "../../core/failure";
+import { DAY_MS } from "../../core/input/time";
+import { count, duration, type Text, text, verbatim } from "../../core/text";
+import { holdersOf, holderText, lockName } from "../../features/locks/labels";
+import { explainResult, extendSteps, releaseSteps } from "../../features/locks/plan-steps";
+import type { LockStatus } from "../../features/locks/snapshot";
+import { type EditDraft, type EditKind, editSource, required, unusable } from "../../systems/kit/edits";
+import { parseDuration } from "../../systems/kit/keys/ttl";
 
 export type LockEditId = "release" | "extend";
 

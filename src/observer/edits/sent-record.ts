@@ -1,5 +1,5 @@
-import type { RecordOrigin, SentRecord } from "../../../core/contract/edit";
-import type { SearchHit } from "../../../core/contract/search";
+import type { RecordOrigin, SentRecord } from "../../core/contract/edit";
+import type { SearchHit } from "../../core/contract/search";
 
 /** @param hit of a record: it has the facts `topic`, `partition` and `offset` */
 export function sentRecord({ item, time, outcome }: SearchHit, origin: RecordOrigin): SentRecord {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { bytesOf } from "../../../src/core/bytes";
-import { isCompactJson, isJsonValue } from "../../../src/vscode/documents/json-value";
+import { isCompactJson, isJsonValue } from "../../../src/observer/decoding/json-value";
 
 describe("JSON in a value", () => {
   for (const [content, isJson, isCompact, more] of [

@@ -1,5 +1,5 @@
-import { parseAddress, root } from "../../core/address";
-import type { System } from "../../core/contract/system";
+import { parseAddress, root } from "../core/address";
+import type { System } from "../core/contract/system";
 
 /** longer lines are not searched: a pattern from the settings may take long */
 const LINE_MOST = 2_000;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Failure } from "../../../src/core/failure";
 import { english, render, type Text, text } from "../../../src/core/text";
-import { reportOf, summaryOf } from "../../../src/vscode/edits/outcome";
+import { reportOf, summaryOf } from "../../../src/observer/edits/outcome";
 
 const words = (part: Text): string => render(part, english());
 const failure = (name: string) =>

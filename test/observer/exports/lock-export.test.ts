@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { apiLocks } from "../../../../src/observer/operations/locks";
-import { csv } from "../../../../src/observer/tables/csv";
-import { lockRecords } from "../../../../src/vscode/panels/locks/lock-export";
-import { lockOfId } from "../../../../src/vscode/panels/locks/lock-rows";
-import { held, holder, lock, snapshot, split, TAKEN_AT } from "./snapshot";
+import { csv } from "../../../src/observer/exports/csv";
+import { lockRecords } from "../../../src/observer/exports/lock-export";
+import { apiLocks } from "../../../src/observer/operations/locks";
+import { lockOfId } from "../../../src/vscode/panels/locks/lock-rows";
+import { held, holder, lock, snapshot, split, TAKEN_AT } from "../../vscode/panels/locks/snapshot";
 
 describe("the exports of locks", () => {
   it("have each lock with what is known of it, and nothing that is not", () => {

@@ -10,9 +10,9 @@ import type { Text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { rowPage, type Table } from "../../decoders/table";
 import { NUMBER } from "../../decoders/tables/text/cell-types";
+import { rowOf, rowsAtOnce, textOf } from "../tables/rows";
 import type { Field } from "./csv";
 import { BYTE_ORDER_MARK, csv } from "./csv";
-import { rowOf, rowsAtOnce, textOf } from "./rows";
 
 export type TableFormat = "csv" | "jsonl";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { EditInput } from "../../../src/core/contract/edit";
 import { text } from "../../../src/core/text";
-import { type Answer, type Asker, askAll, problemOf, type Step } from "../../../src/vscode/edits/ask";
+import { type Answer, type Asker, askAll, problemOf, type Step } from "../../../src/observer/edits/ask";
 
 const input = (name: string, more: Partial<EditInput> = {}): EditInput => ({
   name,

@@ -1,8 +1,8 @@
-import { chosenBy } from "../../../core/group-by";
-import type { GroupLag, LagSnapshot } from "../../../features/lag/snapshot";
-import { apiLag } from "../../../observer/operations/lag";
-import type { Field } from "../../../observer/tables/csv";
-import type { ExportedRows } from "../kind";
+import { chosenBy } from "../../core/group-by";
+import type { GroupLag, LagSnapshot } from "../../features/lag/snapshot";
+import { apiLag } from "../operations/lag";
+import type { Field } from "./csv";
+import type { ExportedRows } from "./exported-rows";
 
 const HEADER = [
   "group",

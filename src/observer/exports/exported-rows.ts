@@ -1,0 +1,14 @@
+import type { Coverage } from "../../core/contract/coverage";
+import type { CsvTable } from "./csv";
+
+/** What copy and export write for the rows of a panel, as CSV or JSON. */
+export interface ExportedRows extends CsvTable {
+  /** the same as plain JSON, without bigint */
+  readonly json?: unknown;
+  /** instead of `json`: writes one line of JSON for each row */
+  readonly jsonLines?: () => string;
+  /** of the data that the rows come from; its warning is shown after copy and export */
+  readonly coverage?: Coverage;
+  /** true: the rows may be stale, which is also said after copy and export */
+  readonly fromReplica?: boolean;
+}
