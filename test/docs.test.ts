@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, sep } from "node:path";
 import { filesEnding } from "./support/files";
 
 const top = join(__dirname, "..");
@@ -43,4 +43,20 @@ describe("the manual", () => {
       [],
     );
   });
+});
+
+describe("the pages about the code", () => {
+  const files = ["src", "test", "dev", "scripts"].flatMap((folder) => filesEnding(join(top, folder), ".ts"));
+  const paths = files.map((file) => file.replaceAll(sep, "/"));
+
+  for (const page of ["ARCHITECTURE.md", "docs/extending.md"]) {
+    it(`name only files that exist in ${page}`, () => {
+      const named = [...read(join(top, page)).matchAll(/`([\w./-]+\.ts)`/g)].map(([, path]) => `/${path}`);
+      assert.ok(named.length > 20);
+      assert.deepEqual(
+        named.filter((ending) => !paths.some((path) => path.endsWith(ending))),
+        [],
+      );
+    });
+  }
 });
