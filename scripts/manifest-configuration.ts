@@ -5,7 +5,7 @@ import { groupsOf, nested } from "../src/connections/profile";
 import { decodeSchema, PROFILE_FIELDS } from "../src/connections/profile-fields";
 import type { Field, System, SystemSetting } from "../src/core/contract/system";
 import { type LocaleContext, render, type Text } from "../src/core/text";
-import { features, MOST_SECONDS } from "../src/features/features";
+import { features, MAX_SECONDS } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { ROUTE_FIELDS } from "../src/systems/kit/connection/route-fields";
 import { type Entry, ID, type Json } from "./manifest-entry";
@@ -182,7 +182,7 @@ export function configuration(): Entry {
     ...features.flatMap(({ id, polling, watches }) =>
       Object.entries({ [`${id}.interval`]: polling?.interval, [`${id}.watchInterval`]: watches?.interval }).flatMap(
         ([name, interval]): [string, Entry][] =>
-          interval ? [[name, number(name, interval.fallback, interval.min, MOST_SECONDS)]] : [],
+          interval ? [[name, number(name, interval.fallback, interval.min, MAX_SECONDS)]] : [],
       ),
     ),
   ];

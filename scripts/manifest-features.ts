@@ -1,6 +1,13 @@
 // The commands and menus of features, on the rows of the systems that offer them.
 import type { System } from "../src/core/contract/system";
-import { commandsOf, type Feature, features, shortcutsOf, treeRowsOf, viewCommandsOf } from "../src/features/features";
+import {
+  type Feature,
+  features,
+  findTreeRows,
+  listFeatureCommands,
+  listShortcuts,
+  listViewCommands,
+} from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { type Entry, ID, item, rowOfSystem, rowPattern, viewId } from "./manifest-entry";
 
@@ -9,7 +16,7 @@ const offering = ({ id }: Feature): System[] => systems.filter(({ offers }) => o
 const icons = (onRows: boolean): Readonly<Record<string, string | undefined>> =>
   Object.fromEntries(
     features
-      .flatMap(commandsOf)
+      .flatMap(listFeatureCommands)
       .filter(({ needsRow = false }) => needsRow === onRows)
       .map(({ id, icon }) => [id, icon]),
   );
@@ -22,16 +29,16 @@ export const FEATURE_ROW_COMMANDS = icons(true);
 
 /** Commands of one system: the icons in the title of its view. */
 export const FEATURE_VIEW_COMMANDS = Object.fromEntries(
-  features.flatMap((feature) => viewCommandsOf(feature, systems).map(({ id }) => [id, feature.icon])),
+  features.flatMap((feature) => listViewCommands(feature, systems).map(({ id }) => [id, feature.icon])),
 );
 
-export const SHORTCUTS = features.flatMap((feature) => shortcutsOf(feature, systems));
+export const SHORTCUTS = features.flatMap((feature) => listShortcuts(feature, systems));
 
 /** A feature's commands stand under the system that offers it, as long as that is only one. */
 export function featureCategory(id: string): string | undefined {
   for (const feature of features) {
     if (feature.edits?.[id]) return `%category.${feature.id}%`;
-    const isInPalette = commandsOf(feature).some((command) => command.id === id && !command.needsRow);
+    const isInPalette = listFeatureCommands(feature).some((command) => command.id === id && !command.needsRow);
     const [system, other] = offering(feature);
     if (isInPalette && system && !other) return system.title;
   }
@@ -44,7 +51,7 @@ export const featurePaletteItems = (): Entry[] =>
     const inUse = offering(feature)
       .map((system) => `${viewId(system)}.shown`)
       .join(" || ");
-    return commandsOf(feature)
+    return listFeatureCommands(feature)
       .filter(({ needsRow }) => !needsRow)
       .map(({ id }) => ({ command: `${ID}.${id}`, when: feature.edits?.[id] ? `${ID}.mayEdit.${feature.id}` : inUse }));
   });
@@ -52,7 +59,7 @@ export const featurePaletteItems = (): Entry[] =>
 export const featureTitleItems = (): Entry[] =>
   features.flatMap((feature) =>
     offering(feature).flatMap((system) => [
-      ...viewCommandsOf(feature, [system]).map(({ id }) => item(id, `view == ${viewId(system)}`, "navigation@0")),
+      ...listViewCommands(feature, [system]).map(({ id }) => item(id, `view == ${viewId(system)}`, "navigation@0")),
       ...(feature.watches && !feature.perProfile
         ? [item(feature.watches.stop, `view == ${viewId(system)}`, "4_show@9")]
         : []),
@@ -89,7 +96,7 @@ export const featureProfileItems = (when: string): Entry[] =>
 
 export function rowItems(feature: Feature, system: System): Entry[] {
   const { id, show, showRow = show, menuOrder, needsRow, inline, polling, watches, edits = {} } = feature;
-  const { row, list } = treeRowsOf(feature, system) ?? {};
+  const { row, list } = findTreeRows(feature, system) ?? {};
   const on = (pattern: string) => `${rowOfSystem(system)} && viewItem =~ /^${pattern}/`;
   const kinds = [row, list, ...(system.offers?.[id]?.menu ?? [])].filter((kind) => kind !== undefined);
   const opening = on(kinds.length ? `(connection|node ${rowPattern(kinds)})\\b` : "connection\\b");
@@ -104,7 +111,7 @@ export function rowItems(feature: Feature, system: System): Entry[] {
       : []),
     ...(inline ? [item(showRow, opening, "inline@1")] : []),
     ...(polling ? [item(showRow, profileConnection, `2_panel@${menuOrder}`)] : []),
-    ...shortcutsOf(feature, [system]).flatMap(({ id: command, rows }) =>
+    ...listShortcuts(feature, [system]).flatMap(({ id: command, rows }) =>
       (rows ? ["inline@1", `1_panel@${menuOrder}`] : []).map((group) =>
         item(command, on(`node ${rowPattern([...(rows?.places ?? []), ...(rows?.lists ?? [])])}\\b`), group),
       ),

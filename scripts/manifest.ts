@@ -114,7 +114,7 @@ const editWords = (reader: LocaleContext): Record<string, string> =>
 
 const CATEGORY = "Cluster Observer";
 
-function command(id: string, icon: string | undefined, title = `%command.${id}%`, category = categoryOf(id)): Entry {
+function command(id: string, icon: string | undefined, title = `%command.${id}%`, category = findCategory(id)): Entry {
   return {
     command: `${ID}.${id}`,
     title,
@@ -129,7 +129,7 @@ function commands(): Entry[] {
     ...Object.entries(TITLE_COMMANDS).map(([id, icon]) =>
       command(`${system.id}.${id}`, icon, id === "filter" ? `%${filterKey(system)}%` : undefined),
     ),
-    ...togglesOf(system).map((id) => command(id, undefined, undefined, system.title)),
+    ...listToggleCommands(system).map((id) => command(id, undefined, undefined, system.title)),
     ...system.goTo.map((way) => command(`${system.id}.${way.id}`, "go-to-search")),
     ...(system.edits ?? []).map((edit) => {
       const category = edit.subject ? `%${categoryKey(system, edit)}%` : system.title;
@@ -143,12 +143,12 @@ function commands(): Entry[] {
   ];
 }
 
-function categoryOf(id: string): string {
+function findCategory(id: string): string {
   return featureCategory(id) ?? systems.find((system) => id.startsWith(`${system.id}.`))?.title ?? CATEGORY;
 }
 
 /** The commands that switch a setting of a system. */
-const togglesOf = ({ id, settings = [] }: System): string[] =>
+const listToggleCommands = ({ id, settings = [] }: System): string[] =>
   settings.flatMap(({ toggle }) => (toggle === undefined ? [] : `${id}.${toggle}`));
 
 function menus(): Entry {
@@ -215,7 +215,7 @@ function menus(): Entry {
         ),
       ]),
       ...systems.flatMap((system) =>
-        togglesOf(system).map((id, index) => item(id, `view == ${viewId(system)}`, `4_show@${index + 1}`)),
+        listToggleCommands(system).map((id, index) => item(id, `view == ${viewId(system)}`, `4_show@${index + 1}`)),
       ),
       ...featureTitleItems(),
     ],
@@ -266,7 +266,7 @@ function menus(): Entry {
         return [
           item(`${system.id}.filter`, connection, "4_show@0"),
           item(`${system.id}.clearFilter`, `${connection} && ${viewId(system)}.filtered`, "4_show@1"),
-          ...togglesOf(system).map((id, index) => item(id, connection, `4_show@${index + 2}`)),
+          ...listToggleCommands(system).map((id, index) => item(id, connection, `4_show@${index + 2}`)),
         ];
       }),
       ...systems.flatMap(editItems),

@@ -19,13 +19,13 @@ export function writeNotices(top, builds) {
     .flatMap(({ metafile }) => Object.values(metafile.outputs))
     .flatMap(({ inputs }) => Object.keys(inputs))
     .flatMap((file) => PACKAGE_FOLDER.exec(file)?.[0] ?? []);
-  const notices = [...new Set(folders)].map((folder) => noticeOf(resolve(top, folder))).sort();
+  const notices = [...new Set(folders)].map((folder) => buildNotice(resolve(top, folder))).sort();
   const sections = ["Cluster Observer includes the following packages.", ...notices];
   writeFileSync(join(top, "dist/ThirdPartyNotices.txt"), `${sections.join(`\n\n${"=".repeat(80)}\n`)}\n`);
 }
 
 /** @param {string} folder */
-function noticeOf(folder) {
+function buildNotice(folder) {
   const read = (file) => readFileSync(resolve(folder, file), "utf8").trim();
   const { name, version, license } = JSON.parse(read("package.json"));
   const files = readdirSync(folder).filter((file) => LEGAL_FILE.test(file));

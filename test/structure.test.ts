@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, posix, relative, sep } from "node:path";
 import { rowItems } from "../scripts/manifest-features";
 import { root } from "../src/core/address";
-import { commandsOf, type Feature, features } from "../src/features/features";
+import { type Feature, features, listFeatureCommands } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { redis } from "../src/systems/redis/system";
 import { filesEnding } from "./support/files";
@@ -112,7 +112,7 @@ describe("a feature", () => {
     const polling = { refresh: "refreshIt", interval: { fallback: 5, min: 1 } };
     const feature: Feature = { id: "search", icon: "pulse", show: "showIt", menuOrder: 4, polling };
     assert.deepEqual(
-      commandsOf(feature).map(({ id }) => id),
+      listFeatureCommands(feature).map(({ id }) => id),
       ["showIt", "refreshIt"],
     );
     assert.deepEqual(

@@ -1,7 +1,7 @@
 import type { Server } from "../core/contract/server";
 import type { Connection, System, Values } from "../core/contract/system";
 import { type Text, text } from "../core/text";
-import { formatHostPort, textOf } from "../systems/kit/fields";
+import { fieldText, formatHostPort } from "../systems/kit/fields";
 import { fingerprintOf } from "./consent";
 import { type SecretOwner, secretKey } from "./stored";
 
@@ -62,7 +62,7 @@ function ownerOf(system: System, connection: Connection, field: string, format?:
 
 /** The fields that choose the route; undefined for a direct connection. */
 export function routeOf(values: Values): SecretOwner["route"] {
-  const fields = ["ssh", "sshConfig", "proxy"].filter((name) => textOf(values[name]));
+  const fields = ["ssh", "sshConfig", "proxy"].filter((name) => fieldText(values[name]));
   return fields.length ? Object.fromEntries(fields.map((name) => [name, String(values[name]).trim()])) : undefined;
 }
 

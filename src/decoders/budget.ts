@@ -70,7 +70,7 @@ export interface Limits {
   readonly memory?: Uint8Array;
 }
 
-const DEPTH_MOST = 200;
+const MAX_DEPTH = 200;
 
 /** What one decoding may cost. Six crafted bytes can claim a thousand million values; memory that V8 lacks ends the process. */
 export class Budget {
@@ -111,7 +111,7 @@ export class Budget {
 
   /** Runs `read` one level deeper. What it needs can be handed over: a closure for each value costs more than the value. */
   nest<T, A extends readonly unknown[]>(read: (...given: A) => T, ...given: A): T {
-    if (this.depth >= DEPTH_MOST) throw nestedTooDeeply(DEPTH_MOST);
+    if (this.depth >= MAX_DEPTH) throw nestedTooDeeply(MAX_DEPTH);
     this.depth++;
     try {
       return read(...given);

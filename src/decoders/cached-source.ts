@@ -10,12 +10,12 @@ interface Piece {
 const MAX_PIECES = 256;
 
 /** Keeps what was read last: who needs more of a place, or the rows behind the last ones, asks only for what is new. */
-export function cachedSource(source: ByteSource, most = 32 * 1024 * 1024): ByteSource {
+export function cachedSource(source: ByteSource, maxBytes = 32 * 1024 * 1024): ByteSource {
   // the one that was needed last at the end
   let pieces: readonly Piece[] = [];
   const keep = (piece: Piece, instead?: Piece): void => {
-    if (piece.bytes.length > most) return;
-    let left = most;
+    if (piece.bytes.length > maxBytes) return;
+    let left = maxBytes;
     const others = pieces.filter((other) => other !== piece && other !== instead);
     pieces = [...others, piece]
       .slice(-MAX_PIECES)
@@ -30,8 +30,11 @@ export function cachedSource(source: ByteSource, most = 32 * 1024 * 1024): ByteS
     size: source.size,
     read: async (offset, length, signal) => {
       const known = pieces
-        .filter((piece) => piece.offset <= offset && offset < endOf(piece))
-        .reduce((best: Piece | undefined, piece) => (best && endOf(best) >= endOf(piece) ? best : piece), undefined);
+        .filter((piece) => piece.offset <= offset && offset < pieceEnd(piece))
+        .reduce(
+          (best: Piece | undefined, piece) => (best && pieceEnd(best) >= pieceEnd(piece) ? best : piece),
+          undefined,
+        );
       const end = Math.min(offset + length, source.size);
       if (offset >= end) return new Uint8Array();
       if (!known) {
@@ -40,7 +43,7 @@ export function cachedSource(source: ByteSource, most = 32 * 1024 * 1024): ByteS
         return bytes;
       }
       const from = offset - known.offset;
-      const there = endOf(known);
+      const there = pieceEnd(known);
       if (end <= there) {
         keep(known);
         return known.bytes.subarray(from, end - known.offset);
@@ -61,4 +64,4 @@ export function cachedSource(source: ByteSource, most = 32 * 1024 * 1024): ByteS
   };
 }
 
-const endOf = ({ offset, bytes }: Piece): number => offset + bytes.length;
+const pieceEnd = ({ offset, bytes }: Piece): number => offset + bytes.length;

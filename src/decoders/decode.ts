@@ -8,9 +8,9 @@ import type {
   ValueDecoder,
 } from "../core/contract/decoding";
 import { Budget, type Limits } from "./budget";
-import { hadoopCodecOf } from "./compression/hadoop-codec";
+import { detectHadoopCodec } from "./compression/hadoop-codec";
 import { decompressAvailable } from "./compression/truncated";
-import { byContent, problemOf, type Search } from "./detect";
+import { byContent, type Search, toDecodingProblem } from "./detect";
 import { valueFormat } from "./formats";
 import { byPlace } from "./frameworks/by-place";
 import { isWindowedLong } from "./frameworks/kafka-streams";
@@ -108,7 +108,7 @@ class Decoder implements ValueDecoder {
     const header = thing.header && springHeader(bytes, thing.header);
     if (header) return withProblems({ ...header, chosen: "content" }, problems);
     const unresolved: DecodingProblem[] = [];
-    if (!thing.isCached && !isWindowedLong(bytes, thing) && !hadoopCodecOf(bytes)) {
+    if (!thing.isCached && !isWindowedLong(bytes, thing) && !detectHadoopCodec(bytes)) {
       const found = await this.attempt("registry", unresolved, signal, () =>
         this.schemas.byFrame({ bytes, thing, signal, budget: shared }),
       );
@@ -152,7 +152,7 @@ class Decoder implements ValueDecoder {
       return await decode();
     } catch (error) {
       signal.throwIfAborted();
-      problems.push(problemOf(format, error));
+      problems.push(toDecodingProblem(format, error));
       return undefined;
     }
   }
@@ -162,7 +162,7 @@ class Decoder implements ValueDecoder {
     const cuts: DecodingProblem[] = [];
     const inner = chain.packed.reduce((packed, name) => {
       const { bytes: available, cut } = decompressAvailable(name, packed, budget);
-      if (cut) cuts.push(problemOf(name, cut));
+      if (cut) cuts.push(toDecodingProblem(name, cut));
       return available;
     }, bytes);
     const found = await this.byFormat(inner, chain, thing, budget, signal);

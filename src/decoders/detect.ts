@@ -5,7 +5,7 @@ import { decodedJson } from "../core/decoded-json";
 import { isFailure, isUnanswered } from "../core/failure";
 import { text } from "../core/text";
 import { type Budget, DecodeError, isDamage, LimitError } from "./budget";
-import { hadoopCodecOf } from "./compression/hadoop-codec";
+import { detectHadoopCodec } from "./compression/hadoop-codec";
 import { decompressAvailable } from "./compression/truncated";
 import { TABLE_FORMATS } from "./file-kind";
 import type { Compression } from "./format-names";
@@ -35,7 +35,7 @@ export interface Search {
 }
 
 /** compressions inside one another at most */
-const DEPTH_MOST = 3;
+const MAX_DEPTH = 3;
 
 /**
  * Reads only what is nearly never wrong: of 100,000 random bytes, numbers, hashes or UUIDs, none is taken for a format,
@@ -43,7 +43,7 @@ const DEPTH_MOST = 3;
  */
 export async function byContent(bytes: Uint8Array, search: Search, depth = 0): Promise<Content> {
   if (isReadable(bytes)) return readable(bytes, search);
-  const compression = depth < DEPTH_MOST ? compressionOf(bytes) : undefined;
+  const compression = depth < MAX_DEPTH ? detectCompression(bytes) : undefined;
   const inner = compression && decompressed(compression, bytes, search);
   if (inner) {
     const content = await byContent(inner, search, depth + 1);
@@ -81,7 +81,7 @@ export async function attempt<T>(
     return await decode();
   } catch (error) {
     signal.throwIfAborted();
-    if (error instanceof LimitError || !(error instanceof DecodeError)) problems.push(problemOf(format, error));
+    if (error instanceof LimitError || !(error instanceof DecodeError)) problems.push(toDecodingProblem(format, error));
     return undefined;
   }
 }
@@ -90,7 +90,7 @@ export async function attempt<T>(
 const MAY_PASS: ReadonlySet<string> = new Set(["unavailable", "authentication", "denied"]);
 
 /** Why a format does not fit. An error that nobody foresaw must not keep the bytes from being shown. */
-export function problemOf(format: string, error: unknown): DecodingProblem {
+export function toDecodingProblem(format: string, error: unknown): DecodingProblem {
   if (error instanceof DecodeError)
     return { format, why: error.why, ...(error.at === undefined ? {} : { at: error.at }) };
   if (!isFailure(error)) return { format, why: text("Decoding failed: {0}", String(error)) };
@@ -154,8 +154,8 @@ const COMPRESSED: readonly (readonly [Compression, (bytes: Uint8Array) => boolea
   ],
 ];
 
-const compressionOf = (bytes: Uint8Array): Compression | undefined =>
-  COMPRESSED.find(([, looksLike]) => looksLike(bytes))?.[0] ?? hadoopCodecOf(bytes);
+const detectCompression = (bytes: Uint8Array): Compression | undefined =>
+  COMPRESSED.find(([, looksLike]) => looksLike(bytes))?.[0] ?? detectHadoopCodec(bytes);
 
 /** Truncated data gives what precedes the cut. A cut or other damage is reported, unless the format is in doubt. */
 function decompressed(name: Compression, packed: Uint8Array, { budget, problems }: Search): Uint8Array | undefined {
@@ -164,10 +164,10 @@ function decompressed(name: Compression, packed: Uint8Array, { budget, problems 
   try {
     const { bytes, cut } = decompressAvailable(name, packed, budget());
     if (cut && !isCertain && !(packed[0] === 0x78 && isReadable(bytes))) return undefined;
-    if (cut) problems.push(problemOf(name, cut));
+    if (cut) problems.push(toDecodingProblem(name, cut));
     return bytes;
   } catch (error) {
-    if (isCertain || !isDamage(error)) problems.push(problemOf(name, error));
+    if (isCertain || !isDamage(error)) problems.push(toDecodingProblem(name, error));
     return undefined;
   }
 }

@@ -42,16 +42,16 @@ const UNSUPPORTED_COMPRESSIONS = [
 ] as const;
 
 /** The name of a compression that is recognized but not read. Excel's `.xlsx` is ZIP. */
-export const unsupportedCompressionOf = (head: string): string | undefined =>
+export const detectUnsupportedCompression = (head: string): string | undefined =>
   UNSUPPORTED_COMPRESSIONS.find(([, magic]) => head.startsWith(magic))?.[0];
 
 /** bytes of a file that tell what it is */
 export const HEAD = 4096;
 
-export const headOf = (bytes: Uint8Array): string => Buffer.from(bytes.subarray(0, HEAD)).toString("latin1");
+export const decodeHead = (bytes: Uint8Array): string => Buffer.from(bytes.subarray(0, HEAD)).toString("latin1");
 
 /** How a file is packed, by its first bytes, then by how its name ends. */
-export const compressionOf = (head: string, name: string): Compression | undefined =>
+export const detectFileCompression = (head: string, name: string): Compression | undefined =>
   isText(head)
     ? undefined
     : PACKED.find(([, magic, ...endings]) => (magic && head.startsWith(magic)) || endsWith(name, endings))?.[0];
@@ -61,10 +61,10 @@ export const binaryTable = (head: string): TableFormat | undefined =>
   isText(head) ? undefined : TABLE_FORMATS.find(({ magic }) => magic && head.startsWith(magic));
 
 /** The format of a file of rows: by its first bytes, then by how its name ends, then by what its text looks like. */
-export function tableFormatOf(head: string, name: string): TableFormat | undefined {
+export function detectTableFormat(head: string, name: string): TableFormat | undefined {
   const known = binaryTable(head) ?? TABLE_FORMATS.find(({ endings }) => endsWith(name, endings));
   if (known) return known;
-  const content = textOf(head);
+  const content = decodeHeadText(head);
   if (!isText(content) && !isHiveText(content)) return undefined;
   const isJson =
     /^\s*(\[\s*)?\{(\s*\n\s*"|.*(\}\s*(\n|$)|\}\s*\]\s*$|,\s*\n|$))/.test(content) && !content.includes("\x01");
@@ -79,16 +79,16 @@ const WIDE_ENCODINGS: readonly (readonly [encoding: string, start: RegExp])[] = 
   ["utf-16be", /^(\xfe\xff|(\0[\s!-~]){4})/],
 ];
 
-export const wideEncodingOf = (head: string): string | undefined =>
+export const detectWideEncoding = (head: string): string | undefined =>
   WIDE_ENCODINGS.find(([, start]) => start.test(head))?.[0];
 
 /** Excel's “Unicode Text”: UTF-16 with tabs, in a file named `.txt`. */
 export const isUnicodeText = (head: string): boolean =>
-  head.startsWith("\xff\xfe") && /^[^\t\n]*\t.*\r?\n.*\t/.test(textOf(head));
+  head.startsWith("\xff\xfe") && /^[^\t\n]*\t.*\r?\n.*\t/.test(decodeHeadText(head));
 
 /** The head without a byte order mark, and decoded if it is UTF-16. */
-function textOf(head: string): string {
-  const wide = wideEncodingOf(head);
+function decodeHeadText(head: string): string {
+  const wide = detectWideEncoding(head);
   if (wide?.startsWith("utf-16")) return new TextDecoder(wide).decode(Buffer.from(head, "latin1"));
   return head.replace(/^\xef\xbb\xbf/, "");
 }

@@ -2,13 +2,13 @@ import { text } from "../core/text";
 import { DecodeError } from "./budget";
 import { readWhole } from "./compression/read-whole";
 import {
-  compressionOf,
+  decodeHead,
+  detectFileCompression,
+  detectTableFormat,
+  detectUnsupportedCompression,
   HEAD,
-  headOf,
   TABLE_FORMATS,
   type TableFormatId,
-  tableFormatOf,
-  unsupportedCompressionOf,
 } from "./file-kind";
 import { type Compression, isCompression } from "./format-names";
 import { type ByteSource, bytesSource, type Table, type TextOptions } from "./table";
@@ -27,7 +27,7 @@ const LOAD: Readonly<Record<TableFormatId, () => Promise<Open>>> = {
 };
 
 /** bytes of a file that is unpacked as a whole */
-const WHOLE_MOST = 256 * 1024 * 1024;
+const MAX_WHOLE_BYTES = 256 * 1024 * 1024;
 
 /**
  * Opens a file of rows: by its first bytes, then by how its name ends, then by what its text looks like.
@@ -40,12 +40,12 @@ export async function openTable(
   as?: readonly string[],
   options?: TextOptions,
 ): Promise<Table> {
-  const head = headOf(await file.read(0, HEAD, signal));
+  const head = decodeHead(await file.read(0, HEAD, signal));
   const [outer, ...inner] = as ?? [];
   const step = outer === undefined ? undefined : parseStep(outer);
   const named = outer !== undefined && isCompression(outer) ? outer : undefined;
   // One rule for text covers a directory in which only some files are compressed.
-  const compression = !step || isTextFormat(step.format) ? compressionOf(head, name) : named;
+  const compression = !step || isTextFormat(step.format) ? detectFileCompression(head, name) : named;
   if (compression) {
     const [{ decompressedSource }, { cachedSource }] = await Promise.all([
       import("./compression/stream"),
@@ -55,9 +55,9 @@ export async function openTable(
     const rest = named ? inner : as;
     return packedTable(compression, await openTable(unpacked, name.replace(/\.[^.]*$/, ""), signal, rest, options));
   }
-  const unsupported = unsupportedCompressionOf(head);
+  const unsupported = detectUnsupportedCompression(head);
   if (unsupported) throw new DecodeError(text("{0} files are not decompressed.", unsupported), 0);
-  const format = step ? TABLE_FORMATS.find(({ id }) => id === step.format) : tableFormatOf(head, name);
+  const format = step ? TABLE_FORMATS.find(({ id }) => id === step.format) : detectTableFormat(head, name);
   if (!format) throw new DecodeError(text("This is not a supported table format."), 0);
   const open = await LOAD[format.id]();
   const [encoding] = inner;
@@ -66,7 +66,7 @@ export async function openTable(
 }
 
 async function whole(file: ByteSource, signal: AbortSignal): Promise<ByteSource> {
-  return bytesSource(await readWhole(file, WHOLE_MOST, signal));
+  return bytesSource(await readWhole(file, MAX_WHOLE_BYTES, signal));
 }
 
 const packedTable = (compression: Compression, table: Table): Table => ({

@@ -76,9 +76,9 @@ const ROLE = /^(.*)#(key|value)$/s;
 
 export function compileRules(rules: DecodeRules): readonly Rule[] {
   return Object.entries(rules).map(([pattern, written]) => {
-    const whole = patternOf(pattern);
+    const whole = compilePattern(pattern);
     const [, ofRole, role] = ROLE.exec(pattern) ?? [];
-    const part = ofRole === undefined ? undefined : patternOf(ofRole);
+    const part = ofRole === undefined ? undefined : compilePattern(ofRole);
     return {
       pattern,
       written,
@@ -98,7 +98,7 @@ export const hasRule = (rules: readonly Rule[], thing: DecodedThing): boolean =>
   rules.some(({ matches }) => matches(thing) === "yes");
 
 /** Names by SCAN's patterns. In a path, `*` ends at a slash and `**` does not. */
-function patternOf(pattern: string): (name: string) => boolean {
+function compilePattern(pattern: string): (name: string) => boolean {
   if (!pattern.startsWith("/")) {
     const matches = globber(bytesOf(pattern));
     return (name) => matches(bytesOf(name));

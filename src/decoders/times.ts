@@ -5,12 +5,12 @@ import { Decimal } from "../core/decoded";
 const DAY = 86_400;
 
 /** @param days since 1970-01-01 */
-export const isoDate = (days: number | bigint): string => dayOf(Number(days)) ?? `${days} days since 1970-01-01`;
+export const isoDate = (days: number | bigint): string => formatDay(Number(days)) ?? `${days} days since 1970-01-01`;
 
 let last: { readonly day: number; readonly written: string } | undefined;
 
 /** Undefined where JavaScript knows no such day. Times of a table mostly are of the same one. */
-function dayOf(day: number): string | undefined {
+function formatDay(day: number): string | undefined {
   if (last?.day === day) return last.written;
   const date = new Date(day * DAY * 1_000);
   if (Number.isNaN(date.getTime())) return undefined;
@@ -21,7 +21,7 @@ function dayOf(day: number): string | undefined {
 const TWO_DIGITS = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, "0"));
 
 /** @param seconds of a day */
-function clockOf(seconds: number): string {
+function formatClock(seconds: number): string {
   const minutes = Math.floor(seconds / 60);
   return `${TWO_DIGITS[Math.floor(minutes / 60)]}:${TWO_DIGITS[minutes % 60]}:${TWO_DIGITS[seconds % 60]}`;
 }
@@ -33,16 +33,16 @@ function clockOf(seconds: number): string {
 export function isoTime(value: number | bigint, digits: 0 | 3 | 6 | 9, zone: "Z" | "" = "Z"): string {
   const { seconds, fraction } = split(value, digits);
   const day = Math.floor(seconds / DAY);
-  const date = dayOf(day);
+  const date = formatDay(day);
   if (date === undefined) return `${value} × 10^-${digits} s since 1970`;
-  return `${date}T${clockOf(seconds - day * DAY)}${fraction}${zone}`;
+  return `${date}T${formatClock(seconds - day * DAY)}${fraction}${zone}`;
 }
 
 /** A time of day, `03:04:05.000006`. @param value since midnight, in units of 10^-digits seconds */
 export function isoTimeOfDay(value: number | bigint, digits: 0 | 3 | 6 | 9): string {
   const { seconds, fraction } = split(value, digits);
   if (seconds < 0 || seconds >= DAY) return `${value} × 10^-${digits} s since midnight`;
-  return clockOf(seconds) + fraction;
+  return formatClock(seconds) + fraction;
 }
 
 /** What a number stands for. `digits`: its unit is 10^-digits seconds. */
@@ -61,28 +61,28 @@ function split(value: number | bigint, digits: number): { readonly seconds: numb
   if (typeof value === "bigint") {
     const unit = 10n ** BigInt(digits);
     const rest = ((value % unit) + unit) % unit;
-    return { seconds: Number((value - rest) / unit), fraction: fractionOf(Number(rest), digits) };
+    return { seconds: Number((value - rest) / unit), fraction: formatFraction(Number(rest), digits) };
   }
   const unit = 10 ** digits;
   // A division first would round up what is just below a whole second.
   const rest = ((value % unit) + unit) % unit;
-  return { seconds: (value - rest) / unit, fraction: fractionOf(rest, digits) };
+  return { seconds: (value - rest) / unit, fraction: formatFraction(rest, digits) };
 }
 
-function fractionOf(rest: number, digits: number): string {
+function formatFraction(rest: number, digits: number): string {
   if (rest === 0) return "";
   const fraction = rest.toString().padStart(digits, "0");
   return `.${digits === 3 ? fraction : fraction.padEnd(9, "0").replace(/(000)+$/, "")}`;
 }
 
 /** zeros that are written out at most: crafted bytes may ask for a thousand million */
-const ZEROS_MOST = 100;
+const MAX_ZEROS = 100;
 
 /** The digits of `unscaled` × 10^-scale, as JSON writes them: `-0.01` for -1 and 2, `5e-300` for 5 and 300. */
 export function decimalDigits(unscaled: number | bigint, scale: number): string {
   const integer = unscaled.toString();
-  if (scale === 0 || integer === "0") return scale > 0 && scale <= ZEROS_MOST ? `0.${"0".repeat(scale)}` : integer;
-  if (scale < -ZEROS_MOST || scale > integer.length + ZEROS_MOST) return `${integer}e${-scale}`;
+  if (scale === 0 || integer === "0") return scale > 0 && scale <= MAX_ZEROS ? `0.${"0".repeat(scale)}` : integer;
+  if (scale < -MAX_ZEROS || scale > integer.length + MAX_ZEROS) return `${integer}e${-scale}`;
   if (scale < 0) return `${integer}${"0".repeat(-scale)}`;
   const sign = integer.startsWith("-") ? "-" : "";
   const digits = integer.slice(sign.length).padStart(scale + 1, "0");
@@ -90,11 +90,11 @@ export function decimalDigits(unscaled: number | bigint, scale: number): string 
 }
 
 /** bytes of a number that are counted out in decimal digits at most: more take seconds, and nobody reads them */
-const NUMBER_MOST = 4096;
+const MAX_NUMBER_BYTES = 4096;
 
 /** A decimal by its unscaled number in two's complement; the bytes themselves where they are beyond all reason. */
 export const decimalOfBytes = (unscaled: Uint8Array, scale: number): Decimal | Uint8Array =>
-  unscaled.length <= NUMBER_MOST ? new Decimal(decimalDigits(signedInteger(unscaled), scale)) : unscaled;
+  unscaled.length <= MAX_NUMBER_BYTES ? new Decimal(decimalDigits(signedInteger(unscaled), scale)) : unscaled;
 
 /** A whole number in two's complement, the highest byte first. */
 export function signedInteger(bytes: Uint8Array): bigint {

@@ -43,7 +43,7 @@ export interface Interval {
   readonly min: number;
 }
 
-export const MOST_SECONDS = 3_600;
+export const MAX_SECONDS = 3_600;
 
 export const lag = {
   id: "lag",
@@ -116,7 +116,7 @@ interface FeatureCommand {
   readonly needsRow?: boolean;
 }
 
-export function commandsOf({
+export function listFeatureCommands({
   icon,
   show,
   showRow,
@@ -139,12 +139,12 @@ export function commandsOf({
 }
 
 /** The icon in the title of a view has a command for each system, since VS Code does not say which view was clicked. */
-export function viewCommandsOf({ id, show, polling, perProfile }: Feature, systems: readonly System[]) {
+export function listViewCommands({ id, show, polling, perProfile }: Feature, systems: readonly System[]) {
   const offering = polling && !perProfile ? systems.filter(({ offers }) => offers?.[id]) : [];
   return offering.map((system) => ({ id: `${system.id}.${show}`, system }));
 }
 
-export const shortcutsOf = ({ id }: Feature, systems: readonly System[]) =>
+export const listShortcuts = ({ id }: Feature, systems: readonly System[]) =>
   systems.flatMap((system) =>
     (system.offers?.[id]?.shortcuts ?? []).map((shortcut) => ({
       ...shortcut,
@@ -154,7 +154,7 @@ export const shortcutsOf = ({ id }: Feature, systems: readonly System[]) =>
   );
 
 /** The rows of a system's tree that show the state of a feature, if there are any. */
-export function treeRowsOf({ id }: Feature, { offers }: System): FeatureRows<unknown> | undefined {
+export function findTreeRows({ id }: Feature, { offers }: System): FeatureRows<unknown> | undefined {
   const offer = offers?.[id];
   return offer && "row" in offer ? offer : undefined;
 }

@@ -303,20 +303,20 @@ export class Monitor<S> {
     this.finish((waiter) => waiter.reject(failure));
   }
 
-  private finish(answer: (waiter: Waiter<S>) => void): void {
+  private finish(settle: (waiter: Waiter<S>) => void): void {
     const served = [...this.served];
     this.served.clear();
     const listening = [...this.subscribers].filter(({ paused, asked }) => !paused || asked);
     // Requests that came during this read are served by the next one.
     if (!this.wanted) for (const subscriber of listening) subscriber.asked = false;
     this.plan();
-    served.forEach(answer);
+    served.forEach(settle);
     for (const subscriber of listening) this.tell(subscriber);
     this.change();
   }
 
   private tell(subscriber: Subscriber<S>): void {
-    subscriber.state = this.stateOf(subscriber);
+    subscriber.state = this.buildState(subscriber);
     try {
       subscriber.listener(subscriber.state);
     } catch (error) {
@@ -324,7 +324,7 @@ export class Monitor<S> {
     }
   }
 
-  private stateOf({ paused, intervalMs }: Subscriber<S>): MonitorState<S> {
+  private buildState({ paused, intervalMs }: Subscriber<S>): MonitorState<S> {
     const { snapshot, failure, disconnected, nextAt } = this;
     if (disconnected) return { status: "paused", snapshot, failure: disconnected };
     if (paused) return { status: "paused", snapshot, failure };

@@ -3,10 +3,10 @@ import type { Connection, Field } from "../core/contract/system";
 import { Failure } from "../core/failure";
 import { Listeners } from "../core/listeners";
 import { text, verbatim } from "../core/text";
-import { systemOf } from "../systems/index";
+import { findSystem } from "../systems/index";
 import type { ConsentHost } from "./host";
 
-const systemFields = ({ system }: Connection): readonly Field[] => systemOf(system)?.fields ?? [];
+const systemFields = ({ system }: Connection): readonly Field[] => findSystem(system)?.fields ?? [];
 
 /**
  * The user's permission for connections from the settings of a workspace or a remote machine, which somebody else may
@@ -59,7 +59,7 @@ export class Consent {
   }
 
   private async ask(connection: Connection): Promise<void> {
-    const system = systemOf(connection.system);
+    const system = findSystem(connection.system);
     const fingerprint = fingerprintOf(connection, systemFields(connection));
     if (!this.host || !system || this.asking.has(fingerprint)) return;
     this.asking.add(fingerprint);

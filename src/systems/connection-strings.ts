@@ -34,10 +34,10 @@ const MAX_LENGTH = 16_384;
  * @returns the possible readings: none if the input is not understood, several if it is ambiguous
  */
 export function parseConnectionString(input: string, systemHint?: string): readonly FoundConnection[] {
-  return input.length > MAX_LENGTH ? [] : withMaskedReferences((mask) => readingsOf(mask(input), systemHint));
+  return input.length > MAX_LENGTH ? [] : withMaskedReferences((mask) => parseReadings(mask(input), systemHint));
 }
 
-function readingsOf(input: string, systemHint: string | undefined): readonly FoundConnection[] {
+function parseReadings(input: string, systemHint: string | undefined): readonly FoundConnection[] {
   const syntaxes = SYNTAXES.filter(({ system }) => systemHint === undefined || system === systemHint);
   const { name, value } = unwrap(input);
   for (const form of new Set([unquote(input), value])) {

@@ -11,13 +11,13 @@ import { zookeeper } from "./zookeeper/system";
 /** Every system that Cluster Observer knows, in the order of the sidebar. A new one is a folder and a line here. */
 export const systems: readonly System[] = [hdfs, redis, kafka, rabbitmq, memcached, mongodb, cassandra, zookeeper];
 
-export function systemOf(id: string): System | undefined {
+export function findSystem(id: string): System | undefined {
   return systems.find((system) => system.id === id);
 }
 
 /** The connections whose system offers a feature. */
 export function offering(feature: FeatureId, connections: readonly Connection[]): readonly Connection[] {
-  return connections.filter(({ system }) => systemOf(system)?.offers?.[feature]);
+  return connections.filter(({ system }) => findSystem(system)?.offers?.[feature]);
 }
 
 /** The number of views that fit in the sidebar with their rows. Further ones start collapsed. */
@@ -25,4 +25,4 @@ export const EXPANDED_VIEWS = 3;
 
 /** The name of a connection within its profile: its own, or else the title of its system. */
 export const connectionLabel = ({ name, system }: Connection): string =>
-  name === system ? (systemOf(system)?.title ?? name) : name;
+  name === system ? (findSystem(system)?.title ?? name) : name;

@@ -1,5 +1,5 @@
 import { workspace } from "vscode";
-import { type FeatureWith, type Interval, MOST_SECONDS } from "../features/features";
+import { type FeatureWith, type Interval, MAX_SECONDS } from "../features/features";
 
 export const SECTION = "clusterObserver";
 
@@ -32,7 +32,7 @@ function read<T extends string | number | boolean>(name: string, fallback: T): T
 }
 
 const readInterval = (name: string, { fallback, min }: Interval): number =>
-  clamp(read(name, fallback), min, MOST_SECONDS) * 1000;
+  clamp(read(name, fallback), min, MAX_SECONDS) * 1000;
 
 const clamp = (value: number, least: number, most: number): number =>
   Math.min(most, Math.max(least, Math.floor(value) || least));

@@ -2,7 +2,7 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { compress as lz4 } from "lz4js";
 import { bytesOf } from "../../src/core/bytes";
 import type { SearchQuery, SearchRequest } from "../../src/core/contract/search";
-import { filterOf } from "../../src/features/search/filter";
+import { compileFilter } from "../../src/features/search/filter";
 import type { Codec } from "../../src/systems/kafka/client/records/batch";
 import { batchOf } from "../systems/kafka/client/records/written";
 import { MemoryCluster, type MemoryPartition, searchOf } from "../systems/kafka/search/memory-cluster";
@@ -56,7 +56,7 @@ async function measure(
   global.gc?.();
   delay.enable();
   const [before, begin] = [process.cpuUsage(), performance.now()];
-  const request = { filter: filterOf(query), limit };
+  const request = { filter: compileFilter(query), limit };
   const { hits, last } =
     limit === 1
       ? await search

@@ -4,7 +4,7 @@ import { LIBS, LOCAL } from "../../dev/servers/folders";
 import { startKafka, stopKafka } from "../../dev/servers/kafka";
 import { freePort, isListening, launch, stop, waitUntil } from "../../dev/servers/process";
 import type { Session } from "../../src/core/contract/system";
-import { filterOf } from "../../src/features/search/filter";
+import { compileFilter } from "../../src/features/search/filter";
 import { withSession } from "../systems/kafka/opened";
 import { searchAll } from "../systems/kafka/search/search-all";
 import { median, thousandths, timed } from "./figures";
@@ -59,7 +59,7 @@ async function alternate(tunnel: Session, plain: Session, rounds: number): Promi
 }
 
 async function search(session: Session): Promise<number> {
-  const request = { filter: filterOf({ text: NEEDLE }), limit: 100 };
+  const request = { filter: compileFilter({ text: NEEDLE }), limit: 100 };
   const { ms, result } = await timed(() => searchAll(session.search, ["topics", TOPIC], request));
   if (result.hits.length !== 1) throw new Error(`${result.hits.length} hits instead of one`);
   return Math.round(ms);

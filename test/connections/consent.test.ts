@@ -3,7 +3,7 @@ import { fingerprintOf, questionOf } from "../../src/connections/consent";
 import { checkProfiles } from "../../src/connections/profile-check";
 import type { Connection } from "../../src/core/contract/system";
 import { english, render } from "../../src/core/text";
-import { systemOf, systems } from "../../src/systems/index";
+import { findSystem, systems } from "../../src/systems/index";
 import { redis } from "../../src/systems/redis/system";
 
 const connection: Connection = {
@@ -41,7 +41,7 @@ describe("the question before a workspace's connection is opened", () => {
     const { profiles, problems } = checkProfiles([{ origin: "workspace", value }], systems, env);
     assert.deepEqual(problems, []);
     const [connection] = profiles[0]?.connections ?? [];
-    const system = systemOf(connection?.system ?? "");
+    const system = findSystem(connection?.system ?? "");
     assert.ok(connection && system);
     const { question, detail } = questionOf(connection, system);
     return [question, ...detail].map((part) => render(part, english())).join("\n");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { systemOf } from "../../src/systems/index";
+import { findSystem } from "../../src/systems/index";
 import { fieldsOf, said, tested } from "../connections/connection-test/tested";
 import type { FaultCluster } from "./fault-cluster";
 import type { LaneTest } from "./lanes";
@@ -20,7 +20,7 @@ interface Finding {
 export function connectionTests(cluster: FaultCluster, inLane: LaneTest): void {
   for (const name of NAMES) {
     describe(`the test of a connection: ${name}`, () => {
-      const { fields: [address, ...fields] = [] } = systemOf(name) ?? {};
+      const { fields: [address, ...fields] = [] } = findSystem(name) ?? {};
       const host = address?.name ?? "";
       /** that turns on TLS: a field of its own, or the scheme of the URL */
       const tls = fields.find((field) => field.name === "tls" || field.name === "ssl")?.name ?? host;

@@ -6,7 +6,7 @@ import { Failure } from "../../src/core/failure";
 import { text } from "../../src/core/text";
 import { hdfs } from "../../src/systems/hdfs/system";
 import { kafka } from "../../src/systems/kafka/system";
-import { slotOf } from "../../src/systems/redis/client/cluster";
+import { computeSlot } from "../../src/systems/redis/client/cluster";
 import { redis } from "../../src/systems/redis/system";
 import { type OwnServer, writer } from "../systems/redis/own-server";
 import type { FaultCluster } from "./fault-cluster";
@@ -90,7 +90,7 @@ async function roleOf(server: OwnServer): Promise<string | undefined> {
 
 /** The master of a key's slot, as the nodes that are alive know it. */
 async function masterOf(nodes: readonly OwnServer[], key: string): Promise<OwnServer> {
-  const slot = slotOf(Buffer.from(key));
+  const slot = computeSlot(Buffer.from(key));
   for (const node of nodes) {
     const client = writer(node);
     try {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { child, root } from "../../src/core/address";
 import type { Session, Values } from "../../src/core/contract/system";
-import { systemOf, systems } from "../../src/systems/index";
+import { findSystem, systems } from "../../src/systems/index";
 import { kafka } from "../../src/systems/kafka/system";
 import { securedAt, valuesAt } from "../support/values";
 import { type FaultServers, PASSWORD } from "./servers";
@@ -23,7 +23,7 @@ export class Subjects {
 
   /** A connection to a server through `port` of this machine. */
   at(name: string, port: number, tls: { readonly ca?: string } | undefined = undefined): Subject {
-    const system = systemOf(name);
+    const system = findSystem(name);
     assert.ok(system, name);
     // A certificate is for a name, and a plain port is reached without one.
     const values = tls ? securedAt(system, port) : valuesAt(system, port, "127.0.0.1");

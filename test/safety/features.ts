@@ -3,7 +3,7 @@ import type { Address } from "../../src/core/address";
 import type { Session } from "../../src/core/contract/system";
 import { LagMonitor } from "../../src/features/lag/monitor";
 import { LockMonitor } from "../../src/features/locks/monitor";
-import { filterOf } from "../../src/features/search/filter";
+import { compileFilter } from "../../src/features/search/filter";
 import { NEVER } from "../support/session";
 
 /** Reads what the lock panel reads, and expects at least `min` locks. */
@@ -25,7 +25,7 @@ export async function readLag({ lag: source }: Session, id: string): Promise<voi
 /** Searches to the end, if the system has a search. */
 export async function searchAll({ search }: Session, address: Address, text: string): Promise<void> {
   if (!search) return;
-  const request = { filter: filterOf({ text }), limit: 1_000 };
+  const request = { filter: compileFilter({ text }), limit: 1_000 };
   let step = await search.search(address, request, NEVER);
   // A search pauses before it reads values.
   while (step.cursor !== undefined) step = await search.search(address, { ...request, cursor: step.cursor }, NEVER);

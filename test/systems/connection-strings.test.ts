@@ -7,7 +7,7 @@ import type { Values } from "../../src/core/contract/system";
 import { joinWords } from "../../src/core/input/shell-words";
 import { english, renderAll } from "../../src/core/text";
 import { parseConnectionString } from "../../src/systems/connection-strings";
-import { systemOf, systems } from "../../src/systems/index";
+import { findSystem, systems } from "../../src/systems/index";
 
 type Extras = Partial<Pick<FoundConnection, "secrets" | "ignored">> & { readonly note?: RegExp };
 type Case = readonly [input: string, values: Values, extras?: Extras];
@@ -239,7 +239,7 @@ for (const [system, cases] of Object.entries(CASES)) {
         const value = [{ name: "p", connections: [{ system, ...nested(values) }] }];
         assert.deepEqual(checkProfiles([{ origin: "user", value }], systems, {}).problems, []);
         for (const secret of Object.keys(found.secrets))
-          assert.equal(systemOf(system)?.fields.find(({ name }) => name === secret)?.type, "secret");
+          assert.equal(findSystem(system)?.fields.find(({ name }) => name === secret)?.type, "secret");
       });
     }
   });
@@ -315,7 +315,7 @@ describe("connection strings", () => {
     fc.assert(
       fc.property(fc.constantFrom(...inputs), fc.nat(120), fc.nat(5), fc.string(), (input, at, cut, noise) => {
         for (const { system, values } of parseConnectionString(input.slice(0, at) + noise + input.slice(at + cut))) {
-          const plain = systemOf(system)?.fields.filter(({ type }) => type !== "secret");
+          const plain = findSystem(system)?.fields.filter(({ type }) => type !== "secret");
           for (const field of Object.keys(values))
             assert.ok(
               plain?.some(({ name }) => name === field),

@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { dirname, join } from "node:path";
 import { onPath } from "../../../scripts/programs.mjs";
 import { isTrue, valueAt } from "../../../src/systems/mongodb/bson/elements";
-import { jsonOf } from "../../../src/systems/mongodb/bson/json";
+import { formatJson } from "../../../src/systems/mongodb/bson/json";
 import type { Fields } from "../../../src/systems/mongodb/bson/write";
 import { Driver, type DriverOptions } from "../../../src/systems/mongodb/client/driver";
 import { condaCommand, fetchFromConda } from "../conda";
@@ -90,7 +90,7 @@ export async function tellMongodb(
     const answers: Buffer[] = [];
     for (const fields of commands) answers.push(await driver.send(Buffer.from(db), fields, signal));
     const refused = answers.find((answer) => !isTrue(valueAt(answer, "ok")) || valueAt(answer, "writeErrors"));
-    if (refused) throw new Error(jsonOf(refused));
+    if (refused) throw new Error(formatJson(refused));
     return answers;
   } finally {
     driver.close();

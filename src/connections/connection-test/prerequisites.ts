@@ -3,7 +3,7 @@ import type { Fact, System, Values } from "../../core/contract/system";
 import { withDeadline } from "../../core/deadline";
 import { remembered } from "../../core/known-secrets";
 import { english, render, text, time, verbatim } from "../../core/text";
-import { listOf } from "../../systems/kit/fields";
+import { fieldList } from "../../systems/kit/fields";
 import type { Route } from "../dialer/route";
 import type { LoadedTls } from "../tls/secure-context";
 import { type RoutedServer, SOON } from "./server-steps";
@@ -38,7 +38,7 @@ export class Prerequisites {
   async *commands({ fields }: System, values: Values): AsyncGenerator<Step, boolean> {
     for (const { name, label } of fields) {
       const secret = /^(.+)Command$/.exec(name)?.[1];
-      const [program] = secret ? listOf(values[name]) : [];
+      const [program] = secret ? fieldList(values[name]) : [];
       if (!secret || !program) continue;
       const passed = yield* this.once(`command:${name}`, label, async () => {
         remembered(await this.testRun.credentials.secret(secret));

@@ -5,9 +5,15 @@ import type { Server } from "../../core/contract/server";
 import type { Fact } from "../../core/contract/system";
 import { hasCode, isFailure } from "../../core/failure";
 import { duration, text, time, verbatim } from "../../core/text";
-import { forwardProxyOf } from "../../systems/kit/connection/forward-proxy";
+import { getForwardProxy } from "../../systems/kit/connection/forward-proxy";
 import { formatHostPort } from "../../systems/kit/fields";
-import { codeOf, explainFault, faultOf, type NetworkFault, systemWords } from "../../systems/kit/network-failure";
+import {
+  classifyFault,
+  errorCode,
+  explainFault,
+  type NetworkFault,
+  systemWords,
+} from "../../systems/kit/network-failure";
 import type { Dialer } from "../dialer/dialer";
 import type { Route } from "../dialer/route";
 import { explainFailure, fieldsOf, type Outcome, type Problem, runStep, type Step, type TestRun } from "./steps";
@@ -56,7 +62,7 @@ async function connect(server: RoutedServer, dialer: Dialer, signal: AbortSignal
   socket.destroy();
   if (server.route) {
     // A forwarding proxy connects to the server only with the first request.
-    const state = forwardProxyOf(socket) ? "skipped" : "ok";
+    const state = getForwardProxy(socket) ? "skipped" : "ok";
     return { state, facts: [{ label: text("Route"), value: server.route.name }] };
   }
   return { facts: remoteAddress ? [{ label: text("Address"), value: verbatim(remoteAddress) }] : [] };
@@ -100,7 +106,7 @@ function connectProblem(server: RoutedServer, error: unknown, ms: number): Probl
       : undefined;
   if (isFailure(error) && error.field) return explainFailure(error);
   if (isFailure(error) && error.code !== "timeout") return { ...explainFailure(error), fixes };
-  const problem = problemAt(server, faultOf(error) ?? "unreachable", error);
+  const problem = problemAt(server, classifyFault(error) ?? "unreachable", error);
   if (!hasCode(error, "timeout")) return { problem, fixes: fixes };
   const what = text("{0} did not respond within {1}.", hostPort, duration(ms));
   const why = server.route
@@ -119,7 +125,7 @@ function tlsProblem(server: Server, error: unknown, ms: number): Problem {
     return { problem: { ...problemAt(server, "tls", error), what }, fixes: fieldsOf(host, tls) };
   }
   if (isFailure(error)) return explainFailure(error);
-  const fault = faultOf(error) ?? "tls";
+  const fault = classifyFault(error) ?? "tls";
   const problem = problemAt(server, fault, error);
   switch (fault) {
     case "untrusted":
@@ -164,7 +170,7 @@ export async function tlsHandshake(server: Server, dialer: Dialer, signal: Abort
   try {
     const found = { certificate: socket.getPeerCertificate(), protocol: socket.getProtocol() ?? "" };
     const distrust: unknown = socket.authorizationError;
-    if (distrust) return { ...found, error: { code: codeOf(distrust) || String(distrust) } };
+    if (distrust) return { ...found, error: { code: errorCode(distrust) || String(distrust) } };
     if (found.protocol !== "TLSv1.3") return found;
     return { ...found, error: await lateRejection(socket, performance.now() - begin) };
   } finally {
@@ -186,7 +192,7 @@ function lateRejection(socket: TLSSocket, handshakeMs: number): Promise<Error | 
       resolve(error);
     };
     const timer = setTimeout(finish, Math.min(MIN_VERDICT_WAIT_MS + handshakeMs, MAX_VERDICT_WAIT_MS));
-    socket.once("error", (error: Error) => finish(faultOf(error) === "clientCertificate" ? error : undefined));
+    socket.once("error", (error: Error) => finish(classifyFault(error) === "clientCertificate" ? error : undefined));
     // The ticket is announced while OpenSSL is still reading, when the socket must not be destroyed.
     socket.once("session", () => setImmediate(finish));
     socket.once("close", () => finish()).resume();

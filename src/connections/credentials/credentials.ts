@@ -3,7 +3,7 @@ import type { Connection, SessionContext } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
-import { listOf } from "../../systems/kit/fields";
+import { fieldList } from "../../systems/kit/fields";
 import { runCommand } from "./run-command";
 
 export interface CredentialSources
@@ -30,7 +30,7 @@ export class Credentials implements MachineCredentials {
   /** Simultaneous logins, such as to all nodes of a cluster, share one run of a command. */
   readonly secret: SessionContext["secret"] = (field) => {
     const commandField = `${field}Command`;
-    const command = listOf(this.connection.values[commandField]);
+    const command = fieldList(this.connection.values[commandField]);
     if (!command.length) return this.sources.storedSecret(field);
     return getOrCreate(this.running, field, () =>
       this.readSecret(commandField, command).finally(() => this.running.delete(field)),

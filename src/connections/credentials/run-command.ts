@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { homedir } from "node:os";
 import { Failure } from "../../core/failure";
 import { size, type Text, text } from "../../core/text";
-import { codeOf, serverWords } from "../../systems/kit/network-failure";
+import { errorCode, serverWords } from "../../systems/kit/network-failure";
 import { expandHome } from "../expand-home";
 
 const MAX_OUTPUT_BYTES = 64 * 1024;
@@ -33,7 +33,7 @@ export function runCommand(field: string, command: readonly string[], signal: Ab
     });
   const notStarted = (error: unknown) =>
     failure(
-      START_PROBLEMS[codeOf(error)] ?? serverWords(codeOf(error)),
+      START_PROBLEMS[errorCode(error)] ?? serverWords(errorCode(error)),
       text("Give the full path of an executable program, and each argument as a separate entry. No shell is used."),
     );
   return new Promise((resolve, reject) => {

@@ -5,7 +5,7 @@ import { Failure } from "../../core/failure";
 import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
 import { checkRoute, parseProxy } from "../../systems/kit/connection/route-fields";
-import { formatHostPort, textOf } from "../../systems/kit/fields";
+import { fieldText, formatHostPort } from "../../systems/kit/fields";
 import { TlsClient } from "../tls/tls-client";
 import { type ProxyOptions, ProxyRoute } from "./proxy/proxy-route";
 import type { Route, RouteHost } from "./route";
@@ -75,7 +75,7 @@ export class Dialer {
       const { field, why } = problem;
       throw new Failure({ code: "invalid", what: text("The field “{0}” {1}.", field, why), field });
     }
-    const [destination, config, proxy] = [this.values.ssh, this.values.sshConfig, this.values.proxy].map(textOf);
+    const [destination, config, proxy] = [this.values.ssh, this.values.sshConfig, this.values.proxy].map(fieldText);
     if (destination) return SshRoute.acquire({ destination, config }, this.host, this.closed);
     const address = proxy ? parseProxy(proxy) : undefined;
     return address && this.proxyRoute({ address, password: () => this.secret("proxyPassword") });

@@ -12,13 +12,13 @@ const HISTORY_BYTES = 64 * 1024;
 /** Decompresses a file block by block. Damage is thrown after the output that precedes it. */
 export async function* framedPieces(
   read: (offset: number, length: number) => Promise<Uint8Array>,
-  framingOf: (head: Uint8Array) => Framing,
+  detectFraming: (head: Uint8Array) => Framing,
 ): AsyncGenerator<Uint8Array> {
   let pending = await read(0, READ_BYTES);
   let isLast = pending.length < READ_BYTES;
   let offset = 0;
   let history: Uint8Array = new Uint8Array();
-  const framing = framingOf(pending);
+  const framing = detectFraming(pending);
   const { lookahead = 1 } = framing;
   const readMore = async (): Promise<void> => {
     if (pending.length > MAX_INPUT_BYTES) throw blockTooLarge(MAX_INPUT_BYTES);

@@ -14,15 +14,15 @@ const SNAPPY = ["snappy", snappyFraming] as const;
 const LZ4 = ["lz4", lz4Framing] as const;
 
 /** Recognizes the output of Hadoop's SnappyCodec and Lz4Codec. It has no magic number, so the first block is tried. */
-export function hadoopCodecOf(bytes: Uint8Array): "snappy" | "lz4" | undefined {
+export function detectHadoopCodec(bytes: Uint8Array): "snappy" | "lz4" | undefined {
   if (bytes.length <= HEADER_BYTES || !isHadoop(bytes)) return undefined;
   const size = viewOf(bytes).getUint32(0);
   if (size === 0) return undefined;
   // A Snappy block repeats the length, unless a write exceeded the codec's buffer and was split.
   const repeated = new Reader(Uint8Array.of(...bytes.subarray(HEADER_BYTES, HEADER_BYTES + 4), 0)).varint();
-  return (repeated === size ? [SNAPPY, LZ4] : [LZ4, SNAPPY]).find(([, framingOf]) => {
+  return (repeated === size ? [SNAPPY, LZ4] : [LZ4, SNAPPY]).find(([, detectFraming]) => {
     const budget = new Budget({ unpacked: size });
-    const [framing, input, output] = [framingOf(bytes), new Input(bytes, budget), new Output(budget, 0)];
+    const [framing, input, output] = [detectFraming(bytes), new Input(bytes, budget), new Output(budget, 0)];
     try {
       do framing.step(input, output);
       while (framing.isOpen);

@@ -8,7 +8,7 @@ import { XxHash32, xxHash32 } from "./xxhash32";
 
 /** One raw block, as Parquet and ORC write it. @param size of what comes out, where the file says it */
 export function lz4Block(bytes: Uint8Array, budget: Budget, size?: number): Uint8Array {
-  const output = new Output(budget, Math.min(size ?? bytes.length * 4, bytes.length * RATIO_MOST));
+  const output = new Output(budget, Math.min(size ?? bytes.length * 4, bytes.length * MAX_RATIO));
   addBlock(bytes, output);
   return output.take();
 }
@@ -18,7 +18,7 @@ export const cutLz4Block = (bytes: Uint8Array, budget: Budget): Uint8Array =>
   cutOutput(budget, (output) => addBlock(bytes, output));
 
 /** A byte of length stands for 255 bytes. */
-const RATIO_MOST = 255;
+const MAX_RATIO = 255;
 
 export const unlz4 = (bytes: Uint8Array, budget: Budget): Uint8Array =>
   decompressFrames(lz4Framing(bytes), bytes, budget);
@@ -38,7 +38,7 @@ export function lz4Framing(head: Uint8Array): Framing {
 /** Python's `lz4.block` puts the decompressed size before the block. */
 function addRawBlock(bytes: Uint8Array, output: Output): void {
   const size = bytes.length < 5 ? 0 : new Reader(bytes).uint32(true);
-  if (size > 0 && size <= bytes.length * RATIO_MOST) {
+  if (size > 0 && size <= bytes.length * MAX_RATIO) {
     try {
       addBlock(bytes.subarray(4), output, 4);
       if (output.length === size) return;

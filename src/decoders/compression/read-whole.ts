@@ -9,7 +9,7 @@ const MAX_UNMEASURED_BYTES = 8 * 1024 * 1024;
 export async function readWhole(source: ByteSource, maxBytes: number, signal: AbortSignal): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   let length = 0;
-  for await (const part of partsOf(source, signal)) {
+  for await (const part of readParts(source, signal)) {
     length += part.length;
     if (length > maxBytes) throw decompressedTooLarge(maxBytes);
     if (length <= MAX_UNMEASURED_BYTES) parts.push(part);
@@ -18,14 +18,14 @@ export async function readWhole(source: ByteSource, maxBytes: number, signal: Ab
   if (length <= MAX_UNMEASURED_BYTES) return Buffer.concat(parts);
   const whole = new Uint8Array(length);
   let offset = 0;
-  for await (const part of partsOf(source, signal)) {
+  for await (const part of readParts(source, signal)) {
     whole.set(part, offset);
     offset += part.length;
   }
   return whole;
 }
 
-async function* partsOf(source: ByteSource, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+async function* readParts(source: ByteSource, signal: AbortSignal): AsyncGenerator<Uint8Array> {
   for (let offset = 0; ; ) {
     const part = await source.read(offset, STEP_BYTES, signal);
     if (part.length === 0) return;

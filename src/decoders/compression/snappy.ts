@@ -7,12 +7,12 @@ import { hadoopFraming, isHadoop } from "./hadoop";
 import { cutOutput, Output } from "./output";
 
 /** A copy of 64 bytes takes three. */
-const RATIO_MOST = 22;
+const MAX_RATIO = 22;
 
 /** One raw block, as Parquet, ORC, Avro and most programs write it. */
 export function snappyBlock(bytes: Uint8Array, budget: Budget): Uint8Array {
   const size = new Reader(bytes).varint();
-  const output = new Output(budget, Math.min(Number(size), bytes.length * RATIO_MOST));
+  const output = new Output(budget, Math.min(Number(size), bytes.length * MAX_RATIO));
   addBlock(bytes, output);
   return output.take();
 }
@@ -79,7 +79,7 @@ let sharedInstance: ReturnType<typeof snappyUncompressor> | undefined;
 function addBlock(block: Uint8Array, output: Output, offset = 0): void {
   const size = Number(new Reader(block).varint());
   // hysnappy copies the long literals of incompressible data slowly, and allocates whatever size it is given.
-  if (size > block.length * MIN_WASM_RATIO && size <= block.length * RATIO_MOST) {
+  if (size > block.length * MIN_WASM_RATIO && size <= block.length * MAX_RATIO) {
     output.reserve(size);
     const bytes = size <= MAX_WASM_BYTES && tryUncompress(block, size);
     if (bytes) {

@@ -14,9 +14,9 @@ import { cutZstd } from "./zstd";
 type Decompress = (bytes: Uint8Array, budget: Budget) => Uint8Array;
 
 const cutFrames =
-  (framingOf: (head: Uint8Array) => Framing): Decompress =>
+  (detectFraming: (head: Uint8Array) => Framing): Decompress =>
   (bytes, budget) =>
-    cutOutput(budget, (output) => addFrames(framingOf(bytes), new Input(bytes, budget), output));
+    cutOutput(budget, (output) => addFrames(detectFraming(bytes), new Input(bytes, budget), output));
 
 const BEFORE_CUT: Readonly<Record<Compression, Decompress>> = {
   gzip: cutGzip,

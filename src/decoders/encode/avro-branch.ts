@@ -1,7 +1,7 @@
 import { text } from "../../core/text";
-import { fieldsOf } from "../schemas/avro-names";
+import { listFields } from "../schemas/avro-names";
 import { type AvroType, isAvroRecord } from "./avro-types";
-import { isBytes, nameList, notOneOf, stringOf } from "./input-values";
+import { isBytes, nameList, requireText, unknownNameError } from "./input-values";
 import type { Input, InputFields } from "./json-input";
 import { InputError } from "./problems";
 
@@ -22,10 +22,10 @@ export function chooseBranch(branches: readonly AvroType[], input: Input): Branc
       : SHAPES[input.type].flatMap((matches) => branches.filter(matches));
   if (candidates.length)
     return { candidates: input.type === "array" ? candidates.slice(0, 1) : candidates, value: input };
-  throw notOneOf(input, namesOf(branches));
+  throw unknownNameError(input, branchNames(branches));
 }
 
-const namesOf = (branches: readonly AvroType[]): readonly string[] => branches.map(({ name }) => name);
+const branchNames = (branches: readonly AvroType[]): readonly string[] => branches.map(({ name }) => name);
 
 const plain =
   (...kinds: readonly string[]) =>
@@ -52,9 +52,9 @@ function namedBranch(branches: readonly AvroType[], fields: InputFields, input: 
   const typeName = fields.get("$type")?.value;
   const records = branches.filter(isAvroRecord);
   if (typeName && records.length) {
-    const record = records.find(({ name }) => name === stringOf(typeName));
+    const record = records.find(({ name }) => name === requireText(typeName));
     if (record) return { candidates: [record], value: input };
-    throw notOneOf(typeName, namesOf(records));
+    throw unknownNameError(typeName, branchNames(records));
   }
   const [name, field] = (fields.size === 1 && [...fields][0]) || [];
   const tagged = name?.startsWith("$") && branches.find((branch) => branch.name === name.slice(1));
@@ -68,12 +68,12 @@ function objectBranch(branches: readonly AvroType[], fields: InputFields, input:
   const records = branches.filter(isAvroRecord);
   if (records.length < 2) return records;
   const possible = records.filter(({ definition }) => {
-    const all = fieldsOf(definition);
+    const all = listFields(definition);
     const given = all.filter(({ name }) => fields.has(String(name)));
     return given.length === fields.size && all.every((field) => "default" in field || fields.has(String(field.name)));
   });
-  const exact = possible.filter(({ definition }) => fieldsOf(definition).length === fields.size);
+  const exact = possible.filter(({ definition }) => listFields(definition).length === fields.size);
   const best = exact.length ? exact : possible;
   if (best.length === 1) return best;
-  throw new InputError(input, text("Add “$type” with one of: {0}", nameList(namesOf(records))));
+  throw new InputError(input, text("Add “$type” with one of: {0}", nameList(branchNames(records))));
 }

@@ -3,26 +3,26 @@ import { bytesOf } from "../../core/bytes";
 import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
 import type { Budget } from "../budget";
-import { type AvroDefinition, fieldsOf as avroFields } from "../schemas/avro-names";
+import { type AvroDefinition, listFields as avroFields } from "../schemas/avro-names";
 import { chooseBranch } from "./avro-branch";
-import { avroBytes, avroBytesOf, uuidOf } from "./avro-logical";
-import { type AvroType, type AvroTypes, isAvroRecord, symbolsOf } from "./avro-types";
-import { decimalOf, twosComplement } from "./decimal-input";
+import { avroBytes, encodeAvroBytes, requireUuid } from "./avro-logical";
+import { type AvroType, type AvroTypes, isAvroRecord, listSymbols } from "./avro-types";
+import { requireDecimal, twosComplement } from "./decimal-input";
 import {
-  booleanOf,
-  fieldsOf,
-  floatOf,
-  integerOf,
-  itemsOf,
   missingField,
   nameInput,
-  notOneOf,
-  stringOf,
+  requireBoolean,
+  requireFields,
+  requireFloat,
+  requireInteger,
+  requireItems,
+  requireText,
   unknownField,
+  unknownNameError,
 } from "./input-values";
 import { type Input, parseInput } from "./json-input";
 import { expected, InputError, Problems } from "./problems";
-import { timeOf } from "./time-input";
+import { requireTime } from "./time-input";
 
 /** Encodes a value as the decoder shows it. The bytes are valid only if no error was added to `problems`. */
 export function encodeAvro(types: AvroTypes, input: Input, problems: Problems, budget: Budget): Uint8Array {
@@ -54,15 +54,15 @@ class AvroEncoder {
     if (kind === "union") this.union(type, input);
     else if (isAvroRecord(type) && !(type.logical && input.type === "number")) this.record(type, input);
     else if (kind === "array") {
-      const items = itemsOf(input);
+      const items = requireItems(input);
       if (items.length) this.out.sint64(items.length);
       for (const item of items) this.write(this.types.resolve(definition.items, namespace), item);
       this.out.sint64(0);
     } else if (kind === "map") {
-      const entries = fieldsOf(input);
+      const entries = requireFields(input);
       if (entries.size) this.out.sint64(entries.size);
       for (const [key, { name, value }] of entries) {
-        avroBytes(this.out, bytesOf(stringOf(nameInput(key, name))));
+        avroBytes(this.out, bytesOf(requireText(nameInput(key, name))));
         this.write(this.types.resolve(definition.values, namespace), value);
       }
       this.out.sint64(0);
@@ -76,29 +76,29 @@ class AvroEncoder {
         if (input.type !== "null") throw expected(input, "null");
         return out;
       case "boolean":
-        return out.bool(booleanOf(input));
+        return out.bool(requireBoolean(input));
       case "int":
       case "long": {
         const bits = kind === "int" ? 32 : 64;
         const isTime = logical && (logical.kind === "date" || "digits" in logical);
-        return out.sint64(isTime ? timeOf(input, logical, bits) : integerOf(input, bits));
+        return out.sint64(isTime ? requireTime(input, logical, bits) : requireInteger(input, bits));
       }
       case "float":
-        return out.float(floatOf(input, 32));
+        return out.float(requireFloat(input, 32));
       case "double":
-        return out.double(floatOf(input, 64));
+        return out.double(requireFloat(input, 64));
       case "string":
-        return avroBytes(out, bytesOf(logical ? uuidOf(input) : stringOf(input)));
+        return avroBytes(out, bytesOf(logical ? requireUuid(input) : requireText(input)));
       case "enum": {
-        const symbols = symbolsOf(type);
+        const symbols = listSymbols(type);
         this.budget.spend(symbols.length >> 6);
         const index = input.type === "string" ? symbols.indexOf(input.value) : -1;
-        if (index < 0) throw notOneOf(input, symbols);
+        if (index < 0) throw unknownNameError(input, symbols);
         return out.sint64(index);
       }
       case "bytes":
       case "fixed": {
-        const bytes = this.isDefault ? Buffer.from(stringOf(input), "latin1") : avroBytesOf(input, type);
+        const bytes = this.isDefault ? Buffer.from(requireText(input), "latin1") : encodeAvroBytes(input, type);
         if (kind === "bytes") return avroBytes(out, bytes);
         this.budget.decompress(bytes.length);
         if (bytes.length === definition.size) return out.raw(bytes);
@@ -106,7 +106,7 @@ class AvroEncoder {
       }
       default: {
         // Debezium's VariableScaleDecimal is a record of `scale` and `value`.
-        const { unscaled, scale } = decimalOf(input);
+        const { unscaled, scale } = requireDecimal(input);
         return avroBytes(out.sint64(scale), twosComplement(unscaled));
       }
     }
@@ -128,7 +128,7 @@ class AvroEncoder {
   }
 
   private record(type: AvroType, input: Input): void {
-    const given = fieldsOf(input);
+    const given = requireFields(input);
     const fields = avroFields(type.definition);
     this.budget.spend(fields.length);
     const names = new Set(fields.map(({ name }) => String(name)));

@@ -1,7 +1,7 @@
-import { type AvroDefinition, fieldsOf } from "../schemas/avro-names";
+import { type AvroDefinition, listFields } from "../schemas/avro-names";
 import { decimalDigits } from "../times";
 import { DURATION_EXAMPLE } from "./avro-logical";
-import { type AvroType, type AvroTypes, isAvroRecord, type LogicalType, symbolsOf } from "./avro-types";
+import { type AvroType, type AvroTypes, isAvroRecord, type LogicalType, listSymbols } from "./avro-types";
 import { BYTES_EXAMPLE, type Example, ExampleLimit, UUID_EXAMPLE } from "./example";
 import { nameList } from "./input-values";
 import { timeExample } from "./time-input";
@@ -30,7 +30,7 @@ export function avroExample(types: AvroTypes, now: number): Example {
     if (logical) return { value: logicalExample(logical, now), comment };
     if (kind === "union") return limit.expand(definition, 1, () => union(type)) ?? { value: "null", comment };
     if (isAvroRecord(type)) {
-      const fields = fieldsOf(definition);
+      const fields = listFields(definition);
       const entry = (field: AvroDefinition) => [String(field.name), fieldExample(field, namespace)] as const;
       return limit.expand(type.name, fields.length, () => ({ value: new Map(fields.map(entry)), comment }));
     }
@@ -41,7 +41,7 @@ export function avroExample(types: AvroTypes, now: number): Example {
       const item = isAvroRecord(items) ? example(items) : undefined;
       return item ? { value: [item] } : { value: "[]", comment: `array<${describe(items)}>` };
     }
-    if (kind === "enum") return { value: JSON.stringify(symbolsOf(type)[0] ?? ""), comment };
+    if (kind === "enum") return { value: JSON.stringify(listSymbols(type)[0] ?? ""), comment };
     const size = Math.max(0, Math.min(Number(definition.size) || 0, MAX_FIXED_SIZE));
     return { value: ZERO_VALUES[kind] ?? `{ "base64": "${Buffer.alloc(size).toString("base64")}" }`, comment };
   }
@@ -81,7 +81,7 @@ function typeName(type: AvroType): string {
   const { kind, name, logical, definition } = type;
   if (logical?.kind === "decimal") return `decimal(${logical.precision ?? "?"}, ${logical.scale})`;
   if (logical) return typeof definition.logicalType === "string" ? nameList([definition.logicalType]) : logical.kind;
-  return kind === "enum" ? nameList(symbolsOf(type), " | ") : nameList([name]);
+  return kind === "enum" ? nameList(listSymbols(type), " | ") : nameList([name]);
 }
 
 function logicalExample(logical: LogicalType, now: number): string {

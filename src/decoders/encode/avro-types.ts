@@ -9,10 +9,10 @@ import {
   avroNames,
   definedName,
   MAX_SCHEMA_DEPTH,
-  namespaceOf,
+  parseNamespace,
   qualified,
 } from "../schemas/avro-names";
-import { referencesOf } from "../schemas/registered";
+import { collectReferences } from "../schemas/registered";
 import { parseSchemaJson } from "../schemas/schema-json";
 import type { TimeType } from "../times";
 import { CONNECT_TIMES, VARIABLE_DECIMAL } from "../values/connect";
@@ -46,7 +46,7 @@ export class AvroTypes {
 
   /** @throws {DecodeError} if this is not a schema */
   constructor(schema: RegisteredSchema) {
-    const parsed = [...referencesOf(schema), schema].map(({ text: source }) => parseSchemaJson(source));
+    const parsed = [...collectReferences(schema), schema].map(({ text: source }) => parseSchemaJson(source));
     for (const one of parsed) for (const [name, type] of avroNames(one).defined) this.defined.set(name, type);
     this.root = this.resolve(parsed.at(-1), "");
   }
@@ -54,7 +54,7 @@ export class AvroTypes {
   resolve(schema: unknown, namespace: string, depth = 0): AvroType {
     if (depth > MAX_SCHEMA_DEPTH) throw nestedTooDeeply(MAX_SCHEMA_DEPTH);
     const known = getOrCreate(this.resolved, schema, () => new Map<string, AvroType>());
-    return getOrCreate(known, namespace, () => this.typeOf(schema, namespace, depth));
+    return getOrCreate(known, namespace, () => this.resolveType(schema, namespace, depth));
   }
 
   branches({ definition, namespace }: AvroType): readonly AvroType[] {
@@ -62,7 +62,7 @@ export class AvroTypes {
     return getOrCreate(this.unions, definition, () => branches.map((branch) => this.resolve(branch, namespace)));
   }
 
-  private typeOf(schema: unknown, namespace: string, depth: number): AvroType {
+  private resolveType(schema: unknown, namespace: string, depth: number): AvroType {
     if (Array.isArray(schema)) return { kind: "union", name: "union", definition: { branches: schema }, namespace };
     const definition = isRecord(schema) ? schema : { type: schema };
     const { type } = definition;
@@ -71,12 +71,12 @@ export class AvroTypes {
     if (typeof type !== "string") throw new DecodeError(text("This is not an Avro schema: {0}", String(type)));
     const name = definedName(definition, namespace);
     const own = { kind: type, definition, logical: logicalType(type, definition) };
-    if (name !== undefined) return { ...own, name, namespace: namespaceOf(name) };
+    if (name !== undefined) return { ...own, name, namespace: parseNamespace(name) };
     if (UNNAMED.test(type)) return { ...own, name: type, namespace };
     const full = this.defined.has(qualified(type, namespace)) ? qualified(type, namespace) : type;
     const found = this.defined.get(full);
     if (!found) throw new DecodeError(text("The schema does not define {0}.", clip(type, 200)));
-    return this.resolve(found, namespaceOf(full), depth + 1);
+    return this.resolve(found, parseNamespace(full), depth + 1);
   }
 }
 
@@ -108,7 +108,7 @@ export const isAvroRecord = ({ kind }: AvroType): boolean => kind === "record" |
 
 const knownSymbols = new WeakMap<AvroDefinition, readonly string[]>();
 
-export const symbolsOf = ({ definition }: AvroType): readonly string[] =>
+export const listSymbols = ({ definition }: AvroType): readonly string[] =>
   getOrCreate(knownSymbols, definition, () =>
     Array.isArray(definition.symbols) ? definition.symbols.map(String) : [],
   );

@@ -12,7 +12,7 @@ export interface ScaledInteger {
 const MAX_DIGITS = 10_000;
 
 /** Keeps the typed decimals: `1.50` has the scale 2. */
-export function decimalOf(input: Input): ScaledInteger {
+export function requireDecimal(input: Input): ScaledInteger {
   const typed = input.type === "number" && input.digits.length <= MAX_DIGITS ? input.digits : "";
   const [, whole, fraction = "", exponent = "0"] = /^(-?\d+)(?:\.(\d+))?(?:e([+-]?\d{1,9}))?$/i.exec(typed) ?? [];
   if (whole === undefined) throw new InputError(input, text("Expected a number."));
@@ -20,8 +20,8 @@ export function decimalOf(input: Input): ScaledInteger {
 }
 
 /** The unscaled number for a decimal type. Never rounds. */
-export function unscaledOf(input: Input, scale: number, precision = MAX_DIGITS): bigint {
-  const typed = decimalOf(input);
+export function requireUnscaled(input: Input, scale: number, precision = MAX_DIGITS): bigint {
+  const typed = requireDecimal(input);
   if (typed.unscaled === 0n) return 0n;
   const shift = scale - typed.scale;
   const factor = 10n ** BigInt(Math.min(Math.abs(shift), MAX_DIGITS + 1));

@@ -5,7 +5,7 @@ import { expected, InputError, type Span } from "./problems";
 
 /** These functions read values as `decodedJson` writes them, and throw an `InputError` for anything else. */
 
-export function integerOf(input: Input, bits: 32 | 64, isSigned = true): bigint {
+export function requireInteger(input: Input, bits: 32 | 64, isSigned = true): bigint {
   const min = isSigned ? -(2n ** BigInt(bits - 1)) : 0n;
   const max = min + 2n ** BigInt(bits) - 1n;
   const value = input.type === "number" && /^-?\d{1,20}$/.test(input.digits) ? BigInt(input.digits) : undefined;
@@ -13,7 +13,7 @@ export function integerOf(input: Input, bits: 32 | 64, isSigned = true): bigint 
   throw new InputError(input, text("Expected an integer from {0} to {1}.", min, max));
 }
 
-export function floatOf(input: Input, bits: 32 | 64): number {
+export function requireFloat(input: Input, bits: 32 | 64): number {
   if (input.type === "string" && /^(NaN|-?Infinity)$/.test(input.value)) return Number(input.value);
   if (input.type !== "number") throw new InputError(input, text("Expected a number."));
   const value = bits === 32 ? Math.fround(Number(input.digits)) : Number(input.digits);
@@ -21,12 +21,12 @@ export function floatOf(input: Input, bits: 32 | 64): number {
   throw new InputError(input, text("The number is too large for {0}.", bits === 32 ? "float" : "double"));
 }
 
-export function booleanOf(input: Input): boolean {
+export function requireBoolean(input: Input): boolean {
   if (input.type === "boolean") return input.value;
   throw new InputError(input, text("Expected true or false."));
 }
 
-export function stringOf(input: Input): string {
+export function requireText(input: Input): string {
   if (input.type !== "string") throw new InputError(input, text("Expected a string in double quotes."));
   if (input.value.isWellFormed()) return input.value;
   throw new InputError(input, text("The string has half of a surrogate pair, which UTF-8 cannot encode."));
@@ -43,30 +43,30 @@ export const nameInput = (value: string, { offset, length }: Span): Input => ({
 export const isBytes = (input: Input): boolean =>
   input.type === "object" && input.fields.size === 1 && input.fields.get("base64")?.value.type === "string";
 
-export function binaryOf(input: Input): Uint8Array {
+export function requireBinary(input: Input): Uint8Array {
   const content = input.type === "object" && isBytes(input) ? input.fields.get("base64")?.value : undefined;
   if (!content) throw expected(input, '{ "base64": "…" }');
-  const typed = stringOf(content).replace(/={1,2}$/, "");
+  const typed = requireText(content).replace(/={1,2}$/, "");
   const bytes = Buffer.from(typed, "base64");
   // Node skips what is not base64.
   if (bytes.toString("base64").replace(/={1,2}$/, "") === typed) return bytes;
   throw new InputError(content, text("This is not valid base64."));
 }
 
-export function itemsOf(input: Input): readonly Input[] {
+export function requireItems(input: Input): readonly Input[] {
   if (input.type === "array") return input.items;
   throw expected(input, "[ … ]");
 }
 
-export function fieldsOf(input: Input): InputFields {
+export function requireFields(input: Input): InputFields {
   if (input.type === "object") return input.fields;
   throw expected(input, "{ … }");
 }
 
 /** The entries of an object, or of a list of `{ "key": …, "value": … }` where keys are not strings or repeat. */
-export function entriesOf(input: Input): readonly (readonly [key: Input, value: Input])[] {
+export function requireEntries(input: Input): readonly (readonly [key: Input, value: Input])[] {
   if (input.type !== "array")
-    return [...fieldsOf(input)].map(([key, { name, value }]) => [nameInput(key, name), value]);
+    return [...requireFields(input)].map(([key, { name, value }]) => [nameInput(key, name), value]);
   return input.items.map((item) => {
     const fields = item.type === "object" && item.fields.size === 2 ? item.fields : undefined;
     const [key, value] = [fields?.get("key"), fields?.get("value")];
@@ -92,5 +92,5 @@ export const unknownField = (name: string, known: Iterable<string>): Text =>
 
 export const missingField = (name: string): Text => text("The field “{0}” is missing.", name);
 
-export const notOneOf = (span: Span, names: Iterable<string>): InputError =>
+export const unknownNameError = (span: Span, names: Iterable<string>): InputError =>
   new InputError(span, text("Expected one of: {0}", nameList(names)));

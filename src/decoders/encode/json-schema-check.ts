@@ -35,7 +35,7 @@ export function checkJson({ json, schema: source, references }: CheckRequest): r
     for (const [key, part] of Object.entries(own))
       for (const alias of [key, key.replace(id, () => url.href)]) lookup[alias] ??= part;
   }
-  const run = () => validate(JSON.parse(json), schema, draftOf(schema), lookup, false).errors;
+  const run = () => validate(JSON.parse(json), schema, detectDraft(schema), lookup, false).errors;
   const withFormats = run();
   if (!withFormats.length) return [];
   for (const name of Object.keys(format)) delete format[name];
@@ -51,7 +51,7 @@ const decodeSegment = (segment: string): string =>
   decodeURIComponent(segment).replaceAll("~1", "/").replaceAll("~0", "~");
 
 /** Without `$schema`, Confluent's registry assumes draft 7. */
-function draftOf(schema: Schema | boolean): SchemaDraft {
+function detectDraft(schema: Schema | boolean): SchemaDraft {
   const uri = typeof schema === "object" ? String(schema.$schema) : "";
   if (uri.includes("draft-04")) return "4";
   return (["2019-09", "2020-12"] as const).find((draft) => uri.includes(draft)) ?? "7";

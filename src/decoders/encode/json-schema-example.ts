@@ -9,7 +9,7 @@ import { timeExample } from "./time-input";
 const NULL: Example = { value: "null" };
 const MAX_VALUE_LENGTH = 1_000;
 
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
 /** A value with every property of the schema. It may still violate a pattern or a limit, which validation then shows. */
 export function jsonSchemaExample(root: RegisteredSchema, now: number): Example {
@@ -24,7 +24,7 @@ export function jsonSchemaExample(root: RegisteredSchema, now: number): Example 
 
   function example(schema: unknown, file: RegisteredSchema): Example | undefined {
     if (!isRecord(schema)) return undefined;
-    const size = Object.keys(isRecord(schema.properties) ? schema.properties : {}).length + listOf(schema.allOf).length;
+    const size = Object.keys(isRecord(schema.properties) ? schema.properties : {}).length + asList(schema.allOf).length;
     return limit.expand(schema, size, () => expand(schema, file));
   }
 
@@ -32,9 +32,9 @@ export function jsonSchemaExample(root: RegisteredSchema, now: number): Example 
     const { $ref, properties, items, minimum } = schema;
     if (typeof $ref === "string") return follow($ref, file) ?? NULL;
     const types = [schema.type ?? []].flat().filter((type) => typeof type === "string");
-    const choices = listOf(schema.enum).slice(0, 50);
+    const choices = asList(schema.enum).slice(0, 50);
     const comment = nameList(choices.length ? choices.map((choice) => JSON.stringify(choice)) : types, " | ");
-    const given = [schema.const, schema.default, ...listOf(schema.examples).slice(0, 1), choices[0]];
+    const given = [schema.const, schema.default, ...asList(schema.examples).slice(0, 1), choices[0]];
     const json = JSON.stringify(given.find((value) => value !== undefined));
     if (json && json.length < MAX_VALUE_LENGTH) return { value: json, comment };
     const type = types.find((name) => name !== "null");
@@ -46,12 +46,12 @@ export function jsonSchemaExample(root: RegisteredSchema, now: number): Example 
       const item = example(items, file);
       return item?.value instanceof Map ? { value: [item] } : { value: "[]", comment };
     }
-    const branch = listOf(schema.oneOf ?? schema.anyOf).find((one) => isRecord(one) && one.type !== "null");
-    const parts = [...listOf(schema.allOf), branch].flatMap((part) => example(part, file) ?? []);
+    const branch = asList(schema.oneOf ?? schema.anyOf).find((one) => isRecord(one) && one.type !== "null");
+    const parts = [...asList(schema.allOf), branch].flatMap((part) => example(part, file) ?? []);
     const fields = new Map<string, Example>(parts.flatMap(({ value }) => (value instanceof Map ? [...value] : [])));
     for (const [name, property] of Object.entries(isRecord(properties) ? properties : {})) {
       const field = example(property, file);
-      fields.set(name, field ?? { ...NULL, isDisabled: !listOf(schema.required).includes(name) });
+      fields.set(name, field ?? { ...NULL, isDisabled: !asList(schema.required).includes(name) });
     }
     if (fields.size || type === "object") return { value: fields };
     return parts[0] ?? { value: types.length ? "null" : "{}", comment };

@@ -6,7 +6,7 @@ import type { RegisteredSchema } from "../../core/contract/decoding";
 import { throwIfAborted } from "../../core/deadline";
 import { messageOf } from "../../core/failure";
 import { duration, text, verbatim } from "../../core/text";
-import { referencesOf } from "../schemas/registered";
+import { collectReferences } from "../schemas/registered";
 import { compactJson, type Input } from "./json-input";
 import type { CheckRequest, Violation } from "./json-schema-check";
 import type { Problems, Span } from "./problems";
@@ -25,7 +25,7 @@ export async function validateJson(
   problems: Problems,
   signal: AbortSignal,
 ): Promise<void> {
-  const references = [schema, ...referencesOf(schema)].flatMap((one) =>
+  const references = [schema, ...collectReferences(schema)].flatMap((one) =>
     [...one.references].map(([name, other]) => [name, other.text] as const),
   );
   const request: CheckRequest = { json: compactJson(input), schema: schema.text, references };

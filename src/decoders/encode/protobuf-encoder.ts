@@ -3,18 +3,18 @@ import { text } from "../../core/text";
 import type { Budget } from "../budget";
 import { type Field, isMessage, type Message, type ProtoTypes, type Scalar } from "../schemas/proto-types";
 import {
-  binaryOf,
-  booleanOf,
-  entriesOf,
-  fieldsOf,
-  floatOf,
-  integerOf,
   isBytes,
-  itemsOf,
   missingField,
-  notOneOf,
-  stringOf,
+  requireBinary,
+  requireBoolean,
+  requireEntries,
+  requireFields,
+  requireFloat,
+  requireInteger,
+  requireItems,
+  requireText,
   unknownField,
+  unknownNameError,
 } from "./input-values";
 import type { Input, InputFields } from "./json-input";
 import { expected, InputError, type Problems } from "./problems";
@@ -31,7 +31,7 @@ export const encodeProtobuf = (
 
 type WriteScalar = (out: BinaryWriter, input: Input) => BinaryWriter;
 
-const int32 = (input: Input, isSigned = true): number => Number(integerOf(input, 32, isSigned));
+const int32 = (input: Input, isSigned = true): number => Number(requireInteger(input, 32, isSigned));
 
 const SCALARS: ReadonlyMap<string, WriteScalar> = new Map<string, WriteScalar>([
   ["int32", (out, input) => out.int32(int32(input))],
@@ -39,16 +39,16 @@ const SCALARS: ReadonlyMap<string, WriteScalar> = new Map<string, WriteScalar>([
   ["sfixed32", (out, input) => out.sfixed32(int32(input))],
   ["uint32", (out, input) => out.uint32(int32(input, false))],
   ["fixed32", (out, input) => out.fixed32(int32(input, false))],
-  ["int64", (out, input) => out.int64(integerOf(input, 64))],
-  ["sint64", (out, input) => out.sint64(integerOf(input, 64))],
-  ["sfixed64", (out, input) => out.sfixed64(integerOf(input, 64))],
-  ["uint64", (out, input) => out.uint64(integerOf(input, 64, false))],
-  ["fixed64", (out, input) => out.fixed64(integerOf(input, 64, false))],
-  ["bool", (out, input) => out.bool(booleanOf(input))],
-  ["float", (out, input) => out.float(floatOf(input, 32))],
-  ["double", (out, input) => out.double(floatOf(input, 64))],
-  ["string", (out, input) => out.string(stringOf(input))],
-  ["bytes", (out, input) => out.bytes(binaryOf(input))],
+  ["int64", (out, input) => out.int64(requireInteger(input, 64))],
+  ["sint64", (out, input) => out.sint64(requireInteger(input, 64))],
+  ["sfixed64", (out, input) => out.sfixed64(requireInteger(input, 64))],
+  ["uint64", (out, input) => out.uint64(requireInteger(input, 64, false))],
+  ["fixed64", (out, input) => out.fixed64(requireInteger(input, 64, false))],
+  ["bool", (out, input) => out.bool(requireBoolean(input))],
+  ["float", (out, input) => out.float(requireFloat(input, 32))],
+  ["double", (out, input) => out.double(requireFloat(input, 64))],
+  ["string", (out, input) => out.string(requireText(input))],
+  ["bytes", (out, input) => out.bytes(requireBinary(input))],
 ]);
 
 class ProtobufEncoder {
@@ -63,7 +63,7 @@ class ProtobufEncoder {
     const out = new BinaryWriter();
     this.problems.catch(() => {
       const expand = message.name === "google.protobuf.Any" ? this.any : EXPANSIONS.get(message.name);
-      const given = fieldsOf(expand ? objectInput(expand(input), input) : input);
+      const given = requireFields(expand ? objectInput(expand(input), input) : input);
       this.budget.nest(() => this.fields(out, message, given, input, isEntry));
     });
     return out.finish();
@@ -100,8 +100,8 @@ class ProtobufEncoder {
       return;
     }
     const isGroup = !isMap && !isEntry && (definition.delimited ?? owner.delimited);
-    const entries = () => entriesOf(input).map(([key, value]) => objectInput({ key, value }, key));
-    for (const item of isMap ? entries() : repeated ? itemsOf(input) : [input]) {
+    const entries = () => requireEntries(input).map(([key, value]) => objectInput({ key, value }, key));
+    for (const item of isMap ? entries() : repeated ? requireItems(input) : [input]) {
       const bytes = this.message(type, item, isMap);
       if (isGroup) out.tag(number, WireType.StartGroup).raw(bytes).tag(number, WireType.EndGroup);
       else out.tag(number, WireType.LengthDelimited).bytes(bytes);
@@ -120,7 +120,7 @@ class ProtobufEncoder {
       if (!isOmitted) out.tag(number, type.wire).raw(bytes);
       return;
     }
-    const items = itemsOf(input);
+    const items = requireItems(input);
     // Parsers accept both forms, so the option `packed` is ignored.
     const isPacked = owner.implicit && type.wire !== WireType.LengthDelimited && items.length > 0;
     const target = isPacked ? new BinaryWriter() : out;
@@ -132,10 +132,10 @@ class ProtobufEncoder {
   }
 
   private readonly any = (input: Input): Readonly<Record<string, Input>> => {
-    const fields = fieldsOf(input);
+    const fields = requireFields(input);
     const [url, value] = [fields.get("@type")?.value, fields.get("value")?.value];
     if (!url || !value || fields.size > 2) throw expected(input, '{ "@type": …, "value": … }');
-    const name = stringOf(url).replace(/^.*\//s, "");
+    const name = requireText(url).replace(/^.*\//s, "");
     const message = this.types.named(name);
     if (message)
       return {
@@ -157,5 +157,5 @@ const enumWriter =
     if (input.type === "number") return out.int32(int32(input));
     if (input.type === "string")
       for (const [number, name] of symbols) if (name === input.value) return out.int32(number);
-    throw notOneOf(input, symbols.values());
+    throw unknownNameError(input, symbols.values());
   };

@@ -1,5 +1,5 @@
 import { WRAPPERS } from "../schemas/proto-known";
-import { decimalOf, digitCount, twosComplement } from "./decimal-input";
+import { digitCount, requireDecimal, twosComplement } from "./decimal-input";
 import type { Input } from "./json-input";
 import { expected } from "./problems";
 import { invalidTime, parseTime } from "./time-input";
@@ -45,7 +45,7 @@ const duration: Expansion = (input) => {
 };
 
 const decimal: Expansion = (input) => {
-  const { unscaled, scale } = decimalOf(input);
+  const { unscaled, scale } = requireDecimal(input);
   return {
     value: bytesInput(twosComplement(unscaled), input),
     precision: number(digitCount(unscaled), input),

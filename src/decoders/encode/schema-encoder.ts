@@ -5,7 +5,7 @@ import { Budget } from "../budget";
 import { readProto } from "../schemas/proto-descriptor";
 import type { ProtoMessage } from "../schemas/proto-text";
 import { type MessageSelector, ProtoTypes } from "../schemas/proto-types";
-import { referencesOf } from "../schemas/registered";
+import { collectReferences } from "../schemas/registered";
 import { encodeAvro } from "./avro-encoder";
 import { avroExample } from "./avro-example";
 import { AvroTypes } from "./avro-types";
@@ -65,7 +65,7 @@ export function schemaEncoder(schema: RegisteredSchema, which: MessageSelector =
 
 function readProtoFiles(schema: RegisteredSchema) {
   const main = readProto(schema.text);
-  const imported = referencesOf(schema).map(({ text }) => readProto(text));
+  const imported = collectReferences(schema).map(({ text }) => readProto(text));
   return { main, types: new ProtoTypes(main, imported) };
 }
 

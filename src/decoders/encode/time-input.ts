@@ -1,7 +1,7 @@
 import { DAY_MS } from "../../core/input/time";
 import { text } from "../../core/text";
 import { type TimeType, timeText } from "../times";
-import { integerOf } from "./input-values";
+import { requireInteger } from "./input-values";
 import type { Input } from "./json-input";
 import { InputError } from "./problems";
 
@@ -17,8 +17,8 @@ const PATTERNS: Readonly<Record<TimeType["kind"], RegExp>> = {
 };
 
 /** The stored number for a date or time as `timeText` writes it. The number itself is accepted, too. */
-export function timeOf(input: Input, type: TimeType, bits: 32 | 64): bigint {
-  if (input.type === "number") return integerOf(input, bits);
+export function requireTime(input: Input, type: TimeType, bits: 32 | 64): bigint {
+  if (input.type === "number") return requireInteger(input, bits);
   const value = input.type === "string" ? parseTime(input.value, type) : undefined;
   if (value !== undefined && BigInt.asIntN(bits, value) === value) return value;
   throw invalidTime(input, type);

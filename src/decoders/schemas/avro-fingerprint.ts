@@ -1,5 +1,5 @@
 import { isRecord } from "../../core/is-record";
-import { avroNames, definedName, fieldsOf, MAX_SCHEMA_DEPTH, namespaceOf, qualified } from "./avro-names";
+import { avroNames, definedName, listFields, MAX_SCHEMA_DEPTH, parseNamespace, qualified } from "./avro-names";
 
 /**
  * CRC-64-AVRO of the Parsing Canonical Form, as hex in the byte order of the single-object encoding.
@@ -31,7 +31,7 @@ function canonicalForm(root: unknown, references: readonly unknown[]): string {
     if (Array.isArray(schema)) return schema.map((branch) => inner(branch));
     if (typeof schema === "string") {
       const name = [qualified(schema, outer), schema].find((candidate) => defined.has(candidate));
-      return name === undefined ? schema : inner(defined.get(name), namespaceOf(name));
+      return name === undefined ? schema : inner(defined.get(name), parseNamespace(name));
     }
     if (!isRecord(schema)) return null;
     const { type } = schema;
@@ -43,7 +43,10 @@ function canonicalForm(root: unknown, references: readonly unknown[]): string {
     written.add(name);
     if (type === "enum") return { name, type, symbols: schema.symbols };
     if (type === "fixed") return { name, type, size: Number(schema.size) };
-    const fields = fieldsOf(schema).map((field) => ({ name: field.name, type: inner(field.type, namespaceOf(name)) }));
+    const fields = listFields(schema).map((field) => ({
+      name: field.name,
+      type: inner(field.type, parseNamespace(name)),
+    }));
     return { name, type: "record", fields };
   };
   return JSON.stringify(strip(root, "", 0));

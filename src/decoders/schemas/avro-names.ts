@@ -10,7 +10,7 @@ const NAMED = /^(record|error|enum|fixed)$/;
 export const qualified = (name: string, namespace: string): string =>
   name.includes(".") || !namespace ? name : `${namespace}.${name}`;
 
-export const namespaceOf = (name: string): string => name.slice(0, Math.max(0, name.lastIndexOf(".")));
+export const parseNamespace = (name: string): string => name.slice(0, Math.max(0, name.lastIndexOf(".")));
 
 /** Undefined unless this defines a record, enum or fixed. */
 export function definedName({ type, name, namespace }: AvroDefinition, outer: string): string | undefined {
@@ -32,7 +32,7 @@ export function avroNames(root: unknown) {
       if (name === undefined) visit(schema.items ?? schema.values ?? schema.type, outer, depth + 1);
       else {
         defined.set(name, schema);
-        for (const field of fieldsOf(schema)) visit(field.type, namespaceOf(name), depth + 1);
+        for (const field of listFields(schema)) visit(field.type, parseNamespace(name), depth + 1);
       }
     }
   };
@@ -40,5 +40,5 @@ export function avroNames(root: unknown) {
   return { defined, external: [...used].filter((name) => !defined.has(name)) };
 }
 
-export const fieldsOf = ({ fields }: AvroDefinition): readonly AvroDefinition[] =>
+export const listFields = ({ fields }: AvroDefinition): readonly AvroDefinition[] =>
   Array.isArray(fields) ? fields.filter(isRecord) : [];

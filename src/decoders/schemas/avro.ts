@@ -8,7 +8,7 @@ import type { Reader } from "../reader";
 import { decimalOfBytes, isoDate, isoTime, isoTimeOfDay } from "../times";
 import { uuidText } from "../uuid";
 import { isMeaningful, namedMeaning } from "../values/connect";
-import { definedName, MAX_SCHEMA_DEPTH, namespaceOf, qualified } from "./avro-names";
+import { definedName, MAX_SCHEMA_DEPTH, parseNamespace, qualified } from "./avro-names";
 import { type Branch, readUnion } from "./avro-union";
 
 /** Reads one value of a schema. */
@@ -96,7 +96,7 @@ class Compiler {
     this.definitions.set(full, schema);
     let made: ReadAvro | undefined;
     this.names.set(full, (reader) => (made ? made(reader) : unknownType(full)));
-    made = withMeaning(schema, make(namespaceOf(full)));
+    made = withMeaning(schema, make(parseNamespace(full)));
     this.names.set(full, made);
     return made;
   }
@@ -175,7 +175,7 @@ function enumeration(symbols: unknown): ReadAvro {
 function array(read: ReadAvro): ReadAvro {
   const readAll = (reader: Reader) => {
     const items: Decoded[] = [];
-    for (let count = blockOf(reader); count > 0; count = blockOf(reader))
+    for (let count = readBlockCount(reader); count > 0; count = readBlockCount(reader))
       for (; count > 0; count--) items.push(read(reader));
     return items;
   };
@@ -185,7 +185,7 @@ function array(read: ReadAvro): ReadAvro {
 function map(read: ReadAvro): ReadAvro {
   const readAll = (reader: Reader) => {
     const entries = new Map<Decoded, Decoded>();
-    for (let count = blockOf(reader); count > 0; count = blockOf(reader))
+    for (let count = readBlockCount(reader); count > 0; count = readBlockCount(reader))
       for (; count > 0; count--) entries.set(reader.text(reader.size(reader.zigzag())), read(reader));
     return entries;
   };
@@ -193,7 +193,7 @@ function map(read: ReadAvro): ReadAvro {
 }
 
 /** How many items follow: a negative count is followed by their size in bytes. */
-function blockOf(reader: Reader): number {
+function readBlockCount(reader: Reader): number {
   let count = reader.zigzag();
   if (count < 0) {
     count = -count;

@@ -30,34 +30,34 @@ export function readDescriptor(bytes: Uint8Array): ProtoFile {
     implicit,
     delimited: isDelimited(file),
     imports: file.all("dependency").map(String),
-    messages: file.parts("message_type").map((message) => messageOf(message, implicit)),
-    enums: file.parts("enum_type").map(enumOf),
-    extensions: extensionsOf(file, scope),
+    messages: file.parts("message_type").map((message) => readMessage(message, implicit)),
+    enums: file.parts("enum_type").map(readEnum),
+    extensions: readExtensions(file, scope),
   };
 }
 
-function messageOf(message: Part, implicit: boolean): ProtoMessage {
+function readMessage(message: Part, implicit: boolean): ProtoMessage {
   const inner = message.parts("nested_type");
   const entries = new Map(
-    inner.filter(isEntry).map((entry) => [entry.string("name"), entry.parts("field").map(typeOf)]),
+    inner.filter(isEntry).map((entry) => [entry.string("name"), entry.parts("field").map(readFieldType)]),
   );
   const oneofs = message.parts("oneof_decl").map((oneof) => oneof.string("name"));
   return {
     name: message.string("name"),
     fields: message.parts("field").map((part) => {
-      const field = fieldOf(part, implicit, oneofs);
+      const field = readField(part, implicit, oneofs);
       // A map is a list of messages that are made for it.
       const [key, type] = entries.get(field.type.slice(field.type.lastIndexOf(".") + 1)) ?? [];
       return key && type ? { name: field.name, number: field.number, type, key } : field;
     }),
-    messages: inner.filter((message) => !isEntry(message)).map((message) => messageOf(message, implicit)),
-    enums: message.parts("enum_type").map(enumOf),
+    messages: inner.filter((message) => !isEntry(message)).map((message) => readMessage(message, implicit)),
+    enums: message.parts("enum_type").map(readEnum),
   };
 }
 
 const isEntry = (message: Part): boolean => message.parts("options").some((options) => options.has("map_entry"));
 
-function fieldOf(field: Part, implicit: boolean, oneofs: readonly string[] = []): ProtoField {
+function readField(field: Part, implicit: boolean, oneofs: readonly string[] = []): ProtoField {
   // "optional" of proto3 is a oneof of its own; there, every other field has that label without being marked.
   const isMarked = field.has("proto3_optional");
   const hasOneof = field.has("oneof_index") && !isMarked;
@@ -66,7 +66,7 @@ function fieldOf(field: Part, implicit: boolean, oneofs: readonly string[] = [])
   return {
     name: field.string("name"),
     number: field.number("number"),
-    type: typeOf(field),
+    type: readFieldType(field),
     implicit: hasImplicitPresence(field),
     delimited: field.number("type") === GROUP || isDelimited(field),
     label: isSilent ? undefined : label,
@@ -97,9 +97,9 @@ const TYPES =
     ",",
   );
 
-const typeOf = (field: Part): string => field.string("type_name") || (TYPES[field.number("type")] ?? "");
+const readFieldType = (field: Part): string => field.string("type_name") || (TYPES[field.number("type")] ?? "");
 
-function enumOf(definition: Part): ProtoEnum {
+function readEnum(definition: Part): ProtoEnum {
   const values = new Map<number, string>();
   for (const value of definition.parts("value")) {
     const number = value.number("number");
@@ -108,9 +108,9 @@ function enumOf(definition: Part): ProtoEnum {
   return { name: definition.string("name"), values };
 }
 
-const extensionsOf = (around: Part, scope: string): readonly ProtoExtension[] =>
+const readExtensions = (around: Part, scope: string): readonly ProtoExtension[] =>
   around.parts("extension").map((extension) => {
-    const field = fieldOf(extension, false);
+    const field = readField(extension, false);
     return { of: extension.string("extendee"), scope, fields: [{ ...field, name: `[${scope}.${field.name}]` }] };
   });
 

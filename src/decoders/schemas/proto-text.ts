@@ -57,7 +57,7 @@ export const parseProto = (schema: string): ProtoFile => new Parser(schema).file
 
 type Building<T> = { -readonly [K in keyof T]: T[K] extends readonly (infer Item)[] ? Item[] : T[K] };
 
-const DEPTH_MOST = 50;
+const MAX_DEPTH = 50;
 /** Spaces and comments, then a name, a number, a quoted text, a single sign, or the end: something always fits. */
 const TOKEN =
   /(?:\s+|\/\/[^\r\n]*|\/\*[\s\S]*?(?:\*\/|$))*(\.?[A-Za-z_][\w.]*|\.?\d[\w.]*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|\S|$)/y;
@@ -137,7 +137,7 @@ class Parser {
   }
 
   private message(name: string, outer: string, depth = 0): ProtoMessage {
-    if (depth > DEPTH_MOST) throw nestedTooDeeply(DEPTH_MOST);
+    if (depth > MAX_DEPTH) throw nestedTooDeeply(MAX_DEPTH);
     const message: Building<ProtoMessage> = { name, fields: [], messages: [], enums: [] };
     const scope = outer ? `${outer}.${name}` : name;
     this.expect("{");

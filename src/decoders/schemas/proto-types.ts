@@ -161,7 +161,7 @@ export class ProtoTypes {
       repeated: label === "repeated",
       isMap: key !== undefined,
     };
-    if (key !== undefined) return { ...field, type: entryOf(definition, key, scope), absent: new Map() };
+    if (key !== undefined) return { ...field, type: buildMapEntry(definition, key, scope), absent: new Map() };
     const type = SCALARS.get(definition.type) ?? this.find(definition.type, scope);
     if (type && isMessage(type) && type.definition.isMapEntry)
       return { ...field, type, isMap: true, absent: new Map() };
@@ -171,7 +171,7 @@ export class ProtoTypes {
   }
 }
 
-function entryOf({ name, type }: ProtoField, key: string, scope: string): Message {
+function buildMapEntry({ name, type }: ProtoField, key: string, scope: string): Message {
   const fields = [
     { name: "key", number: 1, type: key },
     { name: "value", number: 2, type },
@@ -220,15 +220,16 @@ function int32(value: number | bigint): number | bigint {
 }
 
 function enumeration(names: ReadonlyMap<number, string>): Scalar {
-  const nameOf = (value: number | bigint) => names.get(Number(int32(value))) ?? int32(value);
-  return { ...varint(nameOf(0), nameOf), symbols: names };
+  const enumName = (value: number | bigint) => names.get(Number(int32(value))) ?? int32(value);
+  return { ...varint(enumName(0), enumName), symbols: names };
 }
 
 /** characters of a full name at most: they are looked up from the inside out, dot by dot */
-const NAME_MOST = 400;
+const MAX_NAME_LENGTH = 400;
 
 function joined(scope: string, name: string): string {
   const full = scope ? `${scope}.${name}` : name;
-  if (full.length > NAME_MOST) throw new DecodeError(text("A name in the schema exceeds {0} characters.", NAME_MOST));
+  if (full.length > MAX_NAME_LENGTH)
+    throw new DecodeError(text("A name in the schema exceeds {0} characters.", MAX_NAME_LENGTH));
   return full;
 }

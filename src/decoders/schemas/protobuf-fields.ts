@@ -50,7 +50,7 @@ function readUnknown(reader: Reader): ReadonlyMap<Decoded, Decoded> {
     const { number, wire } = readTag(reader);
     addUnknown(fields, String(number), unknownValue(reader, wire));
   }
-  return fieldsOf(fields);
+  return toDecodedFields(fields);
 }
 
 /** By the number of the field, as text. */
@@ -62,7 +62,7 @@ export function addUnknown(fields: UnknownFields, name: string, value: Decoded):
   else fields.set(name, [value]);
 }
 
-export const fieldsOf = (fields: UnknownFields): Map<Decoded, Decoded> =>
+export const toDecodedFields = (fields: UnknownFields): Map<Decoded, Decoded> =>
   new Map([...fields].map(([name, values]) => [name, values.length === 1 ? (values[0] ?? null) : values]));
 
 /** What the value of an unknown field means most likely. Nothing is lost: each form can be turned back into the bytes. */
@@ -88,14 +88,14 @@ export function unknownValue(reader: Reader, wire: number): Decoded {
     case WIRE.bytes:
       return textOrMessage(reader.inner(reader.size(reader.varint())));
     case WIRE.group:
-      return reader.budget.nest(readUnknown, groupOf(reader));
+      return reader.budget.nest(readUnknown, readGroup(reader));
     default:
       throw reader.error(reader.at - 1);
   }
 }
 
 /** What stands between the two tags of a group, of which the first is read. */
-export function groupOf(reader: Reader): Reader {
+export function readGroup(reader: Reader): Reader {
   const begin = reader.at;
   let end = begin;
   for (let open = 1; open > 0; ) {

@@ -7,9 +7,9 @@ import { type Field, isMessage, type Message, type MessageSelector, ProtoTypes }
 import {
   addUnknown,
   decodeProtobuf,
-  fieldsOf,
-  groupOf,
+  readGroup,
   readTag,
+  toDecodedFields,
   type UnknownFields,
   unknownValue,
   WIRE,
@@ -81,7 +81,7 @@ export class ProtoSchema {
       if (value !== undefined) out.set(name, value);
       else if (absent !== undefined) out.set(name, absent);
     }
-    for (const [name, value] of fieldsOf(unknown)) out.set(name, value);
+    for (const [name, value] of toDecodedFields(unknown)) out.set(name, value);
     return out;
   };
 
@@ -91,7 +91,7 @@ export class ProtoSchema {
     if (!type) return false;
     if (isMessage(type)) {
       if (wire !== WIRE.bytes && wire !== WIRE.group) return false;
-      const body = wire === WIRE.group ? groupOf(reader) : reader.inner(reader.size(reader.varint()));
+      const body = wire === WIRE.group ? readGroup(reader) : reader.inner(reader.size(reader.varint()));
       if (field.isMap) values.put(field, reader.budget.nest(this.readFields, type, body, external));
       else if (repeated) values.push(field, this.read(type, body, external));
       else values.set(field, this.read(type, values.whole(field, body), external));

@@ -12,7 +12,7 @@ import { readProto } from "./proto-descriptor";
 import { type ExternalTypes, ProtoSchema } from "./protobuf";
 import { parseSchemaJson } from "./schema-json";
 import { laidOut } from "./schema-layout";
-import { subjectOf, withoutContext } from "./subjects";
+import { defaultSubject, withoutContext } from "./subjects";
 import { type NamedSchema, namedMessage, unpacked } from "./wire-format";
 
 /** A value, and the name of what it is in its schema: `shop.Order`. */
@@ -48,9 +48,9 @@ export function decodeRegistered(
 const fingerprints = new WeakMap<RegisteredSchema, string>();
 
 /** As the single-object encoding names an Avro schema; empty for other schemas. */
-export const fingerprintOf = (schema: RegisteredSchema): string =>
+export const computeFingerprint = (schema: RegisteredSchema): string =>
   getOrCreate(fingerprints, schema, () =>
-    schema.type === "AVRO" ? avroFingerprint(parsed(schema), referencesOf(schema).map(parsed)) : "",
+    schema.type === "AVRO" ? avroFingerprint(parsed(schema), collectReferences(schema).map(parsed)) : "",
   );
 
 /** The schema for a person who asks what a value was read with. @param name as `decodeRegistered` gives it */
@@ -58,12 +58,12 @@ export function schemaText(schema: RegisteredSchema, name: string, thing: Decode
   const { type, id, file } = schema;
   const language = type === "PROTOBUF" ? "proto" : "json";
   if (file) return { name: type === "PROTOBUF" ? name : file, text: schema.text, language, file };
-  return { name, id, version: versionOf(schema, name, thing), text: legible(schema), language };
+  return { name, id, version: findVersion(schema, name, thing), text: legible(schema), language };
 }
 
-function versionOf({ subjects }: RegisteredSchema, name: string, thing: DecodedThing): number | undefined {
+function findVersion({ subjects }: RegisteredSchema, name: string, thing: DecodedThing): number | undefined {
   if (subjects.length < 2) return subjects[0]?.version;
-  const wanted = [subjectOf(thing), `${thing.name}-${name}`, name];
+  const wanted = [defaultSubject(thing), `${thing.name}-${name}`, name];
   return subjects.find(({ subject }) => wanted.includes(withoutContext(subject)))?.version;
 }
 
@@ -77,10 +77,10 @@ function legible(schema: RegisteredSchema): string {
 const READINGS: Readonly<Record<RegisteredSchema["type"], (schema: RegisteredSchema) => ReadRegistered>> = {
   AVRO(schema) {
     const names: AvroNames = new Map();
-    for (const other of referencesOf(schema)) compileAvro(parsed(other), names);
+    for (const other of collectReferences(schema)) compileAvro(parsed(other), names);
     const own = parsed(schema);
     const read = compileAvro(own, names);
-    const name = nameOf(own);
+    const name = formatSchemaName(own);
     return ({ body, begin, isJson }, budget, { keepsTrailing }) => {
       if (isJson) return { name, value: decodeJson(body, budget) };
       const reader = new Reader(body, budget, begin);
@@ -94,7 +94,7 @@ const READINGS: Readonly<Record<RegisteredSchema["type"], (schema: RegisteredSch
   PROTOBUF(schema) {
     const files = new ProtoSchema(
       readProto(schema.text),
-      referencesOf(schema).map((other) => readProto(other.text)),
+      collectReferences(schema).map((other) => readProto(other.text)),
     );
     // A file of the workspace may be an excerpt of the writer's, in which indexes mean nothing.
     const only = schema.file && files.names.length === 1 ? [0] : undefined;
@@ -125,18 +125,18 @@ function withTrailing(name: string, read: Decoded, at: number, trailing: Uint8Ar
 }
 
 /** All schemas that one refers to, each behind those that it needs itself. */
-export function referencesOf(schema: RegisteredSchema, found = new Set([schema])): readonly RegisteredSchema[] {
+export function collectReferences(schema: RegisteredSchema, found = new Set([schema])): readonly RegisteredSchema[] {
   return [...schema.references.values()].flatMap((other) => {
     if (found.has(other)) return [];
     found.add(other);
-    return [...referencesOf(other, found), other];
+    return [...collectReferences(other, found), other];
   });
 }
 
 const parsed = (schema: RegisteredSchema): unknown => parseSchemaJson(schema.text);
 
 /** `shop.Order`, or `array` */
-function nameOf(schema: unknown): string {
+function formatSchemaName(schema: unknown): string {
   if (typeof schema === "string") return schema;
   if (Array.isArray(schema)) return "union";
   const { name, namespace, type } = schema as Readonly<Record<string, unknown>>;

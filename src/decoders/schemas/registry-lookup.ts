@@ -1,6 +1,6 @@
 import type { DecodedThing, RegisteredSchema, SchemaRegistry } from "../../core/contract/decoding";
 import { hasCode } from "../../core/failure";
-import { originTopic, type SubjectFit, sourceTopics, subjectFit, subjectOf } from "./subjects";
+import { defaultSubject, originTopic, type SubjectFit, sourceTopics, subjectFit } from "./subjects";
 
 export interface SchemaMatch {
   readonly schema: RegisteredSchema;
@@ -44,7 +44,7 @@ export class RegistryLookup {
 
   private async request(id: number | string, thing: DecodedThing, signal: AbortSignal) {
     const inTopic = async (topic: string): Promise<SchemaMatch> => {
-      const schema = await this.registry.schema(id, signal, subjectOf(thing, topic));
+      const schema = await this.registry.schema(id, signal, defaultSubject(thing, topic));
       return { schema, fit: subjectFit(schema, thing, topic) };
     };
     const direct = inTopic(thing.name);
@@ -63,7 +63,7 @@ export class RegistryLookup {
   /** The Avro schemas of the topic's subject, the newest first. */
   async *avroVersions(thing: DecodedThing, signal: AbortSignal): AsyncGenerator<RegisteredSchema> {
     const load = (version: number | "latest") =>
-      this.registry.version?.(subjectOf(thing), version, signal).catch(unlessNotFound);
+      this.registry.version?.(defaultSubject(thing), version, signal).catch(unlessNotFound);
     const latest = await load("latest");
     if (latest?.type === "AVRO") yield latest;
     const newest = latest?.subjects[0]?.version ?? 0;

@@ -4,10 +4,10 @@ import { hasCode } from "../../core/failure";
 import { type Text, text } from "../../core/text";
 import { type Budget, DecodeError, LimitError } from "../budget";
 import { decodeJson } from "../values/json";
-import { decodeRegistered, fingerprintOf, type ReadOptions, type RegisteredValue, schemaText } from "./registered";
+import { computeFingerprint, decodeRegistered, type ReadOptions, type RegisteredValue, schemaText } from "./registered";
 import { MAX_VERSIONS, RegistryLookup } from "./registry-lookup";
 import { type SchemaFiles, SchemaLoader } from "./schema-file";
-import { subjectOf } from "./subjects";
+import { defaultSubject } from "./subjects";
 import { type NamedSchema, namedSchema, unframed, unpacked } from "./wire-format";
 
 /** `chosen` is set where it is not simply the registry or the caller's rule. */
@@ -105,7 +105,7 @@ export class SchemaDecoder {
     const named = namedSchema(bytes, thing);
     if (!named) return decode(unframed(bytes));
     try {
-      if (named.writer !== "single-object" || named.id === fingerprintOf(schema)) return await decode(named);
+      if (named.writer !== "single-object" || named.id === computeFingerprint(schema)) return await decode(named);
       const writer = await this.withFingerprint(named, request);
       if (writer) return await this.decode(writer, named, request);
       throw new DecodeError(
@@ -132,7 +132,7 @@ export class SchemaDecoder {
     throw new DecodeError(
       text(
         "The value matches no version of the subject {0}. At most the latest {1} are tried.",
-        subjectOf(thing),
+        defaultSubject(thing),
         MAX_VERSIONS,
       ),
     );
@@ -155,7 +155,7 @@ export class SchemaDecoder {
     const value = this.json(named);
     if (value !== undefined) return { format: [FORMATS.JSON], chosen: "content", value };
     const index = await this.files.index(signal);
-    for (const name of [named.id, subjectOf(thing), ...(thing.role === "value" ? [thing.name] : [])]) {
+    for (const name of [named.id, defaultSubject(thing), ...(thing.role === "value" ? [thing.name] : [])]) {
       const path = index.file(`${name}.avsc`) ?? index.file(`${name}.proto`);
       if (!path) continue;
       try {
@@ -189,7 +189,7 @@ export class SchemaDecoder {
     const local = (await this.files.index(signal)).withFingerprint(String(id));
     if (local) return local;
     for await (const schema of this.lookup?.avroVersions(thing, signal) ?? [])
-      if (fingerprintOf(schema) === id) return schema;
+      if (computeFingerprint(schema) === id) return schema;
     return undefined;
   }
 
@@ -201,10 +201,14 @@ export class SchemaDecoder {
     options?: ReadOptions,
   ): SchemaDecoding | Promise<SchemaDecoding> {
     const read = decodeRegistered(schema, named, budget ?? this.budget(), options);
-    if (!read.problem?.isPartial) return decodingOf(schema, read, thing);
+    if (!read.problem?.isPartial) return buildDecoding(schema, read, thing);
     return this.files.index(signal).then((index) => {
       const find = (name: string) => index.withMessage(name, schema.file);
-      return decodingOf(schema, decodeRegistered(schema, named, budget ?? this.budget(), { ...options, find }), thing);
+      return buildDecoding(
+        schema,
+        decodeRegistered(schema, named, budget ?? this.budget(), { ...options, find }),
+        thing,
+      );
     });
   }
 
@@ -220,7 +224,7 @@ export class SchemaDecoder {
   }
 }
 
-function decodingOf(
+function buildDecoding(
   schema: RegisteredSchema,
   { name, value, problem }: RegisteredValue,
   thing: DecodedThing,
@@ -244,7 +248,7 @@ const foreignSchema = ({ id, subjects }: RegisteredSchema, thing: DecodedThing):
       "Schema {0} belongs to {1}, not to {2}. If it applies here too, add a “decode” rule.",
       String(id),
       subjects[0]?.subject ?? "",
-      subjectOf(thing),
+      defaultSubject(thing),
     ),
   );
 

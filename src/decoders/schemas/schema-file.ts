@@ -4,7 +4,7 @@ import { DecodeError } from "../budget";
 import { avroNames } from "./avro-names";
 import { parseProto } from "./proto-text";
 import { parseSchemaJson } from "./schema-json";
-import { fileSchema, MAX_IMPORTS, type SchemaSources, schemaTypeOf, WorkspaceIndex } from "./workspace-index";
+import { detectSchemaType, fileSchema, MAX_IMPORTS, type SchemaSources, WorkspaceIndex } from "./workspace-index";
 
 /** Files of schemas, by paths as rules write them: relative to the folders of the workspace. */
 export interface SchemaFiles {
@@ -32,7 +32,7 @@ export class SchemaLoader {
   async load(path: string, signal: AbortSignal): Promise<RegisteredSchema> {
     const source = await this.files?.read(path, signal);
     if (source === undefined) throw new DecodeError(text("{0} was not found in this workspace.", path));
-    const names = this.importsOf(path, source);
+    const names = this.findImports(path, source);
     const imports = names.length ? await this.resolve(path, names, signal) : NO_SOURCES;
     const known = this.schemas.get(path);
     if (known?.text === source && hasImports(known, imports)) return known;
@@ -43,10 +43,10 @@ export class SchemaLoader {
   }
 
   /** The paths that a .proto file imports, or the types that an .avsc file expects from other files. */
-  private importsOf(path: string, source: string): readonly string[] {
+  private findImports(path: string, source: string): readonly string[] {
     const known = this.imports.get(path);
     if (known?.source === source) return known.names;
-    const names = IMPORTS[schemaTypeOf(path)](source);
+    const names = IMPORTS[detectSchemaType(path)](source);
     if (this.imports.size >= MAX_CACHED_FILES) this.imports.clear();
     this.imports.set(path, { source, names });
     return names;
@@ -54,7 +54,7 @@ export class SchemaLoader {
 
   /** Missing imports are left out: build tools supply many, and most of those only define options. */
   private async resolve(path: string, names: readonly string[], signal: AbortSignal): Promise<SchemaSources> {
-    if (schemaTypeOf(path) === "AVRO") return (await this.index(signal)).withAvroTypes(names, path);
+    if (detectSchemaType(path) === "AVRO") return (await this.index(signal)).withAvroTypes(names, path);
     const found = new Map<string, string>();
     const wanted = new Set(names);
     for (const name of wanted) {
@@ -62,7 +62,7 @@ export class SchemaLoader {
       const source = BUILT_IN.test(name) ? undefined : await this.readImport(path, name, signal);
       if (source === undefined) continue;
       found.set(name, source);
-      for (const other of this.importsOf(name, source)) wanted.add(other);
+      for (const other of this.findImports(name, source)) wanted.add(other);
     }
     return found;
   }

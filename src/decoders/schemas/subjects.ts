@@ -3,7 +3,7 @@ import type { DecodedThing, RegisteredSchema } from "../../core/contract/decodin
 import { headerValue } from "./wire-format";
 
 /** The subject under the default TopicNameStrategy. */
-export const subjectOf = ({ name, role }: DecodedThing, topic = name): string => `${topic}-${role}`;
+export const defaultSubject = ({ name, role }: DecodedThing, topic = name): string => `${topic}-${role}`;
 
 /** `:.eu:stock-value` is the subject `stock-value` in the context `.eu`. */
 export const withoutContext = (subject: string): string => subject.replace(/^:\.[^:]*:/, "");

@@ -35,17 +35,17 @@ export function namedSchema(
   { role, headers }: Pick<DecodedThing, "role" | "headers">,
 ): NamedSchema | undefined {
   if (!headers?.length) return inFront(bytes);
-  const headerOf = (name: string) => headerValue(headers, name);
-  const guid = headerOf(`__${role}_schema_id`);
+  const findHeader = (name: string) => headerValue(headers, name);
+  const guid = findHeader(`__${role}_schema_id`);
   if (guid && guid[0] === 1 && guid.length >= 17) {
     const [id, message] = [uuidText(guid.subarray(1, 17)), guid.subarray(17)];
     return { writer: "confluent", id, body: bytes, begin: 0, message };
   }
   for (const [name, own] of APICURIO) {
-    const id = headerOf(`apicurio.${role}.${name}`);
+    const id = findHeader(`apicurio.${role}.${name}`);
     if (id?.length !== 8) continue;
-    const message = headerOf("apicurio.protobuf.type");
-    const encoding = headerOf(`apicurio.${role}.encoding`);
+    const message = findHeader("apicurio.protobuf.type");
+    const encoding = findHeader(`apicurio.${role}.encoding`);
     const isJson = encoding && utf8(encoding) === "JSON";
     return { writer: "apicurio", id: own(new Reader(id).uint64()), body: bytes, begin: 0, message, isJson };
   }
@@ -59,7 +59,7 @@ const APICURIO = [
 ] as const;
 
 /** Eight bytes are a number rather, where they would name a larger one: a time of today would name the schema 107,000. */
-const MOST_OF_EIGHT_BYTES = 50_000;
+const MAX_ID_IN_EIGHT_BYTES = 50_000;
 
 function inFront(bytes: Uint8Array): NamedSchema | undefined {
   const from = (begin: number) => ({ body: bytes.subarray(begin), begin });
@@ -67,7 +67,7 @@ function inFront(bytes: Uint8Array): NamedSchema | undefined {
   if (bytes[0] === 0 && bytes.length >= 5) {
     const id = view.getInt32(1);
     if (id > 0)
-      return bytes.length === 8 && id > MOST_OF_EIGHT_BYTES ? undefined : { writer: "confluent", id, ...from(5) };
+      return bytes.length === 8 && id > MAX_ID_IN_EIGHT_BYTES ? undefined : { writer: "confluent", id, ...from(5) };
     // Apicurio's own serializers write eight bytes.
     const low = id === 0 && bytes.length > 9 ? view.getInt32(5) : 0;
     return low > 0 ? { writer: "apicurio", id: globalId(low), ...from(9) } : undefined;
@@ -119,13 +119,13 @@ export function namedMessage(named: NamedSchema): NamedMessage {
 }
 
 /** messages inside one another at most */
-const PATH_MOST = 50;
+const MAX_PATH_LENGTH = 50;
 
 /** A place as numbers: `00` is the first message, `02 02` the second, `04 02 00` the first inside the second. */
 function pathIn(reader: Reader): readonly number[] {
   const { at } = reader;
   const length = reader.size(reader.zigzag());
-  if (length > PATH_MOST) throw reader.error(at);
+  if (length > MAX_PATH_LENGTH) throw reader.error(at);
   return length ? Array.from({ length }, () => reader.size(reader.zigzag())) : [0];
 }
 

@@ -7,7 +7,7 @@ import { avroNames } from "./avro-names";
 import { type ProtoFile, parseProto } from "./proto-text";
 import { messageNames } from "./proto-types";
 import { ProtoSchema } from "./protobuf";
-import { fingerprintOf } from "./registered";
+import { computeFingerprint } from "./registered";
 import { parseSchemaJson } from "./schema-json";
 
 /** The content of schema files by their paths. */
@@ -89,7 +89,7 @@ export class WorkspaceIndex {
     for (const [path, source] of this.sources) yield skipInvalid(() => this.add(path, source));
     for (const [path, names] of this.avroImports) {
       const schema = fileSchema(path, this.sources.get(path) ?? "", this.withAvroTypes(names, path));
-      yield skipInvalid(() => this.byFingerprint.set(fingerprintOf(schema), schema));
+      yield skipInvalid(() => this.byFingerprint.set(computeFingerprint(schema), schema));
     }
   }
 
@@ -98,7 +98,7 @@ export class WorkspaceIndex {
       for (const name of names) getOrCreate(index, name, () => new Set<string>()).add(path);
     };
     list(this.byFileName, [posix.basename(path)]);
-    if (schemaTypeOf(path) === "PROTOBUF") {
+    if (detectSchemaType(path) === "PROTOBUF") {
       const file = parseProto(source);
       this.protos.set(path, file);
       list(this.byMessage, messageNames(file.package, file.messages));
@@ -110,12 +110,12 @@ export class WorkspaceIndex {
   }
 }
 
-export const schemaTypeOf = (path: string): RegisteredSchema["type"] =>
+export const detectSchemaType = (path: string): RegisteredSchema["type"] =>
   /\.proto$/i.test(path) ? "PROTOBUF" : /\.avsc$/i.test(path) ? "AVRO" : "JSON";
 
 /** A file in the form of a registry's schema. */
 export const fileSchema = (path: string, text: string, imports: SchemaSources = new Map()): RegisteredSchema => ({
-  type: schemaTypeOf(path),
+  type: detectSchemaType(path),
   id: path,
   file: path,
   subjects: [],

@@ -19,7 +19,7 @@ import { avroFields } from "./lake/stored-fields";
 const MAGIC = [0x4f, 0x62, 0x6a, 0x01];
 const SYNC = 16;
 /** bytes of the header at most */
-const HEADER_MOST = 16 * 1024 * 1024;
+const MAX_HEADER_BYTES = 16 * 1024 * 1024;
 /** bytes of the two numbers before a block */
 const BLOCK_HEAD = 20;
 
@@ -58,7 +58,7 @@ export async function openAvroFile(source: ByteSource, signal: AbortSignal): Pro
   const read: ReadAvro = zone === undefined ? readStored : (reader) => rebaseAvro(readStored(reader), schema, zone);
   const decompress = CODECS.get(header.codec);
   if (!decompress) throw new DecodeError(text("It is compressed with {0}, which is not supported.", header.codec));
-  const columns = columnsOf(schema);
+  const columns = buildColumns(schema);
   const blocks = new BlockRows(header.length, (offset, stop) =>
     readBlock(window, offset, header.sync, stop, (bytes, from) => records(bytes, from, decompress, read, columns)),
   );
@@ -87,15 +87,16 @@ async function readHeader(window: Window, signal: AbortSignal): Promise<Header> 
       return { metadata, schema, codec, sync: reader.take(SYNC), length: reader.at };
     } catch (error) {
       if (bytes.length < length) throw error;
-      if (length >= HEADER_MOST) throw error instanceof TruncatedError ? metadataTooLarge(HEADER_MOST) : error;
+      if (length >= MAX_HEADER_BYTES)
+        throw error instanceof TruncatedError ? metadataTooLarge(MAX_HEADER_BYTES) : error;
     }
   }
 }
 
-const metadataOf = compileAvro({ type: "map", values: "bytes" });
+const decodeMetadata = compileAvro({ type: "map", values: "bytes" });
 
 function readMetadata(reader: Reader): ReadonlyMap<string, string> {
-  const entries = metadataOf(reader);
+  const entries = decodeMetadata(reader);
   if (!(entries instanceof Map)) throw reader.error();
   return new Map([...entries].map(([name, value]) => [String(name), Buffer.from(value).toString()]));
 }
@@ -155,17 +156,17 @@ function* records(
     reader.at = at;
     const record = read(reader);
     at = reader.at;
-    if (index >= from) yield columns ? rowOf(record, columns) : [record];
+    if (index >= from) yield columns ? toRow(record, columns) : [record];
     // Records without bytes are all the same, and a block may claim any number of them.
     else if (at === 0) index = from - 1;
   }
 }
 
-const rowOf = (record: Decoded, columns: readonly Column[]): Row =>
+const toRow = (record: Decoded, columns: readonly Column[]): Row =>
   record instanceof Map ? columns.map(({ name }) => record.get(name)) : [record];
 
 /** One for each field, where the schema is a record. */
-function columnsOf(schema: unknown): readonly Column[] | undefined {
+function buildColumns(schema: unknown): readonly Column[] | undefined {
   if (!isRecord(schema) || schema.type !== "record" || !Array.isArray(schema.fields)) return undefined;
   return schema.fields.map((field: unknown) => {
     const { name, type } = isRecord(field) ? field : {};
@@ -177,7 +178,7 @@ function columnsOf(schema: unknown): readonly Column[] | undefined {
 /** A type in few words: `array<string>`, `decimal(10, 2)`, `long?` where it may be null. */
 function typeText(type: unknown, depth = 0): string {
   if (typeof type === "string") return type;
-  if (depth > DEPTH_MOST) return "…";
+  if (depth > MAX_DEPTH) return "…";
   if (Array.isArray(type)) {
     const branches = type.filter((branch) => branch !== "null").map((branch: unknown) => typeText(branch, depth + 1));
     return branches.join(" | ") + (branches.length < type.length && branches.length === 1 ? "?" : "");
@@ -191,4 +192,4 @@ function typeText(type: unknown, depth = 0): string {
   return typeof name === "string" ? name : typeText(plain, depth + 1);
 }
 
-const DEPTH_MOST = 20;
+const MAX_DEPTH = 20;

@@ -26,13 +26,13 @@ export async function openCsv(
 ): Promise<Table> {
   const file = await openText(source, options, signal);
   const layout = detectLayout(file, options, name);
-  let columns = columnsOf(layout, layout.types.length);
+  let columns = buildColumns(layout, layout.types.length);
   const records = new TextRows(file, layout.begin, {
-    endOf: endOfRecord(layout.marks),
+    findEnd: endOfRecord(layout.marks),
     isFiller: isBreak,
-    rowOf: (record, warn) => {
-      const row = rowOf(withoutBreak(record), layout, warn);
-      if (row.length > columns.length) columns = columnsOf(layout, row.length);
+    toRow: (record, warn) => {
+      const row = parseRow(withoutBreak(record), layout, warn);
+      if (row.length > columns.length) columns = buildColumns(layout, row.length);
       return row;
     },
   });
@@ -58,7 +58,7 @@ export async function openCsv(
 }
 
 /** The cells of a record as text, or as bytes if they are not valid text. */
-function rowOf(record: Buffer, { marks, types }: CsvLayout, warn: (why: Text) => void): Row {
+function parseRow(record: Buffer, { marks, types }: CsvLayout, warn: (why: Text) => void): Row {
   const isText = isUtf8(record);
   // In Latin-1, each character stands for one byte.
   const { cells, malformed, isOpen } = isText
@@ -73,7 +73,7 @@ function rowOf(record: Buffer, { marks, types }: CsvLayout, warn: (why: Text) =>
 const textOrBytes = (bytes: Buffer): string | Uint8Array => utf8(bytes) ?? new Uint8Array(bytes);
 
 /** Names are made unique, because directories and records find cells by name. */
-function columnsOf({ names, types }: CsvLayout, length: number): readonly Column[] {
+function buildColumns({ names, types }: CsvLayout, length: number): readonly Column[] {
   const written = new Set(names);
   const taken = new Set<string>();
   return Array.from({ length }, (_, index) => {

@@ -15,7 +15,7 @@ import { RowBudget } from "./row-budget";
 import { openFirstPart } from "./text/shared-options";
 
 /** files that are kept open: each may hold some megabytes */
-const OPEN_MOST = 3;
+const MAX_OPEN_FILES = 3;
 /** rows per read while those before a damage are counted */
 const COUNT_ROWS = 10_000;
 
@@ -139,7 +139,14 @@ class DirectoryTable implements Table {
     if (!table) return rowPage([], true);
     const left = (part.rows ?? Number.POSITIVE_INFINITY) - first;
     try {
-      const found = await this.rowsOf(table, part, first, part.skipped ? Math.min(limit, left) : limit, signal, only);
+      const found = await this.readPartRows(
+        table,
+        part,
+        first,
+        part.skipped ? Math.min(limit, left) : limit,
+        signal,
+        only,
+      );
       const warning = coverageWarning(found.coverage);
       if (warning && found.rows.length === 0 && !found.end) throw new DecodeError(warning);
       part.rows ??= table.total;
@@ -152,7 +159,7 @@ class DirectoryTable implements Table {
     }
   }
 
-  private async rowsOf(
+  private async readPartRows(
     table: Table,
     part: Part,
     first: number,
@@ -165,7 +172,7 @@ class DirectoryTable implements Table {
     const wanted = only?.map((at) => sources[at] ?? { value: undefined }) ?? sources;
     const found = await projectRows(table, wanted, first, limit, signal);
     // Lines of JSON may bring fields that were not there before.
-    return table.columns.length > known ? this.rowsOf(table, part, first, limit, signal, only) : found;
+    return table.columns.length > known ? this.readPartRows(table, part, first, limit, signal, only) : found;
   }
 
   /** The next file that has content. Those that cannot be opened are reported when their rows are read. */
@@ -207,7 +214,7 @@ class DirectoryTable implements Table {
       if (!part.skipped) part.rows = table.total ?? part.rows;
       this.model ??= table;
       this.tables.set(part, table);
-      for (const [oldest] of this.tables) if (this.tables.size > OPEN_MOST) this.tables.delete(oldest);
+      for (const [oldest] of this.tables) if (this.tables.size > MAX_OPEN_FILES) this.tables.delete(oldest);
       return table;
     } catch (error) {
       skip(part, skipReason(error));

@@ -29,7 +29,7 @@ export async function openJsonLines(
   const syntax = jsonRecords(file);
   const records = new TextRows(file, syntax.begin, {
     ...syntax,
-    rowOf: (record, warn) => fields.rowOf(readJsonRecord(syntax.contentOf(record), warn)),
+    toRow: (record, warn) => fields.toRow(readJsonRecord(syntax.contentOf(record), warn)),
   });
   const isSmall = syntax.format === "json" && source.size <= SMALL_DOCUMENT_BYTES;
   await records.rows(0, isSmall ? source.size : SAMPLE, signal);
@@ -69,13 +69,13 @@ class Fields {
     });
   }
 
-  rowOf(value: Decoded): Row {
+  toRow(value: Decoded): Row {
     const row: (Decoded | undefined)[] = [];
     for (const [name, item] of value instanceof Map ? value : [[VALUE, value] as const]) {
       const index = this.indexes.get(name) ?? this.indexes.size;
       this.indexes.set(name, index);
       this.types[index] ??= new Set();
-      if (item !== null) this.types[index].add(typeOf(item));
+      if (item !== null) this.types[index].add(inferType(item));
       row[index] = item;
     }
     // Without holes, whatever the order of the fields.
@@ -83,7 +83,7 @@ class Fields {
   }
 }
 
-function typeOf(value: Decoded): string {
+function inferType(value: Decoded): string {
   if (value instanceof Tagged) return "text";
   if (value instanceof Map) return "object";
   if (Array.isArray(value)) return "list";

@@ -11,8 +11,8 @@ import type { ByteSource, Column, Rows, Table } from "../table";
 import { rowPage } from "../table";
 import type { Row } from "./blocks";
 import { parquetFields } from "./lake/stored-fields";
-import { dialectOf } from "./parquet/dialect";
-import { meaningOf, typeName } from "./parquet/meaning";
+import { detectDialect } from "./parquet/dialect";
+import { interpretField, typeName } from "./parquet/meaning";
 import { RowGroupReader } from "./parquet/row-group";
 import { type Field, readFields, schemaText } from "./parquet/schema";
 import { columnFacts } from "./parquet/statistics";
@@ -24,7 +24,7 @@ const TAIL = 64 * 1024;
 const SMALL = 1024 * 1024;
 /** Enough for the spans in flight and for scrolling back: columns keep their open pages themselves. */
 const CACHE_BYTES = 16 * 1024 * 1024;
-const FOOTER_MOST = 64 * 1024 * 1024;
+const MAX_FOOTER_BYTES = 64 * 1024 * 1024;
 /** columns that are read at the same time */
 const TOGETHER = 8;
 /** Columns of larger rows are read one by one, so that the budget is checked before the next takes memory. */
@@ -44,7 +44,7 @@ async function readFooter(file: ByteSource, signal: AbortSignal): Promise<Uint8A
   if (magic !== "PAR1" || tail.length < 12) throw new DecodeError(NO_FOOTER, file.size);
   const length = new DataView(tail.buffer, tail.byteOffset + tail.length - 8).getUint32(0, true) + 8;
   if (length > file.size) throw new DecodeError(text("The data is corrupt."), file.size - 8);
-  if (length > FOOTER_MOST) throw metadataTooLarge(FOOTER_MOST);
+  if (length > MAX_FOOTER_BYTES) throw metadataTooLarge(MAX_FOOTER_BYTES);
   return length <= tail.length ? tail.subarray(-length) : file.read(file.size - length, length, signal);
 }
 
@@ -77,11 +77,11 @@ class ParquetTable implements Table {
     private readonly metadata: FileMetaData,
   ) {
     const groups = metadata.row_groups;
-    this.fields = readFields(metadata.schema, dialectOf(metadata), new Budget());
+    this.fields = readFields(metadata.schema, detectDialect(metadata), new Budget());
     this.columns = this.fields.map((field) => ({
       name: field.name,
       type: typeName(field),
-      numeric: field.shape === "value" && !field.repeated && meaningOf(field).numeric,
+      numeric: field.shape === "value" && !field.repeated && interpretField(field).numeric,
       // Wide tables have thousands of columns, and hardly anybody asks for all of these.
       get facts() {
         return columnFacts(field, groups);

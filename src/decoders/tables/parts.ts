@@ -2,7 +2,7 @@ import type { Amount, Gap } from "../../core/contract/coverage";
 import { gap, mergeGaps } from "../../core/coverage";
 import type { Decoded } from "../../core/decoded";
 import { type Text, text } from "../../core/text";
-import { exclusionOf, isAuxiliary, layoutWarning, partitionOf } from "./directory/conventions";
+import { explainExclusion, isAuxiliary, layoutWarning, parsePartitionFolder } from "./directory/conventions";
 import { type FileEntry, type Files, skipReason } from "./directory/files";
 import { joinPath } from "./directory/paths";
 import { formatAt } from "./lake/table-root";
@@ -83,9 +83,9 @@ export class Parts {
         if (this.ignored.size < MAX_EXAMPLES) this.ignored.add(name.replace(/.*\.crc$/, "*.crc"));
         continue;
       }
-      const inner = isDirectory && name.includes("=") ? new Map([...keys, partitionOf(name)]) : keys;
+      const inner = isDirectory && name.includes("=") ? new Map([...keys, parsePartitionFolder(name)]) : keys;
       const part = { path: joinPath(folder, name), size, isDirectory, keys: inner };
-      const why = exclusionOf(entry);
+      const why = explainExclusion(entry);
       this.pending.push(why ? skip(part, why) : part);
     }
   }

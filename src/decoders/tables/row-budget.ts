@@ -5,20 +5,20 @@ import type { Rows } from "../table";
 type Row = Rows["rows"][number];
 
 /** bytes of the rows that are given at once: a row may hold an image, and crafted ones of a few bytes unfold to megabytes */
-const MOST = 64 * 1024 * 1024;
+const MAX_BYTES = 64 * 1024 * 1024;
 /** bytes of one row, which is otherwise given whatever it takes */
-export const MAX_ROW_BYTES = 2 * MOST;
+export const MAX_ROW_BYTES = 2 * MAX_BYTES;
 
 /** Room for the rows of one answer. Who finds it full gives what there is, and the others when they are asked for. */
 export class RowBudget {
-  private left = MOST;
+  private left = MAX_BYTES;
 
   get isFull(): boolean {
     return this.left <= 0;
   }
 
   take(row: Row): void {
-    for (const value of row) this.left -= weightOf(value);
+    for (const value of row) this.left -= estimateMemory(value);
   }
 
   /** For rows that come column by column. */
@@ -32,13 +32,13 @@ export class ColumnBudget {
   private readonly weights: number[] = [];
 
   constructor(
-    private readonly most: number,
+    private readonly maxBytes: number,
     public rows: number,
   ) {}
 
   /** About so many bytes that each row takes, known before it is read. */
   expect(bytes: number): void {
-    this.rows = Math.max(1, Math.min(this.rows, Math.floor(this.most / bytes)));
+    this.rows = Math.max(1, Math.min(this.rows, Math.floor(this.maxBytes / bytes)));
   }
 
   /** Fails if a single row would take too much with about `more` bytes of the next column. */
@@ -48,9 +48,9 @@ export class ColumnBudget {
 
   take(column: Row): void {
     this.rows = Math.min(this.rows, column.length);
-    let left = this.most;
+    let left = this.maxBytes;
     for (let row = 0; row < this.rows; row++) {
-      const weight = (this.weights[row] ?? 0) + weightOf(column[row]);
+      const weight = (this.weights[row] ?? 0) + estimateMemory(column[row]);
       this.weights[row] = weight;
       left -= weight;
       if (left <= 0) this.rows = row + 1;
@@ -59,13 +59,13 @@ export class ColumnBudget {
 }
 
 /** About the bytes of memory that a value takes. */
-export function weightOf(value: Decoded | undefined): number {
+export function estimateMemory(value: Decoded | undefined): number {
   if (typeof value === "string" || value instanceof Uint8Array) return 16 + value.length;
   if (typeof value !== "object" || value === null) return 8;
   if (value instanceof Decimal) return 16 + value.digits.length;
-  if (value instanceof Tagged) return 16 + weightOf(value.value);
+  if (value instanceof Tagged) return 16 + estimateMemory(value.value);
   let weight = 16;
-  if (value instanceof Map) for (const [key, item] of value) weight += 16 + weightOf(key) + weightOf(item);
-  else for (const item of value as readonly Decoded[]) weight += weightOf(item);
+  if (value instanceof Map) for (const [key, item] of value) weight += 16 + estimateMemory(key) + estimateMemory(item);
+  else for (const item of value as readonly Decoded[]) weight += estimateMemory(item);
   return weight;
 }

@@ -11,7 +11,7 @@ import type { ByteSource, Table } from "../table";
 import { type Block, BlockRows, MAX_BLOCK_BYTES, Window } from "./blocks";
 
 /** bytes of the header at most */
-const HEADER_MOST = 1024 * 1024;
+const MAX_HEADER_BYTES = 1024 * 1024;
 /** bytes in which single records are counted as one block */
 const STEP = 256 * 1024;
 const SYNC = 16;
@@ -81,7 +81,7 @@ interface Header {
 /** Opens a SequenceFile of Hadoop, with its records plain, compressed one by one, or in blocks. */
 export async function openSequenceFile(source: ByteSource, signal: AbortSignal): Promise<Table> {
   const window = new Window(source);
-  const header = readHeader(await window.read(0, HEADER_MOST, signal));
+  const header = readHeader(await window.read(0, MAX_HEADER_BYTES, signal));
   const { codec, keyClass, valueClass, isBlocked } = header;
   const decompress = codec === undefined ? undefined : CODECS.get(codec.replace(/^.*\./, ""));
   if (codec !== undefined && !decompress)
@@ -113,7 +113,9 @@ function readHeader(bytes: Uint8Array): Header {
   try {
     return parseHeader(bytes);
   } catch (error) {
-    throw error instanceof TruncatedError && bytes.length === HEADER_MOST ? metadataTooLarge(HEADER_MOST) : error;
+    throw error instanceof TruncatedError && bytes.length === MAX_HEADER_BYTES
+      ? metadataTooLarge(MAX_HEADER_BYTES)
+      : error;
   }
 }
 

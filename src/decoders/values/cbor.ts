@@ -36,7 +36,7 @@ function read(reader: Reader): Decoded {
     case 2:
       return open ? Buffer.concat(pieces(reader, 2)) : reader.take(reader.size(number));
     case 3:
-      return open ? textOf(pieces(reader, 3)) : reader.text(reader.size(number));
+      return open ? joinText(pieces(reader, 3)) : reader.text(reader.size(number));
     case 4:
       return reader.budget.nest(list, reader, open ? Number.POSITIVE_INFINITY : reader.size(number));
     case 5:
@@ -93,7 +93,7 @@ function pieces(reader: Reader, type: number): Uint8Array[] {
   return parts;
 }
 
-function textOf(parts: readonly Uint8Array[]): string | Uint8Array {
+function joinText(parts: readonly Uint8Array[]): string | Uint8Array {
   const bytes = Buffer.concat(parts);
   return new Reader(bytes).text(bytes.length);
 }

@@ -15,11 +15,11 @@ export function connectValue(value: Decoded): ConnectValue | undefined {
   if (!isFields(value) || value.size !== 2 || !value.has("payload")) return undefined;
   const schema = value.get("schema");
   if (!isFields(schema) || typeof schema.get("type") !== "string") return undefined;
-  return { schema, value: meaningOf(schema, value.get("payload") ?? null) };
+  return { schema, value: applySchema(schema, value.get("payload") ?? null) };
 }
 
 /** What does not fit its schema stays as it is. */
-function meaningOf(schema: Decoded | undefined, value: Decoded): Decoded {
+function applySchema(schema: Decoded | undefined, value: Decoded): Decoded {
   if (!isFields(schema) || value === null) return value;
   const parameters = schema.get("parameters");
   const scale = isFields(parameters) ? parameters.get("scale") : undefined;
@@ -31,18 +31,18 @@ function typedMeaning(schema: Fields, value: Decoded): Decoded {
     case "bytes":
       return typeof value === "string" ? new Uint8Array(Buffer.from(value, "base64")) : value;
     case "array":
-      return isList(value) ? value.map((item) => meaningOf(schema.get("items"), item)) : value;
+      return isList(value) ? value.map((item) => applySchema(schema.get("items"), item)) : value;
     case "struct": {
       if (!isFields(value)) return value;
       const types = fieldTypes(schema);
-      return new Map([...value].map(([name, item]) => [name, meaningOf(types.get(name), item)]));
+      return new Map([...value].map(([name, item]) => [name, applySchema(types.get(name), item)]));
     }
     case "map": {
       // Keys other than texts are written as pairs.
-      const entries: readonly Decoded[] = isFields(value) ? [...value] : listOf(value);
+      const entries: readonly Decoded[] = isFields(value) ? [...value] : asList(value);
       if (!(isFields(value) || isList(value)) || !entries.every(isList)) return value;
       const [keys, values] = [schema.get("keys"), schema.get("values")];
-      return new Map(entries.map(([key = null, item = null]) => [meaningOf(keys, key), meaningOf(values, item)]));
+      return new Map(entries.map(([key = null, item = null]) => [applySchema(keys, key), applySchema(values, item)]));
     }
     default:
       return value;
@@ -55,7 +55,7 @@ const known = new WeakMap<Fields, ReadonlyMap<Decoded | undefined, Decoded>>();
 function fieldTypes(schema: Fields): ReadonlyMap<Decoded | undefined, Decoded> {
   const types =
     known.get(schema) ??
-    new Map(listOf(schema.get("fields")).map((type) => [isFields(type) ? type.get("field") : "", type]));
+    new Map(asList(schema.get("fields")).map((type) => [isFields(type) ? type.get("field") : "", type]));
   known.set(schema, types);
   return types;
 }
@@ -102,4 +102,4 @@ const isFields = (value: Decoded | undefined): value is Fields => value instance
 
 const isList = (value: Decoded | undefined): value is readonly Decoded[] => Array.isArray(value);
 
-const listOf = (value: Decoded | undefined): readonly Decoded[] => (isList(value) ? value : []);
+const asList = (value: Decoded | undefined): readonly Decoded[] => (isList(value) ? value : []);

@@ -3,7 +3,7 @@ import type { Decoded } from "../../core/decoded";
 /** Entries with a key that comes twice, as a list: each looks like an entry of a map with other keys than text. */
 export class Pairs extends Array<ReadonlyMap<Decoded, Decoded>> {}
 
-const pairOf = (key: Decoded, value: Decoded): ReadonlyMap<Decoded, Decoded> =>
+const toPair = (key: Decoded, value: Decoded): ReadonlyMap<Decoded, Decoded> =>
   new Map([
     ["key", key],
     ["value", value],
@@ -11,12 +11,12 @@ const pairOf = (key: Decoded, value: Decoded): ReadonlyMap<Decoded, Decoded> =>
 
 /** The entries with one more. Once a key comes twice they are a list: a map would keep only one of its values. */
 export function withEntry(entries: Map<Decoded, Decoded> | Pairs, key: Decoded, value: Decoded) {
-  if (entries instanceof Pairs) entries.push(pairOf(key, value));
+  if (entries instanceof Pairs) entries.push(toPair(key, value));
   else if (!entries.has(key)) entries.set(key, value);
   else {
     const pairs = new Pairs();
-    for (const [earlier, its] of entries) pairs.push(pairOf(earlier, its));
-    pairs.push(pairOf(key, value));
+    for (const [earlier, its] of entries) pairs.push(toPair(earlier, its));
+    pairs.push(toPair(key, value));
     return pairs;
   }
   return entries;

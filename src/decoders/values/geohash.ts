@@ -8,7 +8,7 @@ export interface Coordinates {
 }
 
 /** The position that GEOADD stores as a score, as GEOPOS returns it. Undefined for any other score. */
-export function coordinatesOf(score: number): Coordinates | undefined {
+export function decodeGeohash(score: number): Coordinates | undefined {
   if (!Number.isInteger(score) || score < 0 || score >= 2 ** (2 * BITS)) return undefined;
   // The bits alternate, the lowest being that of the latitude.
   const center = (firstBit: number): number => {

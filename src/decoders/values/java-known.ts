@@ -32,12 +32,12 @@ const LISTS: Readonly<Record<string, number>> = {
 export function plainJava(name: string, fields: Fields, objects: readonly Decoded[]): Decoded | undefined {
   if (BOXES.test(name)) return fields.get("value");
   const [beforeEntries, beforeItems] = [MAPS[name], LISTS[name]];
-  if (beforeEntries !== undefined) return mapOf(objects.slice(beforeEntries));
+  if (beforeEntries !== undefined) return buildMap(objects.slice(beforeEntries));
   if (beforeItems !== undefined) return objects.slice(beforeItems);
   switch (name) {
     // It ends with two nulls, which are no entry.
     case "java.util.concurrent.ConcurrentHashMap":
-      return mapOf(objects.slice(0, -2));
+      return buildMap(objects.slice(0, -2));
     case "java.util.Collections$UnmodifiableCollection":
     case "java.util.Collections$UnmodifiableList":
     case "java.util.Collections$UnmodifiableSet":
@@ -48,12 +48,12 @@ export function plainJava(name: string, fields: Fields, objects: readonly Decode
       return fields.get("a");
     // List.of, Set.of and Map.of
     case "java.util.CollSer":
-      return (Number(fields.get("tag")) & 0xff) === 3 ? mapOf(objects.slice(1)) : objects.slice(1);
+      return (Number(fields.get("tag")) & 0xff) === 3 ? buildMap(objects.slice(1)) : objects.slice(1);
     case "java.util.Date":
     case "java.sql.Timestamp":
-      return dateOf(objects[0], fields.get("nanos"));
+      return formatDate(objects[0], fields.get("nanos"));
     case "java.util.UUID":
-      return uuidOf(fields.get("mostSigBits"), fields.get("leastSigBits"));
+      return formatUuid(fields.get("mostSigBits"), fields.get("leastSigBits"));
     case "java.math.BigInteger":
       return bigInteger(fields.get("signum"), fields.get("magnitude"));
     case "java.math.BigDecimal":
@@ -65,7 +65,7 @@ export function plainJava(name: string, fields: Fields, objects: readonly Decode
 }
 
 /** The Integer 1 and the Long 1 are different keys, so a decoded key can occur twice. */
-function mapOf(entries: readonly Decoded[]): Entries | undefined {
+function buildMap(entries: readonly Decoded[]): Entries | undefined {
   if (entries.length % 2) return undefined;
   let map: Entries = new Map();
   for (let at = 0; at < entries.length; at += 2) map = withEntry(map, entries[at] ?? null, entries[at + 1] ?? null);
@@ -75,7 +75,7 @@ function mapOf(entries: readonly Decoded[]): Entries | undefined {
 const isWhole = (value: Decoded | undefined): value is number | bigint =>
   typeof value === "bigint" || Number.isInteger(value);
 
-function dateOf(block: Decoded | undefined, nanos: Decoded | undefined): string | undefined {
+function formatDate(block: Decoded | undefined, nanos: Decoded | undefined): string | undefined {
   if (!(block instanceof Uint8Array) || block.length !== 8) return undefined;
   const time = new Reader(block).int64();
   if (!isWhole(nanos)) return isoTime(time, 3);
@@ -84,7 +84,7 @@ function dateOf(block: Decoded | undefined, nanos: Decoded | undefined): string 
   return isoTime(second * 1_000_000n + BigInt(nanos), 9);
 }
 
-function uuidOf(high: Decoded | undefined, low: Decoded | undefined): string | undefined {
+function formatUuid(high: Decoded | undefined, low: Decoded | undefined): string | undefined {
   if (!isWhole(high) || !isWhole(low)) return undefined;
   const bytes = Buffer.alloc(16);
   bytes.writeBigInt64BE(BigInt(high));

@@ -41,7 +41,7 @@ const WORDS = [
 /** digits that a double always keeps */
 const DIGITS_EXACT = 15;
 /** digits of a number that is worth a bigint: making one of millions takes minutes */
-const DIGITS_MOST = 1_000;
+const MAX_DIGITS = 1_000;
 const POWERS = Array.from({ length: DIGITS_EXACT + 1 }, (_, power) => 10 ** power);
 
 class Tokens {
@@ -182,7 +182,7 @@ class Tokens {
     if (number === undefined) throw this.error(this.at + 1);
     this.at += number.length;
     const whole = fraction === undefined && exponent === undefined && number !== "-0";
-    if (whole && number.length <= DIGITS_MOST) return exactInteger(BigInt(number));
+    if (whole && number.length <= MAX_DIGITS) return exactInteger(BigInt(number));
     const value = Number(number);
     return `${value}` === number ? value : new Decimal(number);
   }

@@ -96,7 +96,7 @@ function float(input: string): number {
   return Number(input);
 }
 
-function entries(reader: Reader, nameOf: (key: Decoded, taken: (name: Decoded) => boolean) => Decoded): Decoded {
+function entries(reader: Reader, toName: (key: Decoded, taken: (name: Decoded) => boolean) => Decoded): Decoded {
   const size = count(reader);
   reader.budget.spend(size);
   expect(reader, "{");
@@ -107,7 +107,7 @@ function entries(reader: Reader, nameOf: (key: Decoded, taken: (name: Decoded) =
     if (typeof key !== "string" && typeof key !== "number" && typeof key !== "bigint" && !(key instanceof Uint8Array))
       throw reader.error(at);
     values.set(
-      nameOf(key, (name) => values.has(name)),
+      toName(key, (name) => values.has(name)),
       read(reader),
     );
   }

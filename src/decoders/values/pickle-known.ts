@@ -66,12 +66,12 @@ function dateTime([packed, zone]: readonly Decoded[]): Decoded | undefined {
   if (day === undefined || time === undefined) return undefined;
   const local = `${day}T${time}`;
   if (zone === undefined) return local;
-  const offset = offsetOf(zone);
+  const offset = formatOffset(zone);
   return offset === undefined ? new Tagged("datetime.datetime", [local, zone]) : local + offset;
 }
 
 /** `Z` or `+02:00` of `datetime.timezone(datetime.timedelta(0, 7200))` */
-function offsetOf(zone: Decoded): string | undefined {
+function formatOffset(zone: Decoded): string | undefined {
   const [delta] =
     zone instanceof Tagged && zone.tag === "datetime.timezone" && Array.isArray(zone.value) ? zone.value : [];
   if (!(delta instanceof Tagged) || !Array.isArray(delta.value)) return undefined;
@@ -84,7 +84,7 @@ function offsetOf(zone: Decoded): string | undefined {
 }
 
 /** A UUID is kept as one number. */
-export function uuidOf(state: ReadonlyMap<Decoded, Decoded>): string | undefined {
+export function formatUuid(state: ReadonlyMap<Decoded, Decoded>): string | undefined {
   const number = state.get("int");
   if ((typeof number !== "bigint" && typeof number !== "number") || number < 0) return undefined;
   const hex = number.toString(16).padStart(32, "0");

@@ -58,8 +58,8 @@ export function runPickle(bytes: Uint8Array, budget: Budget): Pickled {
 }
 
 /** digits of a number that is worth a bigint */
-const DIGITS_MOST = 4_000;
-const BYTES_MOST = 2_000;
+const MAX_DIGITS = 4_000;
+const MAX_BYTES = 2_000;
 
 class Machine {
   private readonly stack: (Pickled | typeof MARK)[] = [];
@@ -155,15 +155,14 @@ class Machine {
 
   integer(input: string): number | bigint {
     if (!/^[+-]?\d+$/.test(input)) throw this.error();
-    if (input.length > DIGITS_MOST)
-      throw new LimitError(text("A number has more than {0} digits.", count(DIGITS_MOST)));
+    if (input.length > MAX_DIGITS) throw new LimitError(text("A number has more than {0} digits.", count(MAX_DIGITS)));
     return exactInteger(BigInt(input));
   }
 
   /** In two's complement, the lowest byte first. */
   long(size: number): Pickled {
     const bytes = this.reader.take(size);
-    return size > BYTES_MOST ? bytes : exactInteger(signedInteger(Uint8Array.from(bytes).reverse()));
+    return size > MAX_BYTES ? bytes : exactInteger(signedInteger(Uint8Array.from(bytes).reverse()));
   }
 
   float(input: string): number {

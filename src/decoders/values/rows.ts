@@ -5,7 +5,7 @@ import { openTable } from "../open-table";
 import { bytesSource, type TextOptions } from "../table";
 
 /** rows of a value that are shown: larger tables are files, which have a view of their own */
-const ROWS_MOST = 1_000;
+const MAX_ROWS = 1_000;
 
 /** A table that is a value: a record for each row. @param format `csv`, or any other that `openTable` knows */
 export async function decodeRows(
@@ -15,13 +15,13 @@ export async function decodeRows(
   options?: TextOptions,
 ): Promise<Decoded> {
   const table = await openTable(bytesSource(bytes), "", signal, [format], options);
-  const { rows, end, coverage } = await table.rows(0, ROWS_MOST, signal);
+  const { rows, end, coverage } = await table.rows(0, MAX_ROWS, signal);
   const records: Decoded[] = rows.map((row) => {
     const cells = table.columns.map(({ name }, at): [string, Decoded | undefined] => [name, row[at]]);
     return new Map(cells.filter((cell): cell is [string, Decoded] => cell[1] !== undefined));
   });
   const warning = coverageWarning(coverage);
-  if (!end) records.push(new Tagged("omitted", warning && rows.length < ROWS_MOST ? "unreadable rows" : "more rows"));
+  if (!end) records.push(new Tagged("omitted", warning && rows.length < MAX_ROWS ? "unreadable rows" : "more rows"));
   if (warning) records.push(new Tagged("warning", render(warning, english())));
   return records;
 }

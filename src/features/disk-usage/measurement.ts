@@ -36,7 +36,7 @@ type Job =
   /** `known` is already part of the row's totals */
   | { readonly kind: "measure"; readonly address: Address; readonly row: DiskRow; readonly known: DiskEntry };
 
-export const pathOf = ({ path }: Address): string => `/${shownPath(path)}`;
+export const formatPath = ({ path }: Address): string => `/${shownPath(path)}`;
 
 /**
  * Measures the children of a directory. If a child's summary is refused, its own children are measured instead, down to
@@ -168,7 +168,7 @@ export class Measurement {
       if (this.isChild(address)) row.isPartial = false;
       return;
     }
-    const what = text("Measuring {0} timed out.", pathOf(address));
+    const what = text("Measuring {0} timed out.", formatPath(address));
     // The server keeps counting after a timeout, so more requests would pile up there.
     if (this.timeoutsInARow > MAX_REQUESTS) {
       const fix = text("Choose a smaller directory, or increase the clusterObserver.timeout setting.");
@@ -179,7 +179,7 @@ export class Measurement {
 
   /** The path was deleted after it was listed. */
   private removeDeleted(job: Job, row: DiskRow): void {
-    if (job.kind === "list") this.skip(job, row, text("{0} does not exist.", pathOf(job.address)));
+    if (job.kind === "list") this.skip(job, row, text("{0} does not exist.", formatPath(job.address)));
     else {
       this.add(row, ZERO, job.known.totals);
       if (this.isChild(job.address)) this.rows.delete(row.name);

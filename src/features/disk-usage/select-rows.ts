@@ -17,10 +17,10 @@ export async function selectRows(
   { filter, sort, descending, limit }: Selection,
 ): Promise<{ readonly rows: readonly DiskRow[]; readonly count: number }> {
   const matches = matcher(filter);
-  const keyOf = (row: DiskRow): string | bigint => (sort === "name" ? row.name : row.totals[sort]);
+  const sortKey = (row: DiskRow): string | bigint => (sort === "name" ? row.name : row.totals[sort]);
   const heap = new Heap<DiskRow>(
     limit,
-    (one, other) => compare(keyOf(one), keyOf(other)) * (descending ? -1 : 1) || compare(one.name, other.name),
+    (one, other) => compare(sortKey(one), sortKey(other)) * (descending ? -1 : 1) || compare(one.name, other.name),
   );
   const slice = new TimeSlice();
   const { signal } = new AbortController();

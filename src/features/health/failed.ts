@@ -16,7 +16,7 @@ export function healthAfter(failure: Failure, takenAt: number): Health {
     tolerates: isUnavailable ? 0 : undefined,
     critical: [],
     isCriticalComplete: false,
-    summary: summaryOf(failure),
+    summary: summarizeFailure(failure),
     nodes: [],
     quorums: [],
     findings: [{ rule, severity: isUnavailable ? "error" : "warning", text: reason, fix }],
@@ -30,7 +30,7 @@ export const isTransient = (failure: Failure): boolean => isUnreachable(failure)
 
 const isUnreachable = (failure: Failure): boolean => isUnanswered(failure) && failure.code !== "tls";
 
-function summaryOf(failure: Failure): Text {
+function summarizeFailure(failure: Failure): Text {
   if (failure.outage) return text("Unavailable: {0}", failure.what);
   return isUnreachable(failure)
     ? text("Unknown: unreachable from here. {0}", failure.what)

@@ -1,6 +1,6 @@
 import type { Finding, HealthSample, NodeSample } from "../../core/contract/health";
 import { text, time } from "../../core/text";
-import { labelOf } from "./snapshot";
+import { nodeLabel } from "./snapshot";
 
 /** After this time, a node is assumed to have been removed on purpose. */
 const REMEMBER_MS = 600_000;
@@ -22,18 +22,18 @@ export class ForgottenNodes {
     // Such a sample may lack nodes that the cluster still lists.
     if (!nodes.length || missing.some(({ hides }) => hides)) return sample;
     for (const [label, { at }] of this.seen) if (takenAt - at > REMEMBER_MS) this.seen.delete(label);
-    const listed = new Set(nodes.map(labelOf));
+    const listed = new Set(nodes.map(nodeLabel));
     const added = [...listed].filter((label) => !this.seen.has(label)).length;
     const gone = [...this.seen].filter(([label]) => !listed.has(label));
     // A new node is taken for a replacement: a restarted container has another address.
     for (const [label] of gone.splice(0, added)) this.seen.delete(label);
-    for (const node of nodes) this.seen.set(labelOf(node), { name: node.name, at: takenAt });
-    const found = gone.slice(0, MAX_FINDINGS).map(([, sighting]) => findingOf(sighting));
+    for (const node of nodes) this.seen.set(nodeLabel(node), { name: node.name, at: takenAt });
+    const found = gone.slice(0, MAX_FINDINGS).map(([, sighting]) => buildFinding(sighting));
     return found.length ? { ...sample, findings: [...findings, ...found] } : sample;
   }
 }
 
-const findingOf = ({ name, at }: Sighting): Finding => ({
+const buildFinding = ({ name, at }: Sighting): Finding => ({
   rule: "node-gone",
   severity: "warning",
   text: text("The cluster no longer lists {0}, which was last seen at {1}.", name, time(at)),

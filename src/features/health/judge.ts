@@ -3,27 +3,27 @@ import { inSlices } from "../../core/deadline";
 import { judgeBalance } from "./balance";
 import { commonFindings } from "./findings";
 import type { Health, HealthState } from "./snapshot";
-import { subjectsOf, summarize } from "./summary";
-import { type Tolerance, toleranceOf } from "./tolerance";
+import { pickSubjects, summarize } from "./summary";
+import { computeTolerance, type Tolerance } from "./tolerance";
 
 const SEVERITIES: readonly Finding["severity"][] = ["error", "warning", "info"];
 
 /** Turns a sample into a verdict, in time linear to its size and in slices. */
 export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Promise<Health> {
-  const tolerance = await inSlices(toleranceOf(sample.requirements), signal);
+  const tolerance = await inSlices(computeTolerance(sample.requirements), signal);
   const balance = sample.balance.map(judgeBalance);
   const findings = [...commonFindings(sample, balance), ...sample.findings].sort(
     (one, other) => SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity),
   );
-  const state = stateOf(sample, findings, tolerance);
+  const state = judgeState(sample, findings, tolerance);
   const tolerates = toleratedFailures(sample, state, tolerance);
-  const nodes = sample.nodes.map((node) => ({ ...node, stops: subjectsOf(tolerance.stops.get(node.id)) }));
+  const nodes = sample.nodes.map((node) => ({ ...node, stops: pickSubjects(tolerance.stops.get(node.id)) }));
   const critical = nodes.filter(({ stops }) => stops.total > 0).map(({ id }) => id);
   const hasUnnamed = tolerance.stops.size > critical.length;
   return {
     takenAt: sample.takenAt,
     state,
-    level: levelOf(state, findings, sample),
+    level: judgeLevel(state, findings, sample),
     tolerates,
     critical,
     isCriticalComplete: !hasUnnamed && !tolerance.hasUncertainRisk && !sample.missing.some(({ hides }) => hides),
@@ -37,13 +37,13 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
 }
 
 /** "Degraded" claims that everything works, so it needs as much evidence as "available". */
-function stateOf({ missing }: HealthSample, findings: readonly Finding[], { min, max }: Tolerance): HealthState {
+function judgeState({ missing }: HealthSample, findings: readonly Finding[], { min, max }: Tolerance): HealthState {
   if (max < 0 || hasImpact(findings, "unavailable")) return "unavailable";
   if (min < 0 || missing.some(({ hides }) => hides === "state")) return "unknown";
   return hasImpact(findings, "degraded") ? "degraded" : "available";
 }
 
-function levelOf(state: HealthState, findings: readonly Finding[], { nodes }: HealthSample): HealthState {
+function judgeLevel(state: HealthState, findings: readonly Finding[], { nodes }: HealthSample): HealthState {
   if (state === "unknown" && hasImpact(findings, "degraded")) return "degraded";
   const isInDoubt = hasImpact(findings, "unconfirmed") || nodes.some(({ status }) => status === "unknown");
   return state === "available" && isInDoubt ? "unknown" : state;

@@ -47,7 +47,7 @@ export interface NodeHealth extends NodeSample {
   readonly stops: Subjects;
 }
 
-export const labelOf = ({ alias, id }: NodeSample): string => alias ?? id;
+export const nodeLabel = ({ alias, id }: NodeSample): string => alias ?? id;
 
 /** The first few of possibly thousands. */
 export interface Subjects {

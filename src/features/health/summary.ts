@@ -6,7 +6,7 @@ import type { Tolerance } from "./tolerance";
 /** Subjects that are kept for each node. */
 const MAX_SUBJECTS = 10;
 
-export function subjectsOf(all: ReadonlySet<Text> = new Set()): Subjects {
+export function pickSubjects(all: ReadonlySet<Text> = new Set()): Subjects {
   const first: Text[] = [];
   for (const subject of all) if (first.push(subject) === MAX_SUBJECTS) break;
   return { first, total: all.size };
@@ -21,11 +21,11 @@ export function summarize(
   switch (state) {
     case "unavailable": {
       const unmet = firstSubject(tolerance.unmet);
-      const cause = causeOf(findings, state) ?? (unmet && text("too few nodes are left for {0}", unmet));
+      const cause = describeCause(findings, state) ?? (unmet && text("too few nodes are left for {0}", unmet));
       return cause ? text("Unavailable: {0}", cause) : text("Unavailable");
     }
     case "degraded": {
-      const cause = causeOf(findings, state) ?? "";
+      const cause = describeCause(findings, state) ?? "";
       const atRisk = tolerates === 0 && firstSubject(tolerance.atRisk);
       if (atRisk) return text("Degraded: {0}; the next failure stops {1}", cause, atRisk);
       return text("Degraded: {0}; {1}", cause, toleranceText(tolerates));
@@ -34,7 +34,7 @@ export function summarize(
       return text("Unknown: {0}", unknownCause(sample, findings));
     case "available": {
       const line = text("Available, {0}", toleranceText(tolerates));
-      const doubt = causeOf(findings, "unconfirmed") ?? unknownNodes(sample);
+      const doubt = describeCause(findings, "unconfirmed") ?? unknownNodes(sample);
       return doubt ? text("{0}; {1}", line, doubt) : line;
     }
   }
@@ -45,18 +45,20 @@ function toleranceText(tolerates: number | undefined): Text {
   return tolerates === 1 ? text("tolerates 1 failure") : text("tolerates {0} failures", count(tolerates));
 }
 
-function causeOf(findings: readonly Finding[], state: Impact["state"]): Text | undefined {
+function describeCause(findings: readonly Finding[], state: Impact["state"]): Text | undefined {
   const causes = findings.filter(({ impact }) => impact?.state === state);
   // Replicas that lag because a node is down are no further cause.
   const down = causes.filter(({ rule }) => rule === "node-down");
-  return firstOf(new Set((down.length ? down : causes).flatMap(({ impact }) => impact?.clause ?? [])));
+  return formatFirst(new Set((down.length ? down : causes).flatMap(({ impact }) => impact?.clause ?? [])));
 }
 
 /** A failed node comes before the permission that would show its effect. */
 function unknownCause(sample: HealthSample, findings: readonly Finding[]): Text {
   const hidden = sample.missing.find(({ hides }) => hides === "state");
-  const degraded = causeOf(findings, "degraded");
-  const trouble = degraded ? text("{0}, which may stop reads or writes", degraded) : causeOf(findings, "unconfirmed");
+  const degraded = describeCause(findings, "degraded");
+  const trouble = degraded
+    ? text("{0}, which may stop reads or writes", degraded)
+    : describeCause(findings, "unconfirmed");
   if (trouble) return hidden ? text("{0} · {1}", trouble, hidden.why) : trouble;
   if (hidden) return text("{0}: {1}", hidden.what, hidden.why);
   return unknownNodes(sample) ?? text("the state of some nodes could not be read");
@@ -64,7 +66,7 @@ function unknownCause(sample: HealthSample, findings: readonly Finding[]): Text 
 
 function unknownNodes({ nodes }: HealthSample): Text | undefined {
   const unknown = nodes.filter(({ status }) => status === "unknown");
-  return firstOf(new Set(unknown.map(({ name }) => text("the state of {0} is unknown", name))));
+  return formatFirst(new Set(unknown.map(({ name }) => text("the state of {0} is unknown", name))));
 }
 
 /** Without a count, which would be read as one of topics or queues: subjects also include elections and logins. */
@@ -73,7 +75,7 @@ function firstSubject(all: ReadonlySet<Text>): Text | undefined {
   return first && all.size > 1 ? text("{0}, among other things", first) : first;
 }
 
-function firstOf(all: ReadonlySet<Text>): Text | undefined {
+function formatFirst(all: ReadonlySet<Text>): Text | undefined {
   const [first] = all;
   return first && all.size > 1 ? text("{0} (and {1} more)", first, count(all.size - 1)) : first;
 }

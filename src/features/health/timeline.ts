@@ -1,6 +1,6 @@
 import type { QuorumSample } from "../../core/contract/health";
 import { type Text, text, verbatim } from "../../core/text";
-import { type Health, type HealthEvent, type HealthState, labelOf, type NodeHealth } from "./snapshot";
+import { type Health, type HealthEvent, type HealthState, type NodeHealth, nodeLabel } from "./snapshot";
 
 const MAX_EVENTS = 200;
 
@@ -35,8 +35,9 @@ export class Timeline {
     this.last = health;
     if (health.quorums.length) this.lastWithQuorums = health;
     if (health.nodes.length) {
-      const isDown = (node: NodeHealth) => node.status === "down" || (node.status !== "up" && down?.has(labelOf(node)));
-      this.down = new Set(health.nodes.filter(isDown).map(labelOf));
+      const isDown = (node: NodeHealth) =>
+        node.status === "down" || (node.status !== "up" && down?.has(nodeLabel(node)));
+      this.down = new Set(health.nodes.filter(isDown).map(nodeLabel));
     }
     const added = changes.map((change) => ({ ...change, at: health.takenAt }));
     this.events = [...added, ...this.events].slice(0, MAX_EVENTS);
@@ -47,7 +48,7 @@ export class Timeline {
 function nodeChanges(wereDown: ReadonlySet<string>, { nodes }: Health): Change[] {
   return nodes.flatMap((node): Change[] => {
     const { name, status } = node;
-    if (wereDown.has(labelOf(node)))
+    if (wereDown.has(nodeLabel(node)))
       return status === "up" ? [{ text: text("Up again: {0}", name), severity: "ok" }] : [];
     return status === "down" ? [{ text: text("Down: {0}", name), severity: "warning" }] : [];
   });
@@ -57,16 +58,18 @@ function leaderChanges(before: Health, now: Health): Change[] {
   const quorums = new Map(labeledQuorums(before).map((quorum) => [quorum.name, quorum]));
   return labeledQuorums(now).flatMap((quorum): Change[] => {
     const previous = quorums.get(quorum.name);
-    const said = previous && leaderChange(previous, quorum);
-    if (!said) return [];
-    if (quorum.leader === undefined) return [{ text: said, severity: "warning" }];
-    return [{ text: quorum.term === undefined ? said : text("{0} (term {1})", said, quorum.term), severity: "info" }];
+    const change = previous && leaderChange(previous, quorum);
+    if (!change) return [];
+    if (quorum.leader === undefined) return [{ text: change, severity: "warning" }];
+    return [
+      { text: quorum.term === undefined ? change : text("{0} (term {1})", change, quorum.term), severity: "info" },
+    ];
   });
 }
 
 /** The quorums with their leaders as the user knows them. */
 function labeledQuorums({ quorums, nodes }: Health): readonly QuorumSample[] {
-  const labels = new Map(nodes.map((node) => [node.id, labelOf(node)]));
+  const labels = new Map(nodes.map((node) => [node.id, nodeLabel(node)]));
   return quorums.map(({ leader, ...quorum }) => ({ ...quorum, leader: leader && (labels.get(leader) ?? leader) }));
 }
 

@@ -22,7 +22,7 @@ export interface Tolerance {
 const BATCH = 1_000;
 
 /** The worst case breaks the tightest requirement, so one pass is enough. Run it with `inSlices`. */
-export function* toleranceOf(requirements: readonly Requirement[]): Generator<void, Tolerance> {
+export function* computeTolerance(requirements: readonly Requirement[]): Generator<void, Tolerance> {
   let [min, max] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
   const [unmet, atRisk] = [new Set<Text>(), new Set<Text>()];
   let hasUncertainRisk = false;

@@ -69,7 +69,7 @@ export interface Loss {
 export const isShare = ({ sample }: GroupFacts): boolean => sample.type === "share";
 
 /** The next offset that the group can read: its commit, or the log start if the records there were deleted. */
-export function positionOf({ committed, logStart, end, lag }: PartitionSample): bigint | undefined {
+export function nextReadableOffset({ committed, logStart, end, lag }: PartitionSample): bigint | undefined {
   if (committed === undefined) return end === undefined || lag === undefined ? undefined : end - lag;
   return logStart !== undefined && logStart > committed ? logStart : committed;
 }
@@ -78,15 +78,15 @@ export function positionOf({ committed, logStart, end, lag }: PartitionSample): 
 export const waited = ({ group, seen }: Facts): number => (seen ? group.takenAt - seen.waitingSince : 0);
 
 /** How long a consumer may be silent before it is missed. @param gap how long records waited for commits lately */
-function patienceFor(gap: number | undefined, limits: Limits): number {
-  if (gap === undefined) return limits.patience;
-  const most = Math.max(limits.patience, gap * limits.mostPatienceInCommits);
-  return Math.min(Math.max(gap * limits.patienceInCommits, limits.leastPatience), most);
+function stallTimeoutFor(gap: number | undefined, limits: Limits): number {
+  if (gap === undefined) return limits.stallTimeout;
+  const max = Math.max(limits.stallTimeout, gap * limits.maxStallTimeoutInCommits);
+  return Math.min(Math.max(gap * limits.stallTimeoutInCommits, limits.minStallTimeout), max);
 }
 
-export const patience = ({ group, seen }: Facts): number => patienceFor(seen?.gap, group.limits);
+export const stallTimeout = ({ group, seen }: Facts): number => stallTimeoutFor(seen?.gap, group.limits);
 
-/** How long a consumer may go without a commit and still count as active. @param gap as for `patienceFor` */
+/** How long a consumer may go without a commit and still count as active. @param gap as for `stallTimeoutFor` */
 export const quietFor = (gap: number | undefined, limits: Limits): number => Math.max(2 * (gap ?? 0), limits.evidence);
 
 export const quiet = ({ group, seen }: Facts): number => quietFor(seen?.gap, group.limits);
@@ -110,12 +110,12 @@ export const LIMITS = {
    * A silent consumer is called stalled after this, where nobody knows how often it commits: `max.poll.interval.ms`,
    * the time that Kafka itself gives a consumer to work on what it fetched.
    */
-  patience: 5 * MINUTE,
+  stallTimeout: 5 * MINUTE,
   /** Where it is known how often it commits, it is missed after ten commits (as Burrow does), never sooner than this… */
-  leastPatience: MINUTE,
-  patienceInCommits: 10,
+  minStallTimeout: MINUTE,
+  stallTimeoutInCommits: 10,
   /** …and one that commits rarely (every 10 min) is missed after three. */
-  mostPatienceInCommits: 3,
+  maxStallTimeoutInCommits: 3,
   /** A partition may be without an owner for this long between two steps of a rebalance. */
   settle: 30 * SECOND,
   /** `transaction.timeout.ms` of Java's producer: what is open for longer was most likely forgotten. */
@@ -151,12 +151,12 @@ export interface Rule {
   silentFor?(facts: Facts): number;
 }
 
-export const nameOf = ({ sample }: Facts): string =>
+export const formatPartition = ({ sample }: Facts): string =>
   sample.queue ? sample.topic : `${sample.topic}/${sample.partition}`;
 
 /** How most sentences begin: "{0}: lag {1}". */
 export const lagging = (facts: Facts): readonly [name: string, lag: Figure] => [
-  nameOf(facts),
+  formatPartition(facts),
   count(facts.sample.lag ?? 0n),
 ];
 
@@ -190,7 +190,7 @@ export function reader({ group, sample }: Facts): Text {
 }
 
 /** What the history tells of a partition where records wait. */
-export function historyOf(
+export function buildPartitionHistory(
   history: GroupHistory,
   row: number,
   sample: PartitionSample,
@@ -211,9 +211,9 @@ export function historyOf(
   // Where nothing waits there is no next record.
   const passedAt = sample.lag ? endTime(history, row) : undefined;
   const next = record ?? (sample.queue?.oldestAt === undefined ? undefined : { timestamp: sample.queue.oldestAt });
-  const timeLag = timeLagOf(next, passedAt, takenAt);
+  const timeLag = computeTimeLag(next, passedAt, takenAt);
   const writtenAt = record?.timestamp ?? passedAt;
-  const loss = lossOf({ sample, takenAt, limits, retention, writtenAt, start, in: course?.in, out: course?.out });
+  const loss = predictLoss({ sample, takenAt, limits, retention, writtenAt, start, in: course?.in, out: course?.out });
   return {
     watchedSince: moment(history.watchedSince) ?? takenAt,
     waitingSince: moment(history.waitingSince) ?? takenAt,
@@ -235,12 +235,12 @@ export function historyOf(
 /** A record never changes; that there was none is true only until the log grows. */
 export function knownRecord(history: GroupHistory, row: number, sample: PartitionSample): KnownRecord | undefined {
   const record = history.records.get(row);
-  if (!record || record.offset !== positionOf(sample)) return undefined;
+  if (!record || record.offset !== nextReadableOffset(sample)) return undefined;
   const isThere = record.timestamp !== undefined || record.found !== undefined;
   return isThere || record.end === sample.end ? record : undefined;
 }
 
-function timeLagOf(
+function computeTimeLag(
   record: Pick<KnownRecord, "timestamp" | "found"> | undefined,
   passedAt: number | undefined,
   takenAt: number,
@@ -268,7 +268,7 @@ interface LossInputs {
 const MOVES = 2;
 
 /** When retention can take the next record that the group would read; undefined where nothing speaks of it. */
-function lossOf(inputs: LossInputs): Loss | undefined {
+function predictLoss(inputs: LossInputs): Loss | undefined {
   const { retention } = inputs;
   if (retention && !retention.deletes) return undefined;
   const byTime = lossByRetention(inputs);
@@ -291,7 +291,7 @@ function lossByRetention(inputs: LossInputs): Loss | undefined {
 }
 
 function lossByMovement({ sample, start, out = 0, takenAt, limits }: LossInputs): Loss | undefined {
-  const position = positionOf(sample);
+  const position = nextReadableOffset(sample);
   const { logStart } = sample;
   if (!start || start.moves < MOVES || position === undefined || logStart === undefined) return undefined;
   const seconds = (takenAt - start.since) / 1000;

@@ -124,7 +124,7 @@ export class GroupHistory {
     moved.ends.fill(Number.NaN);
     moved.lags.fill(Number.NaN);
     const old = this.rowsByKey();
-    const rows = partitions.map((partition) => old.get(keyOf(partition)));
+    const rows = partitions.map((partition) => old.get(partitionKey(partition)));
     for (let age = 0; age < moved.kept; age++) {
       const [from, to] = [this.slot(age), moved.slot(age)];
       moved.times[to] = at(this.times, from);
@@ -195,12 +195,12 @@ export class GroupHistory {
   }
 
   private rowsByKey(): Map<string, number> {
-    return new Map(this.partitions.map((partition, row) => [keyOf(partition), row]));
+    return new Map(this.partitions.map((partition, row) => [partitionKey(partition), row]));
   }
 }
 
 /** A topic's name holds no slash. */
-const keyOf = ({ topic, partition }: PartitionSample): string => `${topic}/${partition}`;
+const partitionKey = ({ topic, partition }: PartitionSample): string => `${topic}/${partition}`;
 
 export const at = (array: Float64Array, index: number): number => array[index] ?? Number.NaN;
 
@@ -272,7 +272,7 @@ const NO_RATES: Rates = {};
 const STILL: Rates = { in: 0, out: 0 };
 
 /** Records per second since the oldest sample that still counts. */
-export function ratesOf(history: GroupHistory, row: number, oldestSlot: number): Rates {
+export function computeRates(history: GroupHistory, row: number, oldestSlot: number): Rates {
   if (oldestSlot === history.head) return NO_RATES;
   const { head } = history;
   const same =

@@ -1,6 +1,6 @@
 import type { GroupSample, MemberSample, PartitionSample, Retention } from "../../core/contract/lag";
-import { type Facts, type GroupFacts, historyOf, type Limits, type Rule } from "./facts";
-import { at, type GroupHistory, oldestSlotSince, ratesOf } from "./history";
+import { buildPartitionHistory, type Facts, type GroupFacts, type Limits, type Rule } from "./facts";
+import { at, computeRates, type GroupHistory, oldestSlotSince } from "./history";
 import { AT_END, groupVerdict, PartitionVerdict, ruleFor } from "./rules/rules";
 import {
   type GroupLag,
@@ -20,9 +20,9 @@ const HOT_LAG = 100;
 const HOT_RATE = 1;
 
 const RANKS: ReadonlyMap<VerdictState, number> = new Map(VERDICTS.map((state, rank) => [state, rank]));
-export const rankOf = (state: VerdictState): number => RANKS.get(state) ?? VERDICTS.length;
+export const verdictRank = (state: VerdictState): number => RANKS.get(state) ?? VERDICTS.length;
 
-export function factsOf(
+export function buildGroupFacts(
   sample: GroupSample,
   takenAt: number,
   history: GroupHistory | undefined,
@@ -30,10 +30,10 @@ export function factsOf(
 ): GroupFacts {
   const members = new Map((sample.members ?? []).map((member) => [member.id, member]));
   const phaseSince = history?.phase === sample.phase ? history.phaseSince : takenAt;
-  return { sample, takenAt, phaseSince, limits, members, owners: ownersOf(sample, members) };
+  return { sample, takenAt, phaseSince, limits, members, owners: classifyOwners(sample, members) };
 }
 
-function ownersOf(
+function classifyOwners(
   { phase, members }: GroupSample,
   known: ReadonlyMap<string, MemberSample>,
 ): "none" | "known" | "unknown" {
@@ -70,7 +70,7 @@ export function* judgeGroup(
 
 function partitionRates({ queue, lag }: PartitionSample, history: GroupHistory, row: number, oldest: number): Rates {
   if (queue && !queue.stream) return queue;
-  const rates = lag === undefined ? {} : ratesOf(history, row, oldest);
+  const rates = lag === undefined ? {} : computeRates(history, row, oldest);
   // Entries that were trimmed would count as consumed.
   return queue?.stream?.lost === undefined ? rates : { in: rates.in };
 }
@@ -90,7 +90,7 @@ function judgePartition(
   const seen =
     sample.lag === undefined || sample.problem
       ? undefined
-      : historyOf(history, row, sample, group, retentions.get(sample.topic));
+      : buildPartitionHistory(history, row, sample, group, retentions.get(sample.topic));
   const facts = { group, sample, seen };
   return new JudgedPartition(facts, ruleFor(facts), rates, history, row);
 }
@@ -151,7 +151,7 @@ class Summary {
   }
 
   private compare(row: number, { state }: Rule, near: boolean, lag: bigint): void {
-    const rank = rankOf(state);
+    const rank = verdictRank(state);
     const isWorse =
       rank !== this.worstRank ? rank < this.worstRank : near !== this.worstNear ? near : lag > this.worstLag;
     if (this.worst >= 0 && !isWorse) return;
@@ -185,20 +185,20 @@ const FEWEST = 3;
 
 /**
  * The indexes of values that are much larger than the others. Compared with the median, which a few hot ones do not move
- * as they would move mean and deviation. @param least values below it are never hot; NaN is not known
+ * as they would move mean and deviation. @param min values below it are never hot; NaN is not known
  */
-export function hotIndexes(values: Float64Array, least: number): readonly number[] {
-  let [sum, known, most] = [0, 0, 0];
+export function hotIndexes(values: Float64Array, min: number): readonly number[] {
+  let [sum, known, max] = [0, 0, 0];
   for (const value of values) {
     if (Number.isNaN(value)) continue;
     sum += value;
     known++;
-    most = Math.max(most, value);
+    max = Math.max(max, value);
   }
   const share = (TIMES_MEAN * sum) / known;
-  if (known < FEWEST || most < least || most < share) return [];
+  if (known < FEWEST || max < min || max < share) return [];
   const sorted = values.filter((value) => !Number.isNaN(value)).sort();
-  const bound = Math.max(least, share, TIMES_MEDIAN * (sorted[Math.floor((known - 1) / 2)] ?? 0));
+  const bound = Math.max(min, share, TIMES_MEDIAN * (sorted[Math.floor((known - 1) / 2)] ?? 0));
   const hot: number[] = [];
   for (const [index, value] of values.entries()) if (value >= bound) hot.push(index);
   return hot;
@@ -235,7 +235,7 @@ class JudgedPartition implements PartitionLag {
 
   get trend(): readonly TrendPoint[] {
     const { history, row } = this;
-    this.points ??= trendOf(history, this.facts.group.takenAt, (slot) => at(history.lags, history.cell(row, slot)));
+    this.points ??= buildTrend(history, this.facts.group.takenAt, (slot) => at(history.lags, history.cell(row, slot)));
     return this.points;
   }
 }
@@ -259,13 +259,13 @@ class JudgedGroup implements GroupLag {
 
   get trend(): readonly TrendPoint[] {
     const { history } = this;
-    this.points ??= trendOf(history, this.facts.takenAt, (slot) => at(history.totals, slot));
+    this.points ??= buildTrend(history, this.facts.takenAt, (slot) => at(history.totals, slot));
     return this.points;
   }
 }
 
 /** The history goes on while a snapshot is shown: what is newer than the snapshot is not part of it. */
-function trendOf(history: GroupHistory, until: number, lagAt: (slot: number) => number): readonly TrendPoint[] {
+function buildTrend(history: GroupHistory, until: number, lagAt: (slot: number) => number): readonly TrendPoint[] {
   const points: TrendPoint[] = [];
   for (let age = history.kept - 1; age >= 0; age--) {
     const slot = history.slot(age);

@@ -11,9 +11,9 @@ import { inSlices, withDeadline } from "../../core/deadline";
 import { isFailure, messageOf } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
-import { knownRecord, LIMITS, type Limits, positionOf, quietFor } from "./facts";
+import { knownRecord, LIMITS, type Limits, nextReadableOffset, quietFor } from "./facts";
 import { at, GroupHistory, slotsFor } from "./history";
-import { factsOf, judgeGroup, rankOf } from "./judge";
+import { buildGroupFacts, judgeGroup, verdictRank } from "./judge";
 import { observe } from "./observe";
 import type { GroupLag, LagSnapshot } from "./snapshot";
 
@@ -148,7 +148,7 @@ export class LagJudge {
 
   private *observeAll({ groups, takenAt }: LagSample): Generator<void> {
     for (const group of groups) {
-      yield* observe(this.historyOf(group, takenAt), group, takenAt, this.limits);
+      yield* observe(this.getHistory(group, takenAt), group, takenAt, this.limits);
       yield;
     }
   }
@@ -158,13 +158,13 @@ export class LagJudge {
     for (const group of groups) {
       const history = this.histories.get(group.id);
       if (!history) continue;
-      judged.push(yield* judgeGroup(factsOf(group, takenAt, history, this.limits), history, this.retentions));
+      judged.push(yield* judgeGroup(buildGroupFacts(group, takenAt, history, this.limits), history, this.retentions));
       yield;
     }
     return judged.sort(worstFirst);
   }
 
-  private historyOf({ id, partitions }: GroupSample, takenAt: number): GroupHistory {
+  private getHistory({ id, partitions }: GroupSample, takenAt: number): GroupHistory {
     const known = this.histories.get(id);
     // Where the clock was set back, "since" and "ago" mean nothing any more.
     const usable = known && !(takenAt <= known.takenAt) ? known : new GroupHistory(partitions, this.slots);
@@ -192,7 +192,7 @@ export class LagJudge {
 }
 
 function worstFirst(one: GroupLag, other: GroupLag): number {
-  const [rank, theirs] = [rankOf(one.verdict.state), rankOf(other.verdict.state)];
+  const [rank, theirs] = [verdictRank(one.verdict.state), verdictRank(other.verdict.state)];
   if (rank !== theirs) return rank - theirs;
   const [lag, theirLag] = [one.lag.total ?? -1n, other.lag.total ?? -1n];
   if (lag !== theirLag) return lag > theirLag ? -1 : 1;
@@ -202,7 +202,7 @@ function worstFirst(one: GroupLag, other: GroupLag): number {
 /**
  * most positions whose records are read at once, and most topics whose retention is: the rest waits for the next read
  */
-const MOST = 1_000;
+const MAX_LOOKUPS = 1_000;
 /** part of the time after which a consumer is called silent: it is looked at closely from then on, so that the verdict is right */
 const SOON = 0.5;
 
@@ -213,36 +213,36 @@ class DetailRequests {
   readonly topics = new Set<string>();
   private rows: RecordTimeRequest[] = [];
   /** partitions with a smaller lag that are not visible are left out this time, because there are too many */
-  private least = 0n;
+  private minLag = 0n;
 
   positions(): readonly Position[] {
-    this.cut(MOST);
-    return [...new Map(this.rows.map(({ position }) => [keyOf(position), position])).values()];
+    this.cut(MAX_LOOKUPS);
+    return [...new Map(this.rows.map(({ position }) => [positionKey(position), position])).values()];
   }
 
   /** Keeps the answers in the histories. */
   learn(times: readonly RecordTime[]): void {
-    const byKey = new Map(times.map((time) => [keyOf(time), time]));
+    const byKey = new Map(times.map((time) => [positionKey(time), time]));
     for (const { history, row, position, end } of this.rows) {
-      const answer = byKey.get(keyOf(position));
-      if (!answer) continue;
-      const { offset, timestamp, found } = answer;
+      const response = byKey.get(positionKey(position));
+      if (!response) continue;
+      const { offset, timestamp, found } = response;
       history.records.set(row, { offset, end, timestamp, found });
     }
   }
 
   want(wanted: RecordTimeRequest): void {
-    if (!wanted.isSeen && wanted.lag < this.least) return;
+    if (!wanted.isSeen && wanted.lag < this.minLag) return;
     this.rows.push(wanted);
-    if (this.rows.length >= 4 * MOST) this.cut(MOST);
+    if (this.rows.length >= 4 * MAX_LOOKUPS) this.cut(MAX_LOOKUPS);
   }
 
   /** Leaves what is in sight, then the largest lags, where there are too many. */
-  private cut(most: number): void {
-    if (this.rows.length <= most) return;
-    this.rows = this.rows.sort(firstWanted).slice(0, most);
+  private cut(max: number): void {
+    if (this.rows.length <= max) return;
+    this.rows = this.rows.sort(firstWanted).slice(0, max);
     const last = this.rows.at(-1);
-    if (last) this.least = last.isSeen ? BEYOND_ANY : last.lag;
+    if (last) this.minLag = last.isSeen ? BEYOND_ANY : last.lag;
   }
 }
 
@@ -262,7 +262,7 @@ interface RecordTimeRequest {
   readonly isSeen: boolean;
 }
 
-const keyOf = ({ topic, partition, offset }: Position): string => `${topic}/${partition}@${offset}`;
+const positionKey = ({ topic, partition, offset }: Position): string => `${topic}/${partition}@${offset}`;
 
 /**
  * What to look at after a sample: every lagging partition of a group in sight, and wherever a consumer has been silent
@@ -290,8 +290,8 @@ function* detailsToRead(
       const close = sample.takenAt - at(history.waitingSince, row) >= SOON * quiet;
       if (tells && (close || group.phase === "unknown")) wants.members.add(group.id);
       if (!isSeen && !close) continue;
-      if (wants.topics.size < MOST) wants.topics.add(partition.topic);
-      const offset = positionOf(partition);
+      if (wants.topics.size < MAX_LOOKUPS) wants.topics.add(partition.topic);
+      const offset = nextReadableOffset(partition);
       if (offset === undefined || knownRecord(history, row, partition)) continue;
       const position = { topic: partition.topic, partition: partition.partition, offset };
       wants.want({ history, row, position, end, lag, isSeen });

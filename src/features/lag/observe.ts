@@ -125,7 +125,7 @@ function commit(
   const [before, now] = [known.committed, sample.committed];
   const waitingSince = at(history.waitingSince, row);
   const since = at(history.committedSince, row);
-  history.drift[row] = driftOf(history, row, known, sample, moment);
+  history.drift[row] = computeDrift(history, row, known, sample, moment);
   history.waitingSince[row] = Number.NaN;
   if (before !== undefined && now !== undefined && now < before) {
     const earlier = history.rewinds.get(row)?.from;
@@ -153,7 +153,7 @@ function commit(
 const CLEARLY = 3;
 
 /** A commit that finds the lag changed in the same direction, though less clearly, changes nothing. */
-function driftOf(
+function computeDrift(
   history: GroupHistory,
   row: number,
   known: PartitionSample,

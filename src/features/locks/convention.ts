@@ -16,7 +16,7 @@ export interface Convention {
    * The name of the lock that an entry belongs to, if the entry's name alone tells it; otherwise undefined.
    * `{app}:timeout` belongs to `app`.
    */
-  lockOf?(name: string): string | undefined;
+  parseLockName?(name: string): string | undefined;
   /** The entries to read for a lock of this convention, the decisive one first. */
   reads(name: string): Reads;
   /**

@@ -46,7 +46,7 @@ export const CONVENTIONS: readonly Convention[] = [
 ];
 
 /** The conventions for a system whose locks consist of such entries. @param types absent: those of Redis */
-export const conventionsOf = (types: readonly EntryType[] | undefined): readonly Convention[] =>
+export const selectConventions = (types: readonly EntryType[] | undefined): readonly Convention[] =>
   CONVENTIONS.filter((by) =>
     by.reads("").entries.every(({ as }) => (types ? as !== "any" && types.includes(as) : as !== "children")),
   );
@@ -58,12 +58,12 @@ export const ownConventions = (settings: readonly OwnConvention[]): readonly (Ow
   settings.map((own) => ({ ...own, by: ownConvention(own) }));
 
 /** The lock that an entry of this name belongs to, by the name alone: with the conventions that say so. */
-export function lockOf(
+export function identifyLock(
   name: string,
   conventions: readonly Convention[] = CONVENTIONS,
 ): { readonly lock: string; readonly by: readonly Convention[] } {
   const claims = conventions.flatMap((by) => {
-    const lock = by.lockOf?.(name);
+    const lock = by.parseLockName?.(name);
     return lock === undefined ? [] : [{ lock, by }];
   });
   const [first] = claims;

@@ -63,7 +63,7 @@ export class LockJudge {
       const isShown = known && (given !== undefined || by?.expects === undefined);
       const missed = one.lock.database === undefined && expected.has(name) && before.has(name);
       const judged = isShown
-        ? casesOf(one, this.histories, clients, missed).map((lock) => judge(lock, this.limits))
+        ? buildCases(one, this.histories, clients, missed).map((lock) => judge(lock, this.limits))
         : [];
       for (const { status, history } of judged) {
         histories.set(status.id, history);
@@ -115,7 +115,12 @@ export class LockJudge {
     for (const id of this.ids.get(binary(name)) ?? []) {
       const history = histories.get(id);
       if (!history) continue;
-      const entry = { at, what: kindOf(what, history), source: "event", text: NOTICES[what].say(master) } as const;
+      const entry = {
+        at,
+        what: classifyNotice(what, history),
+        source: "event",
+        text: NOTICES[what].say(master),
+      } as const;
       histories.set(id, { ...history, timeline: noted(history.timeline, entry) });
     }
     this.histories = histories;
@@ -125,7 +130,7 @@ export class LockJudge {
 const ENDS: ReadonlySet<TimelineEntry["what"]> = new Set(["released", "expired", "gone"]);
 
 /** Some libraries write a lock anew to extend it: a write is an acquisition only where nobody held it. */
-function kindOf(what: Notice["what"], { hold, timeline }: LockHistory): TimelineEntry["what"] {
+function classifyNotice(what: Notice["what"], { hold, timeline }: LockHistory): TimelineEntry["what"] {
   const last = timeline.at(-1);
   const isHeld = hold && !(last && ENDS.has(last.what));
   return what === "written" && isHeld ? "state" : NOTICES[what].what;
@@ -202,7 +207,7 @@ function needsRecognition({ lock, found }: SampledLock): boolean {
  * The cases to judge for one name: a single one for a quorum lock, otherwise one for each master that has the key,
  * since those locks are independent of each other.
  */
-function casesOf(
+function buildCases(
   { lock, masters, found }: SampledLock,
   histories: ReadonlyMap<string, LockHistory>,
   clients: ReadonlyMap<string, readonly LockClient[]>,

@@ -88,15 +88,15 @@ const begun = (now: Moment): Hold => ({
   ...(now.origin === undefined ? {} : { origin: now.origin }),
   since: now.at,
   largestTtl: largestIn(now),
-  ends: endsOf(now),
+  ends: mergeEnds(now),
   endsWithSession: now.endsWithSession ?? false,
   renewals: 0,
 });
 
-const largestIn = ({ told }: Moment): number => told.reduce((most, { ttl }) => Math.max(most, ttl), 0);
+const largestIn = ({ told }: Moment): number => told.reduce((max, { ttl }) => Math.max(max, ttl), 0);
 
 /** A master that stopped answering keeps its last value: it may come back. */
-function endsOf({ told }: Moment, before?: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+function mergeEnds({ told }: Moment, before?: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
   const ends = new Map(before);
   for (const { master, end } of told) ends.set(master, end);
   return ends;
@@ -104,13 +104,13 @@ function endsOf({ told }: Moment, before?: ReadonlyMap<string, number>): Readonl
 
 /** The work is done: the same writer put another value, which ends earlier. One that begins anew ends later. */
 const isRewritten = (history: LockHistory | undefined, before: Hold, now: Moment): boolean =>
-  now.cools && now.origin !== undefined && now.origin === before.origin && changeOf(history, before, now) < 0;
+  now.cools && now.origin !== undefined && now.origin === before.origin && compareEnds(history, before, now) < 0;
 
 /** The same holder as before: was its time made longer, or shorter? */
 function kept(base: LockHistory, before: Hold, now: Moment, history: LockHistory | undefined): LockHistory {
-  const ends = endsOf(now, before.ends);
+  const ends = mergeEnds(now, before.ends);
   const comparable = before.token === now.token || isRewritten(history, before, now);
-  const change = comparable ? changeOf(history, before, now) : 0;
+  const change = comparable ? compareEnds(history, before, now) : 0;
   const hold: Hold = {
     ...before,
     holders: now.holders,
@@ -135,7 +135,7 @@ function kept(base: LockHistory, before: Hold, now: Moment, history: LockHistory
 }
 
 /** 1: on a master it ends later than before, by more than the round trips leave open · −1: earlier on all · 0: neither */
-function changeOf(history: LockHistory | undefined, { ends }: Hold, { told, spread }: Moment): number {
+function compareEnds(history: LockHistory | undefined, { ends }: Hold, { told, spread }: Moment): number {
   const margin = (history?.spread ?? 0) + spread + 5;
   let [known, earlier] = [0, 0];
   for (const { master, end } of told) {
@@ -163,11 +163,11 @@ function ended(history: LockHistory, before: Hold, now: Moment): TimelineEntry {
 
 function renewal(now: Moment, history: LockHistory | undefined, hold: Hold): TimelineEntry {
   const left = Math.min(...now.told.map(({ ttl }) => ttl));
-  const said =
+  const message =
     hold.renewals === 1
       ? text("Renewed, {0} left (seen once).", duration(left))
       : text("Renewed, {0} left (seen {1} times).", duration(left), hold.renewals);
-  return entry(now, history, "renewed", said);
+  return entry(now, history, "renewed", message);
 }
 
 function entry(now: Moment, history: LockHistory | undefined, what: TimelineEntry["what"], words: Text): TimelineEntry {

@@ -16,12 +16,12 @@ import { globber } from "../../core/matcher";
 import { count, text, verbatim } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
 import { isGlob } from "./convention";
-import { conventionsOf } from "./conventions";
+import { selectConventions } from "./conventions";
 import { LockJudge, type LockToRead } from "./judge";
 import type { Limits } from "./rules";
 import { scanFilter } from "./scan-filter";
 import type { LockSnapshot, ScanCoverage } from "./snapshot";
-import { asRequest, MOST_LOCKS, Tracker } from "./tracker";
+import { asRequest, MAX_LOCKS, Tracker } from "./tracker";
 
 export interface LockMonitorParts extends Omit<MonitorParts<LockSnapshot>, "read"> {
   readonly run: RunLocks;
@@ -132,7 +132,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     const sample = await ask(asked, clients);
     if (tracker.full) {
       missing.push({
-        what: text("Locks beyond the first {0}", count(MOST_LOCKS)),
+        what: text("Locks beyond the first {0}", count(MAX_LOCKS)),
         why: text("The tracking limit was reached. Use narrower patterns."),
       });
     }
@@ -145,7 +145,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
   private asked = (tracker: Tracker) => tracker.all.map((lock) => ({ lock, reads: tracker.reads(lock) }));
 
   private start({ settings, masters, entryTypes }: LockSource): Tracker {
-    const tracker = new Tracker(settings, masters.length, conventionsOf(entryTypes));
+    const tracker = new Tracker(settings, masters.length, selectConventions(entryTypes));
     const patterns = [...settings.patterns, ...settings.conventions.map(({ pattern }) => pattern)];
     for (const pattern of patterns) if (!isGlob(pattern)) tracker.add(bytesOf(pattern), pattern);
     return tracker;
@@ -164,13 +164,13 @@ interface Budget {
   /** calls with each refresh, enough for 20,000 names; a larger keyspace is continued with the next refresh */
   readonly slices: number;
   /** calls where somebody asks for everything at once: "Refresh Now", the exports */
-  readonly most: number;
+  readonly maxSlices: number;
   /** milliseconds after which no further call is made, for a refresh and for everything at once */
   readonly ms: number;
-  readonly mostMs: number;
+  readonly maxMs: number;
 }
 
-const BUDGET: Budget = { slice: 5_000, slices: 5, most: 40, ms: 500, mostMs: 3_000 };
+const BUDGET: Budget = { slice: 5_000, slices: 5, maxSlices: 40, ms: 500, maxMs: 3_000 };
 
 /**
  * Searches a keyspace for locks, round after round: a small one as a whole with every refresh, a large one slice by slice.
@@ -210,7 +210,7 @@ class LockSearch {
   /** One step: the names that it finds are followed from now on. A failure is told in `missing`. */
   async step(tracker: Tracker, signal: AbortSignal, missing: Missing[]): Promise<void> {
     const { whole, budget } = this;
-    const [slices, ms] = whole ? [budget.most, budget.mostMs] : [budget.slices, budget.ms];
+    const [slices, ms] = whole ? [budget.maxSlices, budget.maxMs] : [budget.slices, budget.ms];
     const end = this.clock.now() + ms;
     this.whole = false;
     if (whole) this.cursor = undefined;
@@ -254,7 +254,7 @@ class LockSearch {
     let cursor: string | undefined;
     let coverage: DiscoveryCoverage | undefined;
     let names = 0;
-    for (let slice = 0; globs.length && slice < this.budget.most && names < MOST_LOCKS; slice++) {
+    for (let slice = 0; globs.length && slice < this.budget.maxSlices && names < MAX_LOCKS; slice++) {
       const request = this.request(globs, scanFilter(globs), cursor);
       const step = await this.run(signal, (source, inner) => source.discover(request, inner));
       for (const name of step.names) found(name);

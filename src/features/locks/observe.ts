@@ -48,7 +48,7 @@ export function observe(by: Convention, name: string, master: MasterSample, foun
 export const heldIn = ({ reading }: Observation): HeldLock | undefined =>
   reading.state === "held" ? reading : undefined;
 
-export function voteOf({ reading }: Observation): Vote {
+export function toVote({ reading }: Observation): Vote {
   if (reading.state === "held") return { is: "held", token: reading.token, ttl: reading.ttl };
   return { is: reading.state === "unreachable" || reading.state === "unreadable" ? "unreachable" : "none" };
 }
@@ -92,13 +92,13 @@ export function withClient(holder: Holder, clients: readonly LockClient[]): Hold
 
 /** The masters and their clocks against ours: what a master says lies between the question and its answer. */
 export function masterStatus(sample: MasterSample): MasterStatus {
-  const { id, problem, clock, clockBetween: [sent, answered] = [sample.sentAt, sample.answeredAt] } = sample;
+  const { id, problem, clock, clockBetween: [sent, received] = [sample.sentAt, sample.answeredAt] } = sample;
   return {
     id,
     ...(problem ? { problem } : {}),
     ...(clock === undefined
       ? {}
-      : { clock: { offset: clock - (sent + answered) / 2, error: Math.max(1, (answered - sent) / 2) } }),
+      : { clock: { offset: clock - (sent + received) / 2, error: Math.max(1, (received - sent) / 2) } }),
   };
 }
 
@@ -109,8 +109,8 @@ function timeAt(sample: MasterSample): number {
 }
 
 /** When the entries were read, by our clock; `spread`: how far that may be off to either side. */
-const readAt = ({ sentAt, answeredAt }: MasterSample): number => (sentAt + answeredAt) / 2;
-const spread = ({ sentAt, answeredAt }: MasterSample): number => Math.max(1, (answeredAt - sentAt) / 2);
+const readAt = ({ sentAt, answeredAt: receivedAt }: MasterSample): number => (sentAt + receivedAt) / 2;
+const spread = ({ sentAt, answeredAt: receivedAt }: MasterSample): number => Math.max(1, (receivedAt - sentAt) / 2);
 
 /** The largest difference between two masters' clocks in milliseconds; undefined with fewer than two that tell. */
 export function clockDifference(

@@ -2,7 +2,7 @@ import { bytesOf } from "../../core/bytes";
 import type { ScanFilter } from "../../core/contract/locks";
 import { globber } from "../../core/matcher";
 import { binary, type Convention } from "./convention";
-import { CONVENTIONS, lockOf } from "./conventions";
+import { CONVENTIONS, identifyLock } from "./conventions";
 import { isActiveList } from "./conventions/job-locks";
 
 /** Milliseconds that what is no lock by its name may live: longer ones are sessions and caches. */
@@ -14,7 +14,7 @@ const LENGTHS: ReadonlySet<number> = new Set([24, 32, 36]);
 const SIDE_ENTRY = /^(?:lock-signal:|redisson_)|:rwlock_timeout:\d+$/;
 const NAMED = /lock|mutex|lease|leader/i;
 
-export const isNamedLikeLock = (name: string): boolean => NAMED.test(name) || lockOf(name).by.length > 0;
+export const isNamedLikeLock = (name: string): boolean => NAMED.test(name) || identifyLock(name).by.length > 0;
 
 export const isSideEntry = (name: string): boolean => SIDE_ENTRY.test(name);
 
@@ -41,7 +41,7 @@ export function scanFilter(patterns: readonly string[], seen?: SeenNames): ScanF
       // A read-write lock of which only a reader's timeout was scanned is found by its own name.
       if (SIDE_ENTRY.test(name)) return "no";
       if (globs.some((matches) => matches(bytes))) return "lock";
-      const { lock, by } = lockOf(name, seen?.conventions ?? CONVENTIONS);
+      const { lock, by } = identifyLock(name, seen?.conventions ?? CONVENTIONS);
       if (seen?.follows(lock)) return "no";
       if (by.some(({ id }) => SURE.has(id))) return "lock";
       return "look";
@@ -69,7 +69,7 @@ function isLockShaped({ name, type, length, ttl }: Parameters<ScanFilter["shape"
       return length >= 1 && length <= MAX_LENGTHS.hash && (named || (ttl !== null && ttl <= LOCK_TTL));
     case "sortedSet":
     case "set":
-      return lockOf(text).by.length > 0;
+      return identifyLock(text).by.length > 0;
     case "list":
       return isActiveList(text);
     case "children":

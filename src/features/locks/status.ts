@@ -2,7 +2,7 @@ import { text } from "../../core/text";
 import type { HeldLock } from "./convention";
 import { plainKey } from "./conventions/string-locks";
 import { type LockHistory, type Moment, nextHistory } from "./lock-history";
-import { heldIn, type Observation, voteOf } from "./observe";
+import { heldIn, type Observation, toVote } from "./observe";
 import {
   type Count,
   countVotes,
@@ -26,23 +26,23 @@ export function judge(one: LockToJudge, limits: Limits): Judged {
   const { observations } = one;
   const largest =
     one.history?.hold?.largestTtl ?? Math.max(0, ...observations.map((observation) => heldIn(observation)?.ttl ?? 0));
-  const count = one.quorum && observations.length > 1 ? countVotes(observations.map(voteOf), largest) : undefined;
-  const winners = winnersOf(observations, count);
-  const history = nextHistory(one.history, momentOf(observations, winners, count));
-  const ruled = stateOf(one, count, winners, history, limits);
+  const count = one.quorum && observations.length > 1 ? countVotes(observations.map(toVote), largest) : undefined;
+  const winners = findWinners(observations, count);
+  const history = nextHistory(one.history, buildMoment(observations, winners, count));
+  const ruled = judgeState(one, count, winners, history, limits);
   const held = winners[0] && heldIn(winners[0]);
   const quorum = count ? withoutToken(count) : held?.entries && entriesQuorum(held.entries);
   return { status: new Verdict(one, ruled, quorum, winners, history), history };
 }
 
 /** The masters that have the holder's value; without a quorum none. */
-function winnersOf(observations: readonly Observation[], count: Count | undefined): readonly Observation[] {
+function findWinners(observations: readonly Observation[], count: Count | undefined): readonly Observation[] {
   if (!count) return observations.filter((observation) => observation.reading.state === "held").slice(0, 1);
   if (count.have < count.need) return [];
   return observations.filter((observation) => heldIn(observation)?.token === count.token);
 }
 
-function momentOf(
+function buildMoment(
   observations: readonly Observation[],
   winners: readonly Observation[],
   count: Count | undefined,
@@ -51,7 +51,7 @@ function momentOf(
   const held = winner && heldIn(winner);
   const unsure = count
     ? count.state === "unknown"
-    : observations.every((observation) => voteOf(observation).is === "unreachable");
+    : observations.every((observation) => toVote(observation).is === "unreachable");
   const told = winners.flatMap((observation) => {
     const ttl = heldIn(observation)?.ttl;
     return typeof ttl === "number" ? [{ master: observation.master, ttl, end: observation.at + ttl }] : [];
@@ -69,7 +69,7 @@ function momentOf(
   };
 }
 
-function stateOf(
+function judgeState(
   { observations, by, expected }: LockToJudge,
   count: Count | undefined,
   winners: readonly Observation[],

@@ -4,14 +4,14 @@ import type { Entry, LockReads, LockSettings } from "../../core/contract/locks";
 import { globber } from "../../core/matcher";
 import { type Text, text } from "../../core/text";
 import { binary, bytesOfBinary, type Convention, decimal, type Reads } from "./convention";
-import { CONVENTIONS, fallback, lockOf, ownConventions, recogniseAmong } from "./conventions";
+import { CONVENTIONS, fallback, identifyLock, ownConventions, recogniseAmong } from "./conventions";
 import { bullmqQueue } from "./conventions/job-locks";
 import { redissonPermits } from "./conventions/redisson";
 import { isSideEntry, PassedNames } from "./scan-filter";
 import type { Confidence } from "./snapshot";
 
 /** Locks that are followed at most: more would make each look slow. */
-export const MOST_LOCKS = 20_000;
+export const MAX_LOCKS = 20_000;
 /** Milliseconds that a lock which was only found by a scan is still shown when it is free. */
 const KEPT_FREE = 300_000;
 
@@ -81,13 +81,13 @@ export class Tracker {
 
   /** Lets go of a name that somebody has asked for; a scan may find it again. */
   remove(bytes: Uint8Array, database?: string): void {
-    if (database === undefined) this.locks.delete(lockOf(binary(bytes), this.conventions).lock);
-    else this.elsewhere.delete(idOf(bytes, database));
+    if (database === undefined) this.locks.delete(identifyLock(binary(bytes), this.conventions).lock);
+    else this.elsewhere.delete(formatLockId(bytes, database));
   }
 
   /** Follows a name of another database, of which the profile says nothing. */
   addElsewhere(bytes: Uint8Array, database: string, asked: Tracked["asked"]): void {
-    const id = idOf(bytes, database);
+    const id = formatLockId(bytes, database);
     const given = Buffer.from(bytes).toString();
     const { asked: before } = this.elsewhere.get(id) ?? {};
     if (before === "lock" || before === asked) return;
@@ -113,11 +113,11 @@ export class Tracker {
   add(bytes: Uint8Array, givenBy?: string, asked?: Tracked["asked"]): void {
     const found = binary(bytes);
     if (isSideEntry(found)) return;
-    const { lock: name, by: claims } = lockOf(found, this.conventions);
+    const { lock: name, by: claims } = identifyLock(found, this.conventions);
     const known = this.locks.get(name);
     const better = known?.asked === "key" && asked === "lock";
     if (known && !better && (givenBy === undefined || known.given !== undefined)) return;
-    if (this.locks.size >= MOST_LOCKS && !known) {
+    if (this.locks.size >= MAX_LOCKS && !known) {
       this.full = true;
       return;
     }
@@ -203,7 +203,7 @@ export class Tracker {
     if (lock.given === undefined && (!known || long)) this.locks.delete(lock.name);
     // Names of a pattern come and go too; one that was given itself stays.
     else if (lock.given !== undefined && long && bytesDiffer(lock)) this.locks.delete(lock.name);
-    if (this.locks.size < MOST_LOCKS) this.full = false;
+    if (this.locks.size < MAX_LOCKS) this.full = false;
   }
 }
 
@@ -211,7 +211,7 @@ export class Tracker {
 const sure = (asked: Tracked["asked"]): Confidence => (asked === "key" ? "guess" : "pattern");
 
 /** A segment has no slash. */
-const idOf = (name: Uint8Array, database: string): string => `${database}/${segment(name)}`;
+const formatLockId = (name: Uint8Array, database: string): string => `${database}/${segment(name)}`;
 
 const bytesDiffer = ({ given = "", name }: Tracked): boolean => Buffer.from(given, "utf8").toString("latin1") !== name;
 

@@ -56,7 +56,7 @@ export class Verdict implements LockStatus {
         ? held.holders.map((holder) => withClient(holder, clients))
         : held.holders
       : [];
-    Object.assign(this, held ? timesOf(winners) : timesUnread(one.observations));
+    Object.assign(this, held ? computeExpiry(winners) : timesUnread(one.observations));
     if (held?.endsWithSession) this.endsWithSession = true;
     if (held && history.hold?.largestTtl) this.largestTtlMs = history.hold.largestTtl;
     if (held?.acquiredCount !== undefined) this.acquiredCount = held.acquiredCount;
@@ -70,7 +70,7 @@ export class Verdict implements LockStatus {
   }
 
   get evidence(): readonly Text[] {
-    return evidenceOf({ ...this.#one, rule: this.rule, held: this.#held, quorum: this.quorum });
+    return listEvidence({ ...this.#one, rule: this.rule, held: this.#held, quorum: this.quorum });
   }
 
   get masters(): readonly LockAtMaster[] {
@@ -80,11 +80,11 @@ export class Verdict implements LockStatus {
   }
 
   get release(): ReleasePlan | undefined {
-    return plansOf(this.#one, this.#winners, this.#history).release;
+    return planLockActions(this.#one, this.#winners, this.#history).release;
   }
 
   get extend(): ExtendPlan | undefined {
-    return plansOf(this.#one, this.#winners, this.#history).extend;
+    return planLockActions(this.#one, this.#winners, this.#history).extend;
   }
 }
 
@@ -96,18 +96,18 @@ function timesUnread([observation, ...others]: readonly Observation[]): { ttlMs?
 }
 
 /** Of the masters that have the holder's value, the least that is left. */
-function timesOf(winners: readonly Observation[]): { ttlMs: number | null; expiresAt?: number } {
-  let [least, end]: [number | undefined, number] = [undefined, 0];
+function computeExpiry(winners: readonly Observation[]): { ttlMs: number | null; expiresAt?: number } {
+  let [min, end]: [number | undefined, number] = [undefined, 0];
   for (const observation of winners) {
     const ttl = heldIn(observation)?.ttl;
-    if (typeof ttl !== "number" || (least !== undefined && ttl >= least)) continue;
-    [least, end] = [ttl, observation.at + ttl];
+    if (typeof ttl !== "number" || (min !== undefined && ttl >= min)) continue;
+    [min, end] = [ttl, observation.at + ttl];
   }
-  return least === undefined ? { ttlMs: null } : { ttlMs: least, expiresAt: Math.round(end) };
+  return min === undefined ? { ttlMs: null } : { ttlMs: min, expiresAt: Math.round(end) };
 }
 
 /** What could be done: with the holder of a quorum, or with all that is left where nobody has one. */
-function plansOf(
+function planLockActions(
   { bytes: name, database, observations }: LockToJudge,
   winners: readonly Observation[],
   history: LockHistory,
@@ -141,7 +141,7 @@ interface Known {
 }
 
 /** What is known of a lock, as sentences that a person can check with redis-cli: the rule, how it was recognised, the facts. */
-function evidenceOf({ name: bytes, rule, recognised, observations, held, quorum }: Known): readonly Text[] {
+function listEvidence({ name: bytes, rule, recognised, observations, held, quorum }: Known): readonly Text[] {
   const name = shownToken(bytes);
   const facts: Text[] = [rule, recognised];
   for (const { master, reading } of observations) {

@@ -9,7 +9,7 @@ import { completeTime, timeIn, timeOperand } from "./compare-times";
 import { allOf, anyValue, type Condition, not, type Truth } from "./condition";
 import type { Field } from "./fields";
 import { findInValue } from "./find-in-value";
-import { literalOf } from "./literal";
+import { compileLiteral } from "./literal";
 import type { Token } from "./tokens";
 import { unwrap } from "./unwrap";
 import { writtenValue } from "./words";
@@ -27,7 +27,7 @@ const CONSTANTS: ReadonlyMap<string, Decoded> = new Map([
 const TIME_LIKE = /^(?:\d{4}[-/年]\d\d?\b|\d{4}\.\d\d?\.\d|\d\d?[-/.]\d\d?[-/.]\d{4}|(?:20\d{6}|today|yesterday)$)/;
 const NUMBER_LIKE = /^(?:\p{Sc}[\d.]+|\d+(?:\.\d+)?(?:\.\.[\d.]+|[k%万元]))$/u;
 
-const readingsOf = ({ text: typed, alternative = typed }: Token): readonly string[] => [
+const listReadings = ({ text: typed, alternative = typed }: Token): readonly string[] => [
   ...new Set([typed, alternative]),
 ];
 
@@ -39,7 +39,7 @@ const incomparableWith = (operand: Token): Undecided => ({
 });
 
 export const equals: Comparison = (field, operand, zone) => {
-  const readings = readingsOf(operand);
+  const readings = listReadings(operand);
   const wanted = halfWidth(operand.text);
   const isQuoted = operand.is === "text";
   const named = CONSTANTS.get(wanted.toLowerCase());
@@ -67,7 +67,7 @@ export const equals: Comparison = (field, operand, zone) => {
   // Numbers, times and constants equal values that are written differently.
   const hasToOccur =
     readings.length === 1 && constant === undefined && !(isWantedNumber || isNumberLike || time || isTimeLike);
-  return anyValue(field, test, hasToOccur ? literalOf(operand.text, true) : undefined);
+  return anyValue(field, test, hasToOccur ? compileLiteral(operand.text, true) : undefined);
 };
 
 /** The field exists, and none of its values is equal. */
@@ -75,7 +75,7 @@ const differs: Comparison = (field, operand, zone) =>
   allOf([not(equals(field, operand, zone)), anyValue(field, () => true)]);
 
 const contains: Comparison = (field, operand) => {
-  const readings = readingsOf(operand).map((reading) => reading.toLowerCase());
+  const readings = listReadings(operand).map((reading) => reading.toLowerCase());
   const find = (content: string) => readings.find((reading) => content.toLowerCase().includes(reading));
   return anyValue(
     field,
@@ -83,7 +83,7 @@ const contains: Comparison = (field, operand) => {
       const found = findInValue(value, find);
       return typeof found === "string" || (found ?? false);
     },
-    readings.length === 1 ? literalOf(operand.text, false) : undefined,
+    readings.length === 1 ? compileLiteral(operand.text, false) : undefined,
   );
 };
 

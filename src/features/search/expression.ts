@@ -6,11 +6,11 @@ import { isNumber } from "./compare-numbers";
 import { completeTime } from "./compare-times";
 import { COMPARISONS, equals, exists } from "./comparison";
 import { allOf, anyOf, type Condition, not } from "./condition";
-import { fieldOf } from "./fields";
+import { parseField } from "./fields";
 import { EXPECTED_OPERATOR, syntaxError, type Token, tokenize } from "./tokens";
 
-const LENGTH_MOST = 10_000;
-const DEPTH_MOST = 50;
+const MAX_LENGTH = 10_000;
+const MAX_DEPTH = 50;
 
 /**
  * Reads `value.amount > 100 and (key = "a" or not headers.test)`: paths of fields, `=`, `!=`, `<`, `<=`, `>`, `>=`,
@@ -18,9 +18,9 @@ const DEPTH_MOST = 50;
  * length. Throws a `Failure` that names the place where it cannot be read.
  * @param resolve finds the fields of items that are not records, such as the columns of a table
  */
-export function parseExpression(input: string, zone?: TimeZone, resolve = fieldOf): Condition {
-  if (input.length > LENGTH_MOST)
-    throw syntaxError(input, LENGTH_MOST, text("it is longer than {0} characters", count(LENGTH_MOST)));
+export function parseExpression(input: string, zone?: TimeZone, resolve = parseField): Condition {
+  if (input.length > MAX_LENGTH)
+    throw syntaxError(input, MAX_LENGTH, text("it is longer than {0} characters", count(MAX_LENGTH)));
   return new Parser(tokenize(input), input, zone, resolve).whole();
 }
 
@@ -39,7 +39,7 @@ class Parser {
     private readonly tokens: readonly Token[],
     private readonly input: string,
     private readonly zone: TimeZone,
-    private readonly resolve: typeof fieldOf,
+    private readonly resolve: typeof parseField,
   ) {}
 
   whole(): Condition {
@@ -61,7 +61,7 @@ class Parser {
   }
 
   private one(): Condition {
-    if (++this.depth > DEPTH_MOST) throw this.failure(text("it is nested too deeply"));
+    if (++this.depth > MAX_DEPTH) throw this.failure(text("it is nested too deeply"));
     try {
       if (this.takes("not")) return not(this.one());
       if (!this.takes("(")) return this.comparison();
@@ -113,7 +113,7 @@ class Parser {
     if (sign === "contains") return;
     if ((isOrder || isWord) && GROUPED_NUMBER.test(halfWidth(operand.text)))
       throw this.failure(text("a comma in a number is ambiguous. Write 1000 or 1.5"), operand);
-    const isRecordTime = path === "time" && this.resolve === fieldOf;
+    const isRecordTime = path === "time" && this.resolve === parseField;
     const isTime = isRecordTime ? !/^null$/i.test(operand.text) : isOrder && readTypedTime(operand.text);
     const time = isTime && parseTime(isOrder ? completeTime(operand.text) : operand.text, this.zone);
     if (typeof time === "object") throw this.failure(text("“{0}” {1}", operand.text, time), operand);

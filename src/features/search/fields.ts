@@ -5,7 +5,7 @@ import { unwrap } from "./unwrap";
 import { looseText, writtenValue } from "./words";
 
 /** values that are looked at for one field of one record: a value may lead back to itself */
-const STEPS_MOST = 100_000;
+const MAX_STEPS = 100_000;
 /** parts of a path that may be one name with dots */
 const MAX_NAME_PARTS = 16;
 
@@ -16,7 +16,7 @@ const INVALID_JSON: Undecided = { why: text("The field may be inside text that i
 const LIST_LENGTH: Undecided = {
   why: text("Lists have no field “length”. Test for an item instead, such as items[2]."),
 };
-const TOO_MANY: Undecided = { why: text("The field has more than {0} values.", count(STEPS_MOST)) };
+const TOO_MANY: Undecided = { why: text("The field has more than {0} values.", count(MAX_STEPS)) };
 
 export interface FieldValues {
   readonly values: readonly Decoded[];
@@ -36,7 +36,7 @@ export interface Field {
 const FACTS: ReadonlySet<string> = new Set(["topic", "partition", "offset", "time"]);
 
 /** A path that begins with none of the known names is one into the value: `customer`, `$.customer`, `.customer`. */
-export function fieldOf(written: string): Field {
+export function parseField(written: string): Field {
   const path = written.trim().replace(/^\$(?=[.[])|^(?=\.)/, "value");
   if (FACTS.has(path)) return factField(path);
   if (path === "headers" || path.startsWith("headers.")) return headerField(path.slice("headers.".length));
@@ -82,7 +82,7 @@ const wholeField = (role: "key" | "value"): Field => ({
 });
 
 function innerField(role: "key" | "value", path: readonly string[]): Field {
-  const steps = stepsOf(path);
+  const steps = buildSteps(path);
   const read = (value: Decoded): FieldValues => new PathWalk(value, steps);
   return {
     part: role,
@@ -116,7 +116,7 @@ interface Step {
   readonly index: number | undefined;
 }
 
-const stepsOf = (path: readonly string[]): readonly Step[] =>
+const buildSteps = (path: readonly string[]): readonly Step[] =>
   path.map((name, at) => ({
     names: path.slice(at, at + MAX_NAME_PARTS).map((_, last, parts) => parts.slice(0, last + 1).join(".")),
     index: /^\d+$/.test(name) ? Number(name) : undefined,
@@ -145,7 +145,7 @@ class PathWalk implements FieldValues {
     // An entry of Redisson's RMapCache also stands for the value in it.
     if (value instanceof Tagged && value.tag.startsWith("redisson-map-cache") && value.value instanceof Map)
       this.visit(value.value.get("value"), at);
-    if ((at < this.steps.length ? this.queue : this.values).length >= STEPS_MOST) this.unread = TOO_MANY;
+    if ((at < this.steps.length ? this.queue : this.values).length >= MAX_STEPS) this.unread = TOO_MANY;
     else if (at < this.steps.length) this.queue.push({ value, at });
     else {
       // "contains" and "equals" of a list ask for one of its items.

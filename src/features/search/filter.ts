@@ -10,10 +10,10 @@ import type {
 } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
 import { parseExpression } from "./expression";
-import { fieldOf, undecoded } from "./fields";
+import { parseField, undecoded } from "./fields";
 import { findInValue } from "./find-in-value";
 import { type KeyCondition, keyCondition } from "./key-condition";
-import { literalOf } from "./literal";
+import { compileLiteral } from "./literal";
 import { unwrap } from "./unwrap";
 import { excerpt, type FindWords, looseText, wordsFinder, writtenValue } from "./words";
 
@@ -24,7 +24,7 @@ interface Part {
 }
 
 /** What a query asks for. Throws a `Failure` where its expression cannot be read. */
-export function filterOf(query: SearchQuery): SearchFilter {
+export function compileFilter(query: SearchQuery): SearchFilter {
   const { text, matchCase = false, where = [], timeZone } = query;
   const key = query.key === undefined ? undefined : keyCondition(query.key);
   const expression = query.expression?.trim() ? parseExpression(query.expression, timeZone) : undefined;
@@ -55,7 +55,7 @@ export function filterOf(query: SearchQuery): SearchFilter {
         if (typeof result === "string") found ??= result;
         else undecided ??= result;
       }
-      return undecided ?? found ?? beginningOf(item);
+      return undecided ?? found ?? excerptBeginning(item);
     },
   };
 }
@@ -72,7 +72,7 @@ function nameFinder(
   return (name) => find(looseText(name)) ?? (text.includes("\\") ? find(shown(name)) : undefined);
 }
 
-const beginningOf = ({ value, key }: SearchedItem): string => {
+const excerptBeginning = ({ value, key }: SearchedItem): string => {
   const bytes = value ?? key ?? new Uint8Array();
   return excerpt(shown(bytes.subarray(0, 400)));
 };
@@ -81,7 +81,7 @@ const ROLES = ["value", "key"] as const;
 
 function textPart(wanted: string, matchCase: boolean): Part {
   const find = wordsFinder(wanted, matchCase);
-  const next = literalOf(wanted, matchCase);
+  const next = compileLiteral(wanted, matchCase);
   return {
     ...(next ? { literal: { next, parts: [...ROLES, "headers"] } } : {}),
     async matches(item) {
@@ -128,7 +128,7 @@ async function findInPart(item: SearchedItem, role: "key" | "value", find: FindW
 }
 
 function fieldPart(condition: FieldCondition, matchCase: boolean): Part {
-  const field = fieldOf(condition.field);
+  const field = parseField(condition.field);
   const isEqual = "equals" in condition;
   const wanted = isEqual ? String(condition.equals) : condition.contains.trim() || condition.contains;
   const find = wordsFinder(wanted, matchCase);
@@ -140,7 +140,7 @@ function fieldPart(condition: FieldCondition, matchCase: boolean): Part {
     return holds(writtenValue(inner)) ?? (inner === value ? undefined : holds(writtenValue(value)));
   };
   // A tombstone equals null, and has no bytes that say so.
-  const next = isEqual && condition.equals === null ? undefined : literalOf(wanted, isEqual || matchCase);
+  const next = isEqual && condition.equals === null ? undefined : compileLiteral(wanted, isEqual || matchCase);
   return {
     ...(next && field.part ? { literal: { next, parts: [field.part] } } : {}),
     async matches(item) {

@@ -2,7 +2,7 @@ import { bytesOf } from "../../core/bytes";
 import type { SearchLiteral } from "../../core/contract/search";
 
 /** positions of a literal, one bit each */
-const LENGTH_MOST = 31;
+const MAX_LENGTH = 31;
 /** Characters that JSON may write in another way, and the spaces around its punctuation, which only lay it out. */
 const CHANGEABLE = /\s*[{}[\]:,"\\/\p{Cc}]\s*/u;
 
@@ -10,12 +10,12 @@ const CHANGEABLE = /\s*[{}[\]:,"\\/\p{Cc}]\s*/u;
  * Bytes that every plain text has that contains `text`, whatever JSON does with quotes and spaces; undefined where there are
  * none. Only `\u…` can hide them.
  */
-export function literalOf(text: string, matchCase: boolean): SearchLiteral["next"] | undefined {
+export function compileLiteral(text: string, matchCase: boolean): SearchLiteral["next"] | undefined {
   const pieces = text.split(CHANGEABLE).flatMap((piece) => byteSets(piece, matchCase));
   const [best] = pieces.sort((one, other) => rarity(other) - rarity(one));
   if (!best?.length) return undefined;
   const isExact = best.every((set) => set.size === 1);
-  return isExact ? exactly(Uint8Array.from(best, ([byte = 0]) => byte)) : inAnyCase(best.slice(0, LENGTH_MOST));
+  return isExact ? exactly(Uint8Array.from(best, ([byte = 0]) => byte)) : inAnyCase(best.slice(0, MAX_LENGTH));
 }
 
 type ByteSet = ReadonlySet<number>;

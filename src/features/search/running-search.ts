@@ -46,7 +46,7 @@ export interface RunningSearchParts {
   step(request: SearchRequest, signal: AbortSignal): Promise<SearchStep>;
   /** called after each step */
   changed(): void;
-  /** the part of `HITS_MOST` and `BYTES_MOST` that it may keep; default 1 */
+  /** the part of `MAX_HITS` and `MAX_BYTES` that it may keep; default 1 */
   readonly share?: number;
   readonly clock?: Clock;
 }
@@ -54,8 +54,8 @@ export interface RunningSearchParts {
 /** hits after which a search waits until it is asked for more */
 export const PAGE = 200;
 /** hits that are kept, and the bytes of their records */
-export const HITS_MOST = 10_000;
-export const BYTES_MOST = 64 * 1024 * 1024;
+export const MAX_HITS = 10_000;
+export const MAX_BYTES = 64 * 1024 * 1024;
 /** milliseconds between two looks at what is new, while there is nothing new */
 const LOOK = 1_000;
 /** looks from which the rate is told */
@@ -118,7 +118,7 @@ export class RunningSearch {
     for (const hit of this.remembered) {
       if (this.hits.get(hitId(hit)) !== hit) continue;
       this.hits.delete(hitId(hit));
-      this.bytes -= sizeOf(hit);
+      this.bytes -= estimateSize(hit);
     }
     this.remembered.clear();
   }
@@ -147,7 +147,7 @@ export class RunningSearch {
   /** Finds another `PAGE` hits, or reads what was left out. */
   more(): void {
     if (!this.snapshot.canContinue) return;
-    this.wanted = Math.min(HITS_MOST, this.hits.size + PAGE);
+    this.wanted = Math.min(MAX_HITS, this.hits.size + PAGE);
     this.failure = undefined;
     if (this.past.state === "paused") this.past = { ...this.past, state: "searching", why: undefined };
     this.begin();
@@ -215,13 +215,13 @@ export class RunningSearch {
     const { rate } = this;
     const before = this.read.records;
     for (let state: SearchStep["state"] = "searching"; state === "searching" && this.follow; ) {
-      const request = { filter, partitions, follow: true, limit: HITS_MOST, cursor: this.follow.cursor };
+      const request = { filter, partitions, follow: true, limit: MAX_HITS, cursor: this.follow.cursor };
       const step = await this.step(request, signal);
       state = step.state;
       const hasNewGap = !same(step.why, this.follow?.why);
       // A source that cannot follow ends without a cursor, with or without gaps.
       this.follow = step.cursor === undefined ? undefined : { cursor: step.cursor, why: step.why };
-      this.wanted = Math.min(HITS_MOST, this.wanted + step.hits.length);
+      this.wanted = Math.min(MAX_HITS, this.wanted + step.hits.length);
       if (step.hits.length || hasNewGap) this.parts.changed();
     }
     if (!this.follow) return;
@@ -247,16 +247,16 @@ export class RunningSearch {
   private keep(hits: readonly SearchHit[]): void {
     for (const hit of hits) {
       const id = hitId(hit);
-      if (!this.hits.has(id)) this.bytes += sizeOf(hit);
+      if (!this.hits.has(id)) this.bytes += estimateSize(hit);
       this.hits.set(id, hit);
     }
     const { share = 1 } = this.parts;
-    const isTooMuch = () => this.hits.size > HITS_MOST * share || this.bytes > BYTES_MOST * share;
+    const isTooMuch = () => this.hits.size > MAX_HITS * share || this.bytes > MAX_BYTES * share;
     if (!isTooMuch()) return;
     for (const hit of inOrder([...this.hits.values()], "oldest")) {
       if (!isTooMuch()) break;
       this.hits.delete(hitId(hit));
-      this.bytes -= sizeOf(hit);
+      this.bytes -= estimateSize(hit);
       this.dropped++;
     }
   }
@@ -274,7 +274,7 @@ export function inOrder(hits: SearchHit[], order: SearchRequest["order"]): reado
 
 export const hitId = ({ address }: { readonly address: Address }): string => formatAddress(address);
 
-const sizeOf = ({ item: { key, value, headers } }: SearchHit): number =>
+const estimateSize = ({ item: { key, value, headers } }: SearchHit): number =>
   headers.reduce(
     (sum, header) => sum + header.key.length + (header.value?.length ?? 0),
     100 + (key?.length ?? 0) + (value?.length ?? 0),

@@ -3,20 +3,20 @@ import { type Decoded, Tagged } from "../../core/decoded";
 import { looseText } from "./words";
 
 /** names that are offered, and levels that are looked into */
-const NAMES_MOST = 300;
-const DEPTH_MOST = 4;
-const ITEMS_MOST = 3;
+const MAX_NAMES = 300;
+const MAX_DEPTH = 4;
+const MAX_ITEMS = 3;
 
 /** The paths of the fields in records, as conditions write them: `value.items.sku`, `headers.trace-id`. */
 export async function seenFields(items: readonly SearchedItem[]): Promise<readonly string[]> {
   const names = new Set<string>(["key"]);
   const add = (value: Decoded, path: string, depth: number): void => {
-    if (names.size >= NAMES_MOST || depth > DEPTH_MOST) return;
+    if (names.size >= MAX_NAMES || depth > MAX_DEPTH) return;
     if (value instanceof Tagged) add(value.value, path, depth);
-    else if (Array.isArray(value)) for (const item of value.slice(0, ITEMS_MOST)) add(item, path, depth);
+    else if (Array.isArray(value)) for (const item of value.slice(0, MAX_ITEMS)) add(item, path, depth);
     else if (value instanceof Map) {
       for (const [name, inner] of value) {
-        if (typeof name !== "string" || names.size >= NAMES_MOST) continue;
+        if (typeof name !== "string" || names.size >= MAX_NAMES) continue;
         names.add(`${path}.${name}`);
         add(inner, `${path}.${name}`, depth + 1);
       }
@@ -24,7 +24,7 @@ export async function seenFields(items: readonly SearchedItem[]): Promise<readon
   };
   for (const item of items) {
     for (const role of ["key", "value"] as const) if (item[role]) add(await item.decoded(role), role, 1);
-    for (const { key } of item.headers.slice(0, NAMES_MOST)) names.add(`headers.${looseText(key)}`);
+    for (const { key } of item.headers.slice(0, MAX_NAMES)) names.add(`headers.${looseText(key)}`);
   }
   return [...names];
 }

@@ -1,7 +1,7 @@
 import { TimeSlice } from "../../core/deadline";
 import { matcher } from "../../core/matcher";
 import { Heap } from "../heap";
-import { expiryOf, LONGEST_TTL, type Measure, type UsageTable } from "./usage-table";
+import { findExpiryBucket, LONGEST_TTL, type Measure, type UsageTable } from "./usage-table";
 
 export interface Selection {
   /** a part of the name, or a pattern */
@@ -36,7 +36,7 @@ export async function select(table: UsageTable, wanted: Selection, signal: Abort
   };
   /** less than 0: `one` comes before `other` */
   const compare = (one: number, other: number): number => {
-    if (sort === "name") return sign * Buffer.compare(table.nameOf(one), table.nameOf(other));
+    if (sort === "name") return sign * Buffer.compare(table.nameAt(one), table.nameAt(other));
     const [first, second] = [sortKey(sort, one), sortKey(sort, other)];
     // What is not known comes last in either direction.
     if (first === undefined || second === undefined) return first === second ? 0 : first === undefined ? 1 : -1;
@@ -48,9 +48,9 @@ export async function select(table: UsageTable, wanted: Selection, signal: Abort
   for (let index = 0; index < table.size; index++) {
     if (index % 4_096 === 0 && slice.isOver) await slice.next(signal);
     if (only.size && !only.has(table.typeAt(index))) continue;
-    if (expiry.length && !expiry.includes(expiryOf(table.at("ttl", index)) ?? -1)) continue;
+    if (expiry.length && !expiry.includes(findExpiryBucket(table.at("ttl", index)) ?? -1)) continue;
     const isMatch = matchesLasting && table.at("ttl", index) === -1;
-    if (matches && !isMatch && !matches(Buffer.from(table.nameOf(index)).toString())) continue;
+    if (matches && !isMatch && !matches(Buffer.from(table.nameAt(index)).toString())) continue;
     count++;
     heap.add(index);
   }

@@ -1,9 +1,9 @@
 import type { UsageEntry } from "../../core/contract/usage";
 
 /** things that are kept; the sums count all */
-export const ENTRIES_MOST = 5_000_000;
+export const MAX_ENTRIES = 5_000_000;
 /** distinct patterns that are counted on their own */
-const PATTERNS_MOST = 20_000;
+const MAX_PATTERNS = 20_000;
 const BLOCK = 1024 * 1024;
 
 /** One number for each entry; NaN where it is not known. */
@@ -30,8 +30,8 @@ const emptySum = (): UsageSum => ({ count: 0, bytes: 0, withSize: 0, withTtl: 0,
 export const EXPIRY = [60_000, 3_600_000, 86_400_000, 604_800_000, Number.POSITIVE_INFINITY] as const;
 
 /** The index in `UsageTable.expiry` of a TTL. */
-export const expiryOf = (ttl: number | undefined): number | undefined =>
-  ttl === undefined ? undefined : ttl < 0 ? EXPIRY.length : EXPIRY.findIndex((most) => ttl < most);
+export const findExpiryBucket = (ttl: number | undefined): number | undefined =>
+  ttl === undefined ? undefined : ttl < 0 ? EXPIRY.length : EXPIRY.findIndex((max) => ttl < max);
 
 /** The sort key of a key that never expires: longer than any TTL, and unlike Infinity valid in JSON. */
 export const LONGEST_TTL = Number.MAX_VALUE;
@@ -53,7 +53,7 @@ export class UsageTable {
   /** by the index in `EXPIRY`; the last one never expires */
   readonly expiry: readonly UsageSum[] = [...EXPIRY, -1].map(emptySum);
   private readonly typeNames: string[] = [];
-  private typeOf = new Uint8Array(1024);
+  private typeIndexes = new Uint8Array(1024);
   private readonly numbers: Record<Measure, Float64Array> = {
     bytes: new Float64Array(1024),
     length: new Float64Array(1024),
@@ -67,12 +67,12 @@ export class UsageTable {
 
   add(entry: UsageEntry): void {
     const { name, type = "", bytes, ttl, idle } = entry;
-    const pattern = this.patternOf(Buffer.from(name).toString());
-    const expiry = expiryOf(ttl);
+    const pattern = this.derivePattern(Buffer.from(name).toString());
+    const expiry = findExpiryBucket(ttl);
     for (const sum of [
       this.total,
-      sumOf(this.types, type),
-      sumOf(this.patterns, pattern),
+      getOrCreateSum(this.types, type),
+      getOrCreateSum(this.patterns, pattern),
       expiry === undefined ? undefined : this.expiry[expiry],
     ]) {
       if (!sum) continue;
@@ -83,15 +83,15 @@ export class UsageTable {
       if (ttl === -1) sum.lasting++;
       if (idle !== undefined) sum.idle = Math.max(sum.idle ?? 0, idle);
     }
-    if (this.size >= ENTRIES_MOST) this.left++;
+    if (this.size >= MAX_ENTRIES) this.left++;
     else this.keep(entry, type);
   }
 
-  nameOf(index: number): Uint8Array {
+  nameAt(index: number): Uint8Array {
     return this.names.subarray(index === 0 ? 0 : this.ends[index - 1], this.ends[index]);
   }
 
-  typeAt = (index: number): string => this.typeNames[this.typeOf[index] ?? 0] ?? "";
+  typeAt = (index: number): string => this.typeNames[this.typeIndexes[index] ?? 0] ?? "";
 
   /** undefined where it is not known */
   at(measure: Measure, index: number): number | undefined {
@@ -100,13 +100,13 @@ export class UsageTable {
   }
 
   /** `user:42:cart` → `user:*:cart`, `user:alice` → `user:*`: what has an id is alike. */
-  patternOf(name: string): string {
+  derivePattern(name: string): string {
     const { delimiter } = this;
     const parts = delimiter ? name.split(delimiter) : [name];
     const alike = parts.map((part, at) => (at > 0 && (at === parts.length - 1 || /\d/.test(part)) ? "*" : part));
     if (parts.length === 1 && /\d/.test(name)) alike[0] = name.replace(/\d.*/s, "*");
     const pattern = alike.join(delimiter);
-    return this.patterns.has(pattern) || this.patterns.size < PATTERNS_MOST ? pattern : OTHER_PATTERNS;
+    return this.patterns.has(pattern) || this.patterns.size < MAX_PATTERNS ? pattern : OTHER_PATTERNS;
   }
 
   private keep({ name, ...entry }: UsageEntry, type: string): void {
@@ -119,18 +119,18 @@ export class UsageTable {
     for (const measure of MEASURES) this.numbers[measure][at] = entry[measure] ?? Number.NaN;
     let known = this.typeNames.indexOf(type);
     if (known < 0 && this.typeNames.length < 255) known = this.typeNames.push(type) - 1;
-    this.typeOf[at] = Math.max(0, known);
+    this.typeIndexes[at] = Math.max(0, known);
   }
 
   private grow(): void {
     const length = this.ends.length * 2;
     this.ends = longer(Uint32Array, this.ends, length);
-    this.typeOf = longer(Uint8Array, this.typeOf, length);
+    this.typeIndexes = longer(Uint8Array, this.typeIndexes, length);
     for (const measure of MEASURES) this.numbers[measure] = longer(Float64Array, this.numbers[measure], length);
   }
 }
 
-function sumOf(sums: Map<string, UsageSum>, key: string): UsageSum {
+function getOrCreateSum(sums: Map<string, UsageSum>, key: string): UsageSum {
   const known = sums.get(key);
   if (known) return known;
   const sum = emptySum();

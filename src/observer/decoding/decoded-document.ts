@@ -3,7 +3,7 @@ import type { Decoding, ValueDecoder } from "../../core/contract/decoding";
 import type { Preview, Range } from "../../core/contract/system";
 import { layOutJson } from "../../core/json-layout";
 import { size, type Text, text } from "../../core/text";
-import { compressionOf, headOf } from "../../decoders/file-kind";
+import { decodeHead, detectFileCompression } from "../../decoders/file-kind";
 import { isAsWritten } from "../../systems/kit/decoded-value";
 import { partOfBytes } from "../../systems/kit/document-part";
 import type { Sessions } from "../sessions";
@@ -48,7 +48,7 @@ export async function decodeValue(
 ): Promise<DecodedDocument> {
   const { bytes, total = bytes.length, thing } = value;
   const isWhole = total <= bytes.length;
-  const compression = !isWhole && !as && compressionOf(headOf(bytes), uriPath(address));
+  const compression = !isWhole && !as && detectFileCompression(decodeHead(bytes), uriPath(address));
   if (compression) {
     const file = await openClusterFile({ ...address, part: undefined }, sessions, signal);
     const { readPackedText } = await import("./packed-text");

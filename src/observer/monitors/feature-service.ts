@@ -6,7 +6,7 @@ import { Listeners } from "../../core/listeners";
 import { type Text, text, verbatim } from "../../core/text";
 import type { Monitor, MonitorParts } from "../../features/monitor";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
-import { offering, systemOf } from "../../systems/index";
+import { findSystem, offering } from "../../systems/index";
 
 type Source<K extends FeatureId> = NonNullable<Session[K]>;
 type Target<K extends FeatureId> = NonNullable<Offers[K]> extends Pick<FeatureRows<infer T>, "target"> ? T : never;
@@ -63,7 +63,7 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
   /** What the system of a connection offers; undefined if it does not have the feature. */
   offer(connection: Address): Offers[K] {
     const { pool, feature } = this.parts;
-    return systemOf(pool.connection(connection)?.system ?? "")?.offers?.[feature];
+    return findSystem(pool.connection(connection)?.system ?? "")?.offers?.[feature];
   }
 
   /** Whether the profile allows edits. The server may still refuse them. */

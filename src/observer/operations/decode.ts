@@ -5,7 +5,7 @@ import { Failure, nothingAt } from "../../core/failure";
 import { plainValue } from "../../core/plain-value";
 import { text, verbatim } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
-import { binaryTable, HEAD, headOf, isUnicodeText, TABLE_FORMATS } from "../../decoders/file-kind";
+import { binaryTable, decodeHead, HEAD, isUnicodeText, TABLE_FORMATS } from "../../decoders/file-kind";
 import { type Chain, parseChain } from "../../decoders/rule";
 import type { Table } from "../../decoders/table";
 import { MAX_VALUE_BYTES } from "../decoding/decoded-document";
@@ -66,7 +66,7 @@ async function hasRows({ observer, address, signal }: Call, chain: Chain | undef
   if (chain?.format !== undefined) return isTableChain(chain);
   const name = `${fileName(address).toLowerCase()}.`;
   if (TABLE_FORMATS.some(({ endings }) => endings.some((ending) => name.includes(`.${ending}.`)))) return true;
-  const head = headOf((await observer.read(address, { offset: 0, length: HEAD }, signal)).bytes);
+  const head = decodeHead((await observer.read(address, { offset: 0, length: HEAD }, signal)).bytes);
   return binaryTable(head) !== undefined || isUnicodeText(head);
 }
 

@@ -3,7 +3,7 @@ import type { ApiSearch, ApiSearched } from "../../api";
 import type { SearchedRange, SearchHit, SearchPosition } from "../../core/contract/search";
 import { Failure } from "../../core/failure";
 import { english, render, text } from "../../core/text";
-import { filterOf } from "../../features/search/filter";
+import { compileFilter } from "../../features/search/filter";
 import { profilePlaces } from "../search/profile-places";
 import { type PlaceStep, searchPlaces } from "../search/search-places";
 import type { Call } from "./call";
@@ -71,7 +71,7 @@ export async function search<Link>(
 ): Promise<ApiSearch<Link>> {
   const locations = address.connection ? [address] : profilePlaces(observer, address.profile).usual;
   if (!locations.length) throw nothingToSearch(address.profile);
-  const request = { filter: filterOf(query), from, to, order, allowTrace };
+  const request = { filter: compileFilter(query), from, to, order, allowTrace };
   const steps = locations.map(
     (location): PlaceStep =>
       (left, after) =>

@@ -8,7 +8,7 @@ import type { Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
 import type { Truth } from "../../features/search/condition";
 import { parseExpression } from "../../features/search/expression";
-import { type Field, fieldOf } from "../../features/search/fields";
+import { type Field, parseField } from "../../features/search/fields";
 import { rowOf, textOf } from "./rows";
 
 export interface RowFilter {
@@ -57,10 +57,10 @@ function conditionFilter(input: string, names: readonly string[]): RowFilter {
   const columnField = (path: string): Field => {
     const found = locate(path, names);
     // `status:paid` is first tried as a name.
-    if (!found && path.includes(":")) return fieldOf("value.absent");
+    if (!found && path.includes(":")) return parseField("value.absent");
     if (!found) throw new Failure({ code: "invalid", what: noColumn(path) });
     used.add(found.column);
-    return fieldOf(`value.c${found.column}${found.rest}`);
+    return parseField(`value.c${found.column}${found.rest}`);
   };
   const condition = parse(input, columnField);
   return {

@@ -41,7 +41,7 @@ export const allowed: readonly AllowedRequests[] = [
  * replica for data, is traced, or has no limit.
  * @param frame as it is written to the socket
  */
-export function operationOf(frame: Buffer): string {
+export function requireAllowedOperation(frame: Buffer): string {
   const [, frameFlags, , , opcode] = frame;
   const name = Object.entries(OPCODES).find(([, known]) => known === opcode)?.[0] ?? `opcode ${opcode}`;
   // The flags of a frame ask for compression or for a trace.

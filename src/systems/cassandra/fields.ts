@@ -1,7 +1,7 @@
 import type { ConnectionSchema, Values } from "../../core/contract/system";
 import { LOCK_CONVENTIONS, lockSettingsProblem } from "../../core/lock-settings";
 import { text } from "../../core/text";
-import { BALANCE_FIELDS, checkBalance, weightsOf } from "../kit/connection/balance-fields";
+import { BALANCE_FIELDS, checkBalance, readWeights } from "../kit/connection/balance-fields";
 import { declareServers, serverList } from "../kit/connection/declare-servers";
 import { type FieldProblem, formatHostPort } from "../kit/fields";
 
@@ -14,14 +14,14 @@ export const servers = serverList(
 
 const declared = declareServers("Cassandra", servers);
 
-export const serversOf = declared.servers;
+export const declaredServers = declared.servers;
 
-/** The servers as the profile names them, before `hostMap`, in the order of `serversOf`. */
+/** The servers as the profile names them, before `hostMap`, in the order of `declaredServers`. */
 export const serverNames = (values: Values): readonly string[] => servers.of(values).map(formatHostPort);
 
 /** Only listed servers are coordinators, so a weight for any other node would silently do nothing. */
 function checkWeights(values: Values): FieldProblem {
-  const [names, weights] = [serverNames(values), weightsOf(values)];
+  const [names, weights] = [serverNames(values), readWeights(values)];
   const unlisted = [...weights.keys()].find((name) => !names.includes(name));
   if (unlisted) return { field: "weights", why: text("names {0}, which is not in “servers”", unlisted) };
   if (names.some((name) => weights.get(name) !== 0)) return undefined;

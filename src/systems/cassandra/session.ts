@@ -3,13 +3,13 @@ import type { Connection, Node, Session, SessionContext } from "../../core/contr
 import { Failure, orNothing } from "../../core/failure";
 import { text, verbatim } from "../../core/text";
 import { secretSource } from "../kit/connection/secret-source";
-import { textOf } from "../kit/fields";
+import { fieldText } from "../kit/fields";
 import { WalkSearch } from "../kit/search/walk-search";
 import { verified } from "../kit/verified-session";
 import { Coordinators } from "./client/coordinators";
 import { Schema } from "./client/schema";
 import { readCql, readRows } from "./documents/document";
-import { serverNames, serversOf } from "./fields";
+import { declaredServers, serverNames } from "./fields";
 import { CassandraHealth } from "./health/source";
 import { cassandraLocks } from "./locks/source";
 import { clusterFacts, findNode, nodeFacts, nodePage } from "./tree/nodes";
@@ -23,9 +23,9 @@ const SUGGESTIONS = 20;
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values, profile, name } = connection;
   const options = {
-    servers: serversOf(values),
+    servers: declaredServers(values),
     dial: context.dial,
-    user: textOf(values.user),
+    user: fieldText(values.user),
     password: secretSource(context, "password"),
     timeout: context.timeout,
     sent: context.sent,

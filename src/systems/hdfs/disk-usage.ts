@@ -16,11 +16,11 @@ export function hdfsDiskUsage(client: Client, lister: Listing, call: (signal: Ab
       const after = cursor === undefined ? undefined : parseCursor(cursor);
       const { entries, more, remaining } = await lister.batch(requireTarget(directory), after, call(signal));
       const next = more ? cursorAfter(after, entries) : undefined;
-      return { entries: entries.map(entryOf), cursor: next && `${next.index}/${next.name}`, left: remaining };
+      return { entries: entries.map(toDiskEntry), cursor: next && `${next.index}/${next.name}`, left: remaining };
     },
     async measure(address, signal) {
       try {
-        return totalsOf(await contentSummary(client, requireTarget(address), call(signal)), client);
+        return parseTotals(await contentSummary(client, requireTarget(address), call(signal)), client);
       } catch (error) {
         if (hasCode(error, "timeout") && !signal.aborted) return undefined;
         throw error;
@@ -34,7 +34,7 @@ function parseCursor(cursor: string): ListingCursor {
   return { index: Number(cursor.slice(0, slash)), name: cursor.slice(slash + 1) };
 }
 
-function entryOf({ name, type, length, replication, erasureCoded }: FileStatus): DiskEntry {
+function toDiskEntry({ name, type, length, replication, erasureCoded }: FileStatus): DiskEntry {
   const isDirectory = type === "directory";
   const bytes = type === "file" ? (length ?? 0n) : 0n;
   const consumed = bytes * BigInt((!erasureCoded && replication) || 1);
@@ -46,7 +46,7 @@ function entryOf({ name, type, length, replication, erasureCoded }: FileStatus):
   };
 }
 
-function totalsOf(summary: Json | undefined, { server }: Client): DiskTotals {
+function parseTotals(summary: Json | undefined, { server }: Client): DiskTotals {
   const figure = (name: string): bigint => {
     const value = integer(own(summary, name));
     if (value === undefined || value < 0n) throw protocolFailure(server, text("It is not a content summary."));

@@ -28,9 +28,9 @@ export function searchFiles(session: SearchedSession): SearchSource {
     ...session,
     async children(parent, request, signal) {
       const page = await session.children(parent, request, signal);
-      const folders = foldersOf(session, parent);
+      const folders = createFolders(session, parent);
       const path = joinPath(requireTarget(parent));
-      const entries = page.nodes.filter(({ expandable }) => expandable).map(entryOf);
+      const entries = page.nodes.filter(({ expandable }) => expandable).map(toFileEntry);
       let format = await formatAt(folders, path, entries, signal);
       if (starts.has(parent) && !request.cursor) format ??= (await tableAbove(folders, path, signal))?.format;
       const why = format ? searchedAsStored(format) : layoutWarning(entries.map(({ name }) => name));
@@ -53,20 +53,20 @@ function searchedAsStored({ name }: LakeFormat): Text {
   return name === "Hudi" ? what : text("{0} {1}", what, text("To search the current snapshot, use “Open as Table”."));
 }
 
-const entryOf = ({ address, expandable, size = 0 }: Node): FileEntry => ({
+const toFileEntry = ({ address, expandable, size = 0 }: Node): FileEntry => ({
   name: requireTarget(address).at(-1) ?? "",
   isDirectory: expandable === true,
   size,
 });
 
-function foldersOf(session: SearchedSession, within: Address): Folders {
+function createFolders(session: SearchedSession, within: Address): Folders {
   const at = (path: string) => child({ ...within, path: [] }, ...path.split("/").filter(Boolean));
   return {
     // Only asked whether a folder has Iceberg's metadata, so the first page with any is enough.
     async list(path, signal) {
       for (let cursor: string | undefined; ; ) {
         const { nodes, next } = await session.children(at(path), { cursor, limit: PAGE, brief: true }, signal);
-        const entries = nodes.map(entryOf);
+        const entries = nodes.map(toFileEntry);
         if (!next || entries.some(isIcebergMetadata)) return entries;
         cursor = next;
       }

@@ -1,14 +1,14 @@
 import { root } from "../../core/address";
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
 import { orNothing, orUnknown } from "../../core/failure";
-import { hostMapOf, textOf } from "../kit/fields";
+import { fieldText, toHostMap } from "../kit/fields";
 import { verified } from "../kit/verified-session";
 import { allowLooking, type Permit } from "./allowed";
 import { KerberosAuthenticator } from "./auth/kerberos";
 import { SimpleAuthenticator } from "./auth/simple";
 import { startCall } from "./client/call";
 import { Client } from "./client/client";
-import { endpointsOf } from "./client/endpoint";
+import { requireEndpoints } from "./client/endpoint";
 import { Lister } from "./client/listing";
 import { NameNodes } from "./client/namenodes";
 import { joinPath, type Path } from "./client/path";
@@ -22,20 +22,20 @@ import { Servlets } from "./health/read/servlets";
 import { HdfsHealth } from "./health/source";
 import { searchFiles } from "./search";
 import { Directory } from "./tree/directory";
-import { describeCluster, describePath, describeRights, nodeOf } from "./tree/nodes";
+import { buildNode, describeCluster, describePath, describeRights } from "./tree/nodes";
 import { parseTarget, requireTarget } from "./tree/target";
 
 /** Connects with a status of `/`, which checks address, protocol, user and the active NameNode in one request. */
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values, profile, name } = connection;
-  const endpoints = endpointsOf(values);
+  const endpoints = requireEndpoints(values);
   const namenodes = new NameNodes(endpoints);
   const authenticator =
     values.auth === "kerberos"
       ? new KerberosAuthenticator(context)
-      : new SimpleAuthenticator(textOf(values.user), context);
+      : new SimpleAuthenticator(fieldText(values.user), context);
   const transport = (permit: Permit) => new Transport(values, context, permit);
-  const client = new Client(transport(allowLooking), namenodes, authenticator, hostMapOf(values.hostMap));
+  const client = new Client(transport(allowLooking), namenodes, authenticator, toHostMap(values.hostMap));
   const lister = new Lister(client);
   const directory = new Directory(lister);
   const opened = new OpenedFiles();
@@ -53,7 +53,7 @@ export async function openSession(connection: Connection, context: SessionContex
     async find(address, signal) {
       const path = parseTarget(address);
       const status = path && (await client.status(path, call(signal)).catch(orNothing));
-      return status && nodeOf(address, path, status);
+      return status && buildNode(address, path, status);
     },
 
     async describe(address, signal) {
@@ -65,8 +65,8 @@ export async function openSession(connection: Connection, context: SessionContex
 
     async read(address, range, signal) {
       const path = requireTarget(address);
-      const preview = await readDocument(client, opened, path, address.part, range, call(signal));
-      return { ...preview, thing: { name: joinPath(path), role: "value" } };
+      const documentPart = await readDocument(client, opened, path, address.part, range, call(signal));
+      return { ...documentPart, thing: { name: joinPath(path), role: "value" } };
     },
 
     suggest: async (_way, typed, signal) => directory.suggest(root(profile.id, name), typed, call(signal)),

@@ -5,7 +5,7 @@ import { serverList } from "../kit/connection/declare-servers";
 import { mapDestination } from "../kit/connection/host-map";
 import { PASSWORD_COMMAND_FIELD, TOKEN_COMMAND_FIELD } from "../kit/connection/login-fields";
 import { ROUTE_FIELDS } from "../kit/connection/route-fields";
-import { checkTls, TLS_FIELDS, tlsOf } from "../kit/connection/tls-fields";
+import { checkTls, readTlsSettings, TLS_FIELDS } from "../kit/connection/tls-fields";
 import { checkHostMap, type HostPort } from "../kit/fields";
 import { checkLogin, clientSecretEndpoint, MECHANISM_FIELDS, MECHANISMS, tokenServer } from "./login/fields";
 import { checkRegistry, registryAddress, registryEndpoint, registryFields } from "./registry/address";
@@ -89,7 +89,8 @@ export const connectionSchema: ConnectionSchema = {
 };
 
 /** The TLS of the profile, the same for all brokers. */
-export const tlsIn = (values: Values) => (values.ssl === true ? { tls: { ...tlsOf(values), trustsOnlyCa: true } } : {});
+export const tlsIn = (values: Values) =>
+  values.ssl === true ? { tls: { ...readTlsSettings(values), trustsOnlyCa: true } } : {};
 
 export const brokerDestination = ({ host, port }: HostPort, values: Values): Destination =>
   mapDestination({ host, port, ...tlsIn(values) }, values);

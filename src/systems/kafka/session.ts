@@ -1,7 +1,7 @@
 import type { RecordOrigin } from "../../core/contract/edit";
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
 import { text } from "../../core/text";
-import { hostMapOf } from "../kit/fields";
+import { toHostMap } from "../kit/fields";
 import { verified } from "../kit/verified-session";
 import { Caches, runCalls } from "./call-context";
 import { announcedServers, clusterRights } from "./client/brokers";
@@ -18,9 +18,9 @@ import { explainMissingLogin } from "./login/missing-login";
 import { checkStoredSecret } from "./login/required-secret";
 import { RecordDecoder } from "./records/record-decoder";
 import { registryServers } from "./registry/address";
-import { registryOf } from "./registry/registry";
+import { createRegistry } from "./registry/registry";
 import { KafkaSearch } from "./search/source";
-import { childrenOf, factsOf, findNode, suggestions } from "./tree/rows";
+import { findNode, listChildren, readFacts, suggestions } from "./tree/rows";
 import { parseTarget, requireTarget } from "./tree/target";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
@@ -29,13 +29,13 @@ export async function openSession(connection: Connection, context: SessionContex
   const closed = new AbortController();
   const options: ClusterOptions = {
     bootstrap: brokers.of(values),
-    hostMap: hostMapOf(values.hostMap),
+    hostMap: toHostMap(values.hostMap),
     security: { ...tlsIn(values), sasl: chooseMechanism(connection, context, closed.signal) },
     context,
   };
   const cluster = new Cluster(options);
   const toControllers = cluster.separate();
-  const registry = registryOf(values, context);
+  const registry = createRegistry(values, context);
   const decoder = new RecordDecoder(context.decoder?.(registry));
   const documents = new Documents();
   const base = { connection, context, caches: new Caches(), decoder, subjects: registry?.subjects };
@@ -52,14 +52,14 @@ export async function openSession(connection: Connection, context: SessionContex
     health: kafkaHealth(run, toControllers),
     lag: kafkaLag(connection, run),
     search: new KafkaSearch(run),
-    children: (parent, request, signal) => run(signal, (call) => childrenOf(call, requireTarget(parent), request)),
+    children: (parent, request, signal) => run(signal, (call) => listChildren(call, requireTarget(parent), request)),
     find: (address, signal) => run(signal, (call) => findNode(call, parseTarget(address))),
-    describe: (address, signal) => run(signal, (call) => factsOf(call, requireTarget(address))),
+    describe: (address, signal) => run(signal, (call) => readFacts(call, requireTarget(address))),
     read: (address, range, signal) =>
       run(signal, (call) => documents.read(call, requireTarget(address), address.part, range)),
     readValue: (address, range, signal) => run(signal, (call) => readValue(call, requireTarget(address), range)),
     suggest: (way, typed, signal) => run(signal, (call) => suggestions(call, way, typed)),
-    check: (signal) => run(signal, (call) => factsOf(call, { is: "root" })),
+    check: (signal) => run(signal, (call) => readFacts(call, { is: "root" })),
     async rights(signal) {
       const rights = run(signal, (call) => clusterRights(call.cluster));
       return (await Promise.all([rights, registry?.checkLogin(signal) ?? []])).flat();

@@ -4,7 +4,7 @@ import { HEALTH_OFFER } from "../kit/health-offer";
 import { allowed } from "./allowed";
 import { EDITS_OF_KAFKA } from "./edits/list";
 import { connectionSchema } from "./fields";
-import { lagTargetOf, parseGroup, parseRecord } from "./tree/target";
+import { parseGroup, parseLagTarget, parseRecord } from "./tree/target";
 
 export const kafka: System = {
   id: "kafka",
@@ -40,7 +40,7 @@ export const kafka: System = {
   ],
   offers: {
     health: HEALTH_OFFER,
-    lag: { row: "kafka.group", list: "kafka.groups", menu: ["kafka.topic", "kafka.topics"], target: lagTargetOf },
+    lag: { row: "kafka.group", list: "kafka.groups", menu: ["kafka.topic", "kafka.topics"], target: parseLagTarget },
     search: {
       hasTimes: true,
       follows: () => true,

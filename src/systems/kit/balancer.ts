@@ -1,5 +1,5 @@
 import type { Values } from "../../core/contract/system";
-import { type Strategy, strategyOf, weightsOf } from "./connection/balance-fields";
+import { readStrategy, readWeights, type Strategy } from "./connection/balance-fields";
 
 /** Chooses among equal nodes, by the connection's `balance` and `weights`. */
 export class Balancer {
@@ -14,8 +14,8 @@ export class Balancer {
 
   /** undefined if the connection sets no `balance` */
   static of(values: Values): Balancer | undefined {
-    const strategy = strategyOf(values);
-    return strategy && new Balancer(strategy, weightsOf(values));
+    const strategy = readStrategy(values);
+    return strategy && new Balancer(strategy, readWeights(values));
   }
 
   /**

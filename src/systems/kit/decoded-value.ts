@@ -94,14 +94,14 @@ export function fieldTag(decoding: Decoding): string {
 }
 
 /** characters of JSON that the values of one document are decoded to, before the others are left as bytes */
-const DECODED_MOST = 8 * 1024 * 1024;
+const MAX_DECODED_LENGTH = 8 * 1024 * 1024;
 
 /**
  * Decodes the values of one document, one after the other, until they are more than it can show. The budget of a single
  * value is not enough: a thousand compressed ones, each within it, would fill the memory together.
  */
 export class DocumentDecoder {
-  private left = DECODED_MOST;
+  private left = MAX_DECODED_LENGTH;
   private last: Promise<unknown> = Promise.resolve();
   private readonly slice = new TimeSlice();
   /** for each shown value, the variant numbers of the bytes that it stands for; both by their digests */
@@ -120,7 +120,7 @@ export class DocumentDecoder {
       if (isAsWritten(decoding)) return decoding;
       const line = decodedLine(decoding.value, this.left);
       this.left -= line.length;
-      const variant = this.variantOf(`${thing.name} ${thing.role} ${formatText(decoding)} ${line}`, bytes);
+      const variant = this.numberVariant(`${thing.name} ${thing.role} ${formatText(decoding)} ${line}`, bytes);
       return variant > 1 ? { ...decoding, variant } : decoding;
     });
     this.last = next;
@@ -128,7 +128,7 @@ export class DocumentDecoder {
   }
 
   /** Java's Integer 1 and Long 1 are two members of a set, and must not look like one member twice. */
-  private variantOf(shown: string, bytes: Uint8Array): number {
+  private numberVariant(shown: string, bytes: Uint8Array): number {
     const seen = getOrCreate(this.variants, digest(shown), () => new Map<string, number>());
     return getOrCreate(seen, digest(bytes), () => seen.size + 1);
   }

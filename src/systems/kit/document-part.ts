@@ -30,14 +30,14 @@ export async function readPart(
   read: (offset: number, length: number) => Promise<ReadBytes>,
 ): Promise<Preview> {
   const request = requestFor(part, range);
-  return previewOf(await read(request.offset, request.length), request, range);
+  return buildDocumentPart(await read(request.offset, request.length), request, range);
 }
 
 /** One part of a document that is completely in memory. */
 export function partOfBytes(bytes: Uint8Array, part: string | undefined, range: Range): Preview {
   const request = requestFor(part, range);
   const { offset, length } = request;
-  return previewOf({ bytes: bytes.subarray(offset, offset + length), total: bytes.length }, request, range);
+  return buildDocumentPart({ bytes: bytes.subarray(offset, offset + length), total: bytes.length }, request, range);
 }
 
 /** A piece of a document that is read in pieces, as JSON, with links to the others. The `part` of the first piece is "". */
@@ -58,12 +58,12 @@ export async function readPiece(
 ): Promise<Preview> {
   const [, piece = "", offset] = /^(.*?)(?:\+(~?\d{1,15}))?$/s.exec(part ?? "") ?? [];
   const { json, notice, ...beside } = await read(piece);
-  const preview = partOfBytes(bytesOf(`${json}\n`), offset, range);
+  const documentPart = partOfBytes(bytesOf(`${json}\n`), offset, range);
   const inPiece = (begin: string) => (begin ? `${piece}+${begin}` : piece);
-  const { previous, next, last } = preview;
+  const { previous, next, last } = documentPart;
   return {
-    ...preview,
-    ...(notice && !preview.notice ? { notice } : {}),
+    ...documentPart,
+    ...(notice && !documentPart.notice ? { notice } : {}),
     ...beside,
     ...(previous === undefined ? {} : { previous: inPiece(previous) }),
     ...(next === undefined ? {} : { next: inPiece(next) }),
@@ -94,7 +94,11 @@ function requestFor(part = "", { offset, length }: Range): Request {
   return { offset: begin - lead, length: Math.max(0, Math.floor(length)) + lead, toLine };
 }
 
-function previewOf({ bytes, total, more: told }: ReadBytes, { offset, toLine }: Request, range: Range): Preview {
+function buildDocumentPart(
+  { bytes, total, more: told }: ReadBytes,
+  { offset, toLine }: Request,
+  range: Range,
+): Preview {
   const { lines, length } = range;
   const more = told ?? (bytes.length > 0 && offset + bytes.length < total);
   const from = toLine ? skippedToLine(bytes) : 0;

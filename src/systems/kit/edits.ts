@@ -107,7 +107,7 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     throw new Failure({ code: "unsupported", what: text("{0} has no edit “{1}”.", system, id) });
   };
 
-  const planOf = ({ run, ...plan }: CheckedDraft<Context>, reads: boolean): EditPlan => {
+  const toPlan = ({ run, ...plan }: CheckedDraft<Context>, reads: boolean): EditPlan => {
     let begun = false;
     return {
       ...plan,
@@ -118,7 +118,7 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
           run(context, progress),
         );
         forget?.(outcome.changed);
-        return rest ? { ...outcome, rest: planOf(rest, reads) } : outcome;
+        return rest ? { ...outcome, rest: toPlan(rest, reads) } : outcome;
       },
     };
   };
@@ -133,7 +133,7 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
       if (slice.isOver) await slice.next(signal);
       writes.push("bytes" in value ? await readBack(value, decoder, signal) : value);
     }
-    return planOf({ ...draft, writes }, reads);
+    return toPlan({ ...draft, writes }, reads);
   };
 
   /** A plan for what needs no form. */
@@ -195,7 +195,7 @@ export function typed(answers: Answers, name: string): string {
 }
 
 /** The bytes of an input of type "content"; undefined if it was left out. */
-export function contentOf(answers: Answers, name: string): Uint8Array | undefined {
+export function readContentAnswer(answers: Answers, name: string): Uint8Array | undefined {
   const answer = answers[name];
   if (typeof answer === "string") return Buffer.from(answer);
   if (answer === undefined || answer instanceof Uint8Array) return answer;
@@ -203,7 +203,7 @@ export function contentOf(answers: Answers, name: string): Uint8Array | undefine
 }
 
 export function requiredContent(answers: Answers, name: string): Uint8Array {
-  const content = contentOf(answers, name);
+  const content = readContentAnswer(answers, name);
   if (content) return content;
   throw missing(name);
 }
@@ -247,7 +247,7 @@ export function unsure(error: unknown, name: Argument, fix?: Text): Failure {
 }
 
 /** number of failures that are listed individually */
-const MOST_FAILURES = 20;
+const MAX_FAILURES = 20;
 
 /** Counts the results of an edit with many items, and ends it if the rest would fail as well. */
 export class Tally {
@@ -262,7 +262,7 @@ export class Tally {
   }
 
   fail(failure: Failure): void {
-    if (this.failures.length < MOST_FAILURES || failure.unconfirmed || endsAll(failure)) this.failures.push(failure);
+    if (this.failures.length < MAX_FAILURES || failure.unconfirmed || endsAll(failure)) this.failures.push(failure);
     else this.unlisted++;
   }
 
@@ -319,7 +319,7 @@ const ENDS_ALL: ReadonlySet<FailureCode> = new Set(["authentication", "unavailab
 
 /** Reports progress at most every 100 ms. */
 export class Meter {
-  private said = Number.NEGATIVE_INFINITY;
+  private reportedAt = Number.NEGATIVE_INFINITY;
   private done = 0;
 
   constructor(
@@ -331,8 +331,8 @@ export class Meter {
   add(amount: number, words: () => Text): void {
     this.done += amount;
     const now = performance.now();
-    if (now - this.said < 100 && this.done < this.total) return;
-    this.said = now;
+    if (now - this.reportedAt < 100 && this.done < this.total) return;
+    this.reportedAt = now;
     const fraction = this.total > 0 ? Math.max(0, Math.min(1, this.done / this.total)) : undefined;
     this.progress({ text: words(), ...(fraction === undefined ? {} : { fraction }) });
   }

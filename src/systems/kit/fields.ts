@@ -37,8 +37,8 @@ export function completeHostPort(typed: string, port: number): string | undefine
 /** Maps addresses that servers announce to those where they can be reached from here. */
 export type HostMap = ReadonlyMap<string, string>;
 
-export const hostMapOf = (value: Value | undefined): HostMap =>
-  new Map(entriesOf(value).map(([announced, reached]) => [announced.trim().toLowerCase(), reached]));
+export const toHostMap = (value: Value | undefined): HostMap =>
+  new Map(fieldEntries(value).map(([announced, reached]) => [announced.trim().toLowerCase(), reached]));
 
 /** The address at which a server can be reached: from the map's entry for `host:port`, or for the host alone. */
 export function mapHostPort(announced: HostPort, map: HostMap): HostPort {
@@ -49,7 +49,7 @@ export function mapHostPort(announced: HostPort, map: HostMap): HostPort {
 
 /** @param port used for hosts without a port, if these are allowed */
 export function checkHostMap(values: Values, field: string, port?: number): FieldProblem {
-  for (const [announced, reached] of entriesOf(values[field])) {
+  for (const [announced, reached] of fieldEntries(values[field])) {
     if (parseHostPort(announced, port) && parseHostPort(reached, port)) continue;
     const entry = `${withoutLogin(announced)} → ${withoutLogin(reached)}`;
     const why =
@@ -61,7 +61,7 @@ export function checkHostMap(values: Values, field: string, port?: number): Fiel
   return undefined;
 }
 
-export const entriesOf = (value: Value | undefined): readonly (readonly [string, string])[] =>
+export const fieldEntries = (value: Value | undefined): readonly (readonly [string, string])[] =>
   typeof value === "object" && !Array.isArray(value)
     ? Object.entries(value).map(([announced, reached]) => [announced, String(reached)])
     : [];
@@ -70,7 +70,8 @@ export const entriesOf = (value: Value | undefined): readonly (readonly [string,
 export type FieldProblem = { readonly field: string; readonly why: Text } | undefined;
 
 /** The text of a field; undefined if it is empty. */
-export const textOf = (value: Value | undefined): string | undefined =>
+export const fieldText = (value: Value | undefined): string | undefined =>
   typeof value === "string" && value.trim() !== "" ? value.trim() : undefined;
 
-export const listOf = (value: Value | undefined): readonly string[] => (Array.isArray(value) ? value.map(String) : []);
+export const fieldList = (value: Value | undefined): readonly string[] =>
+  Array.isArray(value) ? value.map(String) : [];

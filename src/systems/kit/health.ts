@@ -19,7 +19,7 @@ export function probe<T>(
   return withDeadline(what, timeout() / (PROBES_PER_TIMEOUT + 1), signal, call).catch(orFailure(signal));
 }
 
-export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1;
+export const majoritySize = (voters: number): number => Math.floor(voters / 2) + 1;
 
 /** A part of a reading, if it was read. */
 export const known = <T>(part: T | Failure | undefined): T | undefined => (isFailure(part) ? undefined : part);

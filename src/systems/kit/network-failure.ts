@@ -57,13 +57,13 @@ const WORDS: readonly (readonly [RegExp, NetworkFault])[] = [
 ];
 
 /** The meaning of an error of Node's sockets, DNS or TLS; undefined for other errors. */
-export function faultOf(error: unknown): NetworkFault | undefined {
-  const code = codeOf(error);
+export function classifyFault(error: unknown): NetworkFault | undefined {
+  const code = errorCode(error);
   // For a host, a local firewall forbids the address; for a Unix socket, the file's permissions do.
   if (code === "EACCES" || code === "EPERM") return has(error, "port") ? "unreachable" : "denied";
-  const said = textOfError(error);
+  const message = textOfError(error);
   const find = (known: typeof CODES, words: string) => known.find(([pattern]) => pattern.test(words))?.[1];
-  return find(WORDS, said) ?? find(CODES, code);
+  return find(WORDS, message) ?? find(CODES, code);
 }
 
 /** What another server at the port speaks, by the first bytes of its answer. */
@@ -92,7 +92,7 @@ export function requestFailure(
   own: Partial<Record<NetworkFault | "unknown", Partial<FailureParts>>> = {},
 ): Failure {
   if (isFailure(error)) return error;
-  const fault = faultOf(error);
+  const fault = classifyFault(error);
   const general = fault
     ? explainFault(fault, dialled)
     : ({ code: "unknown", what: text("The request to {0} failed.", dialled.server) } as const);
@@ -236,18 +236,18 @@ function elsewhere({ fields, announced, hostPort }: DialledServer): Text {
 
 /** The operating system's message for an error, in one line, without the source files of OpenSSL. */
 export function systemWords(error: unknown): Verbatim {
-  const code = codeOf(error);
-  const said = textOfError(error) || code;
-  const words = /\berror:[0-9A-F]{8}:[^:]*:[^:]*:([^:]+):/.exec(said)?.[1] ?? said;
+  const code = errorCode(error);
+  const message = textOfError(error) || code;
+  const words = /\berror:[0-9A-F]{8}:[^:]*:[^:]*:([^:]+):/.exec(message)?.[1] ?? message;
   return serverWords(code && !words.includes(code) ? `${code}: ${words}` : words);
 }
 
 /** One line of a message from a server or a library, safe to show. */
-export const serverWords = (said: string): Verbatim =>
-  verbatim(clip(shown(withoutSecrets(said.split(/\r?\n/, 1)[0] ?? "")), 400));
+export const serverWords = (message: string): Verbatim =>
+  verbatim(clip(shown(withoutSecrets(message.split(/\r?\n/, 1)[0] ?? "")), 400));
 
 /** The code of an error, such as `ECONNREFUSED`; empty if there is none. */
-export const codeOf = (error: unknown): string =>
+export const errorCode = (error: unknown): string =>
   has(error, "code") && typeof error.code === "string" ? error.code : "";
 
 const textOfError = (error: unknown): string =>

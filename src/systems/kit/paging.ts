@@ -13,31 +13,31 @@ export interface Piece<T> {
  * removed.
  * @param items sorted by their keys, as `compare` orders them
  */
-export function pieceOf<T>(
+export function slicePage<T>(
   items: readonly T[],
   request: Pick<PageRequest, "cursor" | "limit">,
-  keyOf: (item: T) => string,
+  getKey: (item: T) => string,
   compare = compareNames,
 ): Piece<T> {
   const { cursor, limit } = request;
-  const begin = cursor === undefined ? 0 : items.findIndex((item) => compare(keyOf(item), cursor) > 0);
+  const begin = cursor === undefined ? 0 : items.findIndex((item) => compare(getKey(item), cursor) > 0);
   if (begin < 0) return { items: [] };
   const piece = items.slice(begin, begin + Math.max(1, limit));
   const left = items.length - begin - piece.length;
   const last = piece.at(-1);
-  return left > 0 && last !== undefined ? { items: piece, next: keyOf(last), left } : { items: piece };
+  return left > 0 && last !== undefined ? { items: piece, next: getKey(last), left } : { items: piece };
 }
 
 /** Compares by code units, whatever the language, as Kafka's own tools do. */
 export const compareNames = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
 
-export function filtered<T>(items: readonly T[], filter: string | undefined, nameOf: (item: T) => string) {
+export function filtered<T>(items: readonly T[], filter: string | undefined, getName: (item: T) => string) {
   const matches = matcher(filter);
-  return items.filter((item) => matches(nameOf(item)));
+  return items.filter((item) => matches(getName(item)));
 }
 
 /** A page from such a piece, or one with all rows. */
-export const pageOf = (nodes: readonly Node[], { next, left }: Omit<Piece<unknown>, "items"> = {}): Page => ({
+export const buildPage = (nodes: readonly Node[], { next, left }: Omit<Piece<unknown>, "items"> = {}): Page => ({
   nodes,
   ...(next === undefined ? {} : { next, left }),
   coverage: coverageOf(nodes.length),
@@ -45,8 +45,8 @@ export const pageOf = (nodes: readonly Node[], { next, left }: Omit<Piece<unknow
 
 /** One page of a few rows that are always the same, in their given order. */
 export function fixedPage(nodes: readonly Node[], request: Pick<PageRequest, "cursor" | "limit">): Page {
-  const piece = pieceOf(nodes, request, (node) => String(nodes.indexOf(node)), compareNumbers);
-  return pageOf(piece.items, piece);
+  const piece = slicePage(nodes, request, (node) => String(nodes.indexOf(node)), compareNumbers);
+  return buildPage(piece.items, piece);
 }
 
 export const compareNumbers = (one: string, other: string): number => Number(one) - Number(other);

@@ -8,11 +8,11 @@ export class RecentCache<V> {
 
   /**
    * @param lifetime in milliseconds
-   * @param most number of values; the oldest ones are dropped first
+   * @param maxEntries number of values; the oldest ones are dropped first
    */
   constructor(
     private readonly lifetime: number,
-    private readonly most = 1,
+    private readonly maxEntries = 1,
   ) {}
 
   get(key: string): V | undefined {
@@ -23,7 +23,7 @@ export class RecentCache<V> {
   set(key: string, value: V): void {
     this.entries.delete(key);
     this.entries.set(key, { value, at: performance.now() });
-    for (const oldest of this.entries.keys()) if (this.entries.size > this.most) this.entries.delete(oldest);
+    for (const oldest of this.entries.keys()) if (this.entries.size > this.maxEntries) this.entries.delete(oldest);
   }
 
   /**

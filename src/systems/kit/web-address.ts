@@ -5,7 +5,7 @@ import { type Text, text, verbatim } from "../../core/text";
 import { HOST_MAP_FIELD, mapDestination } from "./connection/host-map";
 import { LOGIN_FIELDS } from "./connection/login-fields";
 import { ROUTE_FIELDS } from "./connection/route-fields";
-import { checkTls, TLS_FIELDS, tlsOf } from "./connection/tls-fields";
+import { checkTls, readTlsSettings, TLS_FIELDS } from "./connection/tls-fields";
 import { checkHostMap, completeHostPort, formatHostPort, type HostPort } from "./fields";
 
 export interface Origin extends HostPort {
@@ -30,12 +30,12 @@ export function parseWebAddress(url: string, example: string): WebAddress | Text
     return text("is not a URL such as {0}", example);
   }
   if (parsed.port === "0") return text("has an invalid port: {0}", parsed.port);
-  const origin = originOf(parsed);
+  const origin = parseOrigin(parsed);
   if (!origin) return text("must begin with http:// or https://");
   if (parsed.username || parsed.password)
     return text("must not contain a username or password: the settings can be read by others");
   if (parsed.search || parsed.hash) return text("must not contain ? or #");
-  return { ...origin, prefix: pathOf(parsed) };
+  return { ...origin, prefix: trimPath(parsed) };
 }
 
 /** Completes a typed host name to a URL; returns anything else unchanged. */
@@ -55,7 +55,7 @@ export function oneWebServer(field: string, title: string, port: number, help: T
   const example = `http://localhost:${port}`;
   const read = (values: Values) => parseWebAddress(String(values[field] ?? ""), example);
   const serverAt = ({ host, port, protocol }: Origin, values: Values): Server => {
-    const tls = protocol === "https:" ? { tls: tlsOf(values) } : {};
+    const tls = protocol === "https:" ? { tls: readTlsSettings(values) } : {};
     const fields = { host: field, ca: "ca", serverName: "serverName", tls: field };
     return mapDestination({ role: verbatim(title), host, port, isHttp: true, ...tls, fields }, values);
   };
@@ -108,7 +108,7 @@ export function oneWebServer(field: string, title: string, port: number, help: T
 export const isWebAddress = <T extends Origin>(parsed: T | Text): parsed is T => "host" in parsed;
 
 /** Undefined if the URL is not http(s), or has an invalid port. */
-export function originOf(url: URL): Origin | undefined {
+export function parseOrigin(url: URL): Origin | undefined {
   if (url.protocol !== "http:" && url.protocol !== "https:") return undefined;
   const standard = url.protocol === "https:" ? 443 : 80;
   const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
@@ -116,7 +116,7 @@ export function originOf(url: URL): Origin | undefined {
 }
 
 /** Removes slashes at the end. A regular expression would take quadratic time for many slashes. */
-function pathOf({ pathname }: URL): string {
+function trimPath({ pathname }: URL): string {
   let end = pathname.length;
   while (pathname[end - 1] === "/") end--;
   return pathname.slice(0, end);

@@ -5,25 +5,25 @@ import { Failure, hasCode, isFailure, nothingAt } from "../../core/failure";
 import { count, text, verbatim } from "../../core/text";
 import { secretSource } from "../kit/connection/secret-source";
 import { readPart } from "../kit/document-part";
-import { textOf } from "../kit/fields";
+import { fieldText } from "../kit/fields";
 import { keyValue } from "../kit/names/name-address";
 import { NameTree } from "../kit/names/name-tree";
 import { WalkSearch } from "../kit/search/walk-search";
 import { Client } from "./client/client";
 import { ItemTable } from "./client/item-table";
 import { gone, Items, type ItemValue, isPlain } from "./client/items";
-import { clockOf, readStats, serverFacts, versionIn } from "./client/stats";
+import { createServerClock, readStats, serverFacts, versionIn } from "./client/stats";
 import { memcachedEdits } from "./edits/source";
 import { server } from "./fields";
 import { MemcachedHealth } from "./health/source";
-import { keyFacts, keyNode, namesOf } from "./tree/keys";
+import { createKeyspaces, keyFacts, keyNode } from "./tree/keys";
 import { listSlabs, readSlabs, slabFacts, slabNode, slabsNode } from "./tree/slabs";
 import { parseTarget, requireTarget, slabsAt } from "./tree/target";
 import { MemcachedUsage } from "./usage/source";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values } = connection;
-  const user = textOf(values.user);
+  const user = fieldText(values.user);
   const client = new Client({
     server: server.of(values),
     dial: context.dial,
@@ -34,10 +34,10 @@ export async function openSession(connection: Connection, context: SessionContex
   const stats = await readStats(client, "", opening);
   const delimiter = () => context.setting("delimiter", ":");
   const top = root(connection.profile.id, connection.name);
-  const now = clockOf(stats);
+  const now = createServerClock(stats);
   const listed = new ItemTable(now);
   const items = new Items(client, versionIn(stats), listed);
-  const keyspaces = namesOf(client, context, items.keepsOrder ? undefined : listed);
+  const keyspaces = createKeyspaces(client, context, items.keepsOrder ? undefined : listed);
   // The tree of names answers for the keys.
   const tree = new NameTree({
     system: "memcached",
@@ -104,7 +104,7 @@ export async function openSession(connection: Connection, context: SessionContex
       if (target.kind !== "name") throw new Failure({ code: "invalid", what: text("Only keys can be opened.") });
       const { name } = target;
       let value: ItemValue | undefined;
-      const preview = await readPart(address.part, range, async (offset, length) => {
+      const documentPart = await readPart(address.part, range, async (offset, length) => {
         value = await items.read(name, offset, length, signal);
         return value;
       });
@@ -113,7 +113,7 @@ export async function openSession(connection: Connection, context: SessionContex
       const isKept = value?.ttl !== undefined && value.cas > 0n && isPlain(name);
       const mayWrite = isWhole && isKept && connection.profile.access === "edit";
       return {
-        ...preview,
+        ...documentPart,
         thing: keyValue(name),
         ...(value?.wonToken ? { notice: STALE } : {}),
         ...(mayWrite ? { writable: true } : {}),

@@ -5,21 +5,21 @@ import {
   documentIn,
   documentsIn,
   eachElement,
-  elementsOf,
   isTrue,
   numberIn,
+  readElements,
   TYPE,
   valueAt,
 } from "./bson/elements";
-import { bsonOf } from "./bson/write";
+import { encodeValue } from "./bson/write";
 
 const COLL_STATS = { $collStats: { storageStats: {} } };
 
 /** For FerretDB 1, whose connection handler panics at the projection below. */
-export const PLAIN_STATISTICS = bsonOf([COLL_STATS]);
+export const PLAIN_STATISTICS = encodeValue([COLL_STATS]);
 
 /** The numbers of a collection, without the hundreds of those of its storage engine. */
-export const STATISTICS = bsonOf([
+export const STATISTICS = encodeValue([
   COLL_STATS,
   { $project: { "storageStats.wiredTiger": 0, "storageStats.indexDetails": 0 } },
 ]);
@@ -118,7 +118,7 @@ function isOne(command: Buffer, field: string, accepts: (statement: Buffer) => b
 /** Whether an update gives a whole document, and no operators, which begin with `$`. */
 function replaces(update: Buffer): boolean {
   const document = valueAt(update, "u");
-  const [first] = document?.type === TYPE.document ? elementsOf(document.bytes) : [];
+  const [first] = document?.type === TYPE.document ? readElements(document.bytes) : [];
   return first !== undefined && first.name[0] !== 0x24;
 }
 
@@ -150,7 +150,7 @@ export const allowEdits: Permit = permit(new Map([...LOOKING, ...EDITING]));
 
 function permit(rules: ReadonlyMap<string, Rule>): Permit {
   return (command) => {
-    const [first, ...others] = elementsOf(command).map(({ name }) => name.toString());
+    const [first, ...others] = readElements(command).map(({ name }) => name.toString());
     const name = first === "aggregate" ? "aggregate $collStats" : (first ?? "");
     const rule = rules.get(name);
     const known = rule && others.every((field) => ALWAYS.includes(field) || rule.fields.includes(field));

@@ -6,15 +6,15 @@ import { matcher } from "../../core/matcher";
 import { count, text } from "../../core/text";
 import { serverAt } from "../kit/connection/declare-servers";
 import { secretSource } from "../kit/connection/secret-source";
-import { type HostPort, textOf } from "../kit/fields";
-import { filtered, pageOf } from "../kit/paging";
+import { fieldText, type HostPort } from "../kit/fields";
+import { buildPage, filtered } from "../kit/paging";
 import { WalkSearch } from "../kit/search/walk-search";
 import { verified } from "../kit/verified-session";
 import { allowLooking } from "./allowed";
 import { Client } from "./client/client";
 import { isLocation, parseUrl, withTls } from "./client/location";
 import { Queries } from "./client/queries";
-import { rightsOf, serverFacts } from "./client/server-facts";
+import { readRights, serverFacts } from "./client/server-facts";
 import { withUrlFacts } from "./client/url-facts";
 import { Documents, findDocument } from "./documents/documents";
 import { idText, parseId } from "./documents/id";
@@ -35,8 +35,8 @@ export async function openSession(connection: Connection, context: SessionContex
     location,
     dial: context.dial,
     serverAt: (address: HostPort) => serverAt("MongoDB", "url", address, withTls(values)),
-    hasRoute: (textOf(values.ssh) ?? textOf(values.proxy)) !== undefined,
-    login: { user: textOf(values.user), authSource: textOf(values.authSource) },
+    hasRoute: (fieldText(values.ssh) ?? fieldText(values.proxy)) !== undefined,
+    login: { user: fieldText(values.user), authSource: fieldText(values.authSource) },
     password: secretSource(context, "password"),
     log: context.sent,
     timeout: context.timeout,
@@ -54,7 +54,7 @@ export async function openSession(connection: Connection, context: SessionContex
     async children(parent, request, signal) {
       const { db, collection, id } = requireTarget(parent);
       if (request.refresh) queries.forget();
-      if (id) return pageOf([]);
+      if (id) return buildPage([]);
       if (db && collection) {
         const name = { db, collection };
         const listed = request.brief ? (page: readonly Buffer[]) => documents.keep(name, page) : undefined;
@@ -114,7 +114,7 @@ export async function openSession(connection: Connection, context: SessionContex
 
     check: async (signal) =>
       withUrlFacts(await serverFacts(queries, options.timeout(), signal), location, options.hasRoute),
-    rights: (signal) => rightsOf(queries, signal),
+    rights: (signal) => readRights(queries, signal),
     async close() {
       client.close();
       health.close();

@@ -2,7 +2,7 @@ import type { Server } from "../../core/contract/server";
 import type { ConnectionSchema, Values } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { mapDestination } from "../kit/connection/host-map";
-import { completeHostPort, type HostPort, parseHostPort, textOf } from "../kit/fields";
+import { completeHostPort, fieldText, type HostPort, parseHostPort } from "../kit/fields";
 import { oneWebServer } from "../kit/web-address";
 
 export const management = oneWebServer(
@@ -33,7 +33,7 @@ export const connectionSchema: ConnectionSchema = {
     },
   ],
   check(values) {
-    const isWrong = textOf(values.amqp) !== undefined && !amqpIn(values);
+    const isWrong = fieldText(values.amqp) !== undefined && !amqpIn(values);
     return (
       declaration.check(values) ??
       (isWrong ? { field: "amqp", why: text("must look like {0}", "localhost:5672") } : undefined)
@@ -46,7 +46,7 @@ export const connectionSchema: ConnectionSchema = {
 };
 
 /** The address in the field `amqp`, which gets the login, too. */
-export const amqpIn = (values: Values): HostPort | undefined => parseHostPort(textOf(values.amqp) ?? "", 5672);
+export const amqpIn = (values: Values): HostPort | undefined => parseHostPort(fieldText(values.amqp) ?? "", 5672);
 
 /** AMQP uses TLS if the management API does. */
 export function amqpServer(address: HostPort, values: Values): Server {

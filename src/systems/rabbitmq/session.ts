@@ -9,7 +9,7 @@ import { readDocument } from "./documents/document";
 import { rabbitEdits } from "./edits/source";
 import { RabbitHealth } from "./health/source";
 import { rabbitLag } from "./lag/source";
-import { factsOf, rightsOf, serverFacts } from "./tree/facts";
+import { readFacts, readRights, serverFacts } from "./tree/facts";
 import { parseTarget, requireTarget } from "./tree/target";
 import { RabbitTree } from "./tree/tree";
 
@@ -37,11 +37,11 @@ export async function openSession(connection: Connection, context: SessionContex
       return target && tree.find(target, signal);
     },
 
-    describe: async (address, signal) => factsOf(api, requireTarget(address), signal),
+    describe: async (address, signal) => readFacts(api, requireTarget(address), signal),
     read: async (address, range, signal) => readDocument(api, requireTarget(address), address.part, range, signal),
     suggest: async (way, typed, signal) => tree.suggest(way, typed, signal),
     check: async (signal) => serverFacts(api, signal),
-    rights: async (signal) => rightsOf(api, signal),
+    rights: async (signal) => readRights(api, signal),
     async close() {
       api.close();
     },

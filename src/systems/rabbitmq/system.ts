@@ -4,7 +4,7 @@ import { HEALTH_OFFER } from "../kit/health-offer";
 import { allowed } from "./allowed";
 import { EDITS_OF_RABBITMQ } from "./edits/list";
 import { connectionSchema } from "./fields";
-import { lagTargetOf, parseTyped } from "./tree/target";
+import { parseLagTarget, parseTyped } from "./tree/target";
 
 export const rabbitmq: System = {
   id: "rabbitmq",
@@ -36,7 +36,7 @@ export const rabbitmq: System = {
       list: "rabbitmq.queues",
       menu: ["rabbitmq.vhost"],
       areQueues: true,
-      target: lagTargetOf,
+      target: parseLagTarget,
     },
     search: { menu: ["rabbitmq.vhost", "rabbitmq.queues", "rabbitmq.exchanges", "rabbitmq.connections"] },
   },

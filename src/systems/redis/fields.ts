@@ -10,10 +10,10 @@ import {
   checkSentinels,
   completeUrl,
   isLocation,
+  listServers,
   parseUrl,
   sentinelFields,
   serverIn,
-  serversOf,
 } from "./client/servers";
 import { checkLocks, lockFields } from "./locks/offer";
 import { checkReads, READ_FIELDS } from "./replicas/read-fields";
@@ -71,7 +71,7 @@ const fields: readonly Field[] = [
 
 export const connectionSchema: ConnectionSchema = {
   fields,
-  servers: serversOf,
+  servers: listServers,
   localhost: { port: 6379, values: { url: "redis://localhost:6379" } },
   /** The masters of the locks are part of it: they get the password, too, and nobody may add one behind its owner's back. */
   endpoint(values) {

@@ -2,7 +2,7 @@ import { parentOf, root } from "../../core/address";
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
 import { count, text } from "../../core/text";
 import { readPiece } from "../kit/document-part";
-import { pageOf } from "../kit/paging";
+import { buildPage } from "../kit/paging";
 import { withChannels } from "./channels/session";
 import { tryCommands } from "./client/rights";
 import { clusterServers } from "./client/servers";
@@ -85,7 +85,7 @@ export async function openSession(connection: Connection, context: SessionContex
     ...session,
     search,
     async children(parent, request, signal) {
-      if (reportAt(parent)) return pageOf([]);
+      if (reportAt(parent)) return buildPage([]);
       const rows = () => session.children(parent, request, signal);
       return parent.path.length ? rows() : withReports(top, request, rows);
     },

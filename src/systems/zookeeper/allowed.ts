@@ -32,7 +32,7 @@ export const allowed: readonly AllowedRequests[] = [
 ];
 
 /** The type that a request is sent with. Throws a failure "forbidden" for one that may not be sent. */
-export function typeOf(operation: Operation, body: Uint8Array, access: Access): number {
+export function requireAllowedType(operation: Operation, body: Uint8Array, access: Access): number {
   const types: Readonly<Record<string, number>> = access === "edit" ? { ...LOOKS, ...EDITS } : LOOKS;
   const type = Object.hasOwn(types, operation) ? types[operation] : undefined;
   if (type === undefined || (WATCHING.has(operation) && body.at(-1) !== 0)) throw notAllowed("ZooKeeper", operation);

@@ -1,7 +1,7 @@
 import type { ConnectionSchema, Field, Values } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { declareServers, serverList } from "../kit/connection/declare-servers";
-import { type FieldProblem, textOf } from "../kit/fields";
+import { type FieldProblem, fieldText } from "../kit/fields";
 import { lockPatterns } from "./locks/offer";
 import { nameProblem } from "./tree/target";
 
@@ -14,10 +14,10 @@ const servers = serverList(
 
 const declared = declareServers("ZooKeeper", servers);
 
-export const serversOf = declared.servers;
+export const declaredServers = declared.servers;
 
 /** The servers as the profile lists them, before its host map. */
-export const listedServersOf = servers.of;
+export const listedServers = servers.of;
 
 const chroot: Field = {
   name: "chroot",
@@ -29,7 +29,7 @@ const chroot: Field = {
 };
 
 /** The prefix of all paths, such as `/kafka`; empty if there is none. */
-export const chrootOf = (values: Values): string => (textOf(values.chroot) ?? "").replace(/\/$/, "");
+export const readChroot = (values: Values): string => (fieldText(values.chroot) ?? "").replace(/\/$/, "");
 
 const sasl: Field = {
   name: "sasl",
@@ -45,18 +45,18 @@ const sasl: Field = {
 export const connectionSchema: ConnectionSchema = {
   ...declared,
   fields: [...declared.fields, chroot, sasl, lockPatterns],
-  endpoint: (values) => declared.endpoint(values) + chrootOf(values),
+  endpoint: (values) => declared.endpoint(values) + readChroot(values),
   secretEndpoint: (_field, values) => declared.endpoint(values),
   check: (values) => declared.check(values) ?? checkChroot(values) ?? checkLogin(values),
 };
 
 const checkLogin = ({ sasl, user }: Values): FieldProblem =>
-  textOf(sasl) && !textOf(user)
+  fieldText(sasl) && !fieldText(user)
     ? { field: "user", why: text("is missing: this SASL mechanism needs a user") }
     : undefined;
 
 function checkChroot(values: Values): FieldProblem {
-  const [beforeSlash, ...names] = chrootOf(values).split("/");
+  const [beforeSlash, ...names] = readChroot(values).split("/");
   if (!beforeSlash && !names.some(nameProblem)) return undefined;
   return { field: "chroot", why: text("must look like {0}", "/kafka") };
 }

@@ -28,10 +28,10 @@ export async function openSession(connection: Connection, context: SessionContex
     async read(address, range, signal) {
       const path = requireTarget(address);
       const { data, stat } = await client.one(getData(path), signal);
-      const preview = partOfBytes(data, address.part, range);
-      const isWhole = preview.bytes.length === data.length;
+      const documentPart = partOfBytes(data, address.part, range);
+      const isWhole = documentPart.bytes.length === data.length;
       return {
-        ...preview,
+        ...documentPart,
         ...(stat.changedAt ? { modified: stat.changedAt } : {}),
         thing: { name: path, role: "value" },
         ...(isWhole && connection.profile.access === "edit" ? { writable: true } : {}),

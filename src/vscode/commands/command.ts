@@ -2,7 +2,7 @@ import { commands, type Disposable, l10n, type QuickPickItem, type QuickPickOpti
 import { type Address, connectionAddress, root } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import type { Text } from "../../core/text";
-import { systemOf } from "../../systems/index";
+import { findSystem } from "../../systems/index";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { inform, report } from "../notifications";
@@ -74,7 +74,7 @@ export async function pickProfile(
 
 export const connectionItem = (connection: Connection) => ({
   label: escapeMarkup(connection.profile.name),
-  description: escapeMarkup(`${connection.name} · ${systemOf(connection.system)?.endpoint(connection.values) ?? ""}`),
+  description: escapeMarkup(`${connection.name} · ${findSystem(connection.system)?.endpoint(connection.values) ?? ""}`),
   connection,
 });
 

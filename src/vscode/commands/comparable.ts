@@ -1,7 +1,7 @@
 import type { Uri } from "vscode";
 import { SCHEME } from "../../core/address";
 import { looksBinary } from "../../core/bytes";
-import { binaryTable, headOf } from "../../decoders/file-kind";
+import { binaryTable, decodeHead } from "../../decoders/file-kind";
 import { addressOfUri, decodedUri } from "../documents/uris";
 import type { Reports } from "../edits/reports";
 import type { Services } from "../services";
@@ -22,7 +22,7 @@ export async function comparable(
     const address = { ...addressOfUri(uri), part: undefined };
     const node = await observer.find(address, signal);
     // A directory is only open as a table.
-    return node?.readable === false || binaryTable(headOf((await documents.read(uri, signal)).preview.bytes));
+    return node?.readable === false || binaryTable(decodeHead((await documents.read(uri, signal)).preview.bytes));
   };
   const isOnDisk = [one, other].some(({ scheme }) => scheme !== SCHEME);
   if (isOnDisk || ((await isTable(one)) && (await isTable(other)))) {

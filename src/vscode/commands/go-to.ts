@@ -2,7 +2,7 @@ import { l10n, type QuickPickItem, window } from "vscode";
 import { type Address, connectionAddress, formatAddress, parseAddress, root } from "../../core/address";
 import type { Connection, GoTo, System } from "../../core/contract/system";
 import type { Observer } from "../../observer/observer";
-import { systemOf } from "../../systems/index";
+import { findSystem } from "../../systems/index";
 import { openRow } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
@@ -32,7 +32,7 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
 
 /** Asks for something below a connection, in the first way that its system has. */
 export async function askPlace(observer: Observer, connection: Address): Promise<Address | undefined> {
-  const system = systemOf(observer.connection(connection)?.system ?? "");
+  const system = findSystem(observer.connection(connection)?.system ?? "");
   const [way] = system?.goTo ?? [];
   return system && way && askAddress(observer, system, way, connection);
 }

@@ -3,7 +3,7 @@ import type { FieldFix, Step } from "../../connections/connection-test/steps";
 import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { health } from "../../features/features";
-import { systemOf } from "../../systems/index";
+import { findSystem } from "../../systems/index";
 import { uriOf } from "../documents/uris";
 import { wizardFor } from "../profiles/wizard/profile-wizard";
 import type { Services } from "../services";
@@ -12,7 +12,7 @@ import { showConnectionTest } from "./show-test";
 
 /** Tests a connection of the settings, and again after each correction. Returns the steps of the last test. */
 export async function testConnection(services: Services, connection: Connection): Promise<readonly Step[]> {
-  const system = systemOf(connection.system);
+  const system = findSystem(connection.system);
   if (!system) return [];
   services.consent.assertAllowed(connection);
   const { steps, next } = await showConnectionTest(services, { system, connection, isSaved: true });

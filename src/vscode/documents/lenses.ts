@@ -15,7 +15,7 @@ import { decodingText, problemText, schemaTitle } from "../../decoders/decoding-
 import { AS_BYTES } from "../../observer/decoding/decoded-document";
 import { isCompactJson } from "../../observer/decoding/json-value";
 import type { Sessions } from "../../observer/sessions";
-import { systemOf } from "../../systems/index";
+import { findSystem } from "../../systems/index";
 import { isAsWritten } from "../../systems/kit/decoded-value";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
@@ -74,7 +74,7 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
   /** Offers to add the setting that the connection needs to show more. */
   private missingField(uri: Uri, { lacks }: Preview): readonly Command[] {
     const connection = lacks === undefined ? undefined : this.sessions.connection(addressOfUri(uri));
-    const field = connection && systemOf(connection.system)?.fields.find(({ name }) => name === lacks);
+    const field = connection && findSystem(connection.system)?.fields.find(({ name }) => name === lacks);
     if (!field) return [];
     const title = l10n.t("{0} is not set. Add it…", localize(field.label));
     return [command(title, "fillIn", uri, lacks)];

@@ -2,7 +2,7 @@ import { commands, type LogOutputChannel, type Tab, type Uri, window, workspace 
 import { looksBinary } from "../../core/bytes";
 import type { Preview } from "../../core/contract/system";
 import { hasCode } from "../../core/failure";
-import { binaryTable, headOf } from "../../decoders/file-kind";
+import { binaryTable, decodeHead } from "../../decoders/file-kind";
 import { report } from "../notifications";
 import type { DecodedDocuments } from "./decoded-documents";
 import { hexUri, openDocument, TABLE_EDITOR, tabsOf } from "./uris";
@@ -38,7 +38,7 @@ export class OpeningTabs {
     if (!tab || tab.isDirty || this.replaced.has(key) || this.exact.has(key)) return;
     this.replaced.add(key);
     try {
-      const isTable = tabular && preview.begin === undefined && binaryTable(headOf(preview.bytes)) !== undefined;
+      const isTable = tabular && preview.begin === undefined && binaryTable(decodeHead(preview.bytes)) !== undefined;
       const better = isTable ? uri : ((await this.decoded.prepare(uri, preview, tabular)) ?? hexIfBinary(uri, preview));
       // The user may have closed the tab meanwhile.
       if (!better || !tabsOf(uri).length) return;

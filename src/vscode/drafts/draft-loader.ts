@@ -8,7 +8,7 @@ import {
 } from "vscode";
 import type { Address } from "../../core/address";
 import type { Edit } from "../../core/contract/edit";
-import { systemOf } from "../../systems/index";
+import { findSystem } from "../../systems/index";
 import type { Command } from "../commands/command";
 import type { EditRunner } from "../edits/edit-runner";
 import { explain } from "../notifications";
@@ -64,7 +64,7 @@ export class DraftLoader {
   private load(): Promise<Drafts> {
     const { context, services, editor } = this;
     this.drafts ??= import("./drafts").then(({ Drafts }) => {
-      const editsOf = (system: string) => systemOf(system)?.edits ?? [];
+      const editsOf = (system: string) => findSystem(system)?.edits ?? [];
       const drafts = new Drafts({ services, editor, explain, editsOf, storage: context.globalStorageUri.fsPath });
       context.subscriptions.push(drafts);
       return drafts;

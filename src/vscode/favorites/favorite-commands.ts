@@ -4,7 +4,7 @@ import { type Address, formatAddress, parseAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
-import { systemOf } from "../../systems/index";
+import { findSystem } from "../../systems/index";
 import { type Command, pickOne } from "../commands/command";
 import { requireRow } from "../commands/view-commands";
 import { openRow } from "../documents/uris";
@@ -59,7 +59,7 @@ function favoriteOf(row: Row): StoredFavorite {
   const address = formatAddress(addressOfRow(row));
   if (row.type !== "node") {
     const { system } = connectionOf(row);
-    return { address, label: systemOf(system)?.title ?? system, icon: "server" };
+    return { address, label: findSystem(system)?.title ?? system, icon: "server" };
   }
   const { name, title, label, icon, readable, expandable, opensEntries } = row.node;
   const isDocument = readable && !expandable;

@@ -13,7 +13,7 @@ import {
 } from "vscode";
 import { type Address, parseAddress, root } from "../../core/address";
 import { type FoundLink, type LinkRule, type LinkTarget, linksIn } from "../../observer/found-links";
-import { systemOf, systems } from "../../systems/index";
+import { findSystem, systems } from "../../systems/index";
 import { type Command, pickConnection } from "../commands/command";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
@@ -75,7 +75,7 @@ async function addressOfTyped(
   { observer }: Services,
   { system, way, typed }: Extract<LinkTarget, { readonly typed: string }>,
 ): Promise<Address | undefined> {
-  const { title = system, goTo = [] } = systemOf(system) ?? {};
+  const { title = system, goTo = [] } = findSystem(system) ?? {};
   const all = observer.connections().filter((connection) => connection.system === system);
   const none = l10n.t("No profile has a connection to {0} yet.", title);
   const connection = await pickConnection(all, { title: typed, none });

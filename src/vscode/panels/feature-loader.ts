@@ -2,7 +2,7 @@ import { type Disposable, window } from "vscode";
 import { watchesKey } from "../../connections/stored";
 import type { FeatureId, System } from "../../core/contract/system";
 import { getOrCreate } from "../../core/group-by";
-import { commandsOf, features, shortcutsOf, treeRowsOf, viewCommandsOf } from "../../features/features";
+import { features, findTreeRows, listFeatureCommands, listShortcuts, listViewCommands } from "../../features/features";
 import { systems } from "../../systems/index";
 import { type Command, register } from "../commands/command";
 import { explain, report } from "../notifications";
@@ -41,9 +41,9 @@ export class FeatureLoader {
     if (features.some(({ id }) => extension.workspaceState.get(watchesKey(id)))) this.loadInBackground();
     const commands = features
       .flatMap((feature) => [
-        ...commandsOf(feature),
-        ...viewCommandsOf(feature, systems),
-        ...shortcutsOf(feature, systems),
+        ...listFeatureCommands(feature),
+        ...listViewCommands(feature, systems),
+        ...listShortcuts(feature, systems),
       ])
       .map(({ id }) => [id, (...args: never[]) => this.run(id, args)] as const);
     const serializers = features.map(({ id }) =>
@@ -66,7 +66,7 @@ export class FeatureLoader {
 
   overlaysOf(system: System): Overlays {
     return getOrCreate(this.overlays, system.id, () => {
-      const lists = features.map((feature) => treeRowsOf(feature, system)?.list);
+      const lists = features.map((feature) => findTreeRows(feature, system)?.list);
       return new Overlays((expanded) => {
         if (expanded.some(({ kind }) => lists.includes(kind))) this.loadInBackground();
       });

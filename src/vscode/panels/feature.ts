@@ -4,7 +4,7 @@ import { watchesKey } from "../../connections/stored";
 import { type Address, root } from "../../core/address";
 import type { FeatureId } from "../../core/contract/system";
 import { type Text, verbatim } from "../../core/text";
-import { type Feature, type FeatureWith, shortcutsOf, treeRowsOf, viewCommandsOf } from "../../features/features";
+import { type Feature, type FeatureWith, findTreeRows, listShortcuts, listViewCommands } from "../../features/features";
 import type { Monitor } from "../../features/monitor";
 import type { FeatureService } from "../../observer/monitors/feature-service";
 import { offering, systems } from "../../systems/index";
@@ -64,12 +64,12 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
     if (address) panels.show(address, await wanted?.(address));
   };
   context.addCommands({ [show]: open(), [showRow]: open(options.wanted) });
-  for (const { id: command, system } of viewCommandsOf(feature, systems)) {
+  for (const { id: command, system } of listViewCommands(feature, systems)) {
     // The icon gets the selected row, which may be one that does not offer the feature.
     const usesRow = showRow === show && !system.offers?.[id]?.onMarkedRows;
     context.addCommands({ [command]: open(usesRow ? options.wanted : undefined, system.id) });
   }
-  for (const { id: command, system, title, asksPlace, isLive, prompt, rows } of shortcutsOf(feature, systems)) {
+  for (const { id: command, system, title, asksPlace, isLive, prompt, rows } of listShortcuts(feature, systems)) {
     const place = async (target?: Target) => {
       const clicked = rows && addressOfTarget(target);
       if (clicked && target?.type === "node" && rows.places.includes(target.node.kind)) return clicked;
@@ -110,7 +110,7 @@ export function addTreeRows<S, R>(
 ): void {
   const intervalMs = () => settings.interval(feature);
   for (const system of systems) {
-    const rows = treeRowsOf(feature, system);
+    const rows = findTreeRows(feature, system);
     if (!rows) continue;
     const overlay = new FeatureOverlay(
       { ...parts, feature, system: system.id, rows, intervalMs, words: localize },

@@ -14,7 +14,7 @@ import { gapText } from "../../core/coverage";
 import { count, joinSentences, type Text, text, verbatim } from "../../core/text";
 import { BYTE_ORDER_MARK, csv, markedFields } from "../../observer/exports/csv";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
-import { offering, systemOf } from "../../systems/index";
+import { findSystem, offering } from "../../systems/index";
 import type { Choices } from "../../webview/panel/protocol";
 import { localize, reader } from "../localize";
 import { copy, inform } from "../notifications";
@@ -124,7 +124,7 @@ export class Panels<S> implements Disposable {
     const { observer } = this.context.services;
     const all = observer.connections().filter(({ profile }) => profile.id === connection.profile);
     const known = observer.connection(connection);
-    return offering(this.kind.id, all).length > 1 && known ? systemOf(known.system)?.title : undefined;
+    return offering(this.kind.id, all).length > 1 && known ? findSystem(known.system)?.title : undefined;
   }
 
   dispose(): void {

@@ -16,7 +16,7 @@ import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { same } from "../../core/same";
 import { duration } from "../../core/text";
-import { connectionLabel, systemOf } from "../../systems/index";
+import { connectionLabel, findSystem } from "../../systems/index";
 import { localize } from "../localize";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
@@ -135,7 +135,7 @@ function connectionItem(
   extra?: Extra,
 ): TreeItem {
   const { name, values } = connection;
-  const system = systemOf(connection.system);
+  const system = findSystem(connection.system);
   const item = new TreeItem(connectionLabel(connection));
   const verdict = connectionVerdict(state, extra);
   const said = verdict.line ?? stateWords(state);

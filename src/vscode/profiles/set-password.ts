@@ -1,6 +1,6 @@
 import { l10n, window } from "vscode";
 import type { Connection, Field } from "../../core/contract/system";
-import { systemOf } from "../../systems/index";
+import { findSystem } from "../../systems/index";
 import { isRelevantSecret } from "../../systems/kit/connection/relevant-secrets";
 import { pickOne } from "../commands/command";
 import { localize } from "../localize";
@@ -8,7 +8,7 @@ import type { Services } from "../services";
 
 /** “Set Password…” changes one secret, because an empty answer deletes it: skipping the others must not. */
 export async function setPassword({ secrets, observer }: Services, connection: Connection): Promise<void> {
-  const system = systemOf(connection.system);
+  const system = findSystem(connection.system);
   if (!system) return;
   const title = `${connection.profile.name} › ${connection.name}`;
   const field = await pickField(

@@ -14,7 +14,7 @@ export function useColumns(model: DataModel, columns: readonly DataColumn[], sor
   const fitted = useRef(new Map<number, { readonly longest: string | undefined; readonly width: number }>());
   const [sizes, setSizes] = useState<ReadonlyMap<number, number>>(new Map());
   const measure = useMemo(textMeasure, []);
-  const widthOf = (column: DataColumn, index: number, widest?: number): number => {
+  const measureColumn = (column: DataColumn, index: number, widest?: number): number => {
     const from = index - (index % COLUMNS_AT_ONCE);
     const cells = model.samples.get(from)?.map((row) => row[index - from]);
     return columnWidth(column, cells && [model.longest.get(index), ...cells], measure, widest);
@@ -28,18 +28,18 @@ export function useColumns(model: DataModel, columns: readonly DataColumn[], sor
       if (size !== undefined) return size;
       if (known && known.longest === longest) return known.width;
       // Columns never become narrower by themselves, which would disturb the reader.
-      const fit = { longest, width: Math.max(widthOf(column, index), known?.longest ? known.width : 0) };
+      const fit = { longest, width: Math.max(measureColumn(column, index), known?.longest ? known.width : 0) };
       fitted.current.set(index, fit);
       return fit.width;
     };
-    const least = (column: DataColumn, index: number): number =>
+    const minWidth = (column: DataColumn, index: number): number =>
       index === sorted && !sizes.has(index) ? columnWidth(column, [], measure) + ARROW : 0;
-    return columnStarts(columns.map((column, index) => Math.max(width(column, index), least(column, index))));
+    return columnStarts(columns.map((column, index) => Math.max(width(column, index), minWidth(column, index))));
   }, [columns, seen, sizes, measure, sorted]);
   const resize = (index: number, width: number) => setSizes(new Map(sizes).set(index, Math.max(24, width)));
   const fitContent = (index: number) => {
     const column = columns[index];
-    if (column) resize(index, widthOf(column, index, CONTENT_WIDEST));
+    if (column) resize(index, measureColumn(column, index, CONTENT_WIDEST));
   };
   return { starts, resize, fitContent };
 }

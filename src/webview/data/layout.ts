@@ -8,7 +8,7 @@ const WIDEST = 360;
 const NAME_WIDEST = 200;
 /** number of rows, and characters of each cell, that are measured */
 const SAMPLE = 100;
-const TEXT_MOST = 60;
+const MAX_TEXT_LENGTH = 60;
 
 /** The width of a text in pixels. */
 export type Measure = (text: string) => number;
@@ -21,8 +21,8 @@ export function columnWidth(
   widest = WIDEST,
 ): number {
   const head = Math.min(NAME_WIDEST, measure(name));
-  const most = widest === WIDEST ? TEXT_MOST : undefined;
-  const texts = cells?.slice(0, SAMPLE).map((cell) => (cell === null ? "null" : cellText(cell).slice(0, most)));
+  const maxLength = widest === WIDEST ? MAX_TEXT_LENGTH : undefined;
+  const texts = cells?.slice(0, SAMPLE).map((cell) => (cell === null ? "null" : cellText(cell).slice(0, maxLength)));
   const body = texts ? Math.max(0, ...texts.map(measure)) : numeric ? 60 : 100;
   return Math.min(widest, Math.max(NARROWEST, Math.ceil(Math.max(head, body) + PADDING)));
 }

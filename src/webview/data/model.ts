@@ -46,9 +46,9 @@ export interface DataState {
 }
 
 /** Number of parts that are cached, each with `ROWS_AT_ONCE` rows of `COLUMNS_AT_ONCE` columns. */
-const PARTS_MOST = 100;
+const MAX_PARTS = 100;
 
-const partOf = (row: number, size: number): number => Math.floor(row / size) * size;
+const partStart = (row: number, size: number): number => Math.floor(row / size) * size;
 
 export class DataModel {
   state: DataState = { known: 0, count: 0, isComplete: false, version: 0 };
@@ -108,8 +108,8 @@ export class DataModel {
   cell(row: number, column: number): DataCell | undefined {
     const { search } = this.state;
     if (search) return search.rows[row]?.cells[column];
-    const from = partOf(column, COLUMNS_AT_ONCE);
-    const first = partOf(row, ROWS_AT_ONCE);
+    const from = partStart(column, COLUMNS_AT_ONCE);
+    const first = partStart(row, ROWS_AT_ONCE);
     return this.parts.get(`${first} ${from}`)?.[row - first]?.[column - from];
   }
 
@@ -118,8 +118,12 @@ export class DataModel {
    */
   need({ rows, columns }: Area): void {
     if (this.state.search || this.state.failed || !this.state.frame) return;
-    for (let first = partOf(rows.from, ROWS_AT_ONCE); first < Math.max(1, rows.to); first += ROWS_AT_ONCE)
-      for (let from = partOf(columns.from, COLUMNS_AT_ONCE); from < Math.max(1, columns.to); from += COLUMNS_AT_ONCE) {
+    for (let first = partStart(rows.from, ROWS_AT_ONCE); first < Math.max(1, rows.to); first += ROWS_AT_ONCE)
+      for (
+        let from = partStart(columns.from, COLUMNS_AT_ONCE);
+        from < Math.max(1, columns.to);
+        from += COLUMNS_AT_ONCE
+      ) {
         const part = `${first} ${from}`;
         if (this.parts.has(part)) continue;
         if (this.asked !== part) this.send({ type: "rows", first, from });
@@ -207,7 +211,7 @@ export class DataModel {
       this.seen++;
     }
     const [oldest] = this.parts.keys();
-    if (this.parts.size > PARTS_MOST && oldest !== undefined) this.parts.delete(oldest);
+    if (this.parts.size > MAX_PARTS && oldest !== undefined) this.parts.delete(oldest);
     for (const row of rows) this.measure(row, from);
     const { isComplete } = this.state;
     const seen = rows.length > 0 ? first + rows.length : 0;

@@ -66,12 +66,12 @@ function Schema({ frame: { words, columns, facts } }: Pick<SideProps, "frame">) 
           </tr>
         </thead>
         <tbody>
-          {columns.map(({ name, type, facts: said }, index) => (
+          {columns.map(({ name, type, facts: columnFacts }, index) => (
             <tr key={`${index + 1} ${name}`}>
               <td>{visibleText(name)}</td>
               <td>
                 {visibleText(type)}
-                {said.map(({ label, value }) => (
+                {columnFacts.map(({ label, value }) => (
                   <div key={label} class="muted">
                     {label}: {visibleText(value)}
                   </div>

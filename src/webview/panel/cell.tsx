@@ -155,18 +155,18 @@ export class Shapes {
 }
 
 const percent = (part: number): string => `${(Math.min(1, Math.max(0, part)) * 100).toFixed(2)}%`;
-const toneOf = (tone: Tone | undefined): string => (tone ? `tone-${tone}` : "");
+const toneClass = (tone: Tone | undefined): string => (tone ? `tone-${tone}` : "");
 
 /** A line with marks. The filled part is thicker, so that it is visible without colours. */
 function Bar({ cell, shapes }: { readonly cell: BarCell; readonly shapes: Shapes }) {
   const { marks, fill, title, tone } = cell;
   return (
-    <svg class={`bar ${toneOf(tone)}`} role="img" aria-label={title}>
+    <svg class={`bar ${toneClass(tone)}`} role="img" aria-label={title}>
       <title>{title}</title>
       <line class="bar-line" x1="0" x2="100%" y1="50%" y2="50%" />
       {fill ? <line class="bar-fill" x1={percent(fill[0])} x2={percent(fill[1])} y1="50%" y2="50%" /> : null}
       {marks.map((mark) => (
-        <svg key={mark.legend ?? mark.label} x={percent(mark.at)} y="50%" class={`bar-mark ${toneOf(mark.tone)}`}>
+        <svg key={mark.legend ?? mark.label} x={percent(mark.at)} y="50%" class={`bar-mark ${toneClass(mark.tone)}`}>
           <title>{mark.label}</title>
           <path class={`mark-${shapes.of(mark)}`} d={PATHS[shapes.of(mark)]} />
         </svg>

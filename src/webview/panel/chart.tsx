@@ -6,7 +6,7 @@ import { useWidth } from "../shared/hooks";
 import { figure } from "../shared/text";
 import { type Clock, moment, tick } from "./format";
 import { usePanel } from "./hooks";
-import { linesOf } from "./lines";
+import { buildLines } from "./lines";
 import type { Row, Section, Sort } from "./protocol";
 import { Table } from "./table";
 
@@ -64,7 +64,7 @@ function ChartTable({ section: { title, times, series }, scroller }: Omit<ChartS
       })
       .reverse();
   }, [times, series, panel, locale]);
-  const lines = useMemo(() => linesOf(rows, { sort, locale, isOpen: () => true }), [rows, sort, locale]);
+  const lines = useMemo(() => buildLines(rows, { sort, locale, isOpen: () => true }), [rows, sort, locale]);
   return (
     <Table id={id} label={title} columns={columns} lines={lines} scroller={scroller} sort={sort} onSort={setSort} />
   );
@@ -158,8 +158,8 @@ function ChartLegend({ section: { times, series }, point, hidden, onToggle }: Ch
               x2="24"
               y1="2"
               y2="2"
-              style={{ stroke: `var(${colorOf(order)}, currentColor)` }}
-              stroke-dasharray={dashOf(order).join(" ")}
+              style={{ stroke: `var(${colorVariable(order)}, currentColor)` }}
+              stroke-dasharray={dashPattern(order).join(" ")}
             />
           </svg>
           {label} <span class="muted">{show(values[index], panel.locale)}</span>
@@ -178,9 +178,9 @@ const DASHES: readonly (readonly number[])[] = [[], [7, 3], [2, 3], [9, 3, 2, 3]
 
 const COLORS = ["blue", "green", "purple", "yellow", "red"] as const;
 
-const dashOf = (index: number): readonly number[] => DASHES[index % DASHES.length] ?? [];
+const dashPattern = (index: number): readonly number[] => DASHES[index % DASHES.length] ?? [];
 /** The name of the variable in the style sheet. */
-const colorOf = (index: number): string => `--vscode-charts-${COLORS[index % COLORS.length]}`;
+const colorVariable = (index: number): string => `--vscode-charts-${COLORS[index % COLORS.length]}`;
 
 /** A canvas has no style sheet, so its colours are read from the theme. */
 function inks(element: HTMLElement) {
@@ -191,7 +191,7 @@ function inks(element: HTMLElement) {
     text,
     font: `11px ${style.fontFamily}`,
     grid: read("--chart-grid", text),
-    line: (index: number) => read(colorOf(index), text),
+    line: (index: number) => read(colorVariable(index), text),
   };
 }
 
@@ -227,7 +227,7 @@ function chartOptions({ element, labels, clock, width, height, onPoint }: ChartO
     padding: [8, 8, 0, 0],
     legend: { show: false },
     cursor: { drag: { x: false, y: false }, points: { size: 6 } },
-    scales: { y: { range: (_, least, most) => [Math.min(0, least ?? 0), Math.max(most ?? 0, 0) * 1.05 || 1] } },
+    scales: { y: { range: (_, min, max) => [Math.min(0, min ?? 0), Math.max(max ?? 0, 0) * 1.05 || 1] } },
     axes: [
       {
         ...axis,
@@ -248,7 +248,7 @@ function chartOptions({ element, labels, clock, width, height, onPoint }: ChartO
         label,
         stroke: ink.line(index),
         width: 1.5,
-        dash: [...dashOf(index)],
+        dash: [...dashPattern(index)],
         points: { size: 4 },
         spanGaps: false,
       })),

@@ -8,7 +8,7 @@ import { ChartSection } from "./chart";
 import { DiagramSection } from "./diagram";
 import { moment } from "./format";
 import { usePanel } from "./hooks";
-import { cellText, linesOf } from "./lines";
+import { buildLines, cellText } from "./lines";
 import type { DetailsMessage } from "./model";
 import type { Row, Section, Sentence, Sort, TimelineEvent } from "./protocol";
 import { Table } from "./table";
@@ -190,7 +190,7 @@ function TableSection({ section, scroller, onAction }: TableSectionProps) {
   const many = rows.length > FEW;
   const shapes = useRef(new Shapes()).current.learn(rows, columns);
   const lines = useMemo(
-    () => linesOf(rows, { sort, locale, filter, isOpen: (row) => folds.get(row) ?? !many }),
+    () => buildLines(rows, { sort, locale, filter, isOpen: (row) => folds.get(row) ?? !many }),
     [rows, sort, locale, filter, folds, many],
   );
   const tools = (

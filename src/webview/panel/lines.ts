@@ -24,7 +24,7 @@ export interface LineOptions {
  * Sorts siblings within their parent. A filter keeps matching rows, their parents and their children;
  * the parents of a match are expanded.
  */
-export function linesOf(rows: readonly Row[], { sort, locale, filter = "", isOpen }: LineOptions): readonly Line[] {
+export function buildLines(rows: readonly Row[], { sort, locale, filter = "", isOpen }: LineOptions): readonly Line[] {
   const children = new Map<string | undefined, Row[]>();
   const ids = new Set(rows.map((row) => row.id));
   for (const row of rows) {

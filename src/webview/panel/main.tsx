@@ -9,7 +9,7 @@ import { withoutEmptyColumns } from "./column-widths";
 import { Details } from "./details";
 import { Header, type HeaderProps, MissingStrip, ProblemStrip } from "./header";
 import { PanelContext, type PanelInfo, usePanel, useTheme } from "./hooks";
-import { filterRows, type Line, linesOf } from "./lines";
+import { buildLines, filterRows, type Line } from "./lines";
 import { inTrouble, PanelModel, type PanelState, type SavedState } from "./model";
 import { type Choices, type Column, FIELD, type Frame, type FromPanel, type ToPanel } from "./protocol";
 import { Table } from "./table";
@@ -115,7 +115,7 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
 
 /** Announces the summary to screen readers only when the number of rows in trouble changes. */
 function Announcer({ state: { store, taken } }: { readonly state: PanelState }) {
-  const [said, say] = useState("");
+  const [announcement, say] = useState("");
   const before = useRef<number>(undefined);
   const now = taken ? inTrouble(store.rows) : undefined;
   const summary = taken?.summary ?? "";
@@ -125,7 +125,7 @@ function Announcer({ state: { store, taken } }: { readonly state: PanelState }) 
   }, [now, summary]);
   return (
     <output class="hidden" aria-live="polite" data-announcer>
-      {said}
+      {announcement}
     </output>
   );
 }
@@ -135,7 +135,7 @@ function useLines({ store, choices: { filter, facets, sort: chosen }, frame }: P
   const locale = frame?.locale ?? "en";
   const local = frame?.finds ? "" : filter;
   const narrowed = useMemo(() => filterRows(store.rows, { filter: local, facets }), [store, local, facets]);
-  return useMemo(() => linesOf(narrowed, { sort, locale, isOpen: () => true }), [narrowed, sort, locale]);
+  return useMemo(() => buildLines(narrowed, { sort, locale, isOpen: () => true }), [narrowed, sort, locale]);
 }
 
 function MainTable({ model, state, frame, lines }: HeaderProps) {
@@ -144,7 +144,7 @@ function MainTable({ model, state, frame, lines }: HeaderProps) {
   const { store, choices, taken } = state;
   const { open } = choices;
   const columns = useMemo(
-    () => withoutEmptyColumns(columnsOf(frame, choices), store.rows),
+    () => withoutEmptyColumns(selectColumns(frame, choices), store.rows),
     [frame, choices.search?.fields, choices.view, store],
   );
   const shapes = useRef(new Shapes()).current.learn(store.rows, columns);
@@ -191,7 +191,7 @@ function MainTable({ model, state, frame, lines }: HeaderProps) {
 }
 
 /** The chosen fields of records stand before the whole value, which is the last column. */
-function columnsOf(
+function selectColumns(
   { columns: all, views }: Frame,
   { search, view = views?.[0]?.id ?? "" }: Choices,
 ): readonly Column[] {

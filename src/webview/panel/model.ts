@@ -11,7 +11,7 @@ import type {
   Status,
   ToPanel,
 } from "./protocol";
-import { EVERYTHING, queryOf } from "./search/choices";
+import { buildQuery, EVERYTHING } from "./search/choices";
 
 export type DetailsMessage = Extract<ToPanel, { type: "details" }>;
 
@@ -117,7 +117,7 @@ export class PanelModel {
   /** Begins a new search, also if nothing has changed: then for what is new. */
   search(search: SearchChoices = this.state.choices.search ?? EVERYTHING, isRestored = false): void {
     this.choose({ search, paused: isRestored && search.live && this.state.choices.paused });
-    this.post({ type: "search", query: queryOf(search, this.state.choices.utc), isRestored });
+    this.post({ type: "search", query: buildQuery(search, this.state.choices.utc), isRestored });
   }
 
   private sendChoices(): void {

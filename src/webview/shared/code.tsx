@@ -7,7 +7,7 @@ const MAX_COLORED_LENGTH = 50_000;
 /** With one group, `split` puts the tokens at the odd indexes. */
 const TOKEN = /("(?:[^"\\\n]|\\.)*"\s*:?|-?\d[\d.eE+-]*|true|false|null)/;
 
-function classOf(token: string): string {
+function classifyToken(token: string): string {
   if (token.startsWith('"')) return token.endsWith(":") ? "json-name" : "json-string";
   return /^[tfn]/.test(token) ? "json-keyword" : "json-number";
 }
@@ -19,7 +19,7 @@ export function Code({ code, isJson = false }: { readonly code: string; readonly
     if (!isJson || text.length > MAX_COLORED_LENGTH) return text;
     return text.split(TOKEN).map((part, at) =>
       at % 2 ? (
-        <span key={`${at + 1}`} class={classOf(part)}>
+        <span key={`${at + 1}`} class={classifyToken(part)}>
           {part}
         </span>
       ) : (

@@ -15,8 +15,8 @@ interface SashProps {
 
 const STEP = 24;
 /** smallest and largest part of the panel that the details may take */
-const LEAST = 0.2;
-const MOST = 0.8;
+const MIN_SHARE = 0.2;
+const MAX_SHARE = 0.8;
 
 /** The draggable line between table and details, which the arrow keys move as well. Sets --details on their parent. */
 export function Sash({ side, label, kept }: SashProps) {
@@ -28,7 +28,7 @@ export function Sash({ side, label, kept }: SashProps) {
   const length = () => (side === "beside" ? whole().width : whole().height);
 
   const resize = (wanted: number) => {
-    const now = Math.min(MOST, Math.max(LEAST, wanted));
+    const now = Math.min(MAX_SHARE, Math.max(MIN_SHARE, wanted));
     setPart(now);
     kept.setState({ ...kept.getState(), [side]: now });
   };
@@ -60,8 +60,8 @@ export function Sash({ side, label, kept }: SashProps) {
       tabIndex={0}
       aria-label={label}
       aria-orientation={side === "beside" ? "vertical" : "horizontal"}
-      aria-valuemin={LEAST * 100}
-      aria-valuemax={MOST * 100}
+      aria-valuemin={MIN_SHARE * 100}
+      aria-valuemax={MAX_SHARE * 100}
       aria-valuenow={Math.round(part * 100)}
       onPointerDown={(event) => {
         dragging.current = true;

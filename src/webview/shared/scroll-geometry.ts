@@ -31,7 +31,7 @@ export function rowsToDraw({ from, to }: RowRange, count: number): RowRange {
 }
 
 /** Browsers cannot draw elements higher than about 16 million pixels. In a higher table, the scroll bar is scaled. */
-const HEIGHT_MOST = 12_000_000;
+const MAX_HEIGHT = 12_000_000;
 
 /** The size of the scroller, and the number of rows. */
 interface Extent {
@@ -40,21 +40,21 @@ interface Extent {
   readonly count: number;
 }
 
-export const tableHeight = (count: number): number => Math.min(count * ROW_HEIGHT, HEIGHT_MOST);
+export const tableHeight = (count: number): number => Math.min(count * ROW_HEIGHT, MAX_HEIGHT);
 
 /** The largest possible first row. */
 export const lastTop = ({ height, count }: Extent): number => Math.max(0, count - height / ROW_HEIGHT);
 
 /** The scroll position in pixels at which the row `top` (with a fraction) is the first one. */
-export function scrollOf(top: number, view: Extent): number {
+export function computeScrollTop(top: number, view: Extent): number {
   const whole = view.count * ROW_HEIGHT;
-  if (whole <= HEIGHT_MOST) return top * ROW_HEIGHT;
+  if (whole <= MAX_HEIGHT) return top * ROW_HEIGHT;
   const last = lastTop(view);
-  return last ? (top / last) * (HEIGHT_MOST - view.height) : 0;
+  return last ? (top / last) * (MAX_HEIGHT - view.height) : 0;
 }
 
 /** Whether one pixel of the scroll bar stands for more than one pixel of rows. */
-export const isCompressed = (count: number): boolean => count * ROW_HEIGHT > HEIGHT_MOST;
+export const isCompressed = (count: number): boolean => count * ROW_HEIGHT > MAX_HEIGHT;
 
 /**
  * The first row after the scroller has moved. In a scaled table, one pixel of the scroll bar stands for many rows.
@@ -66,8 +66,8 @@ export function topAfter(before: number, scroll: number, view: Extent): number {
   const last = lastTop(view);
   if (!isCompressed(view.count)) return Math.min(last, scroll / ROW_HEIGHT);
   if (scroll <= 0) return 0;
-  const moved = scroll - scrollOf(before, view);
+  const moved = scroll - computeScrollTop(before, view);
   const isShort = Math.abs(moved) <= view.height;
-  const top = isShort ? before + moved / ROW_HEIGHT : (scroll / (HEIGHT_MOST - view.height)) * last;
+  const top = isShort ? before + moved / ROW_HEIGHT : (scroll / (MAX_HEIGHT - view.height)) * last;
   return Math.min(last, Math.max(0, top));
 }

@@ -1,12 +1,12 @@
 import type { RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import {
+  computeScrollTop,
   isCompressed,
   lastTop,
   ROW_HEIGHT,
   type RowRange,
   rowsToDraw,
-  scrollOf,
   topAfter,
   visibleRows,
 } from "./scroll-geometry";
@@ -57,7 +57,7 @@ export function useScroller(options: ScrollerOptions) {
   };
 
   const update = (element: HTMLElement, top = readTop(element)) => {
-    const thumb = scrollOf(top, extent());
+    const thumb = computeScrollTop(top, extent());
     if (compressed && Math.abs(thumb - element.scrollTop) > 1) element.scrollTop = thumb;
     position.current = element.scrollTop;
     const width = (body?.current ?? element).clientWidth;
@@ -78,7 +78,7 @@ export function useScroller(options: ScrollerOptions) {
       update(element);
     } else {
       const top = Math.max(0, Math.min(row, lastTop(extent())));
-      element.scrollTop = scrollOf(top, extent());
+      element.scrollTop = computeScrollTop(top, extent());
       update(element, top);
     }
   };

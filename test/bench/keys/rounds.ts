@@ -3,7 +3,7 @@ import { child, root } from "../../../src/core/address";
 import type { SearchStep } from "../../../src/core/contract/search";
 import { SentLog } from "../../../src/core/contract/sent";
 import { pendingGap } from "../../../src/core/coverage";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { memcached } from "../../../src/systems/memcached/system";
 import { redis } from "../../../src/systems/redis/system";
 import { NEVER, openSystem, using } from "../../support/session";
@@ -15,7 +15,7 @@ const WANTED = "O-1001042";
 
 const search = (port: number) =>
   using(openSystem(redis, "redis", { url: `redis://127.0.0.1:${port}` }, { sent: new SentLog() }), async (session) => {
-    const request = { filter: filterOf({ text: WANTED }), limit: 100 };
+    const request = { filter: compileFilter({ text: WANTED }), limit: 100 };
     let step: SearchStep | undefined;
     let hits = 0;
     do {

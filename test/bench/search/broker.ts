@@ -6,7 +6,7 @@ import { kafkaTool, startKafka, stopKafka } from "../../../dev/servers/kafka";
 import { freePort } from "../../../dev/servers/process";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import type { Session } from "../../../src/core/contract/system";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { NEVER } from "../../support/session";
 import { at, withSession } from "../../systems/kafka/opened";
 import { searchAll } from "../../systems/kafka/search/search-all";
@@ -89,7 +89,7 @@ async function measure(session: Session, topic: string, query: SearchQuery, limi
   const delay = monitorEventLoopDelay({ resolution: 1 });
   delay.enable();
   const [before, begin] = [process.cpuUsage(), performance.now()];
-  const request = { filter: filterOf(query), limit };
+  const request = { filter: compileFilter(query), limit };
   const hits =
     limit > 1
       ? (await searchAll(session.search, ["topics", topic], request)).hits

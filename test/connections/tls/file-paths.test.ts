@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { rootCertificates } from "node:tls";
 import { loadTls } from "../../../src/connections/tls/secure-context";
 import { systems } from "../../../src/systems/index";
-import { tlsOf } from "../../../src/systems/kit/connection/tls-fields";
+import { readTlsSettings } from "../../../src/systems/kit/connection/tls-fields";
 import { openSystem } from "../../support/session";
 import { securedAt } from "../../support/values";
 
@@ -25,7 +25,7 @@ describe("the PEM files of a connection", () => {
   it("are read from where they stand, also below ~", async () => {
     writeFileSync(join(home, "ca.pem"), rootCertificates[0] ?? "");
     for (const ca of ["~/ca.pem", join(home, "ca.pem")]) {
-      const { authorities, client } = await loadTls(tlsOf({ ca, key: "" }), async () => undefined);
+      const { authorities, client } = await loadTls(readTlsSettings({ ca, key: "" }), async () => undefined);
       assert.deepEqual([authorities, client], [1, undefined]);
     }
   });

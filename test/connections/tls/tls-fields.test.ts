@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import type { Values } from "../../../src/core/contract/system";
 import { isRelevantSecret } from "../../../src/systems/kit/connection/relevant-secrets";
-import { checkTls, tlsOf } from "../../../src/systems/kit/connection/tls-fields";
+import { checkTls, readTlsSettings } from "../../../src/systems/kit/connection/tls-fields";
 import { redis } from "../../../src/systems/redis/system";
 
 describe("the TLS fields", () => {
   it("of the registry inherit files by group, but not the name check", () => {
     const values = { ca: "a", keyStore: "k", serverName: "broker", verifyHostname: false };
-    assert.deepEqual(tlsOf(values), values);
-    assert.deepEqual(tlsOf(values, "registry."), { ca: "a", keyStore: "k" });
-    const own = tlsOf({ ...values, "registry.trustStore": "t" }, "registry.");
+    assert.deepEqual(readTlsSettings(values), values);
+    assert.deepEqual(readTlsSettings(values, "registry."), { ca: "a", keyStore: "k" });
+    const own = readTlsSettings({ ...values, "registry.trustStore": "t" }, "registry.");
     assert.deepEqual(own, { trustStore: "t", trustPrefix: "registry.", keyStore: "k" });
   });
 

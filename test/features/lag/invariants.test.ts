@@ -3,7 +3,7 @@ import fc from "fast-check";
 import type { GroupPhase, GroupSample, PartitionSample } from "../../../src/core/contract/lag";
 import { english, render, verbatim } from "../../../src/core/text";
 import { GroupHistory, spacingFor } from "../../../src/features/lag/history";
-import { hotIndexes, rankOf } from "../../../src/features/lag/judge";
+import { hotIndexes, verdictRank } from "../../../src/features/lag/judge";
 import { type LagSnapshot, VERDICTS } from "../../../src/features/lag/snapshot";
 import { group, member, partition, Scenario } from "./scenario";
 
@@ -118,7 +118,7 @@ describe("whatever is sampled", () => {
     checkAll(({ groups }) => {
       for (const { verdict, partitions, sample } of groups) {
         if (sample.phase === "rebalancing") assert.equal(verdict.state, "REBALANCING");
-        else for (const one of partitions) assert.ok(rankOf(verdict.state) <= rankOf(one.verdict.state));
+        else for (const one of partitions) assert.ok(verdictRank(verdict.state) <= verdictRank(one.verdict.state));
       }
     }));
 

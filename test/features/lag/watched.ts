@@ -14,10 +14,10 @@ import { Tools } from "../../systems/kafka/tools";
 /** As the rules, but for a test that cannot wait for minutes. */
 const LIMITS = {
   evidence: 3_000,
-  patience: 5_000,
-  leastPatience: 4_000,
-  patienceInCommits: 2,
-  mostPatienceInCommits: 1,
+  stallTimeout: 5_000,
+  minStallTimeout: 4_000,
+  stallTimeoutInCommits: 2,
+  maxStallTimeoutInCommits: 1,
   settle: 2_000,
   transaction: 2_000,
 };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { Entry } from "../../../src/core/contract/locks";
 import { binary } from "../../../src/features/locks/convention";
-import { CONVENTIONS, entriesFor, lockOf } from "../../../src/features/locks/conventions";
+import { CONVENTIONS, entriesFor, identifyLock } from "../../../src/features/locks/conventions";
 import { ownConvention } from "../../../src/features/locks/conventions/own";
 import { timeOfUuid1 } from "../../../src/features/locks/conventions/string-locks";
 import { bytes, children, hash, inBinary, list, look, said, string } from "./entries";
@@ -175,7 +175,7 @@ describe("whatever the bytes", () => {
     fc.assert(
       fc.property(anyBytes, fc.array(entry, { maxLength: 4 }), fc.option(own), (name, entries, mine) => {
         const text = binary(name);
-        lockOf(text);
+        identifyLock(text);
         for (const by of mine ? [ownConvention(mine)] : CONVENTIONS) {
           by.reads(text);
           const recognised = by.recognise(text, entries);

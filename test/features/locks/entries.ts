@@ -1,7 +1,7 @@
 import type { Entry } from "../../../src/core/contract/locks";
 import { english, render, type Text } from "../../../src/core/text";
 import type { Convention, InterpretedLock } from "../../../src/features/locks/convention";
-import { CONVENTIONS, entriesFor, lockOf, recogniseAmong } from "../../../src/features/locks/conventions";
+import { CONVENTIONS, entriesFor, identifyLock, recogniseAmong } from "../../../src/features/locks/conventions";
 
 /** Entries as a server would give them, written down by hand: text is UTF-8. */
 export const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
@@ -60,7 +60,7 @@ export type Kept = Readonly<Record<string, Entry>>;
 
 /** What the conventions make of a server that holds these entries, beginning with the name of one of them. */
 export function look(name: string, kept: Kept, subscribers: readonly number[] = [], now = 1_700_000_000_000) {
-  const { lock } = lockOf(inBinary(name));
+  const { lock } = identifyLock(inBinary(name));
   const entries = new Map(Object.entries(kept).map(([key, entry]) => [inBinary(key), entry]));
   const found = recogniseAmong(CONVENTIONS, lock, entries);
   if (!found) return undefined;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Entry, MasterSample } from "../../../src/core/contract/locks";
 import { verbatim } from "../../../src/core/text";
 import type { Convention } from "../../../src/features/locks/convention";
-import { conventionsOf } from "../../../src/features/locks/conventions";
+import { selectConventions } from "../../../src/features/locks/conventions";
 import { ownConvention } from "../../../src/features/locks/conventions/own";
 import { observe } from "../../../src/features/locks/observe";
 import { LIMITS } from "../../../src/features/locks/rules";
@@ -33,7 +33,7 @@ function status(by: Convention, name: string, entry: Entry) {
   return judge(found, LIMITS).status;
 }
 
-const curator = conventionsOf(["children"]).find(({ id }) => id === "curator-mutex") ?? assert.fail();
+const curator = selectConventions(["children"]).find(({ id }) => id === "curator-mutex") ?? assert.fail();
 
 describe("locks of other systems than Redis", () => {
   it("are ephemeral sequential nodes in ZooKeeper: the first holds the lock, the others wait in their order", () => {
@@ -57,7 +57,7 @@ describe("locks of other systems than Redis", () => {
 
   it("of more readers than were read may be held by any of the others", () => {
     const readers = children([[`_c_${OTHER}-__READ__0000000001`, "10.0.0.1", "0x1a"]]);
-    const readWrite = conventionsOf(["children"]).find(({ id }) => id === "curator-read-write") ?? assert.fail();
+    const readWrite = selectConventions(["children"]).find(({ id }) => id === "curator-read-write") ?? assert.fail();
     assert.equal(status(readWrite, "/locks/stock", { ...readers, length: 200 } as Entry).waiters, "unknown");
   });
 

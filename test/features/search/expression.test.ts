@@ -3,7 +3,7 @@ import fc from "fast-check";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { isFailure } from "../../../src/core/failure";
 import { compareNumbers } from "../../../src/features/search/compare-numbers";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { itemOf } from "./items";
 
 const TRIP = itemOf({
@@ -30,7 +30,7 @@ const TRIP = itemOf({
 
 async function assertAll(expected: string, queries: readonly (string | SearchQuery)[], item = TRIP) {
   for (const query of queries) {
-    const filter = filterOf({
+    const filter = compileFilter({
       timeZone: "Asia/Shanghai",
       ...(typeof query === "string" ? { expression: query } : query),
     });
@@ -123,7 +123,7 @@ describe("typed conditions", () => {
       "state = book%": 9,
       "state = “open": 9,
     }))
-      assert.throws(() => filterOf({ expression }), { message: new RegExp(`Position ${position}:`) }, expression);
+      assert.throws(() => compileFilter({ expression }), { message: new RegExp(`Position ${position}:`) }, expression);
   });
 
   it("are evaluated or refused, whatever is typed", async () => {
@@ -133,7 +133,7 @@ describe("typed conditions", () => {
     );
     const property = fc.asyncProperty(fc.string({ unit: piece, maxLength: 7 }), async (expression) => {
       try {
-        await filterOf({ expression }).matches(TRIP);
+        await compileFilter({ expression }).matches(TRIP);
       } catch (error) {
         assert.ok(isFailure(error) && /Position \d+/.test(error.message));
       }
@@ -184,7 +184,7 @@ describe("a condition on what cannot be read", () => {
 
   it("cuts no character at the ends of a snippet", async () => {
     const value = `${"😀".repeat(30)} id ${"😀".repeat(30)}`;
-    assert.match(String(await filterOf({ text: "id" }).matches(itemOf({ value }))), /^…😀+ id 😀+…$/u);
+    assert.match(String(await compileFilter({ text: "id" }).matches(itemOf({ value }))), /^…😀+ id 😀+…$/u);
   });
 
   it("finds a key by the text of its row", async () => {

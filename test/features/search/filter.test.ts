@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { bytesOf } from "../../../src/core/bytes";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { layOutJson } from "../../../src/core/json-layout";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { itemOf } from "./items";
 
 const ORDER = itemOf({
@@ -16,7 +16,7 @@ const ORDER = itemOf({
 });
 
 const holds = async (query: SearchQuery, item = ORDER) => {
-  const result = await filterOf(query).matches(item);
+  const result = await compileFilter(query).matches(item);
   return typeof result === "string" || (result ?? false);
 };
 
@@ -32,7 +32,7 @@ describe("the conditions of a search", () => {
       true,
     );
     await assertFound([{ text: "C-2282" }, { text: "12.51" }, { text: "c-2281", matchCase: true }], false);
-    assert.match(String(await filterOf({ text: "café" }).matches(ORDER)), /"name":"café".*…$/);
+    assert.match(String(await compileFilter({ text: "café" }).matches(ORDER)), /"name":"café".*…$/);
   });
 
   it("compare fields by their path, with all digits", async () => {
@@ -103,7 +103,7 @@ describe("the conditions of a search", () => {
       const start = from % shown.length;
       const text = shown.slice(start, start + length).join("");
       fc.pre(text.trim() !== "");
-      const filter = filterOf({ text, matchCase });
+      const filter = compileFilter({ text, matchCase });
       assert.notEqual(await filter.matches(itemOf({ value: bytes })), undefined, text);
       if (filter.literal) assert.ok(filter.literal.next(bytes, 0) >= 0, `${text} in ${bytes}`);
     });
@@ -136,11 +136,11 @@ describe("expressions", () => {
       ["(a", "…"],
       ["a; process.exit()", "process.exit()"],
     ] as const) {
-      assert.throws(() => filterOf({ expression }), {
+      assert.throws(() => compileFilter({ expression }), {
         code: "invalid",
         message: new RegExp(`error at: ${place.replace(/[()]/g, "\\$&")}`),
       });
     }
-    assert.throws(() => filterOf({ expression: "(".repeat(5_000) }), { code: "invalid" });
+    assert.throws(() => compileFilter({ expression: "(".repeat(5_000) }), { code: "invalid" });
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { hiding } from "../../../src/features/search/hidden";
 import { itemOf } from "./items";
 
@@ -8,19 +8,19 @@ describe("records that rules hide", () => {
   const real = itemOf({ value: '{"id":1}', headers: {} });
 
   it("are left out and counted", async () => {
-    const { filter, hidden } = hiding(filterOf({ text: "id" }), ['headers.synthetic = "true"']);
+    const { filter, hidden } = hiding(compileFilter({ text: "id" }), ['headers.synthetic = "true"']);
     assert.equal(await filter.matches(synthetic), undefined);
     assert.ok(await filter.matches(real));
     assert.equal(hidden(), 1);
   });
 
   it("are not counted if they do not match anyway", async () => {
-    const { filter, hidden } = hiding(filterOf({ text: "other" }), ['headers.synthetic = "true"']);
+    const { filter, hidden } = hiding(compileFilter({ text: "other" }), ['headers.synthetic = "true"']);
     assert.equal(await filter.matches(synthetic), undefined);
     assert.equal(hidden(), 0);
   });
 
   it("need rules that can be read", () => {
-    assert.throws(() => hiding(filterOf({}), ["value ="]), /syntax error/);
+    assert.throws(() => hiding(compileFilter({}), ["value ="]), /syntax error/);
   });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { SearchQuery } from "../../../src/core/contract/search";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { namedItem } from "../../../src/systems/kit/search/items";
 import { readValue } from "../../../src/systems/kit/search/read-value";
 import type { Reading } from "../../../src/systems/kit/search/reading";
@@ -10,7 +10,7 @@ async function matches(document: unknown, query: SearchQuery): Promise<boolean> 
   const bytes = Buffer.from(JSON.stringify(document));
   const [content] = readValue({ isTextSearch: false } as Reading, { bytes, language: "json" }).contents;
   assert.ok(content);
-  return typeof (await filterOf(query).matches(namedItem(Buffer.from("k"), content, NEVER))) === "string";
+  return typeof (await compileFilter(query).matches(namedItem(Buffer.from("k"), content, NEVER))) === "string";
 }
 
 describe("conditions on decoded members of a collection", () => {

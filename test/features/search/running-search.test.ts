@@ -3,7 +3,7 @@ import type { SearchHit, SearchRequest, SearchStep } from "../../../src/core/con
 import { coverageOf, IN_PROGRESS, searchStatus } from "../../../src/core/coverage";
 import { Failure } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import {
   inOrder,
   PAGE,
@@ -57,7 +57,7 @@ describe("a search that somebody watches", () => {
     const changed = () => {
       last = search.snapshot;
     };
-    search = new RunningSearch({ filter: filterOf({}), ...plan }, { step: log.step, changed, clock });
+    search = new RunningSearch({ filter: compileFilter({}), ...plan }, { step: log.step, changed, clock });
     return clock.pass(0);
   };
   afterEach(() => search.dispose());
@@ -74,7 +74,7 @@ describe("a search that somebody watches", () => {
   it("drops the hits of an earlier search that a complete one has not found again", async () => {
     log = new Log();
     log.end = 3;
-    search = new RunningSearch({ filter: filterOf({}) }, { step: log.step, changed: () => {}, clock });
+    search = new RunningSearch({ filter: compileFilter({}) }, { step: log.step, changed: () => {}, clock });
     await search.remember([hit(1), hit(77)]);
     await clock.pass(0);
     assert.deepEqual(search.snapshot.hits.map(({ time }) => time).sort(), [0, 1, 2]);

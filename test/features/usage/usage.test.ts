@@ -16,7 +16,7 @@ const everything: Selection = { filter: "", types: [], sort: "bytes", descending
 
 async function namesOf(table: UsageTable, wanted: Partial<Selection> = {}): Promise<string[]> {
   const { indexes } = await select(table, { ...everything, ...wanted }, NEVER);
-  return indexes.map((index) => Buffer.from(table.nameOf(index)).toString());
+  return indexes.map((index) => Buffer.from(table.nameAt(index)).toString());
 }
 
 describe("what was measured", () => {

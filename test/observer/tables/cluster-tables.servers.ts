@@ -10,7 +10,7 @@ import type { SearchStep } from "../../../src/core/contract/search";
 import type { Session } from "../../../src/core/contract/system";
 import { openTable } from "../../../src/decoders/open-table";
 import { openDirectory } from "../../../src/decoders/tables/directory";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { Sessions } from "../../../src/observer/sessions";
 import { clusterFolder, openClusterFile } from "../../../src/observer/tables/cluster-files";
 import { hdfs } from "../../../src/systems/hdfs/system";
@@ -139,7 +139,7 @@ describe("tables in HDFS", () => {
         do {
           step = await session.search?.search(
             at(TOP, "open"),
-            { filter: filterOf(query), limit: 9, cursor: step?.cursor },
+            { filter: compileFilter(query), limit: 9, cursor: step?.cursor },
             NEVER,
           );
           hits += step?.hits.length ?? 0;

@@ -21,7 +21,7 @@ import { SentLog } from "../../../src/core/contract/sent";
 import type { Node, Session } from "../../../src/core/contract/system";
 import { english, renderAll } from "../../../src/core/text";
 import { LockMonitor, type LockMonitorParts } from "../../../src/features/locks/monitor";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { cassandra } from "../../../src/systems/cassandra/system";
 import { keepsTheContract } from "../../support/contract";
 import { healthOf } from "../../support/health";
@@ -199,7 +199,7 @@ describe("a real Cassandra", function () {
   });
 
   it("finds rows by what is in them", async () => {
-    const filter = filterOf({ text: "worker-1" });
+    const filter = compileFilter({ text: "worker-1" });
     const found: string[] = [];
     for (let cursor: string | undefined; ; ) {
       const step = await session.search?.search(child(ZOO, "leased"), { filter, cursor, limit: 10 }, NEVER);

@@ -4,7 +4,7 @@ import type { Dial } from "../../../src/core/contract/server";
 import type { Values } from "../../../src/core/contract/system";
 import { Coordinators } from "../../../src/systems/cassandra/client/coordinators";
 import { select } from "../../../src/systems/cassandra/client/select";
-import { connectionSchema, serversOf } from "../../../src/systems/cassandra/fields";
+import { connectionSchema, declaredServers } from "../../../src/systems/cassandra/fields";
 import { NEVER, say } from "../../support/session";
 
 const SERVERS = ["a:1", "b:1", "c:1"];
@@ -38,7 +38,7 @@ function simulate(more: Values) {
       },
     });
   };
-  const options = { servers: serversOf(values), user: undefined, password: async () => "", sent: undefined };
+  const options = { servers: declaredServers(values), user: undefined, password: async () => "", sent: undefined };
   const client = new Coordinators({ ...options, dial: dial as unknown as Dial, timeout: () => 60_000 }, values, {
     now: () => world.now,
   });

@@ -6,12 +6,12 @@ import { Failure } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
 import type { RingNode } from "../../../src/systems/cassandra/client/ring";
 import type { Keyspace } from "../../../src/systems/cassandra/client/schema";
-import { layoutOf, type Topology } from "../../../src/systems/cassandra/health/layout";
+import { computeLayout, type Topology } from "../../../src/systems/cassandra/health/layout";
 import { deduce, planCounts, type ReplicaCount, withSignsOfLife } from "../../../src/systems/cassandra/health/liveness";
-import { type Member, membersOf } from "../../../src/systems/cassandra/health/members";
+import { type Member, selectMembers } from "../../../src/systems/cassandra/health/members";
 import type { Reading } from "../../../src/systems/cassandra/health/reading";
 import { parseReplication } from "../../../src/systems/cassandra/health/replication";
-import { sampleOf } from "../../../src/systems/cassandra/health/sample";
+import { buildHealthSample } from "../../../src/systems/cassandra/health/sample";
 import { murmur3 } from "../../../src/systems/cassandra/health/tokens";
 import { verdictOn } from "../../support/health";
 import { NEVER } from "../../support/session";
@@ -33,7 +33,7 @@ const node = (host: string, more: Partial<RingNode> = {}): RingNode => ({
   ...more,
 });
 const ringOf = (size: number, more: (index: number) => Partial<RingNode> = () => ({})) =>
-  membersOf(
+  selectMembers(
     Array.from({ length: size }, (_, index) => node(`n${index}`, more(index))),
     9042,
   );
@@ -49,7 +49,7 @@ const SYSTEM = [simple("system_auth", 1), simple("system_traces", 2), simple("sy
 
 const layOut = (members: readonly Member[], keyspaces: readonly Keyspace[], more: Partial<Topology> = {}) =>
   inSlices(
-    layoutOf({ members, keyspaces: [...keyspaces, ...SYSTEM], partitioner: "Murmur3Partitioner", ...more }),
+    computeLayout({ members, keyspaces: [...keyspaces, ...SYSTEM], partitioner: "Murmur3Partitioner", ...more }),
     NEVER,
   );
 
@@ -66,7 +66,7 @@ async function judge(members: readonly Member[], keyspaces: readonly Keyspace[],
   );
   const layout = await layOut(members, keyspaces, topology);
   const reading = { takenAt: 0, top: root("p", "c"), members, layout, liveness: { states, counts: [] }, direct };
-  const health = await verdictOn(await inSlices(sampleOf(reading), NEVER));
+  const health = await verdictOn(await inSlices(buildHealthSample(reading), NEVER));
   return { ...health, rules: health.findings.map(({ rule }) => rule).filter((rule) => !rule.startsWith("unbalanced")) };
 }
 
@@ -173,7 +173,7 @@ describe("Cassandra's health", () => {
   });
 
   it("gives each member a distinct host:port, and leaves out peers without tokens", () => {
-    const ids = (...nodes: RingNode[]) => membersOf(nodes, 9142).map(({ id }) => id);
+    const ids = (...nodes: RingNode[]) => selectMembers(nodes, 9142).map(({ id }) => id);
     assert.deepEqual(ids(node("::1", { port: undefined }), node("b", { tokens: [] })), ["[::1]:9142"]);
     assert.deepEqual(ids(node("a", { host: "localhost" }), node("b", { host: "localhost" })), ["a:7000", "b:7000"]);
   });

@@ -8,13 +8,13 @@ import { withDeadline } from "../../../src/core/deadline";
 import { isFailure } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
 import { LimitError } from "../../../src/decoders/budget";
-import { ALL, COUNT_REPLICAS, operationOf } from "../../../src/systems/cassandra/allowed";
+import { ALL, COUNT_REPLICAS, requireAllowedOperation } from "../../../src/systems/cassandra/allowed";
 import { login, queryFrame, rowsIn, startup } from "../../../src/systems/cassandra/client/frames";
 import { keyText, keyValues } from "../../../src/systems/cassandra/client/keys";
 import { parseType } from "../../../src/systems/cassandra/client/types";
 import { decodeCell } from "../../../src/systems/cassandra/client/values";
 import { cassandra } from "../../../src/systems/cassandra/system";
-import { sharesOf } from "../../../src/systems/cassandra/tree/nodes";
+import { computeShares } from "../../../src/systems/cassandra/tree/nodes";
 import { askEverything } from "../../support/contract";
 import { healthOf } from "../../support/health";
 import { facts, NEVER, openSystem, say, using } from "../../support/session";
@@ -73,15 +73,16 @@ const columnsOf = (statement: string): number =>
 describe("Cassandra", () => {
   it("is sent what looks, asks one replica and has a limit, and nothing else", () => {
     const query = (statement: string) => queryFrame({ statement, limit: 10 });
-    assert.equal(operationOf(startup()), "STARTUP");
-    assert.equal(operationOf(login("u", "p")), "AUTH_RESPONSE");
+    assert.equal(requireAllowedOperation(startup()), "STARTUP");
+    assert.equal(requireAllowedOperation(login("u", "p")), "AUTH_RESPONSE");
     const allowed = [
       'SELECT "a", WRITETIME("b"), TTL("c""d") FROM "k"."t" WHERE "a" = ? AND "b" = ?',
       'SELECT DISTINCT "a" FROM "k"."t"',
       'DESCRIBE KEYSPACE "k"',
       'DESCRIBE MATERIALIZED VIEW "k"."v"',
     ];
-    for (const statement of allowed) assert.match(operationOf(query(statement)), /^QUERY (SELECT|DESCRIBE)$/);
+    for (const statement of allowed)
+      assert.match(requireAllowedOperation(query(statement)), /^QUERY (SELECT|DESCRIBE)$/);
     const others = [
       'DELETE FROM "k"."t" WHERE "a" = ?',
       'SELECT "a" FROM "k"."t"; DROP TABLE "k"."t"',
@@ -93,11 +94,11 @@ describe("Cassandra", () => {
       "",
     ];
     for (const statement of others)
-      assert.throws(() => operationOf(query(statement)), { code: "forbidden" }, statement);
+      assert.throws(() => requireAllowedOperation(query(statement)), { code: "forbidden" }, statement);
     const changed = (change: (bytes: Buffer, end: number) => void) => {
       const bytes = query('DESCRIBE KEYSPACE "k"');
       change(bytes, 13 + bytes.readInt32BE(9));
-      return () => operationOf(bytes);
+      return () => requireAllowedOperation(bytes);
     };
     assert.ok(changed(() => {})());
     const spoiled = [
@@ -109,7 +110,8 @@ describe("Cassandra", () => {
     ];
     for (const ask of spoiled) assert.throws(ask, { code: "forbidden" });
 
-    const atAll = (statement: string) => () => operationOf(queryFrame({ statement, limit: 1, consistency: ALL }));
+    const atAll = (statement: string) => () =>
+      requireAllowedOperation(queryFrame({ statement, limit: 1, consistency: ALL }));
     assert.equal(atAll(COUNT_REPLICAS)(), "QUERY SELECT");
     for (const statement of [...allowed, COUNT_REPLICAS.replace(" = ", " > "), COUNT_REPLICAS.replace("system_", "")])
       assert.throws(atAll(statement), { code: "forbidden" }, statement);
@@ -185,9 +187,9 @@ describe("Cassandra", () => {
 
   it("says which part of the tokens each node has", () => {
     const nodes = [{ tokens: ["-9223372036854775808", "0"] }, { tokens: ["4611686018427387904"] }];
-    assert.deepEqual([...sharesOf(nodes).values()], [0.75, 0.25]);
-    assert.deepEqual([...sharesOf([{ tokens: ["7"] }]).values()], [1]);
-    assert.equal(sharesOf([{ tokens: ["a"] }]).size, 0);
+    assert.deepEqual([...computeShares(nodes).values()], [0.75, 0.25]);
+    assert.deepEqual([...computeShares([{ tokens: ["7"] }]).values()], [1]);
+    assert.equal(computeShares([{ tokens: ["a"] }]).size, 0);
   });
 
   it("goes to a keyspace, a table or a partition", () => {

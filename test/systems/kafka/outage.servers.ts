@@ -8,7 +8,7 @@ import { brokerProcess, type KafkaStart, startKafka, stopKafka } from "../../../
 import { freePort, isAlive, signalGroup } from "../../../dev/servers/process";
 import type { Session } from "../../../src/core/contract/system";
 import { isComplete } from "../../../src/core/coverage";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
 import { at, detail, opened, rows } from "./opened";
@@ -70,7 +70,7 @@ describe("a cluster whose broker goes away", () => {
 
   /** A search finds what the other broker has, and says which partition was not read. */
   const searchesWhatAnswers = async (why: RegExp) => {
-    const request = { filter: filterOf({ text: "on " }), limit: 10 };
+    const request = { filter: compileFilter({ text: "on " }), limit: 10 };
     const { hits, last } = await searchAll(session.search, ["topics", "split"], request);
     assert.deepEqual([hits, last.state], [["split/0/0"], "paused"]);
     const [read, unread] = last.searched;

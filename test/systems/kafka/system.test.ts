@@ -6,7 +6,7 @@ import { assertAllowed } from "../../../src/systems/kafka/allowed";
 import type { ApiName } from "../../../src/systems/kafka/client/protocol/schema";
 import { kafka } from "../../../src/systems/kafka/system";
 import { parseTarget } from "../../../src/systems/kafka/tree/target";
-import { pieceOf } from "../../../src/systems/kit/paging";
+import { slicePage } from "../../../src/systems/kit/paging";
 import { say } from "../../support/session";
 import { at } from "./opened";
 
@@ -130,7 +130,7 @@ describe("pages of a list", () => {
         const seen: string[] = [];
         let rest: readonly string[] = list;
         for (let cursor: string | undefined, more = true; more; ) {
-          const piece = pieceOf(rest, { cursor, limit }, (name) => name, compare);
+          const piece = slicePage(rest, { cursor, limit }, (name) => name, compare);
           seen.push(...piece.items);
           if (piece.next !== undefined)
             assert.equal(piece.left, rest.filter((name) => name > (piece.next ?? "")).length);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { Value } from "../../../src/core/contract/system";
-import { systemOf } from "../../../src/systems/index";
+import { findSystem } from "../../../src/systems/index";
 import { oneServer } from "../../../src/systems/kit/connection/declare-servers";
-import { checkHostMap, formatHostPort, hostMapOf, mapHostPort, parseHostPort } from "../../../src/systems/kit/fields";
+import { checkHostMap, formatHostPort, mapHostPort, parseHostPort, toHostMap } from "../../../src/systems/kit/fields";
 import { say } from "../../support/session";
 
 describe("the address of a server", () => {
@@ -59,7 +59,7 @@ describe("the host map", () => {
   const datanode = { host: "dn-7.internal", port: 9864 };
 
   it("maps host:port before host, in any case, and keeps the port where none is named", () => {
-    const mapped = (map: Record<string, string>) => formatHostPort(mapHostPort(datanode, hostMapOf(map)));
+    const mapped = (map: Record<string, string>) => formatHostPort(mapHostPort(datanode, toHostMap(map)));
     assert.equal(mapped({}), "dn-7.internal:9864");
     assert.equal(mapped({ "DN-7.internal": "localhost" }), "localhost:9864");
     assert.equal(mapped({ "dn-7.internal": "localhost:1", "dn-7.internal:9864": "localhost:2" }), "localhost:2");
@@ -82,7 +82,7 @@ describe("the host map", () => {
 
 describe("a host name in the wizard", () => {
   const completed = (system: string, name: string, typed: string): Value | undefined =>
-    systemOf(system)
+    findSystem(system)
       ?.fields.find((field) => field.name === name)
       ?.complete?.(typed);
 

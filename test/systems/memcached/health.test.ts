@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { root } from "../../../src/core/address";
-import { sampleOf } from "../../../src/systems/memcached/health/sample";
+import { buildHealthSample } from "../../../src/systems/memcached/health/sample";
 import { memcached } from "../../../src/systems/memcached/system";
 import { healthOf, verdictOn } from "../../support/health";
 import { openSystem, using } from "../../support/session";
@@ -47,7 +47,7 @@ describe("the health of Memcached", () => {
     const textsFor = async (before: string, now: string) => {
       const previous = { takenAt: 0, stats: statsOf({ evictions: before }) };
       const readings = { takenAt: 5_000, stats: statsOf({ evictions: now }), settings: new Map(), previous };
-      return (await verdictOn(sampleOf(readings, "a:1", TOP))).findings.map(({ text }) => text);
+      return (await verdictOn(buildHealthSample(readings, "a:1", TOP))).findings.map(({ text }) => text);
     };
     assert.deepEqual(await textsFor("9007199254740992", "9007199254740993"), ["Keys evicted in the last 5 s: 1."]);
     assert.deepEqual(await textsFor("100", "3"), []);
@@ -58,7 +58,7 @@ describe("the health of Memcached", () => {
       const previous = { takenAt: 0, stats: statsOf({ store_no_memory: 0 }) };
       const slabs = statsOf({ total_malloced: 2 * MB, "39:free_chunks": freeChunks });
       const readings = { takenAt: 1, stats: statsOf(stats), settings: new Map(), slabs, previous };
-      return (await verdictOn(sampleOf(readings, "a:1", TOP))).state;
+      return (await verdictOn(buildHealthSample(readings, "a:1", TOP))).state;
     };
     assert.equal(await stateFor({}, 0), "unavailable");
     assert.equal(await stateFor({ slab_global_page_pool: 1 }, 0), "available");
@@ -81,7 +81,7 @@ describe("the health of Memcached", () => {
           slabs: other,
           previous: { takenAt: 0, stats: other },
         };
-        assert.doesNotMatch(JSON.stringify(await verdictOn(sampleOf(readings, "a:1", TOP))), /NaN|undefined/);
+        assert.doesNotMatch(JSON.stringify(await verdictOn(buildHealthSample(readings, "a:1", TOP))), /NaN|undefined/);
       }),
     );
   });

@@ -16,7 +16,7 @@ import type { Node, Session } from "../../../src/core/contract/system";
 import type { UsageEntry } from "../../../src/core/contract/usage";
 import { decodedLine } from "../../../src/core/decoded-json";
 import { english, renderAll } from "../../../src/core/text";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { namespaceAt } from "../../../src/systems/kit/names/name-address";
 import { memcached } from "../../../src/systems/memcached/system";
 import { keepsTheContract } from "../../support/contract";
@@ -237,7 +237,7 @@ describe("a real Memcached", () => {
   it("searches names at once, and values after a question, since each counts as a hit", async () => {
     await memcachedServer.fill(server);
     const search = (cursor?: string) =>
-      session.search?.search(ROOT, { filter: filterOf({ text: "teapot" }), limit: 50, cursor }, NEVER);
+      session.search?.search(ROOT, { filter: compileFilter({ text: "teapot" }), limit: 50, cursor }, NEVER);
     let step = await search();
     const byName = [...(step?.hits ?? [])];
     while (step?.state === "searching") {

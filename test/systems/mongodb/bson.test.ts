@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { isFailure } from "../../../src/core/failure";
 import { decimalText, parseDecimal } from "../../../src/systems/mongodb/bson/decimal";
 import { type BsonValue, TYPE } from "../../../src/systems/mongodb/bson/elements";
-import { jsonOf, jsonOfValue } from "../../../src/systems/mongodb/bson/json";
+import { formatJson, jsonOfValue } from "../../../src/systems/mongodb/bson/json";
 import { parseDocument, parseValue } from "../../../src/systems/mongodb/bson/parse";
 import {
   arrayValue,
@@ -40,7 +40,7 @@ const { value } = fc.letrec<{ value: BsonValue }>((tie) => ({
   ),
 }));
 
-const say = (written: string): string => jsonOf(parseDocument(written));
+const say = (written: string): string => formatJson(parseDocument(written));
 
 describe("MongoDB's documents", () => {
   it("are the same bytes after they were written as JSON and read again: types, digits, order, duplicates", () => {

@@ -7,7 +7,7 @@ import { child, root } from "../../../src/core/address";
 import type { EditPlan } from "../../../src/core/contract/edit";
 import type { Session } from "../../../src/core/contract/system";
 import { documentsIn, valueAt } from "../../../src/systems/mongodb/bson/elements";
-import { jsonOf } from "../../../src/systems/mongodb/bson/json";
+import { formatJson } from "../../../src/systems/mongodb/bson/json";
 import { parseDocument } from "../../../src/systems/mongodb/bson/parse";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { planned } from "../../support/editor";
@@ -46,7 +46,7 @@ describeMongodb("changes of a real MongoDB", () => {
 
   const items = async (): Promise<readonly string[]> => {
     const [answer] = await tellMongodb(server.port, "edits", { find: "items", sort: { _id: 1 } });
-    return documentsIn(valueAt(answer, "cursor", "firstBatch")).map(jsonOf);
+    return documentsIn(valueAt(answer, "cursor", "firstBatch")).map(formatJson);
   };
   const tell = (written: string) =>
     tellMongodb(server.port, "edits", { update: "items", updates: [{ q: { _id: 1 }, u: parseDocument(written) }] });

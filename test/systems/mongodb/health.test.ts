@@ -5,8 +5,8 @@ import { Failure } from "../../../src/core/failure";
 import { verbatim } from "../../../src/core/text";
 import { allowLooking } from "../../../src/systems/mongodb/allowed";
 import { TYPE } from "../../../src/systems/mongodb/bson/elements";
-import { documentOf, type Fields, int64Value, type Written } from "../../../src/systems/mongodb/bson/write";
-import { failureOf } from "../../../src/systems/mongodb/client/failures";
+import { encodeDocument, type Fields, int64Value, type Written } from "../../../src/systems/mongodb/bson/write";
+import { toFailure } from "../../../src/systems/mongodb/client/failures";
 import type { SetReading } from "../../../src/systems/mongodb/health/reading";
 import { replicaSetSample } from "../../../src/systems/mongodb/health/replica-set";
 import {
@@ -23,9 +23,9 @@ import { NEVER } from "../../support/session";
 const NOW = 1_800_000_000_000;
 const [PRIMARY, SECONDARY, RECOVERING, STARTUP2, UNKNOWN, ARBITER, DOWN, ROLLBACK] = [1, 2, 3, 5, 6, 7, 8, 9];
 const REFUSED = new Failure({ code: "refused", what: verbatim("Refused.") });
-const refusal = (code: number) => failureOf(documentOf({ ok: 0, code, errmsg: "no" }), true);
+const refusal = (code: number) => toFailure(encodeDocument({ ok: 0, code, errmsg: "no" }), true);
 const secondsAgo = (seconds: number) => int64Value(BigInt(NOW - seconds * 1_000), TYPE.date);
-const hello = (fields: Fields) => parseHello(documentOf({ setName: "rs0", primary: "a:1", ...fields }));
+const hello = (fields: Fields) => parseHello(encodeDocument({ setName: "rs0", primary: "a:1", ...fields }));
 
 interface Member {
   readonly state: number;
@@ -50,8 +50,8 @@ function reading(all: readonly Member[], status: Fields = {}): SetReading {
     takenAt: NOW,
     reporter,
     contacts: [reporter],
-    status: parseSetStatus(documentOf({ members, ...status })) ?? REFUSED,
-    config: parseSetConfig(documentOf({ config: { members: configured } })) ?? REFUSED,
+    status: parseSetStatus(encodeDocument({ members, ...status })) ?? REFUSED,
+    config: parseSetConfig(encodeDocument({ config: { members: configured } })) ?? REFUSED,
   };
 }
 
@@ -145,7 +145,7 @@ describe("the health of a MongoDB replica set", () => {
     ];
     const { quorums } = await verdict({
       ...reading([P, S]),
-      status: parseSetStatus(documentOf({ members })) ?? REFUSED,
+      status: parseSetStatus(encodeDocument({ members })) ?? REFUSED,
     });
     assert.equal(quorums[0]?.members[1]?.lag, 0);
   });
@@ -181,10 +181,10 @@ describe("the health of a MongoDB replica set", () => {
 });
 
 describe("the health of a sharded MongoDB", () => {
-  const reporter = { address: "router:1", hello: parseHello(documentOf({ msg: "isdbgrid", ismaster: true })) };
+  const reporter = { address: "router:1", hello: parseHello(encodeDocument({ msg: "isdbgrid", ismaster: true })) };
   const sharded = async (sets: Failure | Fields) => {
     const parsed =
-      sets instanceof Failure ? sets : await inSlices(parseMonitoredSets(documentOf({ replicaSets: sets })), NEVER);
+      sets instanceof Failure ? sets : await inSlices(parseMonitoredSets(encodeDocument({ replicaSets: sets })), NEVER);
     return verdictOn(await inSlices(shardedSample({ takenAt: NOW, reporter, sets: parsed ?? REFUSED }), NEVER));
   };
 
@@ -213,9 +213,9 @@ describe("the health of a sharded MongoDB", () => {
 
 describe("MongoDB's responses about its health", () => {
   it("never contain the operations of other users", () => {
-    assert.ok(allowLooking(documentOf({ currentOp: 1, $ownOps: true })));
+    assert.ok(allowLooking(encodeDocument({ currentOp: 1, $ownOps: true })));
     for (const command of [{ currentOp: 1 }, { currentOp: 1, $ownOps: true, $all: true }])
-      assert.throws(() => allowLooking(documentOf(command)), { code: "forbidden" });
+      assert.throws(() => allowLooking(encodeDocument(command)), { code: "forbidden" });
   });
 
   it("may have any value in any field", async () => {
@@ -269,7 +269,7 @@ describe("MongoDB's responses about its health", () => {
     );
     await fc.assert(
       fc.asyncProperty(top, fc.array(fc.oneof(member, member, value), { maxLength: 5 }), async (rest, members) => {
-        const response = documentOf({
+        const response = encodeDocument({
           ...rest,
           members,
           config: { members },

@@ -8,7 +8,7 @@ import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/nei
 import { child, root } from "../../../src/core/address";
 import type { Session } from "../../../src/core/contract/system";
 import { numberIn, valueAt } from "../../../src/systems/mongodb/bson/elements";
-import { documentOf, type Fields } from "../../../src/systems/mongodb/bson/write";
+import { encodeDocument, type Fields } from "../../../src/systems/mongodb/bson/write";
 import { unchanged } from "../../../src/systems/mongodb/edits/changes";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { pagedLabels } from "../../support/pages";
@@ -80,7 +80,7 @@ for (const version of ["4.2", "8.0"])
 
     it("does not hide a change that the collation ignores", async () => {
       const matched = async (loaded: Fields) => {
-        const updates = [{ ...unchanged(documentOf(loaded)), u: person(7) }];
+        const updates = [{ ...unchanged(encodeDocument(loaded)), u: person(7) }];
         return numberIn(valueAt(await tell({ update: "people", updates }), "n"));
       };
       for (const stale of [

@@ -8,7 +8,7 @@ import { child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
 import { isComplete } from "../../../src/core/coverage";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { documentsIn, numberIn, valueAt } from "../../../src/systems/mongodb/bson/elements";
 import { binaryValue } from "../../../src/systems/mongodb/bson/write";
 import { mongodb } from "../../../src/systems/mongodb/system";
@@ -103,7 +103,7 @@ describeMongodb("many documents in a real MongoDB", () => {
   });
 
   it("are searched page by page, not one by one", async () => {
-    const filter = filterOf({ expression: "value._id = 1234" });
+    const filter = compileFilter({ expression: "value._id = 1234" });
     const before = sent.total;
     let cursor: string | undefined;
     for (;;) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MongoClient, type ServerType } from "mongodb";
 import {
-  credentialsOf,
+  buildCredentials,
   driverUrl,
   FIXED_OPTIONS,
   type Login,
@@ -20,7 +20,7 @@ describe("the options that reach the MongoDB driver", () => {
   const ann = { user: "ann" };
   function parsed(query: string, login: Login = ann, host = "db.invalid") {
     const url = driverUrl({ host, port: 1 });
-    const { options } = new MongoClient(url, { ...FIXED_OPTIONS, ...credentialsOf(locationOf(query), login) });
+    const { options } = new MongoClient(url, { ...FIXED_OPTIONS, ...buildCredentials(locationOf(query), login) });
     // These two hold a promise and a function, which differ between any two clients.
     return { ...options, metadata: undefined, mongoLoggerOptions: undefined };
   }

@@ -8,9 +8,9 @@ import { SentLog } from "../../../src/core/contract/sent";
 import { isFailure } from "../../../src/core/failure";
 import { allowEdits, allowLooking, STATISTICS } from "../../../src/systems/mongodb/allowed";
 import { documentsIn, TYPE } from "../../../src/systems/mongodb/bson/elements";
-import { jsonOf } from "../../../src/systems/mongodb/bson/json";
+import { formatJson } from "../../../src/systems/mongodb/bson/json";
 import { parseDocument } from "../../../src/systems/mongodb/bson/parse";
-import { binaryValue, documentOf, type Fields, int32 } from "../../../src/systems/mongodb/bson/write";
+import { binaryValue, encodeDocument, type Fields, int32 } from "../../../src/systems/mongodb/bson/write";
 import { Driver } from "../../../src/systems/mongodb/client/driver";
 import { isOwn } from "../../../src/systems/mongodb/client/srv";
 import { mongodb } from "../../../src/systems/mongodb/system";
@@ -58,7 +58,7 @@ function message(id: Buffer, document: Buffer): Buffer {
 }
 
 const STANDALONE = { ok: 1, isWritablePrimary: true, version: "8.0", minWireVersion: 0, maxWireVersion: 25 };
-const HELLO = documentOf(STANDALONE);
+const HELLO = encodeDocument(STANDALONE);
 const open = (url: string, options = {}) => openSystem(mongodb, "mongodb", { url }, options);
 
 describe("what is sent to MongoDB", () => {
@@ -72,7 +72,7 @@ describe("what is sent to MongoDB", () => {
       aggregate,
       { listDatabases: 1, $db: "admin" },
     ];
-    for (const command of fine) assert.ok(allowLooking(documentOf(command)));
+    for (const command of fine) assert.ok(allowLooking(encodeDocument(command)));
     const others: readonly Fields[] = [
       { find: "c", ...find, maxTimeMS: 0 },
       { find: "c", ...find, limit: 0 },
@@ -87,7 +87,7 @@ describe("what is sent to MongoDB", () => {
         (name) => ({ [name]: "c", $db: "d" }),
       ),
     ];
-    for (const command of others) assert.throws(() => allowLooking(documentOf(command)), { code: "forbidden" });
+    for (const command of others) assert.throws(() => allowLooking(encodeDocument(command)), { code: "forbidden" });
   });
 
   it("is logged, and checked before it reaches the socket, including the driver's own requests", async () => {
@@ -98,7 +98,7 @@ describe("what is sent to MongoDB", () => {
     };
     await answering(answer, async (url) => {
       const server = { host: "127.0.0.1", port: Number(new URL(url).port) };
-      const forbid = () => allowLooking(documentOf({}));
+      const forbid = () => allowLooking(encodeDocument({}));
       await assert.rejects(new Driver(server, { ...DIRECT, permit: forbid }).connect(NEVER), { code: "forbidden" });
       const log = new SentLog();
       const driver = new Driver(server, { ...DIRECT, permit: allowLooking, log });
@@ -278,7 +278,7 @@ describe("a server that is no MongoDB, or a broken one", () => {
 
   it("is rejected if it is older than 4.2", () =>
     answering(
-      (_command, id) => message(id, documentOf({ ...STANDALONE, maxWireVersion: 7 })),
+      (_command, id) => message(id, encodeDocument({ ...STANDALONE, maxWireVersion: 7 })),
       (url) => assert.rejects(open(url), { code: "unsupported", message: /MongoDB 4\.2/ }),
     ));
 
@@ -291,7 +291,7 @@ describe("a server that is no MongoDB, or a broken one", () => {
           received.push(command);
           return message(
             id,
-            documentOf({ ...STANDALONE, ...(command === "ismaster" ? { speculativeAuthenticate } : challenge) }),
+            encodeDocument({ ...STANDALONE, ...(command === "ismaster" ? { speculativeAuthenticate } : challenge) }),
           );
         };
         await answering(answer, (url) => {
@@ -322,7 +322,7 @@ describe("a server that is no MongoDB, or a broken one", () => {
         received.push(command);
         const [, nonce = ""] = /,r=([\w-]+)/.exec(request.toString()) ?? [];
         const payload = command === "saslStart" ? challenge.replace("NONCE", nonce) : "v=d3Jvbmc=";
-        return message(id, documentOf({ ...STANDALONE, done: true, payload: binaryValue(Buffer.from(payload)) }));
+        return message(id, encodeDocument({ ...STANDALONE, done: true, payload: binaryValue(Buffer.from(payload)) }));
       };
       await answering(answer, (url) => {
         const session = openSystem(mongodb, "mongodb", { url, user: "a,b" }, { secrets: { password: "scram-canary" } });
@@ -335,7 +335,7 @@ describe("a server that is no MongoDB, or a broken one", () => {
   it("cannot use up the memory with millions of tiny values", () => {
     const body = Buffer.alloc(2 * 3_000_000, Buffer.from([0x0a, 0]));
     const document = Buffer.concat([int32(body.length + 5), body, Buffer.of(0)]);
-    assert.throws(() => jsonOf(document), { code: "tooLarge" });
+    assert.throws(() => formatJson(document), { code: "tooLarge" });
     assert.throws(() => documentsIn({ type: TYPE.array, bytes: document }), { code: "tooLarge" });
   });
 
@@ -393,8 +393,8 @@ describe("a MongoDB-compatible server", () => {
     it(`is browsed although it ${fault} at optional commands`, async () => {
       const optional = fault === "is silent" ? ["aggregate"] : ["aggregate", "buildInfo", "hello", "listIndexes"];
       const answer = (command: string, id: Buffer) => {
-        if (!optional.includes(command)) return message(id, documentOf({ ...STANDALONE, ...listing }));
-        if (fault === "refuses") return message(id, documentOf({ ok: 0, code: 59 }));
+        if (!optional.includes(command)) return message(id, encodeDocument({ ...STANDALONE, ...listing }));
+        if (fault === "refuses") return message(id, encodeDocument({ ok: 0, code: 59 }));
         return fault === "is silent" ? Buffer.alloc(0) : undefined;
       };
       await answering(answer, (url) =>
@@ -412,7 +412,7 @@ describe("a MongoDB-compatible server", () => {
     const projected: boolean[] = [];
     const answer = (command: string, id: Buffer, request: Buffer) => {
       if (command === "aggregate") projected.push(request.includes("$project"));
-      return message(id, documentOf({ ...STANDALONE, ...listing, ferretdbVersion: "v1.24.2" }));
+      return message(id, encodeDocument({ ...STANDALONE, ...listing, ferretdbVersion: "v1.24.2" }));
     };
     await answering(answer, (url) =>
       using(open(url), async (session) => {

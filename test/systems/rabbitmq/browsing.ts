@@ -9,7 +9,7 @@ import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
 import { matcher } from "../../../src/core/matcher";
 import { LagJudge } from "../../../src/features/lag/monitor";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { keepsTheContract } from "../../support/contract";
 import { facts, NEVER, say } from "../../support/session";
 import { eventually } from "../../workbench/eventually";
@@ -211,7 +211,7 @@ export function browses(server: () => OwnNeighbour): void {
   });
 
   it("finds queues by their arguments, and says that their messages were not searched", async () => {
-    const request = { filter: filterOf({ text: "x-dead-letter-routing-key" }), limit: 100 };
+    const request = { filter: compileFilter({ text: "x-dead-letter-routing-key" }), limit: 100 };
     const found: (string | undefined)[] = [];
     let step: SearchStep | undefined;
     do {

@@ -6,7 +6,7 @@ import { redisCli } from "../../../dev/servers/redis";
 import { child } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
 import { allRows, ROOT, withSession } from "./opened";
@@ -63,7 +63,7 @@ describe("the reports of a Redis server", () => {
 
   it("are not searched", () =>
     withSession({ url: server.url }, {}, async ({ search }) => {
-      const request = { filter: filterOf({ text: "needle" }), limit: 10 };
+      const request = { filter: compileFilter({ text: "needle" }), limit: 10 };
       let cursor: string | undefined;
       do {
         const step = await (search ?? assert.fail()).search(ROOT, { ...request, cursor }, NEVER);

@@ -9,9 +9,13 @@ import {
   parseSrvr,
   type ServerStatus,
 } from "../../../src/systems/zookeeper/client/four-letter-words";
-import { clientAddressOf, parseMembership, serverIdOfSession } from "../../../src/systems/zookeeper/health/membership";
+import {
+  findClientAddress,
+  parseMembership,
+  serverIdOfSession,
+} from "../../../src/systems/zookeeper/health/membership";
 import type { ServerReading } from "../../../src/systems/zookeeper/health/reading";
-import { sampleOf } from "../../../src/systems/zookeeper/health/sample";
+import { buildHealthSample } from "../../../src/systems/zookeeper/health/sample";
 import { verdictOn } from "../../support/health";
 
 const REFUSED = new Failure({ code: "refused", what: verbatim("Refused.") });
@@ -31,7 +35,11 @@ function verdict(config: string | Failure, ...responses: readonly Response[]) {
     return { address: `zk${index + 1}:2181`, id: `${index + 1}`, status: status ?? REFUSED, counts: status?.counts };
   });
   return verdictOn(
-    sampleOf({ takenAt: 0, membership: typeof config === "string" ? parseMembership(config) : config, servers }),
+    buildHealthSample({
+      takenAt: 0,
+      membership: typeof config === "string" ? parseMembership(config) : config,
+      servers,
+    }),
   );
 }
 
@@ -62,7 +70,7 @@ describe("ZooKeeper's responses about its health", () => {
     const addresses = (config: string, tls = false) => {
       const membership = parseMembership(config);
       return membership.members
-        .map((member) => clientAddressOf(member, membership, { port: 9, tls }))
+        .map((member) => findClientAddress(member, membership, { port: 9, tls }))
         .map((address) => address && `${address.host} ${address.port}`);
     };
     const config = [
@@ -100,7 +108,9 @@ describe("ZooKeeper's responses about its health", () => {
           status: parseSrvr(response) ?? REFUSED,
           counts: parseMntr(response),
         }));
-        const { tolerates } = await verdictOn(sampleOf({ takenAt: 0, membership: parseMembership(config), servers }));
+        const { tolerates } = await verdictOn(
+          buildHealthSample({ takenAt: 0, membership: parseMembership(config), servers }),
+        );
         assert.ok(tolerates === null || (Number.isInteger(tolerates) && tolerates >= 0));
       }),
       { numRuns: 300 },

@@ -5,9 +5,9 @@ import { freePort } from "../../../dev/servers/process";
 import { child, formatAddress, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import { isFailure } from "../../../src/core/failure";
-import { allowed, type Operation, typeOf } from "../../../src/systems/zookeeper/allowed";
+import { allowed, type Operation, requireAllowedType } from "../../../src/systems/zookeeper/allowed";
 import { buffer, Frames, flag, int, long } from "../../../src/systems/zookeeper/client/jute";
-import { digestAnswer } from "../../../src/systems/zookeeper/client/login";
+import { digestResponse } from "../../../src/systems/zookeeper/client/login";
 import { create, exists, getChildren, getData, remove, setData } from "../../../src/systems/zookeeper/client/requests";
 import { zookeeper } from "../../../src/systems/zookeeper/system";
 import { nameProblem } from "../../../src/systems/zookeeper/tree/target";
@@ -55,10 +55,10 @@ describe("ZooKeeper", () => {
   it("is sent what leaves no trace, and never a watch", () => {
     const looks = [exists("/a"), getData("/a"), getChildren("/a")];
     for (const { operation, body } of looks) {
-      assert.ok(typeOf(operation, body(""), "observe") > 0);
+      assert.ok(requireAllowedType(operation, body(""), "observe") > 0);
       const watching = Buffer.concat([body("").subarray(0, -1), flag(true)]);
       for (const access of ["observe", "edit"] as const)
-        assert.throws(() => typeOf(operation, watching, access), { code: "forbidden" });
+        assert.throws(() => requireAllowedType(operation, watching, access), { code: "forbidden" });
     }
     const changes = [
       create("/a", new Uint8Array(), [], "persistent"),
@@ -66,11 +66,11 @@ describe("ZooKeeper", () => {
       remove("/a", 1),
     ];
     for (const { operation, body } of changes) {
-      assert.throws(() => typeOf(operation, body(""), "observe"), { code: "forbidden" });
-      assert.ok(typeOf(operation, body(""), "edit") > 0);
+      assert.throws(() => requireAllowedType(operation, body(""), "observe"), { code: "forbidden" });
+      assert.ok(requireAllowedType(operation, body(""), "edit") > 0);
     }
     for (const name of ["setACL", "multi", "reconfig", "addWatch", "toString"])
-      assert.throws(() => typeOf(name as Operation, Buffer.alloc(1), "edit"), { code: "forbidden" }, name);
+      assert.throws(() => requireAllowedType(name as Operation, Buffer.alloc(1), "edit"), { code: "forbidden" }, name);
     assert.equal(allowed.length, 2);
   });
 
@@ -99,10 +99,10 @@ describe("ZooKeeper", () => {
 
   it("answers the challenge of DIGEST-MD5 as RFC 2831 says", () => {
     const challenge = 'realm="elwood.innosoft.com",nonce="OA6MG9tEQGm2hh",qop="auth",algorithm=md5-sess,charset=utf-8';
-    const answer = digestAnswer(challenge, { user: "chris", password: "secret" }, "OA6MHXh6VqTrRk");
+    const answer = digestResponse(challenge, { user: "chris", password: "secret" }, "OA6MHXh6VqTrRk");
     // Computed with Python's hashlib for the digest-uri zookeeper/zk-sasl-md5.
     assert.match(answer, /response=3d53f3e841d45c8a4dcf0f37c4725582,/);
-    assert.throws(() => digestAnswer("x", { user: "", password: "" }), RangeError);
+    assert.throws(() => digestResponse("x", { user: "", password: "" }), RangeError);
   });
 
   it("puts frames together however they are cut", () => {

@@ -14,7 +14,7 @@ import type { SearchStep } from "../../../src/core/contract/search";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
 import { english, renderAll } from "../../../src/core/text";
-import { filterOf } from "../../../src/features/search/filter";
+import { compileFilter } from "../../../src/features/search/filter";
 import { zookeeper } from "../../../src/systems/zookeeper/system";
 import { parseTarget } from "../../../src/systems/zookeeper/tree/target";
 import { lookAtEverything } from "../../safety/looking";
@@ -161,7 +161,7 @@ describe("a real ZooKeeper", function () {
       const found: string[] = [];
       let step: SearchStep | undefined;
       do {
-        const request = { filter: filterOf({ text }), limit: 10, cursor: step?.cursor };
+        const request = { filter: compileFilter({ text }), limit: 10, cursor: step?.cursor };
         step = await session.search?.search(ROOT, request, NEVER);
         found.push(...(step?.hits ?? []).map(({ address }) => parseTarget(address) ?? ""));
       } while (step?.state === "searching");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { columnsThatFit, gridTemplate, widenNumberColumns } from "../../../src/webview/panel/column-widths";
 import { moment, sparkPath, spell, tick } from "../../../src/webview/panel/format";
-import { linesOf } from "../../../src/webview/panel/lines";
+import { buildLines } from "../../../src/webview/panel/lines";
 import { words } from "./example";
 
 describe("columns", () => {
@@ -25,7 +25,7 @@ describe("columns", () => {
 
   it("of figures are as wide as the longest that was ever there", () => {
     const lines = (b: string) =>
-      linesOf([{ id: "1", cells: { a: "x".repeat(99), b } }], { locale: "en", isOpen: () => true });
+      buildLines([{ id: "1", cells: { a: "x".repeat(99), b } }], { locale: "en", isOpen: () => true });
     const known = new Map<string, number>();
     const wide = widenNumberColumns(columns, lines("18,446,744,073,709,551,615"), known).map(
       ({ minWidth }) => minWidth,

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import {
+  buildLines,
   compareKeys,
   filterRows,
   foldEffect,
   keyTarget,
   type LineOptions,
-  linesOf,
   nextSort,
   sortKey,
   sortRows,
@@ -22,7 +22,7 @@ const ROWS = [
   row("pay/0", "9", "pay"),
 ];
 const show = (rows: readonly Row[], options: Partial<LineOptions> = {}) =>
-  linesOf(rows, { locale: "en", isOpen: () => true, ...options }).map(
+  buildLines(rows, { locale: "en", isOpen: () => true, ...options }).map(
     ({ row: { id }, level, position, size, open }) =>
       `${level} ${position}/${size} ${id}${open === undefined ? "" : open ? " -" : " +"}`,
   );
@@ -54,7 +54,7 @@ describe("the lines of a table", () => {
 });
 
 describe("the keys of a table", () => {
-  const lines = linesOf(ROWS, { locale: "en", isOpen: (id) => id === "orders" });
+  const lines = buildLines(ROWS, { locale: "en", isOpen: (id) => id === "orders" });
 
   it("go from line to line and stop at the ends", () => {
     const to = (key: string, active: number) => keyTarget(key, { count: 50, active, page: 10 });

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import {
+  computeScrollTop,
   ROW_HEIGHT,
   rowsToDraw,
-  scrollOf,
   tableHeight,
   topAfter,
   visibleRows,
@@ -38,7 +38,7 @@ describe("the scroll bar", () => {
   it("scrolls a small table by pixels", () => {
     const view = { height: 440, count: 1_000 };
     assert.equal(topAfter(0, 33, view), 1.5);
-    assert.equal(scrollOf(1.5, view), 33);
+    assert.equal(computeScrollTop(1.5, view), 33);
     assert.equal(topAfter(0, tableHeight(1_000) - 440, view), 980);
   });
 
@@ -50,7 +50,7 @@ describe("the scroll bar", () => {
     assert.ok(Math.abs(topAfter(0, end / 2, view) - view.count / 2) < 20);
     // A short way there goes from row to row, too.
     const half = view.count / 2;
-    assert.ok(Math.abs(topAfter(half, scrollOf(half, view) + 3 * ROW_HEIGHT, view) - half - 3) < 0.01);
+    assert.ok(Math.abs(topAfter(half, computeScrollTop(half, view) + 3 * ROW_HEIGHT, view) - half - 3) < 0.01);
     assert.equal(topAfter(5_000, 0, view), 0);
   });
 });

@@ -1,7 +1,7 @@
 import { Failure, type FailureCode, isFailure, messageOf } from "../../../core/failure";
 import { joinWords } from "../../../core/input/shell-words";
 import { joinSentences, type Text, text } from "../../../core/text";
-import { codeOf, serverWords } from "../../../systems/kit/network-failure";
+import { errorCode, serverWords } from "../../../systems/kit/network-failure";
 import { expandHome } from "../../expand-home";
 import { networkCodeOf, retryAdvice } from "../route-failures";
 import type { SshTarget } from "./command";
@@ -37,7 +37,7 @@ export function exited(target: SshTarget, output: string): Failure {
 export function notStarted(target: SshTarget, error: unknown): Failure {
   if (isFailure(error)) return error;
   const what = text("Could not connect to {0}.", sshName(target));
-  if (codeOf(error) === "ENOENT" && messageOf(error).startsWith("spawn ssh"))
+  if (errorCode(error) === "ENOENT" && messageOf(error).startsWith("spawn ssh"))
     return failure(
       "unsupported",
       what,

@@ -17,7 +17,7 @@ const HIDDEN = text("Names that begin with “.” or “_” are hidden from Sp
 const ACID_DELETES = text("It lists the deleted rows of a Hive ACID table.");
 
 /** Why an entry that may hold rows is not read. */
-export function exclusionOf({ name, isDirectory }: FileEntry): Text | undefined {
+export function explainExclusion({ name, isDirectory }: FileEntry): Text | undefined {
   if (name.startsWith(".") || (name.startsWith("_") && !name.includes("="))) return HIDDEN;
   return isDirectory && name.startsWith("delete_") && ACID.test(name) ? ACID_DELETES : undefined;
 }
@@ -40,7 +40,7 @@ export function layoutWarning(folders: readonly string[]): Text | undefined {
 }
 
 /** `city=K%C3%B6ln` is Köln; Hive has a word for null. */
-export function partitionOf(folder: string): readonly [string, string | null] {
+export function parsePartitionFolder(folder: string): readonly [string, string | null] {
   const [name = "", ...rest] = folder.split("=").map(percentDecoded);
   const value = rest.join("=");
   return [name, value === "__HIVE_DEFAULT_PARTITION__" ? null : value];

@@ -27,7 +27,7 @@ const KNOWN_FEATURES: ReadonlySet<unknown> = new Set([
 export async function deltaSnapshot(request: SnapshotRequest): Promise<Snapshot> {
   const { version, added, metaData = missing("metaData"), protocol = missing("protocol") } = await replayLog(request);
   const schema = parseJson(requireString(metaData, "schemaString"));
-  const fields = fieldsOf(schema, mappingMode(metaData, protocol));
+  const fields = parseFields(schema, mappingMode(metaData, protocol));
   if (fields.length === 0) missing("fields");
   const names = listIn(metaData, "partitionColumns").map((name) => String(name).toLowerCase());
   const partitions = fields.filter(({ name }) => names.includes(name.toLowerCase()));
@@ -36,7 +36,7 @@ export async function deltaSnapshot(request: SnapshotRequest): Promise<Snapshot>
     // The log decides partition values, even if a file has such a column.
     fields: fields.map((field) => (partitions.includes(field) ? { ...field, id: undefined, storedNames: [] } : field)),
     schema: decodedJson(schema),
-    parts: files.map((file) => partOf(file, partitions)),
+    parts: files.map((file) => buildPart(file, partitions)),
     facts: [{ label: text("Version"), value: verbatim(String(version)) }],
     gaps: [...unapplied(protocol, files)],
   };
@@ -50,11 +50,11 @@ function mappingMode(metaData: unknown, protocol: unknown): string {
   return isEnabled && mode ? mode.toLowerCase() : "none";
 }
 
-function fieldsOf(type: unknown, mode: string): readonly SchemaField[] {
-  const fieldOf = (name: string, inner: unknown, metadata?: unknown): SchemaField => ({
+function parseFields(type: unknown, mode: string): readonly SchemaField[] {
+  const parseField = (name: string, inner: unknown, metadata?: unknown): SchemaField => ({
     name,
     type: typeof inner === "string" ? inner : requireString(inner, "type"),
-    fields: fieldsOf(inner, mode),
+    fields: parseFields(inner, mode),
     storedNames: [(mode !== "none" && stringIn(metadata, "delta.columnMapping.physicalName")) || name],
     ...(mode === "id" && { id: numberIn(metadata, "delta.columnMapping.id") }),
     ...(inner === "timestamp" && { zone: "Z" }),
@@ -62,14 +62,17 @@ function fieldsOf(type: unknown, mode: string): readonly SchemaField[] {
   return [
     ...["elementType", "keyType", "valueType"]
       .filter((name) => member(type, name))
-      .map((name) => fieldOf(name, member(type, name))),
+      .map((name) => parseField(name, member(type, name))),
     ...listIn(type, "fields").map((one) =>
-      fieldOf(requireString(one, "name"), member(one, "type"), member(one, "metadata")),
+      parseField(requireString(one, "name"), member(one, "type"), member(one, "metadata")),
     ),
   ];
 }
 
-function partOf({ path, isOutside, size, rows, partitionValues }: AddedFile, partitions: readonly SchemaField[]): Part {
+function buildPart(
+  { path, isOutside, size, rows, partitionValues }: AddedFile,
+  partitions: readonly SchemaField[],
+): Part {
   const keys = new Map<string, Decoded>();
   for (const { name, type, storedNames } of partitions) {
     const written = stringIn(partitionValues, storedNames[0] ?? name);

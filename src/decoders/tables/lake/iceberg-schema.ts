@@ -14,7 +14,7 @@ export function currentSchema(metadata: Decoded): Pick<Snapshot, "fields" | "sch
     listIn(metadata, "schemas").find((one) => numberIn(one, "schema-id") === id) ?? member(metadata, "schema");
   if (!(schema instanceof Map)) return missing("current-schema-id");
   const mapping = parseJson(stringIn(member(metadata, "properties"), "schema.name-mapping.default") ?? "[]");
-  return { fields: fieldsOf(schema, new Map(mappedNames(mapping))), schema: decodedJson(schema) };
+  return { fields: parseFields(schema, new Map(mappedNames(mapping))), schema: decodedJson(schema) };
 }
 
 function* mappedNames(mapping: unknown): Generator<readonly [number | undefined, readonly string[]]> {
@@ -24,15 +24,15 @@ function* mappedNames(mapping: unknown): Generator<readonly [number | undefined,
   }
 }
 
-function fieldsOf(parent: unknown, mapping: NameMapping): readonly SchemaField[] {
-  const fieldOf = (name: string, inner: unknown, declaration?: unknown): SchemaField => {
+function parseFields(parent: unknown, mapping: NameMapping): readonly SchemaField[] {
+  const parseField = (name: string, inner: unknown, declaration?: unknown): SchemaField => {
     const type = typeof inner === "string" ? inner : requireString(inner, "type");
     const id = declaration ? (numberIn(declaration, "id") ?? missing("id")) : undefined;
     return {
       name,
       type,
       id,
-      fields: fieldsOf(inner, mapping),
+      fields: parseFields(inner, mapping),
       storedNames: mapping.get(id) ?? [],
       ...(declaration instanceof Map && { initial: defaultValue(declaration.get("initial-default"), type) }),
       ...(type.startsWith("timestamp") && { zone: type.startsWith("timestamptz") ? "Z" : "" }),
@@ -41,8 +41,8 @@ function fieldsOf(parent: unknown, mapping: NameMapping): readonly SchemaField[]
   return [
     ...["element", "key", "value"]
       .filter((name) => member(parent, name))
-      .map((name) => fieldOf(name, member(parent, name))),
-    ...listIn(parent, "fields").map((one) => fieldOf(requireString(one, "name"), member(one, "type"), one)),
+      .map((name) => parseField(name, member(parent, name))),
+    ...listIn(parent, "fields").map((one) => parseField(requireString(one, "name"), member(one, "type"), one)),
   ];
 }
 

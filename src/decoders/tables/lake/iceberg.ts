@@ -42,7 +42,7 @@ export async function icebergSnapshot(request: SnapshotRequest): Promise<Snapsho
   const { metadata, name } = chosen;
   const { fields, schema } = currentSchema(metadata);
   const snapshot = currentSnapshot(metadata);
-  const manifests = snapshot ? await manifestsOf(request, metadata, snapshot) : [];
+  const manifests = snapshot ? await listManifests(request, metadata, snapshot) : [];
   const { parts, dataFiles, deleteFiles } = await readManifests(request, metadata, manifests, fields);
   const warnings = [...metadataWarnings(chosen)];
   if (deleteFiles > 0)
@@ -90,7 +90,7 @@ function* metadataWarnings({ metadata, name, isAmbiguous }: ChosenMetadata): Gen
     );
 }
 
-async function manifestsOf(
+async function listManifests(
   request: SnapshotRequest,
   metadata: Decoded,
   snapshot: unknown,
@@ -127,7 +127,7 @@ async function readManifests(
       const file = member(entry, "data_file");
       const isData = (member(file, "content") ?? DATA) === DATA;
       counts[isData ? "dataFiles" : "deleteFiles"]++;
-      const part = isData && partOf(request, metadata, file, columns);
+      const part = isData && buildPart(request, metadata, file, columns);
       if (part) checkFileCount(parts.push(part));
     }
   });
@@ -144,7 +144,7 @@ function identityColumns(metadata: Decoded, specId: number | undefined, fields: 
   );
 }
 
-function partOf(
+function buildPart(
   request: SnapshotRequest,
   metadata: Decoded,
   file: unknown,

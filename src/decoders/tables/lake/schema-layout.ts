@@ -85,12 +85,12 @@ function structConverter(fields: readonly SchemaField[], stored: readonly Stored
     value instanceof Map ? new Map(members.map(({ name, source }) => [name, read(value, source)])) : value;
 }
 
-function mapConverter(keyOf: Convert, itemOf: Convert): Convert {
+function mapConverter(convertKey: Convert, convertItem: Convert): Convert {
   return (value) => {
     if (!(value instanceof Map) && !Array.isArray(value)) return value;
     const pairs: readonly (readonly Decoded[])[] =
       value instanceof Map ? [...value] : value.filter((pair) => pair instanceof Map).map((pair) => [...pair.values()]);
-    const map = new Map(pairs.map(([key = null, item = null]) => [keyOf(key), itemOf(item)]));
+    const map = new Map(pairs.map(([key = null, item = null]) => [convertKey(key), convertItem(item)]));
     // A list of pairs with a repeated key stays a list.
     return Array.isArray(value) && map.size < value.length ? value : map;
   };

@@ -36,11 +36,11 @@ export interface OrcType {
 export function readType(fields: Fields): OrcType {
   const kind = KINDS[fields.number(1)];
   if (!kind) throw new DecodeError(text("Unknown ORC type: {0}.", fields.number(1)));
-  return { kind, inner: fields.numbers(2), names: fields.texts(3), size: sizeOf(kind, fields) };
+  return { kind, inner: fields.numbers(2), names: fields.texts(3), size: readTypeSize(kind, fields) };
 }
 
 /** Some writers give a length to all types, which means nothing but for two. */
-function sizeOf(kind: OrcType["kind"], fields: Fields): OrcType["size"] {
+function readTypeSize(kind: OrcType["kind"], fields: Fields): OrcType["size"] {
   if (kind === "decimal") return [fields.number(5), fields.number(6)];
   return kind === "varchar" || kind === "char" ? [fields.number(4)] : [];
 }
@@ -48,14 +48,14 @@ function sizeOf(kind: OrcType["kind"], fields: Fields): OrcType["size"] {
 /** A type as Hive writes it: `struct<id:bigint,tags:array<string>>`. */
 export function typeText(types: readonly OrcType[], id: number, depth = 0): string {
   const type = types[id];
-  if (!type || depth > DEPTH_MOST) return "…";
+  if (!type || depth > MAX_DEPTH) return "…";
   const inner = type.inner.map((one) => typeText(types, one, depth + 1));
   if (type.kind === "struct") return `struct<${inner.map((one, index) => `${type.names[index]}:${one}`).join(",")}>`;
   if (inner.length) return `${type.kind}<${inner.join(",")}>`;
   return type.size.length ? `${type.kind}(${type.size.join(",")})` : type.kind;
 }
 
-const DEPTH_MOST = 100;
+const MAX_DEPTH = 100;
 
 /** What the readers of a stripe's columns need to know of it. */
 export interface Stripe {
@@ -82,12 +82,12 @@ export type ColumnReader = () => Decoded;
 type Counts = () => number;
 
 /** digits of a decimal */
-const DIGITS_MOST = 38;
+const MAX_DIGITS = 38;
 
 export function columnReader(stripe: Stripe, id: number, depth = 0): ColumnReader {
   const type = stripe.types[id];
   if (!type) throw damagedFooter();
-  if (depth > DEPTH_MOST) throw nestedTooDeeply(DEPTH_MOST);
+  if (depth > MAX_DEPTH) throw nestedTooDeeply(MAX_DEPTH);
   const present = stripe.stream(id, STREAMS.present);
   // The streams of a column without values are left out.
   let read: ColumnReader | undefined;
@@ -183,7 +183,7 @@ function valueReader(stripe: Stripe, id: number, type: OrcType, depth: number): 
         const unscaled = (encoded >> 1n) ^ -(encoded & 1n);
         const stored = Number(scales.next());
         // Writers in Java leave out zeros at the end, which belong to the type.
-        const zeros = Math.min(Math.max(scale - stored, 0), DIGITS_MOST);
+        const zeros = Math.min(Math.max(scale - stored, 0), MAX_DIGITS);
         return new Decimal(decimalDigits(zeros ? unscaled * 10n ** BigInt(zeros) : unscaled, stored + zeros));
       };
     }

@@ -19,9 +19,9 @@ import { ByteStream, type Decompress, MAX_FOOTER_BYTES, NeedsMore } from "./stre
 /** bytes at the end of a file that are read first: they hold the footer of most */
 const TAIL = 16 * 1024;
 /** bytes of each stream that are read at least */
-const STREAM_LEAST = 64 * 1024;
+const MIN_STREAM_BYTES = 64 * 1024;
 /** bytes between two streams that are read along, rather than asking twice */
-const GAP_MOST = 64 * 1024;
+const MAX_GAP_BYTES = 64 * 1024;
 
 /** Opens a file of Apache ORC: reads its tail only. */
 export async function openOrc(source: ByteSource, signal: AbortSignal): Promise<Table> {
@@ -186,7 +186,7 @@ class StripeRows {
     index: number,
     columns: readonly number[],
     { from, until }: { readonly from: number; readonly until: number },
-    out: Answer,
+    out: RowsRead,
     signal: AbortSignal,
   ): Promise<void> {
     const begin = out.rows.length;
@@ -224,7 +224,7 @@ class StripeRows {
     const packed = await this.source.read(offset + indexLength + dataLength, footerLength, signal);
     const footer = new Fields(new ByteStream(packed, true, this.decompress).rest());
     const wanted = withInner(this.types, columns);
-    const streams = streamsOf(footer, offset).filter(({ column }) => wanted.has(column));
+    const streams = readStreamRanges(footer, offset).filter(({ column }) => wanted.has(column));
     const bytes = await this.readStreams(streams, share, signal);
     const encodings = footer.messages(2);
     const position: Position = { stripe: index, columns: columns.join(), readers: [], budget: new Budget(), row: 0 };
@@ -249,13 +249,13 @@ class StripeRows {
   private async readStreams(streams: readonly StreamRange[], share: number, signal: AbortSignal) {
     const found = new Map<string, { readonly bytes: Uint8Array; readonly isWhole: boolean }>();
     const parts = streams.map((stream) => {
-      const length = Math.min(stream.length, Math.max(STREAM_LEAST, Math.ceil(stream.length * share)));
+      const length = Math.min(stream.length, Math.max(MIN_STREAM_BYTES, Math.ceil(stream.length * share)));
       return { ...stream, take: length, end: stream.offset + length };
     });
     for (let first = 0, next = 0; first < parts.length; first = next) {
       const begin = parts[first]?.offset ?? 0;
       let end = begin;
-      while (next < parts.length && (next === first || (parts[next]?.offset ?? 0) - end <= GAP_MOST))
+      while (next < parts.length && (next === first || (parts[next]?.offset ?? 0) - end <= MAX_GAP_BYTES))
         end = parts[next++]?.end ?? end;
       const bytes = await this.source.read(begin, end - begin, signal);
       for (const { column, kind, offset, take, length } of parts.slice(first, next)) {
@@ -270,7 +270,7 @@ class StripeRows {
 /** Kinds of streams from this one on are indexes and filters. */
 const FIRST_INDEX = 6;
 
-function streamsOf(footer: Fields, begin: number): readonly StreamRange[] {
+function readStreamRanges(footer: Fields, begin: number): readonly StreamRange[] {
   let offset = begin;
   return footer.messages(1).flatMap((stream) => {
     const range = { kind: stream.number(1), column: stream.number(2), length: stream.number(3), offset };
@@ -280,13 +280,19 @@ function streamsOf(footer: Fields, begin: number): readonly StreamRange[] {
 }
 
 /** The rows so far. */
-interface Answer {
+interface RowsRead {
   readonly rows: Row[];
   readonly room: RowBudget;
 }
 
 /** Reads on to the row `until`, and keeps those from `from` on. */
-async function readRows(position: Position, until: number, from: number, { rows, room }: Answer, signal: AbortSignal) {
+async function readRows(
+  position: Position,
+  until: number,
+  from: number,
+  { rows, room }: RowsRead,
+  signal: AbortSignal,
+) {
   const slice = new TimeSlice();
   while (position.row < until && !room.isFull) {
     position.budget = new Budget({ unpacked: MAX_ROW_BYTES });
@@ -315,8 +321,8 @@ function chunkDecoder(kind: number): { readonly codec: string; readonly decompre
   const [codec, decompress] = CODECS[kind] ?? [`${kind}`, undefined];
   if (!decompress && codec !== "none")
     throw new DecodeError(text("It is compressed with {0}, which is not supported.", codec));
-  return { codec, decompress: decompress && ((chunk) => decompress(chunk, new Budget({ unpacked: CHUNK_MOST }))) };
+  return { codec, decompress: decompress && ((chunk) => decompress(chunk, new Budget({ unpacked: MAX_CHUNK_BYTES }))) };
 }
 
 /** Bytes that come out of a chunk: writers take 64 KB to 256 KB, and the format allows 8 MB. */
-const CHUNK_MOST = 8 * 1024 * 1024;
+const MAX_CHUNK_BYTES = 8 * 1024 * 1024;

@@ -154,7 +154,7 @@ export function integerRunsV1(stream: ByteStream, isSigned: boolean): Runs<Integ
 
 /** Bits of a packed number by their code: 1 to 24 are themselves. */
 const WIDTHS = [...Array.from({ length: 24 }, (_, index) => index + 1), 26, 28, 30, 32, 40, 48, 56, 64];
-const widthOf = (code: number): number => WIDTHS[code] ?? 64;
+const decodeBitWidth = (code: number): number => WIDTHS[code] ?? 64;
 
 /** Whole numbers of the second version, in four kinds of runs. */
 export function integerRunsV2(stream: ByteStream, isSigned: boolean): Runs<Integer> {
@@ -172,15 +172,15 @@ export function integerRunsV2(stream: ByteStream, isSigned: boolean): Runs<Integ
     }
     const code = (first >> 1) & 31;
     const length = (((first & 1) << 8) | stream.byte()) + 1;
-    if (kind === 1) return packed(stream, length, widthOf(code)).map(plain);
-    return kind === 3 ? deltas(stream, length, code, isSigned) : patched(stream, length, widthOf(code));
+    if (kind === 1) return packed(stream, length, decodeBitWidth(code)).map(plain);
+    return kind === 3 ? deltas(stream, length, code, isSigned) : patched(stream, length, decodeBitWidth(code));
   });
 }
 
 function deltas(stream: ByteStream, length: number, code: number, isSigned: boolean): Integer[] {
   let value = isSigned ? unzigzag(stream.varint()) : stream.varint();
   const first = unzigzag(stream.varint());
-  const steps = code === 0 ? undefined : packed(stream, Math.max(0, length - 2), widthOf(code));
+  const steps = code === 0 ? undefined : packed(stream, Math.max(0, length - 2), decodeBitWidth(code));
   const out = [exactInteger(value)];
   for (let index = 1; index < length; index++) {
     const step = index === 1 || !steps ? first : BigInt(steps[index - 2] ?? 0);
@@ -193,7 +193,7 @@ function deltas(stream: ByteStream, length: number, code: number, isSigned: bool
 /** Small numbers above a base, with the highest bits of a few of them in a list of patches. */
 function patched(stream: ByteStream, length: number, width: number): Integer[] {
   const [third, fourth] = [stream.byte(), stream.byte()];
-  const patchWidth = widthOf(third & 31);
+  const patchWidth = decodeBitWidth(third & 31);
   const baseBytes = stream.take((third >> 5) + 1);
   const sign = 1n << BigInt(baseBytes.length * 8 - 1);
   const encoded = bigEndian(baseBytes);

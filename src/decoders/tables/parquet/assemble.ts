@@ -2,7 +2,7 @@ import type { Decoded } from "../../../core/decoded";
 import type { Budget } from "../../budget";
 import type { Leaf } from "./chunk";
 import type { Field } from "./schema";
-import { variantOf } from "./variant";
+import { decodeVariant } from "./variant";
 
 /** The values of `field` in `count` rows, from the entries of its leaves. */
 export function assemble(field: Field, leaves: readonly Leaf[], count: number, budget: Budget): readonly Decoded[] {
@@ -47,7 +47,7 @@ class Assembler {
     const items = new Map<Decoded, Decoded>();
     if (field.shape === "struct" || field.shape === "variant") {
       for (const child of field.fields) items.set(child.name, this.next(child));
-      return field.shape === "variant" ? variantOf(items, this.budget) : items;
+      return field.shape === "variant" ? decodeVariant(items, this.budget) : items;
     }
     return inner ? asMap(this.next(inner), inner) : items;
   }

@@ -7,8 +7,8 @@ import { Reader } from "../../reader";
 import type { ByteSource } from "../../table";
 import { Dictionary, missingDictionary } from "./dictionary";
 import type { Stored } from "./encodings";
-import { meaningOf } from "./meaning";
-import { sectionsOf } from "./page";
+import { interpretField } from "./meaning";
+import { splitSections } from "./page";
 import { type Entries, PageCursor } from "./page-cursor";
 import { MAX_HEADER_BYTES, type PageHead, PageSource } from "./page-source";
 import type { Field } from "./schema";
@@ -66,7 +66,7 @@ export class ColumnChunk {
   ) {
     if (!head.meta_data || head.crypto_metadata) throw new DecodeError(text("It is encrypted."));
     this.meta = head.meta_data;
-    this.meaning = meaningOf(field).of;
+    this.meaning = interpretField(field).of;
     const data = Number(this.meta.data_page_offset);
     const { start, end } = chunkRange(this.meta);
     if (!(start >= 0)) throw new DecodeError(text("The data is corrupt."));
@@ -89,7 +89,7 @@ export class ColumnChunk {
 
   async read(request: Request): Promise<Leaf> {
     const parts: Leaf[] = [];
-    let start: PageStart | undefined = this.pageStartOf(request.from);
+    let start: PageStart | undefined = this.findPageStart(request.from);
     while (start && start.offset < this.end) start = await this.readPage(start, request, parts);
     const leaf = joined(parts);
     const rows = this.field.repetition === 0 ? leaf.definition : leaf.repetition.filter((level) => level === 0);
@@ -108,7 +108,7 @@ export class ColumnChunk {
     const known = two ? two.num_rows : this.field.repetition === 0 ? one?.num_values : undefined;
     if (known !== undefined && start.row + known <= from) {
       const next = this.remember({ offset: behind, row: start.row + known });
-      return !this.indexed && (await this.readIndex(signal)) ? this.pageStartOf(from) : next;
+      return !this.indexed && (await this.readIndex(signal)) ? this.findPageStart(from) : next;
     }
     const convert = (stored: Stored): Decoded => {
       if (stored instanceof Uint8Array) request.budget.decompress(stored.length);
@@ -150,7 +150,7 @@ export class ColumnChunk {
       if (open?.share === 1 || error instanceof LimitError) throw asDecodeError(error, head.body);
     }
     return this.pages.body(head, Math.max(share, 3 * (open?.share ?? 0)), signal, (page) => {
-      const cursor = new PageCursor(sectionsOf(page, this.meta.codec, this.field), this.field, start.row);
+      const cursor = new PageCursor(splitSections(page, this.meta.codec, this.field), this.field, start.row);
       const read = page.cut ? page.bytes.length / head.header.compressed_page_size : 1;
       return advance({ offset: start.offset, head, cursor, share: read });
     });
@@ -164,7 +164,7 @@ export class ColumnChunk {
     return { ...indexes, values: await this.dictionary.resolve(indexes.values.map(Number), convert, signal) };
   }
 
-  private pageStartOf(row: number): PageStart {
+  private findPageStart(row: number): PageStart {
     return this.pageStarts.findLast((start) => start.row <= row) ?? { offset: this.end, row };
   }
 

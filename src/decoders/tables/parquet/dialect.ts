@@ -12,7 +12,11 @@ export interface Dialect {
   readonly legacyInt96Zone?: string;
 }
 
-export function dialectOf({ schema, created_by: writer = "", key_value_metadata: pairs = [] }: FileMetaData): Dialect {
+export function detectDialect({
+  schema,
+  created_by: writer = "",
+  key_value_metadata: pairs = [],
+}: FileMetaData): Dialect {
   const metadata = new Map(pairs.map(({ key, value }) => [key, value]));
   const annotatesStrings = schema.some((one) => one.converted_type === "UTF8" || one.logical_type?.type === "STRING");
   return {

@@ -3,7 +3,7 @@ import type { Decoded } from "../../../core/decoded";
 import { text } from "../../../core/text";
 import { DecodeError, endsEarly, withDecodeErrors } from "../../budget";
 import { Reader } from "../../reader";
-import { plainReader, type Stored, widthOf } from "./encodings";
+import { fixedWidth, plainReader, type Stored } from "./encodings";
 import { pageBudget } from "./page";
 import type { PageHead, PageSource } from "./page-source";
 import { decompress } from "./unpack";
@@ -63,7 +63,7 @@ export class Dictionary {
     this.lookup = await this.pages.body(this.head, share, signal, ({ header, bytes, cut }) => {
       const plain = decompress(this.codec, bytes, header.uncompressed_page_size, cut, pageBudget());
       // The last entry waits for the whole page, so that a scan verifies the checksum.
-      const lookup = lookupOf(plain, cut ? count - 1 : count, this.element);
+      const lookup = buildLookup(plain, cut ? count - 1 : count, this.element);
       if (lookup.count < needed) throw endsEarly(plain.length);
       return lookup;
     });
@@ -71,14 +71,14 @@ export class Dictionary {
   }
 }
 
-function lookupOf(bytes: Uint8Array, count: number, element: SchemaElement): Lookup {
+function buildLookup(bytes: Uint8Array, count: number, element: SchemaElement): Lookup {
   if (element.type === "BOOLEAN") {
     const at = (index: number) => (((bytes[index >> 3] ?? 0) >> (index & 7)) & 1) === 1;
     return { count: Math.min(count, bytes.length * 8), kept: bytes.length, at };
   }
   const reader = new Reader(bytes);
   const next = plainReader(reader, element);
-  const width = widthOf(element) ?? 0;
+  const width = fixedWidth(element) ?? 0;
   const starts = width === 0 ? entryStarts(reader, count) : undefined;
   return {
     count: starts?.length ?? Math.min(count, Math.floor(bytes.length / width)),

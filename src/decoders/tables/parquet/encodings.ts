@@ -37,7 +37,7 @@ export function valueReader(
       return () => indexes.next();
     }
     case "DELTA_BINARY_PACKED":
-      return nextOf(readDeltas(reader, element.type === "INT32" ? 32 : 64));
+      return toNextValue(readDeltas(reader, element.type === "INT32" ? 32 : 64));
     case "DELTA_LENGTH_BYTE_ARRAY": {
       const length = lengthReader(reader);
       return () => reader.take(length());
@@ -55,7 +55,7 @@ export function valueReader(
   }
 }
 
-function nextOf(values: Iterator<Stored, undefined>): NextValue {
+function toNextValue(values: Iterator<Stored, undefined>): NextValue {
   return () => {
     const { value } = values.next();
     if (value === undefined) throw endsEarly();
@@ -78,12 +78,12 @@ export function plainReader(reader: Reader, element: SchemaElement): NextValue {
   if (type === "INT64") return () => reader.int64(true);
   if (type === "FLOAT") return () => viewOf(reader.take(4)).getFloat32(0, true);
   if (type === "DOUBLE") return () => reader.float64(true);
-  const width = widthOf(element);
+  const width = fixedWidth(element);
   return () => reader.take(width ?? reader.uint32(true));
 }
 
 /** bytes of each value, where all have the same */
-export function widthOf({ type, type_length: length = 0 }: SchemaElement): number | undefined {
+export function fixedWidth({ type, type_length: length = 0 }: SchemaElement): number | undefined {
   if (type === "BYTE_ARRAY") return undefined;
   if (type === "FIXED_LEN_BYTE_ARRAY") {
     if (length > 0) return length;
@@ -95,7 +95,7 @@ export function widthOf({ type, type_length: length = 0 }: SchemaElement): numbe
 
 /** All lengths come first, and then the bytes of all values, to which `reader` advances. */
 function lengthReader(reader: Reader): () => number {
-  const next = nextOf(readDeltas(new Reader(reader.bytes.subarray(reader.at), reader.budget), 32));
+  const next = toNextValue(readDeltas(new Reader(reader.bytes.subarray(reader.at), reader.budget), 32));
   for (const _ of readDeltas(reader, 32));
   return () => Number(next());
 }
@@ -117,7 +117,7 @@ function prefixReader(reader: Reader): NextValue {
 
 /** The first bytes of all values, then the second ones, and so on. */
 function splitReader(reader: Reader, element: SchemaElement): NextValue {
-  const width = widthOf(element) ?? 0;
+  const width = fixedWidth(element) ?? 0;
   const count = reader.left / width;
   if (!Number.isInteger(count)) throw reader.error();
   const bytes = reader.take(reader.left);
@@ -135,5 +135,5 @@ function alpReader(reader: Reader, element: SchemaElement): NextValue {
   reader.budget.decompress(count * 8);
   // In memory of its own: hyparquet can reach beyond a view of a larger one.
   const view = viewOf(new Uint8Array(bytes));
-  return nextOf(alpDecode({ view, offset: 0 }, count, element.type ?? "DOUBLE").values());
+  return toNextValue(alpDecode({ view, offset: 0 }, count, element.type ?? "DOUBLE").values());
 }

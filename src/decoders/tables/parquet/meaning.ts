@@ -23,7 +23,7 @@ const UNITS: Readonly<Record<string, Unit>> = {
 };
 
 /** What the stored values of a column mean, and the name of that type. */
-export function meaningOf({ element, dialect }: Field): {
+export function interpretField({ element, dialect }: Field): {
   readonly type: string;
   readonly numeric: boolean;
   readonly of: Meaning;
@@ -88,7 +88,7 @@ function wholeNumber({ type, logical_type: logical, converted_type: converted }:
 export function typeName(field: Field, item = false): string {
   if (field.repeated && !item) return `list<${typeName(field, true)}>`;
   const [inner] = field.fields;
-  if (field.shape === "value") return meaningOf(field).type;
+  if (field.shape === "value") return interpretField(field).type;
   if (field.shape === "variant") return "variant";
   if (field.shape === "list" && inner)
     return `list<${typeName(inner.bare ? (inner.fields[0] ?? inner) : inner, !inner.bare)}>`;

@@ -59,14 +59,14 @@ export function* readDeltas(reader: Reader, bits: 32 | 64): Generator<number | b
   if (count > 0) yield last;
   const add = bits === 32 ? addSmall : addLarge;
   for (let done = 1; done < count; ) {
-    const least = reader.zigzag();
+    const minDelta = reader.zigzag();
     const widths = reader.take(parts);
     for (let part = 0; part < parts && done < count; part++) {
       const width = widths[part] ?? 0;
       if (width > bits) throw reader.error();
       const bytes = reader.take((length * width) / 8);
       for (let at = 0; at < length && done < count; at++, done++) {
-        last = add(last, least, bytes, at * width, width);
+        last = add(last, minDelta, bytes, at * width, width);
         yield last;
       }
     }
@@ -75,18 +75,19 @@ export function* readDeltas(reader: Reader, bits: 32 | 64): Generator<number | b
 
 type Add = (
   last: number | bigint,
-  least: number | bigint,
+  minDelta: number | bigint,
   bytes: Uint8Array,
   at: number,
   width: number,
 ) => number | bigint;
 
-const addSmall: Add = (last, least, bytes, at, width) => (Number(last) + Number(least) + bitsAt(bytes, at, width)) | 0;
+const addSmall: Add = (last, minDelta, bytes, at, width) =>
+  (Number(last) + Number(minDelta) + bitsAt(bytes, at, width)) | 0;
 
-const addLarge: Add = (last, least, bytes, at, width) => {
+const addLarge: Add = (last, minDelta, bytes, at, width) => {
   const low = BigInt(bitsAt(bytes, at, Math.min(width, 32)));
   const more = width > 32 ? low | (BigInt(bitsAt(bytes, at + 32, width - 32)) << 32n) : low;
-  return BigInt.asIntN(64, BigInt(last) + BigInt(least) + more);
+  return BigInt.asIntN(64, BigInt(last) + BigInt(minDelta) + more);
 };
 
 /** The number in `width` bits (32 at most) from the bit `at` on, the lowest first. */

@@ -2,7 +2,7 @@ import { type Budget, doesNotFit } from "../../budget";
 import { Reader } from "../../reader";
 import { type NextValue, type Stored, valueReader } from "./encodings";
 import { RunReader } from "./packed";
-import { PAGE_MOST, pageBudget, type Sections } from "./page";
+import { MAX_PAGE_BYTES, pageBudget, type Sections } from "./page";
 import type { Field } from "./schema";
 
 /** For some rows of one column: the levels of each entry, and a value where there is one. */
@@ -45,7 +45,7 @@ export class PageCursor {
   /** bytes in memory */
   get kept(): number {
     const { repetition, definition, values } = this.sections;
-    return repetition.length + definition.length + values.length + PAGE_MOST - this.budget.room;
+    return repetition.length + definition.length + values.length + MAX_PAGE_BYTES - this.budget.room;
   }
 
   /** This cursor, or a new one if it has passed `row`. */

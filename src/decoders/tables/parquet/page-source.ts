@@ -9,7 +9,7 @@ import {
   TruncatedError,
 } from "../../budget";
 import type { ByteSource } from "../../table";
-import { PAGE_MOST, type Page, readHeader } from "./page";
+import { MAX_PAGE_BYTES, type Page, readHeader } from "./page";
 
 /** bytes of a page that are read first: the first hundred rows mostly need no more */
 const FIRST_BYTES = 32 * 1024;
@@ -66,7 +66,7 @@ export class PageSource {
     const first = Math.max(FIRST_BYTES - USUAL_HEADER_BYTES, this.heldFrom(body).length);
     const expected = share * whole * 1.2;
     // A page that is too large is refused before its prefixes fill the memory.
-    const max = whole > PAGE_MOST ? PAGE_MOST / 2 : whole;
+    const max = whole > MAX_PAGE_BYTES ? MAX_PAGE_BYTES / 2 : whole;
     for (let size = expected > first ? Math.ceil(expected / STEP_BYTES) * STEP_BYTES : first; ; size *= 4) {
       const length = Math.min(size, max);
       const bytes = await this.read(body, length, signal);
@@ -79,7 +79,7 @@ export class PageSource {
         return decode({ header, bytes, cut });
       } catch (error) {
         if (!cut || bytes.length < length || error instanceof LimitError) throw asDecodeError(error, body);
-        if (length === max) throw blockTooLarge(PAGE_MOST);
+        if (length === max) throw blockTooLarge(MAX_PAGE_BYTES);
       }
     }
   }

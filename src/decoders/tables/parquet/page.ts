@@ -26,7 +26,7 @@ export interface Sections {
 }
 
 /** bytes that may come out of a page; most writers begin a new one after 1 MB */
-export const PAGE_MOST = 128 * 1024 * 1024;
+export const MAX_PAGE_BYTES = 128 * 1024 * 1024;
 
 /** The header of a page, and how many bytes it takes. */
 export function readHeader(bytes: Uint8Array): { readonly header: PageHeader; readonly length: number } {
@@ -44,9 +44,9 @@ export function readHeader(bytes: Uint8Array): { readonly header: PageHeader; re
   return { header, length: reader.at };
 }
 
-export const pageBudget = (): Budget => new Budget({ unpacked: PAGE_MOST });
+export const pageBudget = (): Budget => new Budget({ unpacked: MAX_PAGE_BYTES });
 
-export function sectionsOf({ header, bytes, cut }: Page, codec: CompressionCodec, field: Field): Sections {
+export function splitSections({ header, bytes, cut }: Page, codec: CompressionCodec, field: Field): Sections {
   const { data_page_header: one, data_page_header_v2: two, uncompressed_page_size: size } = header;
   const { num_values: count = 0, encoding } = two ?? one ?? {};
   if (two) {

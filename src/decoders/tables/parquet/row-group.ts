@@ -3,7 +3,7 @@ import type { Decoded } from "../../../core/decoded";
 import { text } from "../../../core/text";
 import { Budget, DecodeError, LimitError, withDecodeErrors } from "../../budget";
 import type { ByteSource } from "../../table";
-import { MAX_ROW_BYTES, weightOf } from "../row-budget";
+import { estimateMemory, MAX_ROW_BYTES } from "../row-budget";
 import { assemble } from "./assemble";
 import { ColumnChunk, chunkRange, type Leaf } from "./chunk";
 import { SMALL_CHUNK_BYTES } from "./page-source";
@@ -97,12 +97,12 @@ export class RowGroupReader {
     const share = MAX_AHEAD_BYTES / this.group.columns.length;
     const count = Math.min(
       Number(this.group.num_rows) - from,
-      Math.floor((0.9 * share * sample.length) / weightOf(sample)),
+      Math.floor((0.9 * share * sample.length) / estimateMemory(sample)),
     );
     if (count < sample.length) return;
     try {
       const cells = await readCells(field, column.chunks, from, count, signal);
-      if (weightOf(cells) <= share) column.ahead = { from, cells };
+      if (estimateMemory(cells) <= share) column.ahead = { from, cells };
     } catch (error) {
       // It is reported when those rows are requested.
       if (!(error instanceof DecodeError)) throw error;
@@ -110,12 +110,15 @@ export class RowGroupReader {
   }
 
   private open(field: Field): OpenColumn {
-    const column = this.columns.get(field) ?? { chunks: leavesOf(field).map((leaf) => this.chunkOf(leaf)), kept: 0 };
+    const column = this.columns.get(field) ?? {
+      chunks: collectLeaves(field).map((leaf) => this.openChunk(leaf)),
+      kept: 0,
+    };
     this.columns.set(field, column);
     return column;
   }
 
-  private chunkOf(leaf: Field): ColumnChunk {
+  private openChunk(leaf: Field): ColumnChunk {
     const head = this.group.columns[leaf.first];
     if (!head) throw new DecodeError(text("The data is corrupt."));
     return new ColumnChunk(this.file, leaf, head);
@@ -125,8 +128,8 @@ export class RowGroupReader {
 const keptBy = ({ chunks }: OpenColumn): number => chunks.reduce((sum, chunk) => sum + chunk.kept, 0);
 
 /** The fields that have values of their own: each is a column of the row group. */
-const leavesOf = (field: Field): readonly Field[] =>
-  field.shape === "value" ? [field] : field.fields.flatMap(leavesOf);
+const collectLeaves = (field: Field): readonly Field[] =>
+  field.shape === "value" ? [field] : field.fields.flatMap(collectLeaves);
 
 async function readCells(
   field: Field,

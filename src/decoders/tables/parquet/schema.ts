@@ -43,7 +43,7 @@ export function readFields(elements: readonly SchemaElement[], dialect: Dialect,
       return {
         name: element.name,
         element,
-        shape: variant ? "variant" : shapeOf(element, fields),
+        shape: variant ? "variant" : detectShape(element, fields),
         dialect,
         repeated,
         definition: level,
@@ -74,7 +74,7 @@ function annotation(element: SchemaElement): "list" | "map" | undefined {
 }
 
 /** A list or map is a group with one field that repeats. A map without values is a list of its keys. */
-function shapeOf(element: SchemaElement, [item, ...others]: readonly Field[]): Field["shape"] {
+function detectShape(element: SchemaElement, [item, ...others]: readonly Field[]): Field["shape"] {
   if (element.type) return "value";
   const annotated = annotation(element);
   if (!annotated || !item?.repeated || others.length > 0) return "struct";

@@ -2,7 +2,7 @@ import type { RowGroup, Statistics } from "hyparquet";
 import type { Fact } from "../../../core/contract/system";
 import { decodedJson } from "../../../core/decoded-json";
 import { count, size, text, verbatim } from "../../../core/text";
-import { meaningOf } from "./meaning";
+import { interpretField } from "./meaning";
 import type { Field } from "./schema";
 
 type Bound = bigint | boolean | number | Uint8Array;
@@ -30,14 +30,14 @@ function readFacts(field: Field, groups: readonly RowGroup[]): readonly Fact[] {
     .filter((chunk) => !chunk || chunk.statistics?.null_count !== chunk.num_values)
     .map((chunk) => chunk?.statistics);
   for (const [label, bound] of [
-    [text("Minimum"), boundOf(field, statistics, "min")],
-    [text("Maximum"), boundOf(field, statistics, "max")],
+    [text("Minimum"), formatBound(field, statistics, "min")],
+    [text("Maximum"), formatBound(field, statistics, "max")],
   ] as const)
     if (bound !== undefined) facts.push({ label, value: verbatim(bound) });
   return facts;
 }
 
-function boundOf(field: Field, all: readonly (Statistics | undefined)[], side: "min" | "max"): string | undefined {
+function formatBound(field: Field, all: readonly (Statistics | undefined)[], side: "min" | "max"): string | undefined {
   const { element } = field;
   const decimal = element.converted_type === "DECIMAL" || element.logical_type?.type === "DECIMAL";
   // hyparquet gives decimals as numbers, which are exact up to 15 digits.
@@ -52,7 +52,7 @@ function boundOf(field: Field, all: readonly (Statistics | undefined)[], side: "
   }
   if (found === undefined) return undefined;
   if (decimal) return Number(found).toFixed(element.scale ?? 0);
-  const meant = meaningOf(field).of(found);
+  const meant = interpretField(field).of(found);
   return typeof meant === "string" ? meant : decodedJson(meant);
 }
 

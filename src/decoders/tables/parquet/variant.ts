@@ -6,32 +6,32 @@ import { Reader } from "../../reader";
 import { decimalDigits, isoDate, isoTime, isoTimeOfDay, signedInteger } from "../../times";
 import { uuidText } from "../../uuid";
 
-type NameOf = (id: number) => Decoded;
+type NameLookup = (id: number) => Decoded;
 
 /** The value of a group of `metadata`, `value` and `typed_value`. */
-export function variantOf(group: ReadonlyMap<Decoded, Decoded>, budget: Budget): Decoded {
+export function decodeVariant(group: ReadonlyMap<Decoded, Decoded>, budget: Budget): Decoded {
   const metadata = group.get("metadata");
   if (!(metadata instanceof Uint8Array)) throw doesNotFit(0);
   return unshred(group, readNames(new Reader(metadata, budget)), budget) ?? null;
 }
 
 /** Undefined for a field that its object lacks. */
-function unshred(group: Decoded, nameOf: NameOf, budget: Budget): Decoded | undefined {
+function unshred(group: Decoded, lookUpName: NameLookup, budget: Budget): Decoded | undefined {
   if (!(group instanceof Map)) return undefined;
   const [encoded, typed]: readonly (Decoded | undefined)[] = [group.get("value"), group.get("typed_value")];
-  const rest = encoded instanceof Uint8Array ? readValue(new Reader(encoded, budget), nameOf) : undefined;
-  if (Array.isArray(typed)) return typed.map((item) => unshred(item, nameOf, budget) ?? null);
+  const rest = encoded instanceof Uint8Array ? readValue(new Reader(encoded, budget), lookUpName) : undefined;
+  if (Array.isArray(typed)) return typed.map((item) => unshred(item, lookUpName, budget) ?? null);
   if (!(typed instanceof Map)) return typed ?? rest;
   const fields: [Decoded, Decoded][] = rest instanceof Map ? [...rest] : [];
   for (const [name, field] of typed) {
-    const value = unshred(field, nameOf, budget);
+    const value = unshred(field, lookUpName, budget);
     if (value !== undefined) fields.push([name, value]);
   }
   // Encoded objects are sorted by name, and shredding must not change how a value looks.
   return new Map(fields.sort(([one], [other]) => (String(one) < String(other) ? -1 : 1)));
 }
 
-function readNames(reader: Reader): NameOf {
+function readNames(reader: Reader): NameLookup {
   const header = reader.uint8();
   if ((header & 15) !== 1) throw new DecodeError(text("The encoding {0} is not supported.", `VARIANT ${header & 15}`));
   const width = (header >> 6) + 1;
@@ -50,7 +50,7 @@ const KINDS = { primitive: 0, shortString: 1, object: 2 } as const;
 /** A map takes about as much memory as this many numbers in a list. */
 const CONTAINER_COST = 8;
 
-function readValue(reader: Reader, nameOf: NameOf): Decoded {
+function readValue(reader: Reader, lookUpName: NameLookup): Decoded {
   const byte = reader.uint8();
   const [kind, header] = [byte & 3, byte >> 2];
   if (kind === KINDS.shortString) return reader.text(counted(reader, header));
@@ -68,9 +68,9 @@ function readValue(reader: Reader, nameOf: NameOf): Decoded {
   const start = reader.at;
   const items = offsets.slice(0, -1).map((offset) => {
     reader.at = start + offset;
-    return reader.budget.nest(readValue, reader, nameOf);
+    return reader.budget.nest(readValue, reader, lookUpName);
   });
-  return isObject ? new Map(ids.map((id, index) => [nameOf(id), items[index] ?? null])) : items;
+  return isObject ? new Map(ids.map((id, index) => [lookUpName(id), items[index] ?? null])) : items;
 }
 
 const unsigned = (reader: Reader, width: number): number =>

@@ -7,7 +7,7 @@ const TYPES: readonly (readonly [name: string, pattern: RegExp])[] = [
 ];
 
 /** The type of a column: "number", "time", "boolean" or "text". */
-export function typeOf(cells: readonly string[]): string {
+export function inferColumnType(cells: readonly string[]): string {
   const filled = cells.filter((cell) => cell !== "");
   if (filled.length === 0) return "text";
   return TYPES.find(([, pattern]) => filled.every((cell) => pattern.test(cell)))?.[0] ?? "text";

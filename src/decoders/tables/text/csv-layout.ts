@@ -1,13 +1,13 @@
 import { count, size, text } from "../../../core/text";
 import { DecodeError } from "../../budget";
 import type { DetectedText, TextOptions } from "../../table";
-import { typeOf } from "./cell-types";
+import { inferColumnType } from "./cell-types";
 import { countTitles, headerEvidence, isHeader, sharesNames } from "./csv-header";
 import { detectMarks } from "./csv-marks";
 import type { Marks } from "./csv-records";
 import { collectionType, HIVE_DELIMITER } from "./hive-cells";
 import type { TextFile } from "./text-file";
-import { lineBreakOf } from "./text-rows";
+import { detectLineBreak } from "./text-rows";
 
 export interface CsvLayout {
   readonly marks: Marks;
@@ -49,7 +49,7 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
 
   const skipped = hasHeader ? titles : 0;
   const begin = records[skipped]?.begin ?? start;
-  const types = typesOf(lines.slice(skipped), hasHeader, isHive, sibling?.types);
+  const types = inferColumnTypes(lines.slice(skipped), hasHeader, isHive, sibling?.types);
   const lineBreak = String.fromCharCode(marks.lineBreak);
   const preview = sample.toString("utf8", file.begin).split(lineBreak, PREVIEW_LINES);
   return {
@@ -71,7 +71,7 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
 }
 
 /** @param shared the types in another file, for what this one does not show */
-function typesOf(
+function inferColumnTypes(
   lines: readonly (readonly string[])[],
   hasHeader: boolean,
   isHive: boolean,
@@ -82,12 +82,12 @@ function typesOf(
     const type = shared[at];
     if (type && (body.length === 0 || type === "list" || type === "map")) return type;
     const cells = body.map((line) => line[at] ?? "");
-    return (isHive && collectionType(cells)) || typeOf(cells);
+    return (isHive && collectionType(cells)) || inferColumnType(cells);
   });
 }
 
 function lineOffset({ sample, begin, isWhole }: TextFile, line: number): number {
-  const lineBreak = lineBreakOf(sample);
+  const lineBreak = detectLineBreak(sample);
   let offset = begin;
   for (let at = 1; at < line; at++) {
     offset = sample.indexOf(lineBreak, offset) + 1;

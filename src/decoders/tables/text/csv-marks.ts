@@ -1,9 +1,9 @@
 import type { TextOptions } from "../../table";
 import { isFigure } from "./cell-types";
-import { type Cells, endOfRecord, faultsOf, type Marks, splitRecord } from "./csv-records";
+import { type Cells, countFaults, endOfRecord, type Marks, splitRecord } from "./csv-records";
 import { HIVE_DELIMITER } from "./hive-cells";
 import type { TextFile } from "./text-file";
-import { lineBreakOf, withoutBreak } from "./text-rows";
+import { detectLineBreak, withoutBreak } from "./text-rows";
 
 const SAMPLE_RECORDS = 200;
 /** On a tie, the earlier one wins. */
@@ -26,7 +26,7 @@ export interface Reading {
 
 /** Detects the delimiter, quote and escaping that `options` leave open, from `file.begin` on. */
 export function detectMarks(file: TextFile, options: TextOptions, name: string): Reading {
-  const lineBreak = lineBreakOf(file.sample);
+  const lineBreak = detectLineBreak(file.sample);
   const usual = options.detected?.delimiter ?? (/\.(tsv|tab)$/i.test(name) ? "\t" : /\.psv$/i.test(name) ? "|" : "");
   const present = DELIMITERS.filter((delimiter) => file.sample.includes(delimiter));
   // In hand-written files, a space may stand between the comma and an opening quote.
@@ -37,19 +37,19 @@ export function detectMarks(file: TextFile, options: TextOptions, name: string):
     const quote = options.quote ?? (delimiter === HIVE_DELIMITER && !/\.csv$/i.test(name) ? "" : undefined);
     const read = (mark: string) => detectEscaping(file, { delimiter, quote: mark, lineBreak }, options);
     const reading = quote === undefined ? detectQuote(read, file) : read(quote);
-    return { reading, score: scoreOf(reading, delimiter === usual) };
+    return { reading, score: scoreReading(reading, delimiter === usual) };
   });
   return scored.reduce((best, next) => (next.score > best.score ? next : best)).reading;
 }
 
 /** The right delimiter gives rows of one width, the first included, and leaves no other delimiter in the cells. */
-function scoreOf({ marks: { delimiter }, records, width, share }: Reading, isUsual: boolean): number {
+function scoreReading({ marks: { delimiter }, records, width, share }: Reading, isUsual: boolean): number {
   if (width < 2) return 0;
   if (delimiter === HIVE_DELIMITER) return Number.POSITIVE_INFINITY;
   const others = DELIMITERS.filter((other) => !delimiter.includes(other));
   const isClean = (cell: string) => !others.some((other) => cell.includes(other)) || isFigure(cell);
   const clean = mean(records, ({ cells, quoted }) => Math.min(1, mean(cells, isClean) + quoted / cells.length));
-  const faulty = mean(records, (record) => faultsOf(record) > 0);
+  const faulty = mean(records, (record) => countFaults(record) > 0);
   const fitsFirst = records[0]?.cells.length === width;
   // Text rarely contains tabs, and often commas.
   const prior = isUsual ? 0.6 : delimiter === "\t" ? 0.2 : 0;
@@ -70,7 +70,7 @@ function detectQuote(read: (quote: string) => Reading, { sample, isWhole }: Text
   if (quoted.length > 0 || !sample.includes("'")) return double;
   const single = read("'");
   const isUsed = mean(single.records, (record) => record.quoted > 0) >= 0.5 || single.share > double.share;
-  return isUsed && single.share >= double.share && !single.records.some(faultsOf) ? single : double;
+  return isUsed && single.share >= double.share && !single.records.some(countFaults) ? single : double;
 }
 
 /** Leaves the escaping open unless the sample proves one. */
@@ -79,17 +79,17 @@ function detectEscaping(file: TextFile, marks: Marks, { escaping, detected }: Te
   if (file.sample.includes(`\\${marks.quote}`)) {
     const double = readSample(file, { ...marks, escaping: "double" });
     const backslash = readSample(file, { ...marks, escaping: "backslash" });
-    const cost = ({ records, share }: Reading) => mean(records, faultsOf) - share;
+    const cost = ({ records, share }: Reading) => mean(records, countFaults) - share;
     if (cost(double) !== cost(backslash)) return cost(double) < cost(backslash) ? double : backslash;
   }
   return readSample(file, { ...marks, escaping: detected?.escaping });
 }
 
 function readSample({ sample, isWhole, begin: start }: TextFile, marks: Marks): Reading {
-  const endOf = endOfRecord(marks);
+  const findEnd = endOfRecord(marks);
   const records: SampleRecord[] = [];
   for (let begin = start; begin < sample.length && records.length < SAMPLE_RECORDS; ) {
-    const found = endOf(sample, begin);
+    const found = findEnd(sample, begin);
     if (found < 0 && !isWhole && records.length > 0) break;
     const end = found < 0 ? sample.length : found;
     const record = withoutBreak(sample.subarray(begin, end)).toString();

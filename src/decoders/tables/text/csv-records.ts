@@ -1,7 +1,7 @@
 import { count, text } from "../../../core/text";
 import { LimitError } from "../../budget";
 import type { Escaping } from "../../table";
-import { type EndOf, withoutBreak } from "./text-rows";
+import { type FindEnd, withoutBreak } from "./text-rows";
 
 /** The characters that structure a file. */
 export interface Marks {
@@ -30,7 +30,7 @@ const BACKSLASH = 0x5c;
 const MAX_CELLS = 500_000;
 
 /** A quote opens a cell only where the cell begins, so that 5" is 5 inches. Line breaks within quotes end nothing. */
-export function endOfRecord(marks: Marks): EndOf {
+export function endOfRecord(marks: Marks): FindEnd {
   const { quote, escaping, lineBreak } = marks;
   if (quote === "") return (bytes, from) => bytes.indexOf(lineBreak, from) + 1 || -1;
   if (escaping) return endOfQuoted(marks, escaping);
@@ -42,11 +42,11 @@ export function endOfRecord(marks: Marks): EndOf {
     if (escaped >= (end < 0 ? bytes.length : end)) return end;
     const line = bytes.indexOf(lineBreak, escaped);
     if (line < 0) return -1;
-    return ends[escapingOf(withoutBreak(bytes.subarray(from, line)).toString(), marks)](bytes, from);
+    return ends[detectEscaping(withoutBreak(bytes.subarray(from, line)).toString(), marks)](bytes, from);
   };
 }
 
-function endOfQuoted(marks: Marks, escaping: Escaping): EndOf {
+function endOfQuoted(marks: Marks, escaping: Escaping): FindEnd {
   const delimiter = Buffer.from(marks.delimiter);
   const quote = marks.quote.charCodeAt(0);
   const nextLine = finder(marks.lineBreak);
@@ -99,24 +99,25 @@ function isEscaped(bytes: Buffer, at: number): boolean {
 }
 
 /** How far a record is from what a CSV writer produces. An open quote counts less: the next line may close it. */
-export const faultsOf = ({ malformed, stray, isOpen }: Cells): number => 2 * (malformed + stray) + Number(isOpen);
+export const countFaults = ({ malformed, stray, isOpen }: Cells): number => 2 * (malformed + stray) + Number(isOpen);
 
 /**
  * Tells Spark's `"27\" screen"` from RFC 4180's `"C:\tmp\"`. Looks no further than the line of the first `\"`, because
  * the end of the record depends on the result.
  */
-function escapingOf(record: string, marks: Marks): Escaping {
+function detectEscaping(record: string, marks: Marks): Escaping {
   const escaped = record.indexOf(`\\${marks.quote}`);
   if (escaped < 0) return "double";
   const end = record.indexOf(String.fromCharCode(marks.lineBreak), escaped);
   const start = end < 0 ? record : record.slice(0, record[end - 1] === "\r" ? end - 1 : end);
-  const faults = (escaping: Escaping) => faultsOf(splitQuoted(start, marks, escaping));
+  const faults = (escaping: Escaping) => countFaults(splitQuoted(start, marks, escaping));
   return faults("backslash") < faults("double") ? "backslash" : "double";
 }
 
 export function splitRecord(record: string, marks: Marks): Cells {
   const { delimiter, quote, escaping } = marks;
-  if (quote !== "" && record.includes(quote)) return splitQuoted(record, marks, escaping ?? escapingOf(record, marks));
+  if (quote !== "" && record.includes(quote))
+    return splitQuoted(record, marks, escaping ?? detectEscaping(record, marks));
   const cells =
     quote === "" && escaping === "backslash"
       ? splitEscaped(record, delimiter)

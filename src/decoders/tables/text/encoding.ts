@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { headOf, wideEncodingOf } from "../../file-kind";
+import { decodeHead, detectWideEncoding } from "../../file-kind";
 
 /**
  * Double-byte encodings, with the codes of their most frequent characters and the share that those must have. Most
@@ -18,7 +18,7 @@ const DOUBLE_BYTE = [
  * @param likely the encoding of another file of the same table
  */
 export function detectEncoding(sample: Uint8Array, likely = "utf-8"): string {
-  const wide = wideEncodingOf(headOf(sample));
+  const wide = detectWideEncoding(decodeHead(sample));
   if (wide) return wide;
   if (isUtf8(sample) || isMostlyUtf8(sample)) return "utf-8";
   if (!likely.startsWith("utf-") && isValid(sample, likely)) return likely;

@@ -7,10 +7,10 @@ const SEPARATORS = [..."\x02\x03\x04\x05\x06\x07\x08"];
 
 const isNested = (cell: string): boolean => SEPARATORS.some((separator) => cell.includes(separator));
 
-const pairsOf = (cell: string) => (cell === "" ? [] : cell.split("\x02").map((item) => item.split("\x03")));
+const splitPairs = (cell: string) => (cell === "" ? [] : cell.split("\x02").map((item) => item.split("\x03")));
 
 function isMap(cell: string): boolean {
-  const pairs = pairsOf(cell);
+  const pairs = splitPairs(cell);
   return pairs.every(({ length }) => length === 2) && new Set(pairs.map(([key]) => key)).size === pairs.length;
 }
 
@@ -24,7 +24,7 @@ export function collectionType(cells: readonly string[]): "list" | "map" | undef
 export function hiveValue(cell: string, type: string | undefined): Decoded {
   if (type !== "list" && type !== "map" && !isNested(cell)) return cell;
   if (type !== "list" && isMap(cell))
-    return new Map(pairsOf(cell).map(([key = "", value = ""]) => [key, nested(value, 2)]));
+    return new Map(splitPairs(cell).map(([key = "", value = ""]) => [key, nested(value, 2)]));
   return cell === "" ? [] : cell.split("\x02").map((item) => nested(item, 1));
 }
 

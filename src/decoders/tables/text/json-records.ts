@@ -8,10 +8,10 @@ import {
   OPEN_OBJECT,
 } from "../../json-splitter";
 import type { TextFile } from "./text-file";
-import { lineBreakOf, type RecordSyntax } from "./text-rows";
+import { detectLineBreak, type RecordSyntax } from "./text-rows";
 
 /** How the values of a JSON file are arranged: one per line, indented one after another, or in one list. */
-export interface JsonRecords extends Omit<RecordSyntax, "rowOf"> {
+export interface JsonRecords extends Omit<RecordSyntax, "toRow"> {
   readonly format: "json" | "jsonl";
   readonly begin: number;
   /** The value in a record, without what separates it from the others. */
@@ -39,11 +39,11 @@ export function jsonRecords({ sample, begin }: TextFile): JsonRecords {
   // Firehose writes objects without anything between them.
   if (isIndented || (sample[first] === OPEN_OBJECT && end > 0 && /^ *[{,]/.test(head.slice(end - first))))
     return values(first, false);
-  const lineBreak = lineBreakOf(sample);
+  const lineBreak = detectLineBreak(sample);
   return {
     format: "jsonl",
     begin,
-    endOf: (bytes, from) => bytes.indexOf(lineBreak, from) + 1 || -1,
+    findEnd: (bytes, from) => bytes.indexOf(lineBreak, from) + 1 || -1,
     isFiller: isJsonSpace,
     contentOf: (record) => record.subarray(0, record.findLastIndex((byte) => !isJsonSpace(byte)) + 1),
     isOpen: () => false,
@@ -55,7 +55,7 @@ function values(begin: number, isList: boolean): JsonRecords {
   return {
     format: "json",
     begin,
-    endOf: (bytes, from) => {
+    findEnd: (bytes, from) => {
       let at = from;
       for (; isSeparator(bytes[at]); at++) if (bytes[at] === CLOSE_ARRAY) isOpen = false;
       return endOfValue(bytes, at);

@@ -6,20 +6,20 @@ import { type Block, BlockRows, type Row, type Window } from "../blocks";
 import { asBuffer, encodingProblem, type TextFile } from "./text-file";
 
 /** Finds where the record ends that begins at `from`: behind its line break; -1 where `bytes` end before. */
-export type EndOf = (bytes: Buffer, from: number) => number;
+export type FindEnd = (bytes: Buffer, from: number) => number;
 
 /** How a format divides text into rows. */
 export interface RecordSyntax {
-  readonly endOf: EndOf;
+  readonly findEnd: FindEnd;
   /** A record of only such bytes is no row. */
   readonly isFiller: (byte: number | undefined) => boolean;
   /** @param warn reports why the row may be wrong */
-  readonly rowOf: (record: Buffer, warn: (why: Text) => void) => Row;
+  readonly toRow: (record: Buffer, warn: (why: Text) => void) => Row;
 }
 
 /** bytes that are looked through at a time: more and more where nobody stops to look */
 const FIRST = 64 * 1024;
-const AHEAD_MOST = 4 * 1024 * 1024;
+const MAX_READ_AHEAD_BYTES = 4 * 1024 * 1024;
 const MAX_RECORD_BYTES = 32 * 1024 * 1024;
 
 export const LINE_FEED = 0x0a;
@@ -53,13 +53,13 @@ export class TextRows {
 
   private async block(offset: number, signal: AbortSignal): Promise<Block | undefined> {
     const { window } = this.file;
-    this.blockSize = offset === this.expected ? Math.min(this.blockSize * 2, AHEAD_MOST) : FIRST;
+    this.blockSize = offset === this.expected ? Math.min(this.blockSize * 2, MAX_READ_AHEAD_BYTES) : FIRST;
     for (let length = this.blockSize; ; length = Math.min(length * 4, MAX_RECORD_BYTES)) {
       const bytes = asBuffer(await window.read(offset, length, signal));
       if (bytes.length === 0) return undefined;
       const isShort = bytes.length < length;
       const damage = isShort ? await damageAt(window, offset + bytes.length, signal) : undefined;
-      const records = recordsOf(bytes, this.syntax, isShort && !damage);
+      const records = splitRecords(bytes, this.syntax, isShort && !damage);
       if (records.end > 0) {
         this.expected = offset + records.end;
         const rows = (from: number, limit: number) => this.parse(bytes, records, from, limit);
@@ -76,7 +76,7 @@ export class TextRows {
       const record = bytes.subarray(begins[index], begins[index + 1] ?? end);
       const problem = encodingProblem(record, this.file.encoding);
       const warnings = problem ? [problem] : [];
-      const row = this.syntax.rowOf(record, (why) => warnings.push(why));
+      const row = this.syntax.toRow(record, (why) => warnings.push(why));
       if (warnings.length > 0) this.warnings.set(row, warnings);
       yield row;
     }
@@ -100,11 +100,11 @@ interface Records {
 }
 
 /** @param isLast the last record needs no line break */
-function recordsOf(bytes: Buffer, { endOf, isFiller }: RecordSyntax, isLast: boolean): Records {
+function splitRecords(bytes: Buffer, { findEnd, isFiller }: RecordSyntax, isLast: boolean): Records {
   const begins: number[] = [];
   let end = 0;
   while (end < bytes.length) {
-    const found = endOf(bytes, end);
+    const found = findEnd(bytes, end);
     if (found < 0 && !isLast) break;
     const next = found < 0 ? bytes.length : found;
     let content = end;
@@ -125,7 +125,7 @@ export function withoutBreak(record: Buffer): Buffer {
 }
 
 /** The byte that ends lines: CR only if there is no LF outside quotes, as in Excel's Macintosh format. */
-export function lineBreakOf(sample: Buffer): number {
+export function detectLineBreak(sample: Buffer): number {
   const unquoted = sample.toString("latin1").replace(/"[^"]*("|$)/g, "");
   return /\r(?!\n)/.test(unquoted) && !unquoted.trimEnd().includes("\n") ? CARRIAGE_RETURN : LINE_FEED;
 }

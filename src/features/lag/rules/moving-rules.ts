@@ -1,5 +1,5 @@
 import { count, duration, text, time } from "../../../core/text";
-import { type Facts, iso, lagging, pace, patience, quiet, type Rule, reader, rounded, waited } from "../facts";
+import { type Facts, iso, lagging, pace, quiet, type Rule, reader, rounded, stallTimeout, waited } from "../facts";
 
 /** Rules for partitions with waiting records whose group commits, or did so until a moment ago. */
 
@@ -30,7 +30,7 @@ function evidence(facts: Facts): number {
   const { span = 0, points = 0 } = facts.seen?.course ?? {};
   const seen = commits(facts);
   // For a consumer that commits rarely, one commit in a long time is enough.
-  const byCommits = Math.max(seen / limits.commits, seen && span / limits.patience);
+  const byCommits = Math.max(seen / limits.commits, seen && span / limits.stallTimeout);
   return Math.min(1, span / limits.evidence, byCommits, points / FEWEST_POINTS);
 }
 
@@ -74,14 +74,14 @@ export const SILENT: Rule = {
     text(
       "There are unread records, and nothing was committed for more than {0}. The consumer may be processing a large batch; after {1} without a commit the partition is considered stalled.",
       duration(quiet(facts)),
-      duration(patience(facts)),
+      duration(stallTimeout(facts)),
     ),
   inputs: (facts) => ({
     waitingSince: iso(facts.seen?.waitingSince),
     waitedMs: waited(facts),
-    patienceMs: patience(facts),
+    patienceMs: stallTimeout(facts),
     longestGapMs: facts.seen?.gap ?? null,
-    complete: rounded(Math.min(1, waited(facts) / patience(facts))),
+    complete: rounded(Math.min(1, waited(facts) / stallTimeout(facts))),
   }),
   text: (facts) =>
     text(
@@ -102,7 +102,7 @@ export const INCOMPLETE: Rule = {
       "The lag trend is evaluated after {0} and {1} commits, or after {2}.",
       duration(limits.evidence),
       count(limits.commits),
-      duration(limits.patience),
+      duration(limits.stallTimeout),
     ),
   inputs: (facts) => ({
     watchedSince: iso(facts.seen?.watchedSince ?? facts.group.takenAt),
@@ -157,14 +157,14 @@ export const CATCHING_UP: Rule = {
       ...lagging(facts),
       count(Math.round(-change)),
       duration(span),
-      duration(etaOf(facts) ?? 0),
+      duration(estimateCatchUp(facts) ?? 0),
     );
   },
-  eta: etaOf,
+  eta: estimateCatchUp,
 };
 
 /** Milliseconds until the lag is 0, where it falls. */
-function etaOf({ sample, seen }: Facts): number | undefined {
+function estimateCatchUp({ sample, seen }: Facts): number | undefined {
   const { change = 0, span = 0 } = seen?.course ?? {};
   return change < 0 ? Math.round((Number(sample.lag ?? 0n) * span) / -change) : undefined;
 }

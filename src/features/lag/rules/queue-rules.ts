@@ -1,5 +1,5 @@
 import { count, duration, type Text, text, time } from "../../../core/text";
-import { type Facts, iso, patience, type Rule, rounded, waited } from "../facts";
+import { type Facts, iso, type Rule, rounded, stallTimeout, waited } from "../facts";
 
 /** Rules for queues without offsets, of which only the backlog and the rates are known. */
 
@@ -46,9 +46,10 @@ const tellsReading = ({ group, sample }: Facts): boolean =>
 
 export const STALLED: Rule = {
   state: "STALLED",
-  holds: (facts) => tellsReading(facts) && waited(facts) >= patience(facts),
-  rule: (facts) => text("Messages are waiting, and none has been consumed for {0} or more.", duration(patience(facts))),
-  inputs: (facts) => ({ ...inputs(facts), waitedMs: waited(facts), patienceMs: patience(facts) }),
+  holds: (facts) => tellsReading(facts) && waited(facts) >= stallTimeout(facts),
+  rule: (facts) =>
+    text("Messages are waiting, and none has been consumed for {0} or more.", duration(stallTimeout(facts))),
+  inputs: (facts) => ({ ...inputs(facts), waitedMs: waited(facts), patienceMs: stallTimeout(facts) }),
   text: (facts) =>
     text(
       "{0}: waiting messages: {1}; none consumed since {2}.",

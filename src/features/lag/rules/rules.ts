@@ -1,5 +1,15 @@
 import { count, duration, type Text, text, time } from "../../../core/text";
-import { type Facts, type GroupFacts, type Inputs, iso, isShare, type Loss, nameOf, offset, type Rule } from "../facts";
+import {
+  type Facts,
+  formatPartition,
+  type GroupFacts,
+  type Inputs,
+  iso,
+  isShare,
+  type Loss,
+  offset,
+  type Rule,
+} from "../facts";
 import type { Verdict, VerdictState } from "../snapshot";
 import * as moving from "./moving-rules";
 import { QUEUE_RULES } from "./queue-rules";
@@ -13,7 +23,7 @@ const PROBLEM: Rule = {
   holds: ({ sample }) => sample.problem !== undefined,
   rule: () => text("Data that could not be read is not evaluated."),
   inputs: ({ sample }) => ({ problem: sample.problem?.kind ?? null }),
-  text: (facts) => text("{0} cannot be evaluated. {1}", nameOf(facts), facts.sample.problem?.why ?? ""),
+  text: (facts) => text("{0} cannot be evaluated. {1}", formatPartition(facts), facts.sample.problem?.why ?? ""),
 };
 
 const REBALANCING: Rule = {
@@ -25,7 +35,7 @@ const REBALANCING: Rule = {
     const { sample, takenAt, phaseSince } = facts.group;
     return text(
       "{0}: the group {1} has been rebalancing since {2} or earlier, as of {3}.",
-      nameOf(facts),
+      formatPartition(facts),
       sample.id,
       time(phaseSince),
       time(takenAt),
@@ -41,7 +51,7 @@ const EMPTY_LOG: Rule = {
   text: (facts) =>
     text(
       "{0}: the log starts and ends at {1}, so there are no unread records.",
-      nameOf(facts),
+      formatPartition(facts),
       count(facts.sample.end ?? 0n),
     ),
 };
@@ -54,11 +64,11 @@ const NO_COMMIT: Rule = {
     const { logStart, end } = facts.sample;
     const { id } = facts.group.sample;
     if (logStart === undefined || end === undefined) {
-      return text("{0}: the group {1} has no committed offset.", nameOf(facts), id);
+      return text("{0}: the group {1} has no committed offset.", formatPartition(facts), id);
     }
     return text(
       "{0}: the group {1} has no committed offset, and the log spans {2} to {3}.",
-      nameOf(facts),
+      formatPartition(facts),
       id,
       count(logStart),
       count(end),
@@ -79,7 +89,7 @@ const DATA_LOSS: Rule = {
     const { committed = 0n, logStart = 0n } = facts.sample;
     return text(
       "{0}: committed {1}, but the log starts at {2}: {3} offsets were deleted before the group read them.",
-      nameOf(facts),
+      formatPartition(facts),
       count(committed),
       count(logStart),
       count(logStart - committed),
@@ -98,7 +108,7 @@ const BEYOND_END: Rule = {
   text: (facts) =>
     text(
       "{0}: committed {1}, but the log ends at {2}; the consumer will resume according to auto.offset.reset.",
-      nameOf(facts),
+      formatPartition(facts),
       count(facts.sample.committed ?? 0n),
       count(facts.sample.end ?? 0n),
     ),
@@ -108,7 +118,7 @@ const LAG_UNKNOWN: Rule = {
   state: "UNKNOWN",
   holds: ({ sample }) => sample.lag === undefined,
   rule: () => text("Data that could not be read is not evaluated."),
-  text: (facts) => text("{0} cannot be evaluated: its log end offset is unknown.", nameOf(facts)),
+  text: (facts) => text("{0} cannot be evaluated: its log end offset is unknown.", formatPartition(facts)),
 };
 
 export const AT_END: Rule = {
@@ -118,9 +128,9 @@ export const AT_END: Rule = {
   text: (facts) => {
     const { committed, end } = facts.sample;
     if (isShare(facts.group) || committed === undefined || committed !== end) {
-      return text("{0}: no unread records before the end at {1}.", nameOf(facts), count(end ?? 0n));
+      return text("{0}: no unread records before the end at {1}.", formatPartition(facts), count(end ?? 0n));
     }
-    return text("{0}: committed {1}, which is the end of the log.", nameOf(facts), count(committed));
+    return text("{0}: committed {1}, which is the end of the log.", formatPartition(facts), count(committed));
   },
 };
 
@@ -221,10 +231,10 @@ export class PartitionVerdict implements Verdict {
     if (!loss?.near) return undefined;
     const left = duration(loss.in);
     return loss.by === "retention"
-      ? text("{0}: retention may delete unread records in {1}.", nameOf(this.facts), left)
+      ? text("{0}: retention may delete unread records in {1}.", formatPartition(this.facts), left)
       : text(
           "{0}: at the current rate, the log start reaches the next record to read in {1}.",
-          nameOf(this.facts),
+          formatPartition(this.facts),
           left,
         );
   }

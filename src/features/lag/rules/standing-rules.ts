@@ -1,5 +1,16 @@
 import { count, duration, type Text, text, time } from "../../../core/text";
-import { type Facts, iso, isShare, nameOf, offset, patience, positionOf, type Rule, reader, waited } from "../facts";
+import {
+  type Facts,
+  formatPartition,
+  iso,
+  isShare,
+  nextReadableOffset,
+  offset,
+  type Rule,
+  reader,
+  stallTimeout,
+  waited,
+} from "../facts";
 
 /** Rules for partitions with waiting records whose commit does not move. */
 
@@ -13,18 +24,24 @@ const waiting = (facts: Facts) => ({
 function stood(facts: Facts): Text {
   const { group, sample, seen } = facts;
   const { end = 0n } = sample;
-  const position = positionOf(sample) ?? 0n;
+  const position = nextReadableOffset(sample) ?? 0n;
   if (!seen || seen.waitingSince === group.takenAt) {
     return text("{0}: committed {1} at {2}, end {3}; {4}.", ...where(facts), count(end), reader(facts));
   }
   const times = [time(seen.waitingSince), time(group.takenAt)] as const;
   if (isShare(group)) {
     const lag = count(sample.lag ?? 0n);
-    return text("{0}: nothing was settled from {1} to {2}, lag {3}; {4}.", nameOf(facts), ...times, lag, reader(facts));
+    return text(
+      "{0}: nothing was settled from {1} to {2}, lag {3}; {4}.",
+      formatPartition(facts),
+      ...times,
+      lag,
+      reader(facts),
+    );
   }
   return text(
     "{0}: committed {1} at {2} and still at {3} while the end went from {4} to {5}; {6}.",
-    nameOf(facts),
+    formatPartition(facts),
     count(sample.committed ?? position),
     ...times,
     count(seen.endThen),
@@ -34,7 +51,11 @@ function stood(facts: Facts): Text {
 }
 
 const where = (facts: Facts) =>
-  [nameOf(facts), count(facts.sample.committed ?? positionOf(facts.sample) ?? 0n), time(facts.group.takenAt)] as const;
+  [
+    formatPartition(facts),
+    count(facts.sample.committed ?? nextReadableOffset(facts.sample) ?? 0n),
+    time(facts.group.takenAt),
+  ] as const;
 
 export const TXN_TAIL: Rule = {
   state: "TXN_TAIL",
@@ -48,7 +69,7 @@ export const TXN_TAIL: Rule = {
   text: (facts) =>
     text(
       "{0}: committed {1}, end {2}; a fetch from {1} returned no records.",
-      nameOf(facts),
+      formatPartition(facts),
       count(facts.seen?.record?.offset ?? 0n),
       count(facts.sample.end ?? 0n),
     ),
@@ -74,7 +95,7 @@ export const REWOUND: Rule = {
     const { from = 0n, to = 0n, at = 0 } = facts.seen?.rewind ?? {};
     return text(
       "{0}: the committed offset was rewound from {1} to {2}, seen at {3}; now it is {4}.",
-      nameOf(facts),
+      formatPartition(facts),
       count(from),
       count(to),
       time(at),
@@ -89,7 +110,7 @@ export const NO_MEMBERS: Rule = {
   holds: (facts) => {
     const { group, seen } = facts;
     const commits = seen?.committedSince !== undefined && seen.committedSince > group.phaseSince;
-    return group.owners === "none" && !(commits && waited(facts) < patience(facts));
+    return group.owners === "none" && !(commits && waited(facts) < stallTimeout(facts));
   },
   rule: () => text("There are unread records, and the group has no members."),
   inputs: (facts) => ({ ...waiting(facts), members: 0 }),
@@ -103,7 +124,7 @@ export const TXN_BLOCKED: Rule = {
     const { lastStable, end } = sample;
     if (!seen?.open || lastStable === undefined || end === undefined || lastStable >= end) return false;
     // Only markers may lie between the commit and the open transaction: then the next record found is part of it.
-    const next = seen.record?.found ?? positionOf(sample);
+    const next = seen.record?.found ?? nextReadableOffset(sample);
     const open = group.takenAt - seen.open.since;
     return next !== undefined && next >= lastStable && Math.min(open, waited(facts)) >= group.limits.transaction;
   },
@@ -117,7 +138,7 @@ export const TXN_BLOCKED: Rule = {
     const { committed = 0n, lastStable = 0n, end = 0n } = facts.sample;
     return text(
       "{0}: the last stable offset has been {1} since {2} while the end is {3}; committed {4}.",
-      nameOf(facts),
+      formatPartition(facts),
       count(lastStable),
       time(facts.seen?.open?.since ?? facts.group.takenAt),
       count(end),
@@ -137,20 +158,20 @@ export const UNOWNED: Rule = {
   rule: ({ group }) =>
     text(
       "Records have been waiting for {0} or more, and the partition is not assigned to any member.",
-      settleOf(group),
+      formatSettleTime(group),
     ),
   inputs: (facts) => ({ ...waiting(facts), members: facts.group.members.size }),
   text: stood,
 };
 
-const settleOf = (group: Facts["group"]) => duration(group.limits.settle);
+const formatSettleTime = (group: Facts["group"]) => duration(group.limits.settle);
 
 export const STALLED: Rule = {
   state: "STALLED",
-  holds: (facts) => waited(facts) >= patience(facts),
+  holds: (facts) => waited(facts) >= stallTimeout(facts),
   rule: (facts) => {
     const { gap } = facts.seen ?? {};
-    const after = duration(patience(facts));
+    const after = duration(stallTimeout(facts));
     return gap === undefined
       ? text("There are unread records, and nothing was committed for {0} or more.", after)
       : text(
@@ -159,6 +180,6 @@ export const STALLED: Rule = {
           duration(gap),
         );
   },
-  inputs: (facts) => ({ ...waiting(facts), patienceMs: patience(facts), longestGapMs: facts.seen?.gap ?? null }),
+  inputs: (facts) => ({ ...waiting(facts), patienceMs: stallTimeout(facts), longestGapMs: facts.seen?.gap ?? null }),
   text: stood,
 };

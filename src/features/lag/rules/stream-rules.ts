@@ -1,13 +1,13 @@
 import { count, duration, text } from "../../../core/text";
-import { type Facts, lagging, nameOf, offset, patience, quiet, type Rule, waited } from "../facts";
+import { type Facts, formatPartition, lagging, offset, quiet, type Rule, stallTimeout, waited } from "../facts";
 import { EMPTY, NO_CONSUMERS, STALLED, TREND_RULES } from "./queue-rules";
 
 /** Rules for the consumer groups of Redis streams, which are judged like queues. */
 
-const streamOf = ({ sample }: Facts) => sample.queue?.stream;
+const streamFigures = ({ sample }: Facts) => sample.queue?.stream;
 
 function inputs(facts: Facts) {
-  const stream = streamOf(facts);
+  const stream = streamFigures(facts);
   return {
     undelivered: offset(stream?.undelivered),
     pending: offset(stream?.pending),
@@ -17,14 +17,14 @@ function inputs(facts: Facts) {
 
 export const TRIMMED: Rule = {
   state: "DATA_LOSS",
-  holds: (facts) => (streamOf(facts)?.lost ?? "unknown") !== "unknown",
+  holds: (facts) => (streamFigures(facts)?.lost ?? "unknown") !== "unknown",
   rule: () => text("Entries after the group's last delivered ID are no longer in the stream."),
-  inputs: (facts) => ({ ...inputs(facts), lost: streamOf(facts)?.lost?.toString() ?? null }),
+  inputs: (facts) => ({ ...inputs(facts), lost: streamFigures(facts)?.lost?.toString() ?? null }),
   text: (facts) => {
-    const lost = streamOf(facts)?.lost;
+    const lost = streamFigures(facts)?.lost;
     return typeof lost === "bigint"
-      ? text("{0}: entries trimmed or deleted before the group read them: {1}.", nameOf(facts), count(lost))
-      : text("{0}: entries were trimmed or deleted before the group read them.", nameOf(facts));
+      ? text("{0}: entries trimmed or deleted before the group read them: {1}.", formatPartition(facts), count(lost))
+      : text("{0}: entries were trimmed or deleted before the group read them.", formatPartition(facts));
   },
 };
 
@@ -37,10 +37,13 @@ function idleFor({ group }: Facts): number {
 /** Redis keeps a consumer after its process has ended; only its idle time shows that. */
 const IDLE_CONSUMERS: Rule = {
   state: "STALLED",
-  holds: (facts) => Math.min(idleFor(facts), facts.seen?.timeLag?.ms ?? 0) >= patience(facts),
+  holds: (facts) => Math.min(idleFor(facts), facts.seen?.timeLag?.ms ?? 0) >= stallTimeout(facts),
   rule: (facts) =>
-    text("Entries have been waiting, and all consumers have been idle, for {0} or more.", duration(patience(facts))),
-  inputs: (facts) => ({ idleMs: idleFor(facts), patienceMs: patience(facts) }),
+    text(
+      "Entries have been waiting, and all consumers have been idle, for {0} or more.",
+      duration(stallTimeout(facts)),
+    ),
+  inputs: (facts) => ({ idleMs: idleFor(facts), patienceMs: stallTimeout(facts) }),
   text: (facts) => text("{0}: lag {1}; no consumer was active for {2}.", ...lagging(facts), duration(idleFor(facts))),
 };
 
@@ -49,7 +52,7 @@ const SILENT: Rule = {
   holds: (facts) => waited(facts) > quiet(facts),
   rule: (facts) =>
     text("Entries are waiting, and none was delivered or acknowledged for more than {0}.", duration(quiet(facts))),
-  inputs: (facts) => ({ waitedMs: waited(facts), patienceMs: patience(facts) }),
+  inputs: (facts) => ({ waitedMs: waited(facts), patienceMs: stallTimeout(facts) }),
   text: (facts) =>
     text("{0}: lag {1}; nothing was delivered or acknowledged for {2}.", ...lagging(facts), duration(waited(facts))),
   silentFor: waited,

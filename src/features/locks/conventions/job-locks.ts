@@ -26,7 +26,7 @@ const TOKEN = /^[0-9a-f]{8}-[0-9a-f-]{27}:\d+$/;
 export const bullmq: Convention = {
   id: "bullmq",
   title: verbatim("BullMQ"),
-  lockOf: (name) => (NAME.test(name) ? name : undefined),
+  parseLockName: (name) => (NAME.test(name) ? name : undefined),
   reads: (name) => ({ entries: [{ key: name, as: "string" }] }),
   recognise(name, [entry]) {
     if (!NAME.test(name) || entry?.type !== "string" || entry.length > 200) return undefined;
@@ -92,7 +92,7 @@ const SHEDLOCK = /^ADDED:(\d{4}-\d\d-\d\dT[0-9:.]+Z)@(.*?)(?::([0-9a-f]{8}-[0-9a
 export const shedLock: Convention = {
   id: "shedlock",
   title: verbatim("ShedLock"),
-  lockOf: (name) => (name.startsWith("job-lock:") ? name : undefined),
+  parseLockName: (name) => (name.startsWith("job-lock:") ? name : undefined),
   reads: (name) => ({ entries: [{ key: name, as: "string" }] }),
   recognise(_, [entry]) {
     if (!SHEDLOCK.test(wholeString(entry) ?? "")) return undefined;
@@ -137,7 +137,7 @@ const DIGEST = /^(.*uniquejobs:[0-9a-f]{16,128}(?::RUN)?)(?::(?:QUEUED|PRIMED|LO
 export const sidekiqUniqueJobs: Convention = {
   id: "sidekiq-unique-jobs",
   title: verbatim("sidekiq-unique-jobs"),
-  lockOf: (name) => DIGEST.exec(name)?.[1],
+  parseLockName: (name) => DIGEST.exec(name)?.[1],
   reads: (name) => ({
     entries: [
       { key: `${name}:LOCKED`, as: "hash" },
@@ -146,7 +146,7 @@ export const sidekiqUniqueJobs: Convention = {
     ],
   }),
   recognise(name, [locked]) {
-    if (!DIGEST.test(name) || locked?.type !== "hash" || !jobsOf(locked)) return undefined;
+    if (!DIGEST.test(name) || locked?.type !== "hash" || !parseJobs(locked)) return undefined;
     return shape(
       "Its name is uniquejobs: and a digest, with a hash of jobs next to it, as written by {0}.",
       "sidekiq-unique-jobs",
@@ -154,7 +154,7 @@ export const sidekiqUniqueJobs: Convention = {
   },
   read(name, [locked, queued, primed]): InterpretedLock {
     if (!locked || locked.type === "none") return FREE;
-    const holders = locked.type === "hash" ? jobsOf(locked) : undefined;
+    const holders = locked.type === "hash" ? parseJobs(locked) : undefined;
     if (locked.type !== "hash" || !holders) return notShaped(otherThing(locked));
     const items = [primed, queued].flatMap((list) => (list?.type === "list" ? list.items : []));
     const count = [primed, queued].reduce((sum, list) => sum + (list?.type === "list" ? list.length : 0), 0);
@@ -179,7 +179,7 @@ export const sidekiqUniqueJobs: Convention = {
 };
 
 /** Job id → seconds since 1970 with a fraction. */
-function jobsOf(entry: HashEntry): readonly Holder[] | undefined {
+function parseJobs(entry: HashEntry): readonly Holder[] | undefined {
   const holders = entry.fields.map(([field, value]) => {
     const id = binary(field);
     const since = Number(binary(value)) * 1000;

@@ -89,7 +89,7 @@ function queueLock(recipe: Recipe): Convention {
     id,
     title: verbatim(title),
     // What is beside it has to be known before it is recognised.
-    lockOf: (name) => (beside(name).length ? name : undefined),
+    parseLockName: (name) => (beside(name).length ? name : undefined),
     reads: (name) => ({ entries: [{ key: name, as: "children" }, ...beside(name)] }),
     recognise(name, [entry, leases]) {
       const isQueue = entry?.type === "children" && entry.children.length > 0;
@@ -110,7 +110,7 @@ function queueLock(recipe: Recipe): Convention {
 
 export const nodeQueues: readonly Convention[] = [...RECIPES, otherQueue].map(queueLock);
 
-const isAddress = (said: string): boolean => /^(?:\d+(?:\.\d+){3}|[\da-f]*:[\da-f:.]+)(?:%\w+)?$/i.test(said);
+const isAddress = (value: string): boolean => /^(?:\d+(?:\.\d+){3}|[\da-f]*:[\da-f:.]+)(?:%\w+)?$/i.test(value);
 
 /** The first one, or the readers before the first writer. */
 function holdersIn(children: readonly Child[], { node, reader }: Recipe): number {
@@ -120,7 +120,7 @@ function holdersIn(children: readonly Child[], { node, reader }: Recipe): number
 
 /** @param holders how many of the first nodes hold the lock; the others wait */
 function heldBy({ children, length }: ChildrenEntry, holders: number, recipe: Recipe): HeldLock {
-  const who = children.map((child) => holderOf(child, recipe));
+  const who = children.map((child) => parseHolder(child, recipe));
   const holding = who.slice(0, holders);
   const first = children[0];
   // Beyond those that were read, more readers may hold it as well.
@@ -143,16 +143,18 @@ function heldBy({ children, length }: ChildrenEntry, holders: number, recipe: Re
 }
 
 /** `10.0.0.5 #7`: what its node says, and its number. Two holders on one machine differ in the number. */
-function holderOf({ name, value, session }: Child, { node, reader }: Recipe): Holder {
+function parseHolder({ name, value, session }: Child, { node, reader }: Recipe): Holder {
   const { id = binary(name), kind, number } = node.exec(binary(name))?.groups ?? {};
-  const said = value.length ? shownToken(binary(value)) : undefined;
+  const content = value.length ? shownToken(binary(value)) : undefined;
   const parts: readonly HolderPart[] = [
-    ...(said === undefined ? [] : [{ part: isAddress(said) ? ("host" as const) : ("owner" as const), value: said }]),
+    ...(content === undefined
+      ? []
+      : [{ part: isAddress(content) ? ("host" as const) : ("owner" as const), value: content }]),
     ...(session === undefined ? [] : [{ part: "session" as const, value: session }]),
     { part: "path", value: shownToken(binary(name)) },
   ];
   return {
-    id: number === undefined ? (said ?? shownToken(id)) : `${said ?? shownToken(id)} #${Number(number)}`,
+    id: number === undefined ? (content ?? shownToken(id)) : `${content ?? shownToken(id)} #${Number(number)}`,
     parts,
     ...(reader === undefined ? {} : { mode: kind === reader ? ("read" as const) : ("write" as const) }),
   };
@@ -195,7 +197,7 @@ export const curatorSemaphore: Convention = {
       waiters: {
         count: waiting.length,
         exact: true,
-        order: waiting.map((child) => ({ id: holderOf(child, MUTEX).id })),
+        order: waiting.map((child) => ({ id: parseHolder(child, MUTEX).id })),
       },
       facts: [text("Permits taken: {0}.", taken)],
     };
@@ -216,7 +218,7 @@ export const kazooSemaphore: Convention = {
     ],
   }),
   recognise(_, [entry]) {
-    if (entry?.type !== "children" || !entry.children.length || permitsOf(entry) === undefined) return undefined;
+    if (entry?.type !== "children" || !entry.children.length || parsePermits(entry) === undefined) return undefined;
     if (!entry.children.every(({ name, session }) => session && /^[0-9a-f]{32}$/.test(binary(name)))) return undefined;
     return shape("Its nodes are UUIDs, and its data is the number of permits, as written by {0}.", "kazoo");
   },
@@ -224,14 +226,14 @@ export const kazooSemaphore: Convention = {
     if (!entry || entry.type === "none" || (entry.type === "children" && !entry.length)) return QUEUE_EMPTY;
     if (entry.type !== "children") return notShaped(otherThing(entry));
     const waiting = queue?.type === "children" ? queue.children : [];
-    const permits = permitsOf(entry);
+    const permits = parsePermits(entry);
     return {
       ...heldBy(entry, entry.length, LEASES),
       acquiredCount: entry.length,
       waiters: {
         count: waiting.length,
         exact: true,
-        order: waiting.map((child) => ({ id: holderOf(child, KAZOO).id })),
+        order: waiting.map((child) => ({ id: parseHolder(child, KAZOO).id })),
       },
       facts: permits === undefined ? [] : [text("Permits taken: {0} of {1}.", entry.length, permits)],
     };
@@ -240,7 +242,7 @@ export const kazooSemaphore: Convention = {
 
 const KAZOO: Recipe = { ...LEASES, node: /^(?<id>.{32})(?<kind>__lock__)(?<number>-?\d{10})$/ };
 
-function permitsOf({ value }: ChildrenEntry): number | undefined {
-  const said = value && binary(value);
-  return said !== undefined && /^\d{1,9}$/.test(said) ? Number(said) : undefined;
+function parsePermits({ value }: ChildrenEntry): number | undefined {
+  const content = value && binary(value);
+  return content !== undefined && /^\d{1,9}$/.test(content) ? Number(content) : undefined;
 }

@@ -29,12 +29,12 @@ export function ownConvention(own: OwnConvention): Convention {
       ],
     }),
     recognise(_, [entry]) {
-      if (!entry || !partsOf(own, entry)) return undefined;
+      if (!entry || !parseParts(own, entry)) return undefined;
       return shape("It matches a lock convention in the profile.");
     },
     read(name, [entry, beside]): InterpretedLock {
       if (!entry || entry.type === "none") return FREE;
-      const parts = partsOf(own, entry);
+      const parts = parseParts(own, entry);
       if (!parts || (entry.type !== "string" && entry.type !== "hash")) return notShaped(otherThing(entry));
       const { value, token } = parts;
       const besideValue = wholeString(beside);
@@ -47,13 +47,13 @@ export function ownConvention(own: OwnConvention): Convention {
         ...(fencing === undefined ? {} : { fencing }),
         waiters: "unknown",
         facts: [],
-        ...(guardOf(name, entry) ?? {}),
+        ...(buildGuard(name, entry) ?? {}),
       };
     },
   };
 }
 
-function guardOf(name: string, entry: Entry) {
+function buildGuard(name: string, entry: Entry) {
   if (entry.type === "hash")
     return entry.fields.length === entry.length ? { act: { guard: hashGuard(name, entry) } } : {};
   const value = wholeString(entry);
@@ -68,11 +68,11 @@ interface Parts {
   readonly fencing?: string;
 }
 
-function partsOf(own: OwnConvention, entry: Entry): Parts | undefined {
-  if (own.type === "hash") return entry.type === "hash" ? fieldsOf(own, entry) : undefined;
+function parseParts(own: OwnConvention, entry: Entry): Parts | undefined {
+  if (own.type === "hash") return entry.type === "hash" ? parseHashParts(own, entry) : undefined;
   const value = wholeString(entry);
   if (value === undefined) return undefined;
-  if (own.type === "json") return jsonOf(own, value);
+  if (own.type === "json") return parseJsonParts(own, value);
   if (own.holder === undefined) return { value, token: value };
   const found = byTemplate(own.holder, value);
   const fencing = found?.get("fencing");
@@ -82,9 +82,9 @@ function partsOf(own: OwnConvention, entry: Entry): Parts | undefined {
     : { value: who, token: value, ...(fencing === undefined ? {} : { fencing: shownToken(fencing) }) };
 }
 
-function fieldsOf(own: OwnConvention, entry: Extract<Entry, { type: "hash" }>): Parts | undefined {
+function parseHashParts(own: OwnConvention, entry: Extract<Entry, { type: "hash" }>): Parts | undefined {
   const field = (name: string | undefined) => {
-    const found = name === undefined ? undefined : entry.fields.find(([key]) => binary(key) === binaryOf(name));
+    const found = name === undefined ? undefined : entry.fields.find(([key]) => binary(key) === toBinary(name));
     return found && binary(found[1]);
   };
   const value =
@@ -101,9 +101,9 @@ function fieldsOf(own: OwnConvention, entry: Extract<Entry, { type: "hash" }>): 
 }
 
 /** The settings are text, names and values are bytes. */
-const binaryOf = (setting: string): string => Buffer.from(setting, "utf8").toString("latin1");
+const toBinary = (setting: string): string => Buffer.from(setting, "utf8").toString("latin1");
 
-function jsonOf(own: OwnConvention, value: string): Parts | undefined {
+function parseJsonParts(own: OwnConvention, value: string): Parts | undefined {
   const decoded = Buffer.from(value, "latin1").toString("utf8");
   let content: unknown;
   try {
@@ -114,7 +114,7 @@ function jsonOf(own: OwnConvention, value: string): Parts | undefined {
   const holderText = own.holder === undefined ? decoded : at(content, own.holder, decoded);
   const fencing = own.fencing === undefined ? undefined : at(content, own.fencing, decoded);
   if (holderText === undefined) return undefined;
-  return { value: binaryOf(holderText), token: value, ...(fencing === undefined ? {} : { fencing }) };
+  return { value: toBinary(holderText), token: value, ...(fencing === undefined ? {} : { fencing }) };
 }
 
 /** What stands at a path like `owner.id`; a number of 64 bits is taken from the text, where its name stands but once. */
@@ -136,7 +136,7 @@ function at(content: unknown, path: string, fallback: string): string | undefine
 /** `{holder}:{fencing}` against a value: what stands between must be there; the last part takes the rest. */
 function byTemplate(template: string, value: string): ReadonlyMap<string, string> | undefined {
   const found = new Map<string, string>();
-  const pieces = binaryOf(template).split(/\{(holder|fencing|\*)\}/);
+  const pieces = toBinary(template).split(/\{(holder|fencing|\*)\}/);
   let rest = value;
   if (!rest.startsWith(pieces[0] ?? "")) return undefined;
   rest = rest.slice(pieces[0]?.length);

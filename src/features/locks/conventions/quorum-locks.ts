@@ -31,7 +31,7 @@ export const medallion: Convention = {
     if (!VALUE.test(wholeString(entry) ?? "")) return undefined;
     return shape("The value is <machine>_<pid>_<guid>, as written by {0}.", "Medallion DistributedLock");
   },
-  read: (name, [entry]) => readString(name, entry, partsOf),
+  read: (name, [entry]) => readString(name, entry, parseHolderParts),
 };
 
 /** Its read-write lock: the readers in the set `<name>.readers`, the writer (or who waits to be it) in `<name>.writer`. */
@@ -39,7 +39,7 @@ export const medallionReadWrite: Convention = {
   id: "medallion-read-write",
   title: verbatim("Medallion reader-writer lock"),
   quorum: true,
-  lockOf: (name) => /^(.+)\.(?:readers|writer)$/s.exec(name)?.[1],
+  parseLockName: (name) => /^(.+)\.(?:readers|writer)$/s.exec(name)?.[1],
   reads: (name) => ({
     entries: [
       { key: `${name}.writer`, as: "string" },
@@ -47,7 +47,7 @@ export const medallionReadWrite: Convention = {
     ],
   }),
   recognise(_, [writer, readers]) {
-    const values = [writerOf(wholeString(writer)), ...(readers?.type === "set" ? readers.members.map(binary) : [])];
+    const values = [parseWriter(wholeString(writer)), ...(readers?.type === "set" ? readers.members.map(binary) : [])];
     if (!values.some((value) => VALUE.test(value ?? ""))) return undefined;
     return shape(
       "Its entries, named .readers and .writer, hold <machine>_<pid>_<guid>, as written by {0}.",
@@ -61,8 +61,8 @@ export const medallionReadWrite: Convention = {
     if (other) return notShaped(otherThing(other));
     const value = writer?.type === "string" ? binary(writer.value) : undefined;
     const waits = value?.endsWith(WAITING) ?? false;
-    const reading = readers?.type === "set" ? readers.members.map((member) => holderOf(binary(member), "read")) : [];
-    const writing = value !== undefined && !waits ? [holderOf(value, "write")] : [];
+    const reading = readers?.type === "set" ? readers.members.map((member) => parseHolder(binary(member), "read")) : [];
+    const writing = value !== undefined && !waits ? [parseHolder(value, "write")] : [];
     const holders = [...writing, ...reading];
     if (!holders.length) return FREE;
     return {
@@ -71,7 +71,7 @@ export const medallionReadWrite: Convention = {
       token: combinedToken(holders),
       ttl: writing.length && writer?.type === "string" ? writer.ttl : readers?.type === "set" ? readers.ttl : null,
       acquiredCount: holders.length,
-      waiters: waits ? { count: 1, exact: false, order: [{ id: shownToken(writerOf(value) ?? "") }] } : "unknown",
+      waiters: waits ? { count: 1, exact: false, order: [{ id: shownToken(parseWriter(value) ?? "") }] } : "unknown",
       facts: waits
         ? [
             text(
@@ -88,12 +88,12 @@ export const medallionReadWrite: Convention = {
   },
 };
 
-const writerOf = (value: string | undefined): string | undefined =>
+const parseWriter = (value: string | undefined): string | undefined =>
   value?.endsWith(WAITING) ? value.slice(0, -WAITING.length) : value;
 
-const holderOf = (value: string, mode: "read" | "write"): Holder => holder(value, partsOf(value), { mode });
+const parseHolder = (value: string, mode: "read" | "write"): Holder => holder(value, parseHolderParts(value), { mode });
 
-function partsOf(value: string): readonly HolderPart[] {
+function parseHolderParts(value: string): readonly HolderPart[] {
   const [, machine, pid] = VALUE.exec(value) ?? [];
   if (machine === undefined || pid === undefined) return [];
   return [
@@ -106,15 +106,15 @@ const NAME = /^rueidislock:(\d+):(.*)$/s;
 /** The library's own default (KeyMajority 2); more cannot be seen from outside. */
 const KEYS = 3;
 
-const keyOf = (name: string, index: number): string => `rueidislock:${index}:${NAME.exec(name)?.[2] ?? ""}`;
+const rueidisKey = (name: string, index: number): string => `rueidislock:${index}:${NAME.exec(name)?.[2] ?? ""}`;
 
 /** rueidislock: 2m−1 entries `rueidislock:<i>:<name>` with 24 random bytes; who has a majority of them holds the lock. */
 export const rueidislock: Convention = {
   id: "rueidislock",
   title: verbatim("rueidislock"),
-  lockOf: (name) => (NAME.test(name) ? keyOf(name, 0) : undefined),
+  parseLockName: (name) => (NAME.test(name) ? rueidisKey(name, 0) : undefined),
   reads: (name) => ({
-    entries: Array.from({ length: KEYS }, (_, index) => ({ key: keyOf(name, index), as: "string" as const })),
+    entries: Array.from({ length: KEYS }, (_, index) => ({ key: rueidisKey(name, index), as: "string" as const })),
   }),
   recognise(name, entries) {
     if (!NAME.test(name) || !entries.some((entry) => wholeString(entry)?.length === 24)) return undefined;

@@ -26,8 +26,8 @@ import type { Holder } from "../snapshot";
 /** Redisson's locks: the keys next to an entry tell a fair or fenced lock from a plain one. */
 
 const HOLDER = /^([0-9a-f]{8}-[0-9a-f-]{27}):(\d+)$/;
-const channelOf = (name: string): string => prefixed("redisson_lock__channel", name);
-const tokenOf = (name: string): string => prefixed("redisson_lock_token", name);
+const channelName = (name: string): string => prefixed("redisson_lock__channel", name);
+const tokenKey = (name: string): string => prefixed("redisson_lock_token", name);
 
 const wakeBy = (channel: string, message: string) =>
   ({ how: "publish", channel: bytesOfBinary(channel), message: bytesOfBinary(message) }) as const;
@@ -48,16 +48,16 @@ export const redissonLock: Convention = {
   id: "redisson-lock",
   title: verbatim("Redisson RLock"),
   reads: (name) => ({
-    entries: [{ key: name, as: "hash" }, ...fairReads(name), { key: tokenOf(name), as: "string" }],
-    channels: [channelOf(name)],
+    entries: [{ key: name, as: "hash" }, ...fairReads(name), { key: tokenKey(name), as: "string" }],
+    channels: [channelName(name)],
   }),
   recognise(_, [entry]) {
-    if (entry?.type !== "hash" || !holderOf(entry)) return undefined;
+    if (entry?.type !== "hash" || !parseHolder(entry)) return undefined;
     return shape("It is a hash with one field, <uuid>:<thread>, and a count, as written by {0}.", "Redisson");
   },
   read(name, [entry, queue, deadlines, token], around): InterpretedLock {
     if (!entry || entry.type === "none") return FREE;
-    const holder = entry.type === "hash" ? holderOf(entry) : undefined;
+    const holder = entry.type === "hash" ? parseHolder(entry) : undefined;
     if (entry.type !== "hash" || !holder) return notShaped(otherThing(entry));
     const held: HeldLock = {
       state: "held",
@@ -69,15 +69,15 @@ export const redissonLock: Convention = {
       facts: facts(name, around),
       act: {
         guard: hashGuard(name, entry),
-        wake: [wakeBy(channelOf(name), "0")],
+        wake: [wakeBy(channelName(name), "0")],
       },
     };
-    return withQueue(withToken(held, token), [queue, deadlines], channelOf(name), around);
+    return withQueue(withToken(held, token), [queue, deadlines], channelName(name), around);
   },
 };
 
 /** An RLock has one holder: more than one field is another thing. */
-function holderOf(entry: HashEntry): Holder | undefined {
+function parseHolder(entry: HashEntry): Holder | undefined {
   const [first] = entry.fields;
   const count = first && decimalCount(first[1]);
   return entry.length === 1 && first && count !== undefined ? redissonHolder(binary(first[0]), { count }) : undefined;
@@ -99,7 +99,7 @@ function facts(name: string, { subscribers: [count] }: ReadContext) {
     ? [
         text(
           "PUBSUB NUMSUB {0} returns {1}: one subscriber for each waiting client.",
-          shownToken(channelOf(name)),
+          shownToken(channelName(name)),
           count,
         ),
       ]
@@ -156,10 +156,10 @@ const readWriteChannel = (name: string): string => prefixed("redisson_rwlock", n
 export const redissonReadWrite: Convention = {
   id: "redisson-read-write",
   title: verbatim("Redisson RReadWriteLock"),
-  lockOf: (name) => /^\{([^{}]+)\}:[0-9a-f-]{36}:\d+:rwlock_timeout:\d+$/s.exec(name)?.[1],
+  parseLockName: (name) => /^\{([^{}]+)\}:[0-9a-f-]{36}:\d+:rwlock_timeout:\d+$/s.exec(name)?.[1],
   reads: (name) => ({ entries: [{ key: name, as: "hash" }], channels: [readWriteChannel(name)] }),
   recognise(_, [entry]) {
-    if (entry?.type !== "hash" || !contentOf(entry)) return undefined;
+    if (entry?.type !== "hash" || !parseReadWriteLock(entry)) return undefined;
     return shape(
       "It is a hash with the field mode and a field <uuid>:<thread> for each holder, as written by {0}.",
       "Redisson",
@@ -167,7 +167,7 @@ export const redissonReadWrite: Convention = {
   },
   read(name, [entry], around): InterpretedLock {
     if (!entry || entry.type === "none") return FREE;
-    const content = entry.type === "hash" ? contentOf(entry) : undefined;
+    const content = entry.type === "hash" ? parseReadWriteLock(entry) : undefined;
     if (entry.type !== "hash" || !content) return notShaped(otherThing(entry));
     const { mode, holders } = content;
     const complete = entry.fields.length === entry.length;
@@ -192,7 +192,7 @@ export const redissonReadWrite: Convention = {
             act: {
               guard: hashGuard(name, entry),
               wake: [wakeBy(readWriteChannel(name), mode === "write" ? "1" : "0")],
-              also: holders.flatMap((one) => timeoutsOf(name, one)),
+              also: holders.flatMap((one) => listTimeoutKeys(name, one)),
             },
           }
         : {}),
@@ -200,7 +200,7 @@ export const redissonReadWrite: Convention = {
   },
 };
 
-function contentOf(entry: HashEntry): { mode: "read" | "write"; holders: readonly Holder[] } | undefined {
+function parseReadWriteLock(entry: HashEntry): { mode: "read" | "write"; holders: readonly Holder[] } | undefined {
   const fields = entry.fields.map(([field, value]) => [binary(field), value] as const);
   const field = fields.find(([field]) => field === "mode")?.[1];
   const mode = field && binary(field);
@@ -221,7 +221,7 @@ function contentOf(entry: HashEntry): { mode: "read" | "write"; holders: readonl
 }
 
 /** A reader has an entry for each of its holds; their time to live goes with the lock's. */
-function timeoutsOf(name: string, { id, mode, count = 0 }: Holder): readonly string[] {
+function listTimeoutKeys(name: string, { id, mode, count = 0 }: Holder): readonly string[] {
   if (mode !== "read") return [];
   return Array.from({ length: Math.min(count, 100) }, (_, index) =>
     suffixed(name, `${id}:rwlock_timeout:${index + 1}`),
@@ -235,7 +235,7 @@ const NEVER = 922_337_203_685_477;
 export const redissonPermits: Convention = {
   id: "redisson-permits",
   title: verbatim("Redisson RPermitExpirableSemaphore"),
-  lockOf(name) {
+  parseLockName(name) {
     if (!name.endsWith(":timeout")) return undefined;
     const base = name.slice(0, -":timeout".length);
     const [, tagged] = /^\{([^{}]+)\}$/s.exec(base) ?? [];
@@ -249,12 +249,12 @@ export const redissonPermits: Convention = {
     channels: [prefixed("redisson_sc", name)],
   }),
   recognise(_, [taken, left]) {
-    if (!permitsOf(taken)?.length || (left && left.type !== "none" && decimal(left) === undefined)) return undefined;
+    if (!parsePermits(taken)?.length || (left && left.type !== "none" && decimal(left) === undefined)) return undefined;
     return shape("Next to it is a sorted set of 16-byte permits with their deadlines, as written by {0}.", "Redisson");
   },
   read(name, [taken, left], around): InterpretedLock {
     if (!taken || taken.type === "none" || (taken.type === "sortedSet" && taken.length === 0)) return FREE;
-    const permits = permitsOf(taken);
+    const permits = parsePermits(taken);
     if (taken.type !== "sortedSet" || !permits) return notShaped(otherThing(taken));
     const free = decimal(left);
     const holders = permits.map(([id, until]) =>
@@ -264,7 +264,7 @@ export const redissonPermits: Convention = {
       state: "held",
       holders,
       token: combinedToken(holders),
-      ttl: leastLeft(permits, around),
+      ttl: minTimeLeft(permits, around),
       acquiredCount: taken.length,
       waiters: subscribed(around),
       facts: [
@@ -282,14 +282,14 @@ export const redissonPermits: Convention = {
   },
 };
 
-function permitsOf(entry: Entry | undefined): readonly (readonly [id: string, until: number])[] | undefined {
+function parsePermits(entry: Entry | undefined): readonly (readonly [id: string, until: number])[] | undefined {
   if (entry?.type !== "sortedSet") return undefined;
   if (entry.members.some(([member]) => member.length !== 16)) return undefined;
   return entry.members.map(([member, until]) => [Buffer.from(binary(member), "latin1").toString("hex"), until]);
 }
 
 /** Of the permits that expire, the time left of the first; null where none does. */
-function leastLeft(permits: readonly (readonly [string, number])[], { now }: ReadContext): number | null {
+function minTimeLeft(permits: readonly (readonly [string, number])[], { now }: ReadContext): number | null {
   const ends = permits.map(([, until]) => until).filter((until) => until < NEVER);
   return ends.length ? Math.max(0, Math.min(...ends) - now) : null;
 }

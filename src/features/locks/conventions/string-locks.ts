@@ -17,7 +17,7 @@ import type { HolderPart } from "../snapshot";
 
 /** Libraries whose lock is one string: `SET key token NX PX`, with the token compared to release and to extend it. */
 
-interface StringLock extends Pick<Convention, "id" | "title" | "lockOf" | "quorum"> {
+interface StringLock extends Pick<Convention, "id" | "title" | "parseLockName" | "quorum"> {
   /** @param ttl null: it never expires */
   recognise(value: string, name: string, ttl: number | null): Recognised | undefined;
   /** what the library wrote into the value */
@@ -135,7 +135,7 @@ export const redLockNet = stringLock({
   id: "redlock-net",
   title: verbatim("RedLock.net"),
   quorum: true,
-  lockOf: (name) => (name.startsWith("redlock:") ? name : undefined),
+  parseLockName: (name) => (name.startsWith("redlock:") ? name : undefined),
   recognise: (value, name) =>
     name.startsWith("redlock:") && UUID.test(value)
       ? shape("Its name begins with {0} and its value is a UUID, as written by {1}.", "redlock:", "RedLock.net")
@@ -178,7 +178,7 @@ export const spring: Convention = {
     return {
       ...reading,
       facts: [text("The UUID belongs to the registry of one JVM; which of its threads holds the lock cannot be seen.")],
-      ...(reading.act ? { act: { ...reading.act, wake: wakesOf(name) } } : {}),
+      ...(reading.act ? { act: { ...reading.act, wake: listWakeChannels(name) } } : {}),
     };
   },
 };
@@ -187,7 +187,7 @@ export const spring: Convention = {
  * Until version 6 all waiters of a registry listen to one channel, since 7 to one for each lock. The registry's name may
  * have a colon too: each part that it could be is told; a channel nobody listens to is nothing.
  */
-function wakesOf(name: string) {
+function listWakeChannels(name: string) {
   const wakes = [];
   for (let at = name.indexOf(":"); at > 0 && wakes.length < 8; at = name.indexOf(":", at + 1)) {
     const channel = `${name.slice(0, at)}-channel`;
@@ -224,7 +224,7 @@ export const redBeat: Convention = {
   ...redisPy,
   id: "redbeat",
   title: verbatim("RedBeat"),
-  lockOf: (name) => (name.endsWith("redbeat::lock") ? name : undefined),
+  parseLockName: (name) => (name.endsWith("redbeat::lock") ? name : undefined),
   recognise: (name, [entry]) =>
     name.endsWith("redbeat::lock") && entry?.type === "string"
       ? shape("RedBeat's scheduler always keeps its lock under this name.")
@@ -232,14 +232,14 @@ export const redBeat: Convention = {
 };
 
 const PREFIX = "lock:";
-const signalOf = (name: string): string => `lock-signal:${name.slice(PREFIX.length)}`;
+const signalKey = (name: string): string => `lock-signal:${name.slice(PREFIX.length)}`;
 
 /** python-redis-lock: `lock:<name>` with 18 random bytes in base64; those who wait block on the list `lock-signal:<name>`. */
 export const pythonRedisLock: Convention = {
   ...stringLock({
     id: "python-redis-lock",
     title: verbatim("python-redis-lock"),
-    lockOf: (name) => (name.startsWith(PREFIX) ? name : undefined),
+    parseLockName: (name) => (name.startsWith(PREFIX) ? name : undefined),
     recognise: (value, name) =>
       name.startsWith(PREFIX) && /^[A-Za-z0-9+/]{24}$/.test(value)
         ? shape(
@@ -252,13 +252,13 @@ export const pythonRedisLock: Convention = {
   reads: (name) => ({
     entries: [
       { key: name, as: "string" },
-      { key: signalOf(name), as: "list", most: 1 },
+      { key: signalKey(name), as: "list", most: 1 },
     ],
   }),
   read(name, [entry]): InterpretedLock {
     const reading = readString(name, entry);
     if (reading.state !== "held") return reading;
-    const signal = signalOf(name);
+    const signal = signalKey(name);
     const wake = { how: "push", key: bytesOfBinary(signal), item: bytesOfBinary("1"), ttl: 1000 } as const;
     return {
       ...reading,

@@ -9,15 +9,15 @@ import { Reader } from "../../../decoders/reader";
 import type { SecretSource } from "../../kit/connection/secret-source";
 import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, protocolIn, requestFailure } from "../../kit/network-failure";
-import { operationOf } from "../allowed";
-import { ANSWER_MOST, errorFailure, loginMissing, tooLarge, unexpectedAnswer } from "./failures";
+import { requireAllowedOperation } from "../allowed";
+import { errorFailure, loginMissing, MAX_RESPONSE_BYTES, tooLarge, unexpectedResponse } from "./failures";
 import {
-  ANSWERS,
-  contentOf,
+  extractContent,
   HEADER,
   login,
   type Query,
   queryFrame,
+  RESPONSES,
   type Rows,
   rowsIn,
   startup,
@@ -25,7 +25,7 @@ import {
 } from "./frames";
 
 /** connections that are kept for the next call, and for how many milliseconds: a firewall may drop older ones silently */
-const IDLE_MOST = 4;
+const MAX_IDLE_CONNECTIONS = 4;
 const IDLE = 60_000;
 
 export interface ClientOptions {
@@ -89,7 +89,7 @@ export class Client implements Querier {
   private async ask(link: Link, query: Query, columns: number, signal: AbortSignal): Promise<Rows> {
     try {
       return await link.send(queryFrame(query), signal, ({ opcode, body }) => {
-        if (opcode !== ANSWERS.result) throw unexpectedAnswer(link.dialled);
+        if (opcode !== RESPONSES.result) throw unexpectedResponse(link.dialled);
         return rowsIn(body, columns);
       });
     } catch (error) {
@@ -97,7 +97,7 @@ export class Client implements Querier {
       if (hasCode(error, "timeout")) this.closeIdle();
       throw error;
     } finally {
-      if (link.isUsable && !this.isClosed && this.idle.length < IDLE_MOST) this.idle.push(link);
+      if (link.isUsable && !this.isClosed && this.idle.length < MAX_IDLE_CONNECTIONS) this.idle.push(link);
       else link.close();
     }
   }
@@ -133,15 +133,15 @@ export class Client implements Querier {
     const link = await Link.open(server, dial, sent, signal);
     try {
       const asked = await link.send(startup(), signal, ({ opcode, body }) => {
-        if (opcode === ANSWERS.ready) return undefined;
-        if (opcode === ANSWERS.authenticate) return stringIn(new Reader(body));
-        throw unexpectedAnswer(link.dialled);
+        if (opcode === RESPONSES.ready) return undefined;
+        if (opcode === RESPONSES.authenticate) return stringIn(new Reader(body));
+        throw unexpectedResponse(link.dialled);
       });
       this.authenticator = asked;
       if (asked === undefined) return link;
       if (user === undefined) throw loginMissing(link.dialled, asked);
       await link.send(login(user, password), signal, ({ opcode }) => {
-        if (opcode !== ANSWERS.authSuccess) throw unexpectedAnswer(link.dialled);
+        if (opcode !== RESPONSES.authSuccess) throw unexpectedResponse(link.dialled);
       });
       return link;
     } catch (error) {
@@ -151,7 +151,7 @@ export class Client implements Querier {
   }
 }
 
-interface Answer {
+interface ResponseFrame {
   readonly opcode: number;
   readonly body: Uint8Array;
 }
@@ -191,8 +191,8 @@ class Link {
   }
 
   /** Everything that is sent goes through this method. Without a whole answer, the connection is closed. */
-  async send<T>(frame: Buffer, signal: AbortSignal, read: (answer: Answer) => T): Promise<T> {
-    const operation = operationOf(frame);
+  async send<T>(frame: Buffer, signal: AbortSignal, read: (response: ResponseFrame) => T): Promise<T> {
+    const operation = requireAllowedOperation(frame);
     const end = () => this.close();
     signal.addEventListener("abort", end, { once: true });
     const ended = this.log?.begin(this.to, operation);
@@ -201,16 +201,16 @@ class Link {
     try {
       throwIfAborted(signal);
       this.socket.write(frame);
-      const answer = await this.answer();
-      outcome = answer.opcode === ANSWERS.error ? "refused" : "answered";
+      const response = await this.readResponse();
+      outcome = response.opcode === RESPONSES.error ? "refused" : "answered";
       this.usedAt = performance.now();
-      if (answer.opcode === ANSWERS.error) throw errorFailure(new Reader(answer.body), this.dialled);
-      return read(answer);
+      if (response.opcode === RESPONSES.error) throw errorFailure(new Reader(response.body), this.dialled);
+      return read(response);
     } catch (error) {
       if (outcome !== "refused") this.close();
       throwIfAborted(signal);
       if (error instanceof LimitError) throw tooLarge(this.socket.bytesRead - bytesRead, error.why);
-      if (isDecodeError(error)) throw unexpectedAnswer(this.dialled);
+      if (isDecodeError(error)) throw unexpectedResponse(this.dialled);
       throw requestFailure(error, this.dialled);
     } finally {
       signal.removeEventListener("abort", end);
@@ -218,16 +218,16 @@ class Link {
     }
   }
 
-  private async answer(): Promise<Answer> {
+  private async readResponse(): Promise<ResponseFrame> {
     const head = await this.take(HEADER);
     const length = head.readUInt32BE(5);
     const stranger = protocolIn(head);
     if (stranger) throw new Failure(explainFault(stranger, this.dialled));
     // An answer has the highest bit of its version set, and no opcode is higher than this one.
     const [version = 0, flags = 0, , , opcode = 0] = head;
-    if ((version & 0x80) === 0 || opcode > ANSWERS.authSuccess) throw unexpectedAnswer(this.dialled);
-    if (length > ANSWER_MOST) throw tooLarge(length);
-    return { opcode, body: contentOf(flags, await this.take(length)) };
+    if ((version & 0x80) === 0 || opcode > RESPONSES.authSuccess) throw unexpectedResponse(this.dialled);
+    if (length > MAX_RESPONSE_BYTES) throw tooLarge(length);
+    return { opcode, body: extractContent(flags, await this.take(length)) };
   }
 
   private async take(length: number): Promise<Buffer> {

@@ -3,7 +3,7 @@ import { type Clock, systemClock } from "../../../core/deadline";
 import { Failure, isUnanswered } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { Balancer } from "../../kit/balancer";
-import { weightsOf } from "../../kit/connection/balance-fields";
+import { readWeights } from "../../kit/connection/balance-fields";
 import { serverNames } from "../fields";
 import { Client, type ClientOptions, type Querier } from "./client";
 import type { Query, Rows } from "./frames";
@@ -41,7 +41,7 @@ export class Coordinators implements Querier {
     values: Values,
     private readonly clock: Pick<Clock, "now"> = systemClock,
   ) {
-    const [names, weights] = [serverNames(values), weightsOf(values)];
+    const [names, weights] = [serverNames(values), readWeights(values)];
     const timeout = (): number => options.timeout() / Math.min(this.all.length, MAX_SHARES);
     this.balancer = Balancer.of(values);
     this.unbalanced = new Client(options);

@@ -5,7 +5,7 @@ import { type DialledServer, serverWords } from "../../kit/network-failure";
 import { stringIn } from "./frames";
 
 /** bytes of one answer that are received at most */
-export const ANSWER_MOST = 64 * 1024 * 1024;
+export const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
 /** The server lacks the statement, or a table or column that it names. */
 class UnknownStatement extends Failure {}
@@ -42,28 +42,32 @@ export function orUnsupported(error: unknown): undefined {
 /** The failure for an ERROR of the server. */
 export function errorFailure(body: Reader, dialled: DialledServer): Failure {
   const code = body.int32();
-  const said = stringIn(body);
-  if ([BAD_CREDENTIALS, UNAUTHORIZED].includes(code) && AUTH_UNREADABLE.test(said)) {
+  const message = stringIn(body);
+  if ([BAD_CREDENTIALS, UNAUTHORIZED].includes(code) && AUTH_UNREADABLE.test(message)) {
     return new LoginUnavailable({
       code: "unavailable",
       outage: true,
       what: text("{0} cannot check your login: too few replicas of system_auth are available.", dialled.server),
-      why: serverWords(said),
+      why: serverWords(message),
       fix: text("“nodetool status” shows which nodes are down."),
     });
   }
-  const parts = { ...explain(code, said, dialled), why: serverWords(said) };
+  const parts = { ...explain(code, message, dialled), why: serverWords(message) };
   if (code === UNAVAILABLE && body.left >= 10)
     return new TooFewReplicas(parts, body.uint16(), body.int32(), body.int32());
   if (code === READ_TIMEOUT) return new ReplicaTimeout(parts);
   return [SYNTAX_ERROR, INVALID, CONFIG_ERROR].includes(code) ? new UnknownStatement(parts) : new Failure(parts);
 }
 
-function explain(code: number, said: string, { server }: DialledServer): Pick<FailureParts, "code" | "what" | "fix"> {
+function explain(
+  code: number,
+  message: string,
+  { server }: DialledServer,
+): Pick<FailureParts, "code" | "what" | "fix"> {
   const refused = { code: "unknown", what: text("{0} refused the request.", server) } as const;
   switch (code) {
     case 0x000a:
-      if (!/version/i.test(said)) return refused;
+      if (!/version/i.test(message)) return refused;
       return {
         code: "protocol",
         what: text("{0} does not support the native protocol of Cassandra 2.2 and later.", server),
@@ -121,7 +125,7 @@ export const loginMissing = ({ server }: DialledServer, authenticator: string): 
 
 export const tooLarge = (
   length: number,
-  why: Text = text("The response size limit is {0}.", size(ANSWER_MOST)),
+  why: Text = text("The response size limit is {0}.", size(MAX_RESPONSE_BYTES)),
 ): Failure =>
   new Failure({
     code: "tooLarge",
@@ -129,7 +133,7 @@ export const tooLarge = (
     why,
   });
 
-export const unexpectedAnswer = ({ server }: DialledServer): Failure =>
+export const unexpectedResponse = ({ server }: DialledServer): Failure =>
   new Failure({
     code: "protocol",
     what: text("{0} sent an invalid Cassandra response.", server),

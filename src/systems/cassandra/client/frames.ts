@@ -6,7 +6,7 @@ const VERSION = 4;
 export const HEADER = 9;
 
 /** Opcodes of answers. */
-export const ANSWERS = { error: 0x00, ready: 0x02, authenticate: 0x03, result: 0x08, authSuccess: 0x10 } as const;
+export const RESPONSES = { error: 0x00, ready: 0x02, authenticate: 0x03, result: 0x08, authSuccess: 0x10 } as const;
 
 export interface Query {
   readonly statement: string;
@@ -81,7 +81,7 @@ const WARNINGS = 0x08;
 const CUSTOM_PAYLOAD = 0x04;
 
 /** What an answer says, without warnings and payload. Throws a `DecodeError` where it has what was not asked for: a trace, compression. */
-export function contentOf(flags: number, body: Uint8Array): Uint8Array {
+export function extractContent(flags: number, body: Uint8Array): Uint8Array {
   const reader = new Reader(body);
   if (flags & ~(WARNINGS | CUSTOM_PAYLOAD)) throw reader.error();
   if (flags & WARNINGS) for (let left = reader.uint16(); left > 0; left--) reader.take(reader.uint16());

@@ -66,7 +66,7 @@ function bytesOfText(type: string, text: string): Buffer | undefined {
     const parts = /^\d{1,3}(\.\d{1,3}){3}$/.test(text) ? text.split(".").map(Number) : [];
     return parts.length && parts.every((part) => part < 256) ? Buffer.from(parts) : undefined;
   }
-  const time = type === "timestamp" || (type === "date" && text.length === 10) ? timeOf(text) : Number.NaN;
+  const time = type === "timestamp" || (type === "date" && text.length === 10) ? parseTimestamp(text) : Number.NaN;
   if (Number.isNaN(time)) return undefined;
   if (type === "timestamp") return integerBytes(`${time}`, 8);
   const day = Buffer.alloc(4);
@@ -75,7 +75,7 @@ function bytesOfText(type: string, text: string): Buffer | undefined {
 }
 
 /** Milliseconds since 1970. Without a time zone it is UTC, as times are shown. */
-function timeOf(text: string): number {
+function parseTimestamp(text: string): number {
   const time = readTypedTime(text);
   return typeof time === "object" && time.nanos === 0 ? time.wallClock - (time.offset ?? 0) : Number.NaN;
 }

@@ -2,7 +2,7 @@ import type { Decoded } from "../../../core/decoded";
 import { formatHostPort } from "../../kit/fields";
 import type { Querier } from "./client";
 import { orUnsupported } from "./failures";
-import { listOf, readSystem } from "./schema";
+import { asList, readSystem } from "./schema";
 
 /** A row of `system.local` or of the peers. */
 export interface RingNode {
@@ -54,12 +54,12 @@ export async function readRing(client: Querier, signal: AbortSignal): Promise<Ri
   const peers = { native_address: "inet", native_port: "int", peer: "inet", peer_port: "int", ...COMMON };
   const own = (await read("local", local).catch(orUnsupported)) ?? (await readOld("local", "broadcast_address", LOCAL));
   const others = (await read("peers_v2", peers).catch(orUnsupported)) ?? (await readOld("peers", "peer", COMMON));
-  const nodes = [...own, ...others].filter(([host]) => host !== null).map(nodeOf);
+  const nodes = [...own, ...others].filter(([host]) => host !== null).map(parseRingNode);
   const partitioner = String(own[0]?.at(-1)).split(".").at(-1) ?? "";
   return { nodes, unnamed: own.length + others.length - nodes.length, partitioner };
 }
 
-function nodeOf(row: readonly Decoded[]): RingNode {
+function parseRingNode(row: readonly Decoded[]): RingNode {
   const [listening, port, internode, internodePort, datacenter, rack, version, id, tokens, schema] = row;
   // Up to Cassandra 4.0, this may be the wildcard address that the node listens on.
   const host = listening === "0.0.0.0" || listening === "::" ? internode : listening;
@@ -72,7 +72,7 @@ function nodeOf(row: readonly Decoded[]): RingNode {
     rack: String(rack),
     version: String(version),
     id: String(id),
-    tokens: listOf(tokens).map(String),
+    tokens: asList(tokens).map(String),
     ...(typeof schema === "string" && { schema }),
   };
 }

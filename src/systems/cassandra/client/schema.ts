@@ -145,15 +145,15 @@ export class Schema {
     const real = await readSystem(this.client, "system_schema.tables", tables, signal, where);
     const shown = await readOptional(gaps, this.client, "system_schema.views", views, signal, where);
     const virtual = await readOptional(gaps, this.client, "system_virtual_schema.tables", tables, signal, where);
-    const tableOf = ([own, name, comment]: readonly Decoded[]): Table => ({
+    const parseTable = ([own, name, comment]: readonly Decoded[]): Table => ({
       keyspace: String(own),
       name: String(name),
       comment: String(comment ?? ""),
     });
     return [
-      ...real.map(tableOf),
-      ...shown.map((view) => ({ ...tableOf(view), base: String(view[3]) })),
-      ...virtual.map((table) => ({ ...tableOf(table), isVirtual: true })),
+      ...real.map(parseTable),
+      ...shown.map((view) => ({ ...parseTable(view), base: String(view[3]) })),
+      ...virtual.map((table) => ({ ...parseTable(table), isVirtual: true })),
     ];
   }
 
@@ -203,7 +203,7 @@ export class Schema {
   /** COMPACT STORAGE without clustering columns: the schema lists a hidden `column1` and `value`, and the others as static. */
   private async isStaticCompact(where: Readonly<Record<string, string>>, signal: AbortSignal): Promise<boolean> {
     const [row] = await readSystem(this.client, "system_schema.tables", { flags: "set<text>" }, signal, where);
-    return row !== undefined && listOf(row[0]).every((flag) => flag === "counter");
+    return row !== undefined && asList(row[0]).every((flag) => flag === "counter");
   }
 
   private async ownTypes(keyspace: string, signal: AbortSignal): Promise<OwnTypes> {
@@ -213,10 +213,10 @@ export class Schema {
     return new Map(
       types?.map(([name, fields, written]) => [
         String(name),
-        listOf(fields).map((field, index) => [String(field), parseType(String(listOf(written)[index]))] as const),
+        asList(fields).map((field, index) => [String(field), parseType(String(asList(written)[index]))] as const),
       ]),
     );
   }
 }
 
-export const listOf = (value: Decoded | undefined): readonly Decoded[] => (Array.isArray(value) ? value : []);
+export const asList = (value: Decoded | undefined): readonly Decoded[] => (Array.isArray(value) ? value : []);

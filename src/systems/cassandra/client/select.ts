@@ -22,7 +22,7 @@ export const isInternal = (keyspace: string): boolean =>
   );
 
 /** How many rows, and about how many bytes, are read at most. */
-export interface Most {
+export interface ReadLimits {
   readonly rows: number;
   readonly bytes: number;
 }
@@ -40,7 +40,7 @@ const FIRST = 50;
 export async function select(
   client: Querier,
   { keyspace, table, columns, where = [], isDistinct, isPinned }: Select,
-  most: Most,
+  limits: ReadLimits,
   signal: AbortSignal,
   after?: Uint8Array,
 ): Promise<Rows> {
@@ -53,18 +53,18 @@ export async function select(
   let bytes = 0;
   let next = after;
   for (let fitting = FIRST; ; ) {
-    const limit = Math.max(1, Math.min(most.rows - rows.length, fitting));
+    const limit = Math.max(1, Math.min(limits.rows - rows.length, fitting));
     const query = { statement, values, limit, after: next, isBalanced };
-    const answer = await client.query(query, columns.length, signal).catch((error: unknown) => {
+    const response = await client.query(query, columns.length, signal).catch((error: unknown) => {
       if (!hasCode(error, "tooLarge") || limit === 1) throw error;
     });
-    if (answer) {
+    if (response) {
       // As arguments, as a spread passes them, many rows would not fit onto the stack.
-      for (const row of answer.rows) rows.push(row);
-      bytes += answer.bytes;
-      next = answer.next;
-      if (!next || rows.length >= most.rows || bytes >= most.bytes) return { rows, bytes, next };
-      if (rows.length) fitting = Math.floor(((most.bytes - bytes) * rows.length) / Math.max(1, bytes));
+      for (const row of response.rows) rows.push(row);
+      bytes += response.bytes;
+      next = response.next;
+      if (!next || rows.length >= limits.rows || bytes >= limits.bytes) return { rows, bytes, next };
+      if (rows.length) fitting = Math.floor(((limits.bytes - bytes) * rows.length) / Math.max(1, bytes));
     } else fitting = Math.floor(limit / 10);
   }
 }

@@ -10,7 +10,7 @@ export interface CqlType {
 /** The fields of a keyspace's own types. */
 export type OwnTypes = ReadonlyMap<string, readonly (readonly [field: string, type: CqlType])[]>;
 
-const DEPTH_MOST = 50;
+const MAX_DEPTH = 50;
 
 /** Reads a type. Of what cannot be read, the name is the text itself: its values are shown as bytes. */
 export function parseType(text: string): CqlType {
@@ -18,7 +18,7 @@ export function parseType(text: string): CqlType {
   let at = 0;
   const read = (depth: number): CqlType | undefined => {
     const name = tokens[at++];
-    if (name === undefined || /^[<>,]$/.test(name) || depth > DEPTH_MOST) return undefined;
+    if (name === undefined || /^[<>,]$/.test(name) || depth > MAX_DEPTH) return undefined;
     const own = name.startsWith('"') ? name.slice(1, -1).replaceAll('""', '"') : name;
     if (tokens[at] !== "<") return { name: own, of: [] };
     const of: CqlType[] = [];

@@ -7,11 +7,11 @@ import { nothingAt } from "../../../core/failure";
 import { count, text } from "../../../core/text";
 import { DocumentDecoder, decodedField } from "../../kit/decoded-value";
 import { partOfBytes, readPiece } from "../../kit/document-part";
-import { ANSWER_MOST, orUnsupported, tooLarge } from "../client/failures";
+import { MAX_RESPONSE_BYTES, orUnsupported, tooLarge } from "../client/failures";
 import type { Cell } from "../client/frames";
 import { quoted, select } from "../client/select";
 import { decodeCell } from "../client/values";
-import { columnsOf, whereOf } from "../tree/rows";
+import { buildWhere, requireColumns } from "../tree/rows";
 import type { InTable, Target } from "../tree/target";
 import type { View } from "../tree/view";
 import { outline } from "./outline";
@@ -19,7 +19,7 @@ import { outline } from "./outline";
 /** rows and bytes of one piece of a partition */
 const PIECE = { rows: 1_000, bytes: 1_000_000 };
 /** characters of JSON: more than one answer can make */
-const JSON_MOST = 512 * 1024 * 1024;
+const MAX_JSON_LENGTH = 512 * 1024 * 1024;
 
 type SchemaTarget = Extract<Target, { readonly is: "keyspace" | "table" }>;
 
@@ -38,8 +38,8 @@ export async function readCql(
   const described = await describe(view, target, signal).catch(orUnsupported);
   const table = target.is === "table" ? target.table : undefined;
   const statements = described ?? (await outline(view, target.keyspace, table, signal));
-  const preview = partOfBytes(Buffer.from(`${statements.join("\n\n")}\n`), part, range);
-  return { ...preview, language: "sql", ...(!described && { notice: OUTLINE_ONLY }) };
+  const documentPart = partOfBytes(Buffer.from(`${statements.join("\n\n")}\n`), part, range);
+  return { ...documentPart, language: "sql", ...(!described && { notice: OUTLINE_ONLY }) };
 }
 
 async function describe(
@@ -60,7 +60,7 @@ async function describe(
       signal,
     );
     length += bytes;
-    if (length > ANSWER_MOST) throw tooLarge(length);
+    if (length > MAX_RESPONSE_BYTES) throw tooLarge(length);
     for (const row of rows) statements.push(Buffer.from(row[3] ?? []).toString());
     after = next;
   }
@@ -76,9 +76,9 @@ export async function readRows(
   signal: AbortSignal,
   decoder: ValueDecoder | undefined,
 ): Promise<Preview> {
-  const columns = await columnsOf(view, { keyspace, table }, signal);
+  const columns = await requireColumns(view, { keyspace, table }, signal);
   const all = [...columns.partition, ...columns.clustering, ...columns.fixed, ...columns.regular];
-  const where = whereOf(columns, partition, row);
+  const where = buildWhere(columns, partition, row);
   const selected = { keyspace, table, columns: all.map(({ name }) => quoted(name)), where };
   const isRow = row !== undefined || !columns.clustering.length;
   const blobs = range.decoded && decoder && new DocumentDecoder(decoder, signal);
@@ -92,7 +92,7 @@ export async function readRows(
     }
     return decodedField(await blobs.decode(bytes, { name: `${keyspace}.${table}.${column}`, role: "value" })) ?? bytes;
   };
-  const rowOf = async (cells: readonly Cell[]): Promise<Decoded> =>
+  const decodeRow = async (cells: readonly Cell[]): Promise<Decoded> =>
     new Map(
       await Promise.all(
         all.map(async ({ name, type }, index): Promise<[string, Decoded]> => {
@@ -102,18 +102,18 @@ export async function readRows(
       ),
     );
 
-  const preview = await readPiece(address.part, range, async (piece) => {
+  const documentPart = await readPiece(address.part, range, async (piece) => {
     const after = piece ? Buffer.from(piece, "hex") : undefined;
     const { rows, next } = await select(view.client, selected, isRow ? { ...PIECE, rows: 1 } : PIECE, signal, after);
     if (!rows.length && !piece) throw nothingAt(address);
-    const read = await Promise.all(rows.map(rowOf));
+    const read = await Promise.all(rows.map(decodeRow));
     const [first = null] = read;
     return {
-      json: decodedJson(isRow ? first : read, { most: JSON_MOST }),
+      json: decodedJson(isRow ? first : read, { most: MAX_JSON_LENGTH }),
       ...(piece ? { previous: "" } : {}),
       ...(next && !isRow ? { next: Buffer.from(next).toString("hex") } : {}),
       ...((next && !isRow) || piece ? { notice: text("Rows in this part: {0}", count(rows.length)) } : {}),
     };
   });
-  return hasBytes ? { ...preview, decodable: true } : preview;
+  return hasBytes ? { ...documentPart, decodable: true } : documentPart;
 }

@@ -1,8 +1,8 @@
 import type { Decoded } from "../../../core/decoded";
 import { orUnsupported } from "../client/failures";
-import { type Column, type Columns, listOf, readSystem, type Table } from "../client/schema";
+import { asList, type Column, type Columns, readSystem, type Table } from "../client/schema";
 import { quoted } from "../client/select";
-import { columnsOf } from "../tree/rows";
+import { requireColumns } from "../tree/rows";
 import { noKeyspace, noTable } from "../tree/tables";
 import type { View } from "../tree/view";
 
@@ -22,7 +22,7 @@ export async function outline(
   if (table !== undefined && !tables.length) throw noTable(keyspace, table);
   const statements = table === undefined ? await keyspaceStatements(view, keyspace, signal) : [];
   for (const one of tables)
-    statements.push(tableStatement(one, await columnsOf(view, { keyspace, table: one.name }, signal)));
+    statements.push(tableStatement(one, await requireColumns(view, { keyspace, table: one.name }, signal)));
   return statements;
 }
 
@@ -40,7 +40,7 @@ async function keyspaceStatements({ client, schema }: View, keyspace: string, si
   return [
     `CREATE KEYSPACE ${quoted(keyspace)} WITH replication = {${replication.join(", ")}};`,
     ...types.map(([name, fields, declared]) => {
-      const lines = listOf(fields).map((field, index) => `${quoted(String(field))} ${listOf(declared)[index]}`);
+      const lines = asList(fields).map((field, index) => `${quoted(String(field))} ${asList(declared)[index]}`);
       return `CREATE TYPE ${quoted(keyspace)}.${quoted(String(name))} ${block(lines)};`;
     }),
   ];

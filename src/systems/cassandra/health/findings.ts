@@ -2,7 +2,7 @@ import { child } from "../../../core/address";
 import type { Finding } from "../../../core/contract/health";
 import { groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
-import { majorityOf, namesText, withRest } from "../../kit/health";
+import { majoritySize, namesText, withRest } from "../../kit/health";
 import { NODES } from "../tree/target";
 import type { KeyspaceGroup } from "./layout";
 import { nodeAddress } from "./nodes";
@@ -30,7 +30,7 @@ export function keyspaceFinding(
   { all, lost, atRisk }: RangeCounts,
 ): readonly Finding[] {
   const address = child(top, keyspace);
-  const [needed, replicas] = [majorityOf(factor), sets[0]?.nodes.length ?? 0];
+  const [needed, replicas] = [majoritySize(factor), sets[0]?.nodes.length ?? 0];
   const lower = text("Add nodes, or correct the factors and data center names with ALTER KEYSPACE.");
   const start = text("Start the nodes that are down. “nodetool status” lists them.");
   if (replicas < needed) {

@@ -1,10 +1,10 @@
 import { groupBy } from "../../../core/group-by";
-import { majorityOf } from "../../kit/health";
+import { majoritySize } from "../../kit/health";
 import type { Keyspace } from "../client/schema";
 import { isInternal } from "../client/select";
 import type { Member } from "./members";
-import { placeReplicas, type ReplicaSet, replicasOf, sortRing } from "./placement";
-import { parseReplication, type Replication, strategyOf } from "./replication";
+import { findReplicas, placeReplicas, type ReplicaSet, sortRing } from "./placement";
+import { parseReplication, parseStrategy, type Replication } from "./replication";
 import { TOKEN_SPACES, type TokenSpace } from "./tokens";
 
 /** Keyspaces with the same replication, and therefore the same replicas. */
@@ -47,8 +47,8 @@ export interface Topology {
 const UNREPLICATED: Replication = { key: "1", factor: 1 };
 
 /** Run it with `inSlices`. */
-export function* layoutOf({ members, partitioner, keyspaces, user }: Topology): Generator<void, Layout> {
-  const own = keyspaces.filter((one) => !isInternal(one.name) && strategyOf(one) !== "LocalStrategy");
+export function* computeLayout({ members, partitioner, keyspaces, user }: Topology): Generator<void, Layout> {
+  const own = keyspaces.filter((one) => !isInternal(one.name) && parseStrategy(one) !== "LocalStrategy");
   const space = TOKEN_SPACES.get(partitioner);
   const ring = space && (yield* sortRing(members));
   if (!space || !ring)
@@ -65,7 +65,7 @@ export function* layoutOf({ members, partitioner, keyspaces, user }: Topology): 
   groups.sort((a, b) => b.keyspaces.length - a.keyspaces.length || b.replication.factor - a.replication.factor);
   const unplaced = parsed
     .filter(({ replication }) => !replication)
-    .map(({ keyspace }) => ({ keyspace: keyspace.name, reason: strategyOf(keyspace) }));
+    .map(({ keyspace }) => ({ keyspace: keyspace.name, reason: parseStrategy(keyspace) }));
 
   const [traces, auth] = ["system_traces", "system_auth"].map((name) => {
     const keyspace = keyspaces.find((one) => one.name === name);
@@ -84,8 +84,8 @@ export function* layoutOf({ members, partitioner, keyspaces, user }: Topology): 
     traces: traces && { keyspaces: [], replication: traces, sets: yield* placeReplicas(ring, traces, space) },
   };
   if (!auth || user === undefined || !space.hash) return layout;
-  const nodes = yield* replicasOf(ring, auth, space.hash(Buffer.from(user)));
+  const nodes = yield* findReplicas(ring, auth, space.hash(Buffer.from(user)));
   // Before 4.1, only the default superuser is read at QUORUM, and all others at LOCAL_ONE.
   const isQuorum = user === "cassandra" || !/^(?:3\.|4\.0)/.test(members[0]?.version ?? "");
-  return { ...layout, login: { user, factor: auth.factor, nodes, needed: isQuorum ? majorityOf(auth.factor) : 1 } };
+  return { ...layout, login: { user, factor: auth.factor, nodes, needed: isQuorum ? majoritySize(auth.factor) : 1 } };
 }

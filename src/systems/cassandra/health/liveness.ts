@@ -42,7 +42,7 @@ export function withSignsOfLife(counts: readonly ReplicaCount[], known: Liveness
 }
 
 /** The nodes of unknown state that may have caused a timeout. */
-export const suspectsOf = (counts: readonly ReplicaCount[], known: Liveness): ReadonlySet<string> =>
+export const findSuspects = (counts: readonly ReplicaCount[], known: Liveness): ReadonlySet<string> =>
   new Set(counts.flatMap(({ nodes, alive }) => (alive === undefined ? nodes.filter((id) => !known.has(id)) : [])));
 
 /**
@@ -56,13 +56,13 @@ export function* planCounts(
   ringSize: number,
 ): Generator<void, readonly ReplicaSet[]> {
   const asked = new Set(counts.map(({ nodes }) => nodes));
-  const openOf = ({ nodes }: ReplicaCount): readonly string[] => nodes.filter((id) => !known.has(id));
+  const listUnknown = ({ nodes }: ReplicaCount): readonly string[] => nodes.filter((id) => !known.has(id));
   // A node that alone explains a timeout would cause another one.
-  const hanging = counts.filter((count) => count.alive === undefined && openOf(count).length === 1);
-  const taken = new Set(hanging.flatMap(openOf));
+  const hanging = counts.filter((count) => count.alive === undefined && listUnknown(count).length === 1);
+  const taken = new Set(hanging.flatMap(listUnknown));
   const bySize: ReplicaSet[][] = [];
   for (const set of sets) {
-    const size = openOf(set).length;
+    const size = listUnknown(set).length;
     if (size > 0 && !asked.has(set.nodes)) {
       bySize[size] ??= [];
       bySize[size].push(set);
@@ -73,7 +73,7 @@ export function* planCounts(
   if (ringSize > SMALL_RING && counts.length === 0) bySize.reverse();
   const planned: ReplicaSet[] = [];
   for (const set of bySize.flat()) {
-    const open = openOf(set);
+    const open = listUnknown(set);
     if (!open.some((id) => taken.has(id))) {
       for (const id of open) taken.add(id);
       planned.push(set);

@@ -13,16 +13,16 @@ export interface Member extends Omit<RingNode, "id"> {
  * leftovers of removed nodes.
  * @param port for Cassandra 3, which does not announce it
  */
-export function membersOf(nodes: readonly RingNode[], port: number): readonly Member[] {
+export function selectMembers(nodes: readonly RingNode[], port: number): readonly Member[] {
   const owners = nodes.filter(({ tokens }, index) => index === 0 || tokens.length > 0);
   // Behind a load balancer, the peers may come from another node and include the first.
   const distinct = [...new Map(owners.map((node) => [node.internode, node])).values()];
-  const addressOf = (node: RingNode): string => formatHostPort({ host: node.host, port: node.port ?? port });
-  const uses = countBy(distinct, (node) => [addressOf(node)]);
+  const formatNodeAddress = (node: RingNode): string => formatHostPort({ host: node.host, port: node.port ?? port });
+  const uses = countBy(distinct, (node) => [formatNodeAddress(node)]);
   // Nodes in containers may all announce the same address, such as 127.0.0.1:9042.
   return distinct.map((node) => ({
     ...node,
-    id: uses.get(addressOf(node)) === 1 ? addressOf(node) : node.internode,
+    id: uses.get(formatNodeAddress(node)) === 1 ? formatNodeAddress(node) : node.internode,
     hostId: node.id,
   }));
 }

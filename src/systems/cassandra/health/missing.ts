@@ -4,10 +4,10 @@ import { groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { namesText } from "../../kit/health";
 import { quoted } from "../client/select";
-import { suspectsOf } from "./liveness";
+import { findSuspects } from "./liveness";
 import type { Reading } from "./reading";
 
-export function missingOf(reading: Reading): readonly MissingHealth[] {
+export function listMissingParts(reading: Reading): readonly MissingHealth[] {
   const { members, layout, liveness } = reading;
   const unknown = members.map(({ id }) => id).filter((id) => !liveness.states.has(id));
   // Whatever the replication is, it works while all nodes are up.
@@ -27,7 +27,7 @@ export function missingOf(reading: Reading): readonly MissingHealth[] {
 function whyUnknown({ liveness: { states, counts, countFailure, linksFailure }, user = "" }: Reading): Text {
   const grant = (table: string): Text =>
     text("Ask for “{0}”, or list all nodes in “servers”.", `GRANT SELECT ON ${table} TO ${quoted(user)}`);
-  if (suspectsOf(counts, states).size)
+  if (findSuspects(counts, states).size)
     return text("A read timed out. Cassandra takes about 20 seconds to mark a failed node as down.");
   if (countFailure) return countFailure.code === "denied" ? grant("system_traces.sessions") : reasonOf(countFailure);
   if (linksFailure)

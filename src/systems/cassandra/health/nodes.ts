@@ -3,16 +3,21 @@ import type { NodeSample } from "../../../core/contract/health";
 import { isFailure, isUnanswered, reasonOf } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { NODES } from "../tree/target";
-import { suspectsOf } from "./liveness";
+import { findSuspects } from "./liveness";
 import type { Member } from "./members";
 import type { Reading } from "./reading";
 
 export const nodeAddress = (top: Address, { name }: Member): Address => child(top, NODES, name);
 
-export function nodesOf({ top, members, liveness: { states, counts }, direct }: Reading): readonly NodeSample[] {
+export function buildNodeSamples({
+  top,
+  members,
+  liveness: { states, counts },
+  direct,
+}: Reading): readonly NodeSample[] {
   const coordinator = members[0]?.id ?? "";
-  const suspects = suspectsOf(counts, states);
-  const statusOf = (id: string): Pick<NodeSample, "status" | "why"> => {
+  const suspects = findSuspects(counts, states);
+  const judgeStatus = (id: string): Pick<NodeSample, "status" | "why"> => {
     const [isUp, result] = [states.get(id), direct.get(id)];
     if (isUp) return { status: "up" };
     if (isUp === false) return { status: "down", why: text("Node {0} has marked it as down.", coordinator) };
@@ -27,7 +32,7 @@ export function nodesOf({ top, members, liveness: { states, counts }, direct }: 
       id: member.id,
       name: text("node {0}", member.id),
       address: nodeAddress(top, member),
-      ...statusOf(member.id),
+      ...judgeStatus(member.id),
     }))
     .sort((one, other) => (one.id < other.id ? -1 : 1));
 }

@@ -8,7 +8,7 @@ import type { Reading } from "./reading";
  * The tokens that each node has a replica of: “Owns (effective)” in `nodetool status`. Data centers that have their own
  * replication factors are compared separately.
  */
-export function* ownershipOf({ members, layout: { main, space } }: Reading): Generator<void, readonly Balance[]> {
+export function* computeOwnership({ members, layout: { main, space } }: Reading): Generator<void, readonly Balance[]> {
   if (!main) return [];
   const owned = new Map<string, bigint>();
   for (const { nodes, tokens } of main.sets) {
@@ -19,7 +19,7 @@ export function* ownershipOf({ members, layout: { main, space } }: Reading): Gen
   const parts = [...groupBy(owners, ({ datacenter }) => (main.replication.datacenters ? datacenter : ""))].filter(
     ([, nodes]) => nodes.some(({ id }) => owned.has(id)),
   );
-  const titleOf = (datacenter: string): Text => {
+  const formatTitle = (datacenter: string): Text => {
     if (!main.keyspaces.length) return text("Ring ownership");
     const keyspaces = namesText(main.keyspaces);
     if (parts.length === 1) return text("Ring ownership of {0}", keyspaces);
@@ -27,7 +27,7 @@ export function* ownershipOf({ members, layout: { main, space } }: Reading): Gen
   };
   return parts.map(([datacenter, nodes]) => ({
     what: "ownership",
-    title: titleOf(datacenter),
+    title: formatTitle(datacenter),
     unit: "percent",
     whole: space && Number(space.size),
     shares: nodes.map(({ id }) => ({ node: id, value: Number(owned.get(id) ?? 0n) })),

@@ -51,10 +51,10 @@ export function* placeReplicas(
   replication: Replication,
   space: TokenSpace,
 ): Generator<void, readonly ReplicaSet[]> {
-  const walks = yield* walksOf(ring, replication);
+  const walks = yield* buildWalks(ring, replication);
   const sets = new Map<string, ReplicaSet>();
   for (const [index, { token }] of ring.entries()) {
-    const nodes = walks.flatMap((walk) => walk.replicasOf(token)).sort();
+    const nodes = walks.flatMap((walk) => walk.findReplicas(token)).sort();
     const previous = ring.at(index - 1)?.token ?? token;
     const tokens = token > previous ? token - previous : token - previous + space.size;
     // Not the range's own end: a query for the smallest token would mean the whole ring.
@@ -68,16 +68,16 @@ export function* placeReplicas(
 }
 
 /** The ids of the replicas of one token. Run it with `inSlices`. */
-export function* replicasOf(
+export function* findReplicas(
   ring: readonly VirtualNode[],
   replication: Replication,
   token: bigint,
 ): Generator<void, readonly string[]> {
-  return (yield* walksOf(ring, replication)).flatMap((walk) => walk.replicasOf(token));
+  return (yield* buildWalks(ring, replication)).flatMap((walk) => walk.findReplicas(token));
 }
 
 /** Each data center has its own walk, so that a small one is not searched for among the tokens of a large one. */
-function* walksOf(
+function* buildWalks(
   ring: readonly VirtualNode[],
   { factor, datacenters }: Replication,
 ): Generator<void, readonly Walk[]> {
@@ -110,7 +110,7 @@ class Walk {
   ) {}
 
   /** @param token not smaller than in the previous call */
-  replicasOf(token: bigint): readonly string[] {
+  findReplicas(token: bigint): readonly string[] {
     for (; (this.ring[this.start]?.token ?? token) < token; this.start++) this.replicas = undefined;
     this.replicas ??= this.collect();
     return this.replicas;

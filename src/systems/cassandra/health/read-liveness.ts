@@ -6,7 +6,7 @@ import { LoginUnavailable, orUnsupported, ReplicaTimeout, TooFewReplicas } from 
 import { addressText } from "../client/ring";
 import { readSystem } from "../client/schema";
 import type { Layout } from "./layout";
-import { deduce, type Liveness, planCounts, type ReplicaCount, suspectsOf, withSignsOfLife } from "./liveness";
+import { deduce, findSuspects, type Liveness, planCounts, type ReplicaCount, withSignsOfLife } from "./liveness";
 import type { Member } from "./members";
 import type { ReplicaSet } from "./placement";
 
@@ -63,7 +63,7 @@ export async function readLiveness(request: LivenessRequest, signal: AbortSignal
   const linked = await probe((inner) => readLinks(coordinator, inner));
   if (isFailure(linked)) return { states, counts, countFailure, linksFailure: linked };
   // The connections to a frozen node stay open until it is marked as down.
-  const suspects = suspectsOf(counts, states);
+  const suspects = findSuspects(counts, states);
   const connected = members.filter(({ id, internode }) => linked.has(internode) && !suspects.has(id));
   const signs = connected.map(({ id }) => id);
   return { states: withSignsOfLife(counts, states, signs), counts, countFailure };

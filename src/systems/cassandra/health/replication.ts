@@ -10,7 +10,7 @@ export interface Replication {
   readonly datacenters?: ReadonlyMap<string, number>;
 }
 
-export const strategyOf = ({ replication }: Keyspace): string =>
+export const parseStrategy = ({ replication }: Keyspace): string =>
   String(replication?.get("class") ?? "")
     .split(".")
     .at(-1) ?? "";
@@ -19,7 +19,7 @@ export const strategyOf = ({ replication }: Keyspace): string =>
 export function parseReplication(keyspace: Keyspace): Replication | undefined {
   const options = new Map([...(keyspace.replication ?? [])].map(([name, value]) => [String(name), String(value)]));
   options.delete("class");
-  const strategy = strategyOf(keyspace);
+  const strategy = parseStrategy(keyspace);
   if (strategy === "SimpleStrategy") {
     const factor = parseFactor(options.get("replication_factor") ?? "");
     return Number.isNaN(factor) ? undefined : { key: `${factor}`, factor };

@@ -1,16 +1,16 @@
 import type { Finding, HealthSample, QuorumSample, Requirement } from "../../../core/contract/health";
 import { groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
-import { majorityOf, namesText } from "../../kit/health";
+import { majoritySize, namesText } from "../../kit/health";
 import { capped, keyspaceFinding, type RangeCounts, ringFindings } from "./findings";
 import type { Liveness } from "./liveness";
-import { missingOf } from "./missing";
-import { nodesOf } from "./nodes";
-import { ownershipOf } from "./ownership";
+import { listMissingParts } from "./missing";
+import { buildNodeSamples } from "./nodes";
+import { computeOwnership } from "./ownership";
 import type { Reading } from "./reading";
 
 /** Run it with `inSlices`. */
-export function* sampleOf(reading: Reading): Generator<void, HealthSample> {
+export function* buildHealthSample(reading: Reading): Generator<void, HealthSample> {
   const { takenAt, members, layout } = reading;
   const { states } = reading.liveness;
   const requirements: Requirement[] = [];
@@ -18,10 +18,10 @@ export function* sampleOf(reading: Reading): Generator<void, HealthSample> {
   for (const group of layout.groups) {
     const what = text("QUORUM reads and writes in {0}", namesText(group.keyspaces));
     // The quorum follows from the configured factor, even if there are fewer nodes.
-    const needed = majorityOf(group.replication.factor);
+    const needed = majoritySize(group.replication.factor);
     const ranges: RangeCounts = { all: 0, lost: 0, atRisk: 0 };
     for (const set of group.sets) {
-      const requirement = requirementOf(what, set.nodes, needed, states);
+      const requirement = buildRequirement(what, set.nodes, needed, states);
       const possible = requirement.nodes.length + (requirement.uncertain ?? 0);
       requirements.push(requirement);
       ranges.all += set.ranges;
@@ -33,29 +33,29 @@ export function* sampleOf(reading: Reading): Generator<void, HealthSample> {
   }
   if (layout.login) {
     const { user, nodes, needed } = layout.login;
-    requirements.push(requirementOf(text("logins of {0}", user), nodes, needed, states));
+    requirements.push(buildRequirement(text("logins of {0}", user), nodes, needed, states));
   }
   if (!layout.groups.length) {
     const ids = members.map(({ id }) => id);
-    requirements.push(requirementOf(text("all requests"), ids, 1, states));
+    requirements.push(buildRequirement(text("all requests"), ids, 1, states));
   }
   return {
     takenAt,
-    nodes: nodesOf(reading),
-    quorums: quorumsOf(reading),
+    nodes: buildNodeSamples(reading),
+    quorums: buildQuorums(reading),
     requirements,
     findings: [...capped(findings), ...ringFindings(reading)],
-    balance: yield* ownershipOf(reading),
-    missing: missingOf(reading),
+    balance: yield* computeOwnership(reading),
+    missing: listMissingParts(reading),
   };
 }
 
-function requirementOf(what: Text, replicas: readonly string[], needed: number, states: Liveness): Requirement {
+function buildRequirement(what: Text, replicas: readonly string[], needed: number, states: Liveness): Requirement {
   const uncertain = replicas.filter((id) => !states.has(id)).length;
   return { what, nodes: replicas.filter((id) => states.get(id)), uncertain, needed };
 }
 
-function quorumsOf({ members }: Reading): readonly QuorumSample[] {
+function buildQuorums({ members }: Reading): readonly QuorumSample[] {
   const sorted = [...members].sort((one, other) => (one.id < other.id ? -1 : 1));
   return [...groupBy(sorted, ({ datacenter }) => datacenter)]
     .sort(([one], [other]) => (one < other ? -1 : 1))

@@ -10,10 +10,10 @@ import { RecentCache } from "../../kit/recent-cache";
 import { Client, type ClientOptions } from "../client/client";
 import { readRing } from "../client/ring";
 import { readKeyspaces, readSystem } from "../client/schema";
-import { type Layout, layoutOf, type Topology } from "./layout";
-import { type Member, membersOf } from "./members";
+import { computeLayout, type Layout, type Topology } from "./layout";
+import { type Member, selectMembers } from "./members";
 import { readLiveness } from "./read-liveness";
-import { sampleOf } from "./sample";
+import { buildHealthSample } from "./sample";
 
 /** A server that is down gets a login attempt in every sample, which must not run a password command each time. */
 const PASSWORD_TTL_MS = 60_000;
@@ -57,7 +57,7 @@ export class CassandraHealth implements HealthSource {
     if (!server) throw mostTelling([...failures.values()]);
     const topology = await this.readTopology(server, signal);
     const { members } = topology;
-    const layout = await this.layoutOf(topology, signal);
+    const layout = await this.getLayout(topology, signal);
 
     const direct = new Map<string, Failure | true>();
     for (const listed of this.servers) {
@@ -71,12 +71,12 @@ export class CassandraHealth implements HealthSource {
         members,
         layout,
         responding: [...direct].flatMap(([id, result]) => (result === true ? [id] : [])),
-        probe: (call) => probe(titleOf(server), options, signal, call),
+        probe: (call) => probe(formatTitle(server), options, signal, call),
         hasTime: () => performance.now() - start < options.timeout() * LAST_ROUND,
       },
       signal,
     );
-    return inSlices(sampleOf({ takenAt, top, members, layout, liveness, direct, user: options.user }), signal);
+    return inSlices(buildHealthSample({ takenAt, top, members, layout, liveness, direct, user: options.user }), signal);
   }
 
   close(): void {
@@ -97,7 +97,7 @@ export class CassandraHealth implements HealthSource {
     if (options.user !== undefined && servers.some(({ client }) => !client.isConnected)) await this.password(signal);
     const results = await Promise.all(
       servers.map(async (server) => {
-        const rows = await probe(titleOf(server), options, signal, (inner) =>
+        const rows = await probe(formatTitle(server), options, signal, (inner) =>
           readSystem(server.client, "system.local", { host_id: "uuid" }, inner),
         );
         if (hasCode(rows, "authentication")) this.passwords.clear();
@@ -112,7 +112,7 @@ export class CassandraHealth implements HealthSource {
   private async readTopology({ name, client }: ListedServer, signal: AbortSignal): Promise<Topology> {
     const { nodes, partitioner } = await readRing(client, signal);
     return {
-      members: membersOf(nodes, parseHostPort(name)?.port ?? 0),
+      members: selectMembers(nodes, parseHostPort(name)?.port ?? 0),
       partitioner,
       keyspaces: await readKeyspaces(client, signal),
       user: client.authenticator?.endsWith(".PasswordAuthenticator") ? this.options.user : undefined,
@@ -120,20 +120,20 @@ export class CassandraHealth implements HealthSource {
   }
 
   /** Placing the replicas of a large ring takes seconds, and the result rarely changes. */
-  private async layoutOf(topology: Topology, signal: AbortSignal): Promise<Layout> {
-    const key = await inSlices(fingerprintOf(topology), signal);
-    const last = this.last?.key === key ? this.last : { key, layout: await inSlices(layoutOf(topology), signal) };
+  private async getLayout(topology: Topology, signal: AbortSignal): Promise<Layout> {
+    const key = await inSlices(computeFingerprint(topology), signal);
+    const last = this.last?.key === key ? this.last : { key, layout: await inSlices(computeLayout(topology), signal) };
     this.last = last;
     return last.layout;
   }
 }
 
-const titleOf = ({ name }: ListedServer): Text => text("Cassandra at {0}", name);
+const formatTitle = ({ name }: ListedServer): Text => text("Cassandra at {0}", name);
 
 const memberAt = ({ name, hostId }: ListedServer, members: readonly Member[]): Member | undefined =>
   members.find((member) => (hostId === undefined ? member.id === name : member.hostId === hostId));
 
-function* fingerprintOf({ members, partitioner, keyspaces, user }: Topology): Generator<void, string> {
+function* computeFingerprint({ members, partitioner, keyspaces, user }: Topology): Generator<void, string> {
   const hash = createHash("sha256").update(JSON.stringify([partitioner, user]));
   for (const { id, datacenter, rack, version, tokens } of members) {
     hash.update(JSON.stringify([id, datacenter, rack, version, tokens]));

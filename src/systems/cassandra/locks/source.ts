@@ -11,7 +11,7 @@ import { count, text } from "../../../core/text";
 import { quoted, select } from "../client/select";
 import { decodeCell, isShort, numberIn } from "../client/values";
 import { servers } from "../fields";
-import { columnsOf, plainText, rowPage, whereOf } from "../tree/rows";
+import { buildWhere, plainText, requireColumns, rowPage } from "../tree/rows";
 import { requireTarget } from "../tree/target";
 import type { View } from "../tree/view";
 import { lockName, lockRows } from "./offer";
@@ -101,7 +101,7 @@ function lockTables({ patterns, conventions }: LockSettings): readonly string[] 
 async function readEntry(view: View, name: Uint8Array, signal: AbortSignal): Promise<Entry> {
   const target = requireTarget(lockAddress(view, name));
   if (target.is !== "partition" && target.is !== "row") return { type: "none" };
-  const columns = await columnsOf(view, target, signal);
+  const columns = await requireColumns(view, target, signal);
   const shown = columns.regular.filter(({ type }) => isShort(type));
   const times = shown.filter(({ hasTimes }) => hasTimes).map((column) => `TTL(${quoted(column.name)})`);
   if (!shown.length) return { type: "other", is: "row", ttl: null };
@@ -111,7 +111,7 @@ async function readEntry(view: View, name: Uint8Array, signal: AbortSignal): Pro
       keyspace: target.keyspace,
       table: target.table,
       columns: [...shown.map((column) => quoted(column.name)), ...times],
-      where: whereOf(columns, target.partition, target.is === "row" ? target.row : undefined),
+      where: buildWhere(columns, target.partition, target.is === "row" ? target.row : undefined),
       isPinned: true,
     },
     { rows: 1, bytes: VALUE_LIMIT },

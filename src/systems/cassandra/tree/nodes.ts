@@ -5,7 +5,7 @@ import { coverageOf, gap } from "../../../core/coverage";
 import type { Decoded } from "../../../core/decoded";
 import { Failure, orUnknown } from "../../../core/failure";
 import { size, type Text, text, verbatim } from "../../../core/text";
-import { pageOf, pieceOf } from "../../kit/paging";
+import { buildPage, slicePage } from "../../kit/paging";
 import { type RingNode, readRing } from "../client/ring";
 import { readSystem } from "../client/schema";
 import { NODES } from "./target";
@@ -38,7 +38,7 @@ async function readNodes(
       ...(load ? { load: Number(load) } : {}),
     };
   });
-  const shares = ring.partitioner === "Murmur3Partitioner" ? sharesOf(nodes) : undefined;
+  const shares = ring.partitioner === "Murmur3Partitioner" ? computeShares(nodes) : undefined;
   const sorted = nodes
     .map((node) => (shares ? { ...node, share: shares.get(node) ?? 0 } : node))
     .sort((one, other) => (one.name < other.name ? -1 : 1));
@@ -48,7 +48,7 @@ async function readNodes(
 const ALL_TOKENS = 2n ** 64n;
 
 /** A node is responsible for the tokens from the one before, of whatever node, up to each of its own. */
-export function sharesOf<T extends Pick<ClusterNode, "tokens">>(nodes: readonly T[]): ReadonlyMap<T, number> {
+export function computeShares<T extends Pick<ClusterNode, "tokens">>(nodes: readonly T[]): ReadonlyMap<T, number> {
   const ring = nodes
     .flatMap((node) =>
       node.tokens.flatMap((token) => (/^-?\d{1,20}$/.test(token) ? [{ node, token: BigInt(token) }] : [])),
@@ -67,19 +67,19 @@ const shareText = (share: number): Text => text("{0}% of tokens", (share * 100).
 
 export async function nodePage(view: View, request: PageRequest, signal: AbortSignal): Promise<Page> {
   const { nodes, unnamed } = await readNodes(view, signal);
-  const piece = pieceOf(nodes, request, ({ name }) => name);
+  const piece = slicePage(nodes, request, ({ name }) => name);
   const why = text("Nodes that are joining or have left have no address.");
   const skipped = unnamed && piece.next === undefined ? gap(why, { count: unnamed, unit: "items" }) : undefined;
-  const rows = piece.items.map((node) => nodeOf(view, node));
-  return { ...pageOf(rows, piece), coverage: coverageOf(rows.length, skipped) };
+  const rows = piece.items.map((node) => buildNode(view, node));
+  return { ...buildPage(rows, piece), coverage: coverageOf(rows.length, skipped) };
 }
 
 export async function findNode(view: View, name: string, signal: AbortSignal): Promise<Node | undefined> {
   const found = (await readNodes(view, signal)).nodes.find((node) => node.name === name);
-  return found && nodeOf(view, found);
+  return found && buildNode(view, found);
 }
 
-function nodeOf({ top }: View, { name, datacenter, rack, share, status, load }: ClusterNode): Node {
+function buildNode({ top }: View, { name, datacenter, rack, share, status, load }: ClusterNode): Node {
   const isNormal = !status || status === "NORMAL";
   return {
     address: child(top, NODES, name),

@@ -33,8 +33,8 @@ interface Level extends InTable {
   readonly isRow: boolean;
 }
 
-async function levelOf(view: View, { keyspace, table }: InTable, partition: string | undefined, signal: AbortSignal) {
-  const columns = await columnsOf(view, { keyspace, table }, signal);
+async function readLevel(view: View, { keyspace, table }: InTable, partition: string | undefined, signal: AbortSignal) {
+  const columns = await requireColumns(view, { keyspace, table }, signal);
   if (partition !== undefined && !columns.clustering.length) throw nothingBelow();
   const isRow = partition !== undefined || !columns.clustering.length;
   const beside = (isRow ? columns.regular : columns.fixed).filter(({ type }) => isShort(type)).slice(0, BESIDE);
@@ -42,24 +42,28 @@ async function levelOf(view: View, { keyspace, table }: InTable, partition: stri
   return { keyspace, table, partition, columns, key, beside, isRow } satisfies Level;
 }
 
-export async function columnsOf({ schema }: View, { keyspace, table }: InTable, signal: AbortSignal): Promise<Columns> {
+export async function requireColumns(
+  { schema }: View,
+  { keyspace, table }: InTable,
+  signal: AbortSignal,
+): Promise<Columns> {
   const columns = await schema.columns(keyspace, table, signal);
   if (!columns) throw noTable(keyspace, table);
   return columns;
 }
 
 /** The conditions for one partition, or for one row of it. */
-export function whereOf(columns: Columns, partition: string, row?: string): NonNullable<Select["where"]> {
+export function buildWhere(columns: Columns, partition: string, row?: string): NonNullable<Select["where"]> {
   return [
-    ...conditionsOf(columns.partition, partition),
-    ...(row === undefined ? [] : conditionsOf(columns.clustering, row)),
+    ...parseKeyConditions(columns.partition, partition),
+    ...(row === undefined ? [] : parseKeyConditions(columns.clustering, row)),
   ];
 }
 
 /** Where each partition is one row. */
 const nothingBelow = (): Failure => new Failure({ code: "notFound", what: text("This row has no children.") });
 
-function conditionsOf(key: readonly Column[], written: string) {
+function parseKeyConditions(key: readonly Column[], written: string) {
   if (!key.length) throw nothingBelow();
   const values = keyValues(key, written);
   if (values) return key.map(({ name }, index) => [name, values[index] ?? new Uint8Array()] as const);
@@ -77,8 +81,8 @@ export async function rowPage(
   { cursor, limit }: PageRequest,
   signal: AbortSignal,
 ): Promise<Page> {
-  const level = await levelOf(view, target, target.partition, signal);
-  const where = level.partition === undefined ? [] : whereOf(level.columns, level.partition);
+  const level = await readLevel(view, target, target.partition, signal);
+  const where = level.partition === undefined ? [] : buildWhere(level.columns, level.partition);
   // Some virtual tables ignore the page size. The cursor then also counts the rows shown since the paging state.
   const [state = "", passed] = cursor?.split("+") ?? [];
   const begin = Number(passed) || 0;
@@ -87,7 +91,7 @@ export async function rowPage(
   const read = await select(view.client, { ...selected(level), where }, { rows: end, bytes: PAGE }, signal, after);
   const rows = read.rows.slice(begin, end);
   const next = read.rows.length > end ? `${state}+${end}` : read.next && Buffer.from(read.next).toString("hex");
-  const nodes = rows.flatMap((row) => nodeOf(view, level, row));
+  const nodes = rows.flatMap((row) => buildNodes(view, level, row));
   // A row without any key stands for the static columns of an empty partition.
   const partial = rows.filter(([first]) => first !== null).length - nodes.length;
   const skipped = partial ? gap(PARTIAL_KEY, { count: partial, unit: "rows" }) : undefined;
@@ -103,10 +107,10 @@ export async function findRow(
   signal: AbortSignal,
 ): Promise<Node | undefined> {
   const { partition, row } = target;
-  const level = await levelOf(view, target, row === undefined ? undefined : partition, signal);
-  const where = whereOf(level.columns, partition, row);
+  const level = await readLevel(view, target, row === undefined ? undefined : partition, signal);
+  const where = buildWhere(level.columns, partition, row);
   const { rows } = await select(view.client, { ...selected(level), where }, { rows: 1, bytes: PAGE }, signal);
-  return rows.flatMap((found) => nodeOf(view, level, found))[0];
+  return rows.flatMap((found) => buildNodes(view, level, found))[0];
 }
 
 const selected = ({ keyspace, table, key, beside, isRow }: Level): Select => ({
@@ -117,7 +121,7 @@ const selected = ({ keyspace, table, key, beside, isRow }: Level): Select => ({
 });
 
 /** Nothing for what has no key: a partition with nothing but columns that its rows would share. */
-function nodeOf({ top }: View, level: Level, cells: readonly Cell[]): readonly Node[] {
+function buildNodes({ top }: View, level: Level, cells: readonly Cell[]): readonly Node[] {
   const { keyspace, table, partition, key, beside, isRow, columns } = level;
   const values = cells.slice(0, key.length).filter((cell) => cell !== null);
   if (values.length < key.length) return [];
@@ -156,12 +160,12 @@ export async function timeFacts(
   signal: AbortSignal,
 ): Promise<readonly Fact[]> {
   const { keyspace, table, partition, row } = target;
-  const columns = await columnsOf(view, target, signal);
+  const columns = await requireColumns(view, target, signal);
   const isRow = row !== undefined || !columns.clustering.length;
   const timed = (isRow ? columns.regular : columns.fixed).filter(({ hasTimes }) => hasTimes);
   if (!timed.length) return [];
   const names = timed.flatMap(({ name }) => [`WRITETIME(${quoted(name)})`, `TTL(${quoted(name)})`]);
-  const where = whereOf(columns, partition, row);
+  const where = buildWhere(columns, partition, row);
   const found = await select(view.client, { keyspace, table, columns: names, where }, { rows: 1, bytes: PAGE }, signal);
   const cells = found.rows[0] ?? [];
   const written = timed.flatMap((_, index) => numberIn(cells[index * 2], "bigint") ?? []);

@@ -6,7 +6,7 @@ import { coverageOf } from "../../../core/coverage";
 import { Failure, orUnknown } from "../../../core/failure";
 import { matcher } from "../../../core/matcher";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
-import { compareNames, filtered, pageOf, pieceOf } from "../../kit/paging";
+import { buildPage, compareNames, filtered, slicePage } from "../../kit/paging";
 import { type Columns, type Keyspace, readSystem, type Table } from "../client/schema";
 import { NODES } from "./target";
 import type { View } from "./view";
@@ -26,10 +26,10 @@ export async function topPage(view: View, request: PageRequest, signal: AbortSig
   const withMatch = new Set(tables.filter(({ name }) => matches(name)).map(({ keyspace }) => keyspace));
   const nodes = [...keyspaces.map((keyspace) => keyspaceNode(view, keyspace)), nodesNode(view)];
   const wanted = nodes.filter(({ label }) => matches(label) || withMatch.has(label));
-  const nameOf = (node: Node) => rank(node.address.path[0] ?? "");
-  const sorted = wanted.sort((one, other) => compareNames(nameOf(one), nameOf(other)));
-  const piece = pieceOf(sorted, request, nameOf);
-  return { ...pageOf(piece.items, piece), coverage: coverageOf(piece.items.length, ...gaps) };
+  const sortKey = (node: Node) => rank(node.address.path[0] ?? "");
+  const sorted = wanted.sort((one, other) => compareNames(sortKey(one), sortKey(other)));
+  const piece = slicePage(sorted, request, sortKey);
+  return { ...buildPage(piece.items, piece), coverage: coverageOf(piece.items.length, ...gaps) };
 }
 
 export async function findKeyspace(view: View, name: string, signal: AbortSignal): Promise<Node | undefined> {
@@ -83,9 +83,9 @@ export async function tablePage(
   // A keyspace that matches by its own name is shown as a whole.
   const wanted = named.length || !matcher(request.filter)(keyspace) ? named : tables;
   const sorted = [...wanted].sort((one, other) => compareNames(one.name, other.name));
-  const piece = pieceOf(sorted, request, ({ name }) => name);
+  const piece = slicePage(sorted, request, ({ name }) => name);
   const nodes = piece.items.map((table) => tableNode(view, table));
-  return { ...pageOf(nodes, piece), coverage: coverageOf(nodes.length, ...gaps) };
+  return { ...buildPage(nodes, piece), coverage: coverageOf(nodes.length, ...gaps) };
 }
 
 export async function findTable(view: View, keyspace: string, name: string, signal: AbortSignal) {

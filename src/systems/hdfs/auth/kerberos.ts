@@ -3,9 +3,9 @@ import type { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
 import { clockSkew, ticketRejected } from "../../kit/kerberos/failures";
-import { type KerberosHost, principalOf, type Service, startContext } from "../../kit/kerberos/security-context";
+import { formatPrincipal, type KerberosHost, type Service, startContext } from "../../kit/kerberos/security-context";
 import type { Endpoint } from "../client/endpoint";
-import { nameOf } from "../client/failures";
+import { formatServerName } from "../client/failures";
 import { remoteException } from "../client/remote";
 import type { Authenticator, Authorization, AuthRequest } from "./authenticator";
 import { DelegationToken } from "./delegation-token";
@@ -102,6 +102,6 @@ const principalIn = (headers: IncomingHttpHeaders): string | undefined =>
 
 function rejection(endpoint: Endpoint, { why }: Failure, { date = "" }: IncomingHttpHeaders): Failure {
   if (Math.abs(Date.parse(date) - Date.now()) > MAX_CLOCK_SKEW_MS) return clockSkew(why);
-  const server = nameOf({ host: formatHostPort(endpoint), role: "NameNode" });
-  return ticketRejected(server, principalOf(serviceAt(endpoint)), why);
+  const server = formatServerName({ host: formatHostPort(endpoint), role: "NameNode" });
+  return ticketRejected(server, formatPrincipal(serviceAt(endpoint)), why);
 }

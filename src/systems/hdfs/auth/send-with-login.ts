@@ -2,7 +2,7 @@ import { type Failure, isFailure } from "../../../core/failure";
 import { formatHostPort } from "../../kit/fields";
 import { type Call, withinCall } from "../client/call";
 import type { Endpoint } from "../client/endpoint";
-import { nameOf } from "../client/failures";
+import { formatServerName } from "../client/failures";
 import { remoteException } from "../client/remote";
 import type { Message, Request, Transport } from "../client/transport";
 import type { Authenticator, Authorization } from "./authenticator";
@@ -24,7 +24,7 @@ export async function sendWithLogin<T>(
   read: ReadResponse<T>,
 ): Promise<T> {
   const { origin: endpoint, method, operation, role, body } = request;
-  const server = nameOf({ host: formatHostPort(endpoint), role });
+  const server = formatServerName({ host: formatHostPort(endpoint), role });
   for (let canRetry = body === undefined; ; canRetry = false) {
     const login = await withinCall(server, call, async (signal) => {
       const authorization = await authenticator.authorize({ endpoint, method, operation }, signal);

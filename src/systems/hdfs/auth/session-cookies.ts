@@ -13,7 +13,7 @@ export class SessionCookies {
 
   /** The Cookie header. */
   get(endpoint: Endpoint): string | undefined {
-    const cookies = [...(this.cookies.get(keyOf(endpoint)) ?? [])];
+    const cookies = [...(this.cookies.get(endpointKey(endpoint)) ?? [])];
     return cookies.map(([name, value]) => `${name}=${value}`).join("; ") || undefined;
   }
 
@@ -21,7 +21,7 @@ export class SessionCookies {
     for (const header of headers["set-cookie"] ?? []) {
       const [, name, value = ""] = SESSION_COOKIE.exec(header) ?? [];
       if (!name) continue;
-      const cookies = getOrCreate(this.cookies, keyOf(endpoint), () => new Map<string, string>());
+      const cookies = getOrCreate(this.cookies, endpointKey(endpoint), () => new Map<string, string>());
       if (/^("")?$/.test(value) || /;\s*max-age=(0|-\d+)\s*(;|$)/i.test(header)) cookies.delete(name);
       else {
         // A server that renews its cookie with each response must not fill the list of secrets.
@@ -32,8 +32,9 @@ export class SessionCookies {
   }
 
   delete(endpoint: Endpoint): void {
-    this.cookies.delete(keyOf(endpoint));
+    this.cookies.delete(endpointKey(endpoint));
   }
 }
 
-const keyOf = (endpoint: Endpoint): string => `${endpoint.protocol}//${formatHostPort(endpoint)}${endpoint.prefix}`;
+const endpointKey = (endpoint: Endpoint): string =>
+  `${endpoint.protocol}//${formatHostPort(endpoint)}${endpoint.prefix}`;

@@ -1,5 +1,5 @@
 import type { SessionContext } from "../../../core/contract/system";
-import { authorizationOf, CachedSecret } from "../../kit/http/login";
+import { buildAuthorization, CachedSecret } from "../../kit/http/login";
 import type { Authenticator, Authorization, AuthRequest } from "./authenticator";
 import { SessionCookies } from "./session-cookies";
 
@@ -24,7 +24,7 @@ export class SimpleAuthenticator implements Authenticator {
     return {
       query: token.value ? { delegation: token.value } : user ? { "user.name": user } : {},
       // The cookie spares the gateway a directory lookup. The password goes along, so that an expired session fails no upload.
-      headers: password.value ? { authorization: authorizationOf(user, password.value), cookie } : {},
+      headers: password.value ? { authorization: buildAuthorization(user, password.value), cookie } : {},
       onResponse({ statusCode = 0, headers }) {
         if (password.value && statusCode < 400) cookies.update(endpoint, headers);
       },

@@ -38,7 +38,7 @@ export function startTransfer(timeout: number, signal: AbortSignal): Call & { re
 }
 
 /** The same call with at most `ms` milliseconds. */
-export function atMost(call: Call, ms: number): Call {
+export function withMaxTime(call: Call, ms: number): Call {
   const until = Math.min(call.until, performance.now() + ms);
   return until < call.until ? { ...call, until, timeout: ms } : call;
 }

@@ -38,9 +38,9 @@ export interface Operation {
 }
 
 /** largest answer with metadata, in bytes */
-const MOST_METADATA = 64 * 1024 * 1024;
+const MAX_METADATA_BYTES = 64 * 1024 * 1024;
 /** number of bytes that are read of an error's answer */
-const MOST_ERROR = 256 * 1024;
+const MAX_ERROR_BYTES = 256 * 1024;
 
 /** Sends WebHDFS requests to the NameNodes. Every method rejects with a `Failure`. */
 export class Client {
@@ -64,8 +64,8 @@ export class Client {
 
   /** The returned status has an empty name. */
   async status(path: Path, call: Call): Promise<FileStatus> {
-    const answer = await this.run((hdfs, done) => hdfs.stat(joinPath(path), done), call);
-    const status = parseStatus(own(answer, "FileStatus"));
+    const response = await this.run((hdfs, done) => hdfs.stat(joinPath(path), done), call);
+    const status = parseStatus(own(response, "FileStatus"));
     if (!status) throw this.malformed("FileStatus");
     return status;
   }
@@ -110,11 +110,11 @@ export class Client {
     const origin = this.namenodes.current;
     const target = () => `${origin.prefix}/jmx?get=Hadoop:service=NameNode,name=${bean}::${attribute}`;
     const request = { operation: "JMX", method: "GET", origin, role: server.role, target };
-    const answer = await this.sendWithLogin(request, call, async (message) => {
-      if (message.statusCode !== 200) throw await this.badAnswer(message, server, "/jmx");
+    const response = await this.sendWithLogin(request, call, async (message) => {
+      if (message.statusCode !== 200) throw await this.explainBadResponse(message, server, "/jmx");
       return jsonBody(message, server);
     }).catch(orUnknown);
-    const beans = own(answer, "beans");
+    const beans = own(response, "beans");
     return Array.isArray(beans) ? string(own(beans[0], attribute)) : undefined;
   }
 
@@ -131,7 +131,7 @@ export class Client {
         `${endpoint.prefix}/webhdfs/v1${encodePath(path)}?${encodeQuery({ op: operation, ...login, ...params })}`;
       const request = { operation, method, origin: endpoint, role: server.role, target };
       return this.sendWithLogin(request, inner, async (message, login) => {
-        if (!accept(message.statusCode ?? 0)) throw await this.badAnswer(message, server, showPath(path));
+        if (!accept(message.statusCode ?? 0)) throw await this.explainBadResponse(message, server, showPath(path));
         return use(message, server, endpoint, login);
       });
     };
@@ -143,8 +143,8 @@ export class Client {
   }
 
   /** Turns an error answer into a failure. Its cause keeps the server's words, from which secrets are removed. */
-  async badAnswer(message: Message, server: ServerName, path: string): Promise<Failure> {
-    const body = withoutSecrets((await readUpTo(message, MOST_ERROR)).bytes.toString("utf8"));
+  async explainBadResponse(message: Message, server: ServerName, path: string): Promise<Failure> {
+    const body = withoutSecrets((await readUpTo(message, MAX_ERROR_BYTES)).bytes.toString("utf8"));
     return statusFailure({ status: message.statusCode ?? 0, headers: message.headers, body }, server, path);
   }
 
@@ -160,7 +160,7 @@ const encodeQuery = (params: Params): string =>
     .join("&");
 
 export async function jsonBody(message: Message, server: ServerName): Promise<Json> {
-  const body = (await readAll(message, MOST_METADATA, server)).toString("utf8");
+  const body = (await readAll(message, MAX_METADATA_BYTES, server)).toString("utf8");
   let parsed: unknown;
   try {
     parsed = parseJson(body);
@@ -190,15 +190,15 @@ function runOperation(run: (hdfs: WebHDFS, done: Done) => void, send: Send): Pro
       request = [operation.toUpperCase(), splitPath(path), Object.fromEntries(query)];
       return path;
     };
-    let answer: Json = {};
+    let response: Json = {};
     client._sendRequest = (method, _url, callback) => {
       const taken = send(method, ...request).then((body) => {
-        answer = body;
+        response = body;
         callback(null, { body }, body);
       });
       // The package throws if the answer does not have the expected shape.
       taken.catch(reject);
     };
-    run(client, (error) => (error ? reject(error) : resolve(answer)));
+    run(client, (error) => (error ? reject(error) : resolve(response)));
   });
 }

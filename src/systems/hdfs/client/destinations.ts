@@ -1,17 +1,20 @@
 import type { Destination, TlsSettings } from "../../../core/contract/server";
 import type { Values } from "../../../core/contract/system";
-import { tlsOf } from "../../kit/connection/tls-fields";
-import { hostMapOf } from "../../kit/fields";
+import { readTlsSettings } from "../../kit/connection/tls-fields";
+import { toHostMap } from "../../kit/fields";
 import { isWebAddress, type Origin } from "../../kit/web-address";
 import { isSameOrigin, mapNameNode, parseEndpoint } from "./endpoint";
 
 /** Where a NameNode or a gateway is dialed. */
 export function nameNodeDestination(origin: Origin, values: Values): Destination {
-  const { host, port } = mapNameNode(origin, hostMapOf(values.hostMap));
+  const { host, port } = mapNameNode(origin, toHostMap(values.hostMap));
   const destination = { host, port, isHttp: true, ...(host !== origin.host && { originalHost: origin.host }) };
   if (origin.protocol === "http:") return destination;
   const first = parseEndpoint(String(values.url ?? ""));
-  return { ...destination, tls: isWebAddress(first) && isSameOrigin(first, origin) ? tlsOf(values) : nodeTls(values) };
+  return {
+    ...destination,
+    tls: isWebAddress(first) && isSameOrigin(first, origin) ? readTlsSettings(values) : nodeTls(values),
+  };
 }
 
 /**
@@ -26,7 +29,7 @@ export function dataNodeDestination(mapped: Origin, announcedHost: string, value
 
 /** `serverName` describes the server in `url`. The other nodes may share its certificate, or have their own. */
 function nodeTls(values: Values, names: readonly string[] = []): TlsSettings {
-  const { serverName, ...tls } = tlsOf(values);
+  const { serverName, ...tls } = readTlsSettings(values);
   const otherNames = serverName === undefined ? names : [...names, serverName];
   return otherNames.length ? { ...tls, otherNames } : tls;
 }

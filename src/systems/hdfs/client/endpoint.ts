@@ -2,7 +2,7 @@ import type { Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { withoutLogin } from "../../../core/known-secrets";
 import { type Text, text } from "../../../core/text";
-import { formatHostPort, type HostMap, listOf, mapHostPort } from "../../kit/fields";
+import { fieldList, formatHostPort, type HostMap, mapHostPort } from "../../kit/fields";
 import { isWebAddress, type Origin, parseWebAddress, type WebAddress } from "../../kit/web-address";
 
 /** The address of WebHDFS. `prefix` is the path before `/webhdfs/v1`, which only gateways have. */
@@ -35,12 +35,12 @@ function httpUrlFor(url: string): string | undefined {
 /** The URLs of the NameNodes, or of the gateway, with the names of their fields: `url`, `standby[1]`. */
 export function endpointsIn(values: Values) {
   const read = (field: string, entry: string, url: string) => ({ field, entry, url, endpoint: parseEndpoint(url) });
-  const standby = listOf(values.standby).map((url, index) => read("standby", `standby[${index}]`, url));
+  const standby = fieldList(values.standby).map((url, index) => read("standby", `standby[${index}]`, url));
   return [read("url", "url", String(values.url ?? "")), ...standby] as const;
 }
 
 /** The endpoints of a connection. Throws a failure "invalid" if one of the URLs is wrong. */
-export function endpointsOf(values: Values): readonly [Endpoint, ...Endpoint[]] {
+export function requireEndpoints(values: Values): readonly [Endpoint, ...Endpoint[]] {
   const usable = ({ url, endpoint }: ReturnType<typeof endpointsIn>[0]): Endpoint => {
     if (isWebAddress(endpoint)) return { ...endpoint, allowHttpDataNodes: values.allowHttpDataNodes === true };
     const what = text("The HDFS URL “{0}” is invalid.", withoutLogin(url));

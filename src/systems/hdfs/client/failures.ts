@@ -13,13 +13,13 @@ export interface ServerName {
   readonly known?: boolean;
 }
 
-export const nameOf = ({ host, role }: ServerName): Message =>
+export const formatServerName = ({ host, role }: ServerName): Message =>
   role === "NameNode" ? text("HDFS at {0}", host) : text("The DataNode {0}", host);
 
 /** Explains an error that occurred before there was an HTTP answer: network, DNS, TLS or HTTP parser. */
 export function connectionFailure(cause: unknown, server: ServerName): Failure {
   if (server.role === "DataNode") return isFailure(cause) ? cause : dataNodeFailure(cause, server);
-  const name = nameOf(server);
+  const name = formatServerName(server);
   const dialled = { server: name, fields: { host: "url", ca: "ca", serverName: "serverName" } };
   const fix = checkScheme(dialled.fields);
   const { what } = explainFault("unanswered", dialled);
@@ -41,7 +41,7 @@ export function connectionFailure(cause: unknown, server: ServerName): Failure {
 function dataNodeFailure(cause: unknown, server: ServerName): Failure {
   const { host, writes } = server;
   const fields = { map: "hostMap", ca: "ca" };
-  const dialled = { server: nameOf(server), fields, announced: host };
+  const dialled = { server: formatServerName(server), fields, announced: host };
   const fault = requestFailure(cause, dialled, { unknown: { what: systemWords(cause) } });
   return new Failure({
     code: "unavailable",
@@ -61,11 +61,11 @@ const ELSEWHERE = text(
 
 /** The answer is not one of WebHDFS. `why` may quote a part of it. */
 export function protocolFailure(server: ServerName, why: Text): Failure {
-  const what = text("{0} sent an invalid WebHDFS response.", nameOf(server));
+  const what = text("{0} sent an invalid WebHDFS response.", formatServerName(server));
   return new Failure({ code: "protocol", what, why, fix: ELSEWHERE });
 }
 
 export function tooLarge(server: ServerName, bytes: Text): Failure {
-  const what = text("{0} sent more than {1}, so the request was canceled.", nameOf(server), bytes);
+  const what = text("{0} sent more than {1}, so the request was canceled.", formatServerName(server), bytes);
   return new Failure({ code: "tooLarge", what, fix: ELSEWHERE });
 }

@@ -56,15 +56,15 @@ export class NameNodes {
     const waiting = [this.preferred, ...this.endpoints.filter((endpoint) => endpoint !== this.preferred)];
     const failures: Failure[] = [];
     let running = 0;
-    let patience: NodeJS.Timeout | undefined;
+    let nextTimer: NodeJS.Timeout | undefined;
     try {
       return await new Promise<T>((resolve, reject) => {
         const next = () => {
-          clearTimeout(patience);
+          clearTimeout(nextTimer);
           const endpoint = waiting.shift();
           if (!endpoint) return;
           running++;
-          if (waiting.length) patience = setTimeout(next, Math.min(TIMEOUT_MS, call.timeout / 4));
+          if (waiting.length) nextTimer = setTimeout(next, Math.min(TIMEOUT_MS, call.timeout / 4));
           attempt(endpoint, shared).then(
             (result) => {
               this.preferred = endpoint;
@@ -73,17 +73,17 @@ export class NameNodes {
             (error: unknown) => {
               running--;
               const failure = connectionFailure(error, { host: formatHostPort(endpoint), role: "NameNode" });
-              if (!anotherMayAnswer(failure)) return reject(failure);
+              if (!anotherMayRespond(failure)) return reject(failure);
               failures.push(failure);
               if (waiting.length) next();
-              else if (running === 0) reject(mostTelling(failures));
+              else if (running === 0) reject(pickBestFailure(failures));
             },
           );
         };
         next();
       });
     } finally {
-      clearTimeout(patience);
+      clearTimeout(nextTimer);
       over.abort();
     }
   }
@@ -92,10 +92,10 @@ export class NameNodes {
 /** milliseconds of silence after which another NameNode is asked as well */
 const TIMEOUT_MS = 2_000;
 
-const anotherMayAnswer = (failure: Failure): boolean => isUnanswered(failure) || failure.code === "unavailable";
+const anotherMayRespond = (failure: Failure): boolean => isUnanswered(failure) || failure.code === "unavailable";
 
 /** The failure of the active NameNode explains more than that another one is on standby. */
-function mostTelling(failures: readonly Failure[]): Failure {
+function pickBestFailure(failures: readonly Failure[]): Failure {
   const others = failures.filter((failure) => !isStandby(failure));
   const told = others.find((failure) => hasCode(failure, "timeout")) ?? others[0];
   if (!told) {

@@ -2,18 +2,18 @@ import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { formatHostPort, type HostMap } from "../../kit/fields";
 import { serverWords } from "../../kit/network-failure";
-import { type Origin, originOf } from "../../kit/web-address";
+import { type Origin, parseOrigin } from "../../kit/web-address";
 import type { Authorization } from "../auth/authenticator";
 import type { Call } from "./call";
 import { type Client, jsonBody, type Operation } from "./client";
 import { type Endpoint, isSameOrigin, mapNameNode, mapOrigin } from "./endpoint";
-import { nameOf, protocolFailure, type ServerName } from "./failures";
+import { formatServerName, protocolFailure, type ServerName } from "./failures";
 import { encodePath, type Json, own, showPath, string } from "./path";
 import type { Message } from "./transport";
 import type { Body } from "./upload-body";
 
 /** Reads an answer. `json` is its content if it was JSON, which has then been read already. */
-export type ReadAnswer<T> = (message: Message, server: ServerName, json?: Json) => Promise<T>;
+export type ReadResponse<T> = (message: Message, server: ServerName, json?: Json) => Promise<T>;
 
 /** The request that the NameNode redirects to. */
 export interface Redirect {
@@ -28,9 +28,9 @@ export interface Redirect {
 /**
  * Asks the NameNode, and then the DataNode that it redirects to. HttpFS and other gateways return the data themselves.
  */
-export async function askForData<T>(client: Client, asked: Operation, call: Call, read: ReadAnswer<T>): Promise<T> {
+export async function askForData<T>(client: Client, asked: Operation, call: Call, read: ReadResponse<T>): Promise<T> {
   const first = await askNameNode(client, asked, call, read);
-  return "answer" in first ? first.answer : askDataNode(client, asked, first, call, read);
+  return "response" in first ? first.response : askDataNode(client, asked, first, call, read);
 }
 
 /** The redirect is in a header, or in the JSON answer, because the request has `noredirect`. */
@@ -38,15 +38,15 @@ export function askNameNode<T>(
   client: Client,
   asked: Operation,
   call: Call,
-  read: ReadAnswer<T>,
-): Promise<Redirect | { readonly answer: T }> {
+  read: ReadResponse<T>,
+): Promise<Redirect | { readonly response: T }> {
   const request = { ...asked, params: { ...asked.params, noredirect: "true" } };
   const follow = async (message: Message, server: ServerName, from: Endpoint, login: Authorization) => {
     const { location: header, "content-type": type = "" } = message.headers;
     const isJson = header === undefined && /^application\/json/i.test(type);
     const json = isJson ? await jsonBody(message, server) : undefined;
     const location = header ?? string(own(json, "Location"));
-    if (location === undefined) return { answer: await read(message, server, json) };
+    if (location === undefined) return { response: await read(message, server, json) };
     const redirect = readRedirect(location, { ...asked, from }, client.hostMap);
     login.onRedirect?.(redirect.target);
     return redirect;
@@ -59,7 +59,7 @@ export function askDataNode<T>(
   { method, operation, path }: Operation,
   redirect: Redirect,
   call: Call,
-  read: ReadAnswer<T>,
+  read: ReadResponse<T>,
   body?: Body,
 ): Promise<T> {
   const { gateway, ...address } = redirect;
@@ -67,7 +67,7 @@ export function askDataNode<T>(
   const request = { method, operation, role: server.role, ...address, body };
   const use = async (message: Message) => {
     const { statusCode: status } = message;
-    if (status !== 200 && status !== 201) throw await client.badAnswer(message, server, showPath(path));
+    if (status !== 200 && status !== 201) throw await client.explainBadResponse(message, server, showPath(path));
     return read(message, server);
   };
   return gateway
@@ -92,7 +92,7 @@ export function readRedirect(location: string, asked: RedirectedRequest, hostMap
   const server: ServerName = { host: formatHostPort(from), role: "NameNode" };
   const base = `${from.protocol}//${server.host}`;
   const url = URL.canParse(location, base) ? new URL(location, base) : undefined;
-  const origin = url && originOf(url);
+  const origin = url && parseOrigin(url);
   const pathname = url && webHdfsPath(url.pathname, asked);
   if (!origin || pathname === undefined || !isOperation(url.searchParams, asked.operation))
     throw protocolFailure(server, text("It redirects to {0}.", serverWords(location.split("?", 1)[0] ?? "")));
@@ -136,7 +136,7 @@ const insecure = (server: ServerName, origin: Origin): Failure =>
     code: "forbidden",
     what: text(
       "{0} uses TLS, but redirects to {1}, which does not.",
-      nameOf(server),
+      formatServerName(server),
       `http://${formatHostPort(origin)}`,
     ),
     why: text("The delegation token and the content would be sent unencrypted."),

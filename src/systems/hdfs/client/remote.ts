@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import { Failure, type FailureParts, isFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import { serverWords } from "../../kit/network-failure";
-import { nameOf, protocolFailure, type ServerName } from "./failures";
+import { formatServerName, protocolFailure, type ServerName } from "./failures";
 import { own, parseJson, string } from "./path";
 
 /** An exception of a Hadoop server, which it returns as JSON. */
@@ -33,32 +33,32 @@ export function isUnknownOperation(error: unknown, operation: string): boolean {
   return remote !== undefined && (remote.status === 400 || remote.status === 501) && remote.message.includes(operation);
 }
 
-export interface BadAnswer {
+export interface BadResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
 }
 
 /** Turns an error answer into a failure. `path` is written for the user. */
-export function statusFailure(answer: BadAnswer, server: ServerName, path: string): Failure {
-  const remote = parseRemote(answer);
+export function statusFailure(response: BadResponse, server: ServerName, path: string): Failure {
+  const remote = parseRemote(response);
   if (remote) return exceptionFailure(remote, server, path);
-  const { status, headers } = answer;
-  const name = nameOf(server);
-  const said = verbatim(`HTTP ${status}`);
+  const { status, headers } = response;
+  const name = formatServerName(server);
+  const statusText = verbatim(`HTTP ${status}`);
   if (status === 401) return authenticationFailure(headers, server);
   if (status === 403)
     return new Failure({
       code: "denied",
       what: text("{0} does not allow this.", name),
-      why: said,
+      why: statusText,
       fix: text("Ask the cluster's administrator for the permission, or use another user."),
     });
   if (status === 404)
     return new Failure({
       code: "protocol",
       what: text("{0} does not serve WebHDFS at this URL.", name),
-      why: said,
+      why: statusText,
       fix: text("Check “url”: a gateway needs its path, and a NameNode needs dfs.webhdfs.enabled."),
     });
   if (status >= 300 && status < 400) return portalFailure(headers, server);
@@ -66,13 +66,13 @@ export function statusFailure(answer: BadAnswer, server: ServerName, path: strin
     return new Failure({
       code: "unavailable",
       what: text("{0} is not available at the moment.", name),
-      why: said,
+      why: statusText,
       fix: text("Wait until it has started, or check the server itself."),
     });
-  return protocolFailure(server, said);
+  return protocolFailure(server, statusText);
 }
 
-function parseRemote({ status, body }: BadAnswer): RemoteException | undefined {
+function parseRemote({ status, body }: BadResponse): RemoteException | undefined {
   let json: unknown;
   try {
     json = own(parseJson(body), "RemoteException");
@@ -85,10 +85,10 @@ function parseRemote({ status, body }: BadAnswer): RemoteException | undefined {
 
 function exceptionFailure(remote: RemoteException, server: ServerName, path: string): Failure {
   const why = serverWords(remote.message ? `${remote.exception}: ${remote.message}` : remote.exception);
-  return new Failure({ ...meaningOf(remote, nameOf(server), path), why, cause: remote });
+  return new Failure({ ...explainException(remote, formatServerName(server), path), why, cause: remote });
 }
 
-function meaningOf({ exception, status }: RemoteException, name: Text, path: string): FailureParts {
+function explainException({ exception, status }: RemoteException, name: Text, path: string): FailureParts {
   switch (exception) {
     case "FileNotFoundException":
       return { code: "notFound", what: text("{0} does not exist.", path) };
@@ -135,7 +135,7 @@ function meaningOf({ exception, status }: RemoteException, name: Text, path: str
 
 function authenticationFailure(headers: IncomingHttpHeaders, server: ServerName): Failure {
   const asked = headers["www-authenticate"] ?? "";
-  const what = text("{0} requires authentication.", nameOf(server));
+  const what = text("{0} requires authentication.", formatServerName(server));
   return new Failure({
     code: "authentication",
     what,
@@ -169,7 +169,7 @@ function portalFailure(headers: IncomingHttpHeaders, server: ServerName): Failur
   const target = (headers.location ?? "").split("?", 1)[0] ?? "";
   return new Failure({
     code: "authentication",
-    what: text("{0} redirects this request to another page.", nameOf(server)),
+    what: text("{0} redirects this request to another page.", formatServerName(server)),
     why: serverWords(target),
     fix: text("It may be a gateway's sign-in page: use an API URL or a delegation token."),
   });

@@ -19,14 +19,14 @@ export const nameNodes = (values: Values): readonly Server[] =>
 /**
  * Number of DataNodes that are tested. A large cluster has thousands, and usually all of their names resolve, or none.
  */
-const MOST = 20;
+const MAX_DATANODES = 20;
 
 /** The DataNodes to which the NameNode may redirect; none if JMX is closed or a gateway is in between. */
 export async function dataNodes(client: Client, values: Values, call: Call) {
   const live = object(parseJson((await client.nameNodeInfo("LiveNodes", call)) ?? "{}")) ?? {};
   const protocol = String(values.url).toLowerCase().startsWith("https:") ? "https:" : "http:";
   return Object.entries(live)
-    .slice(0, MOST)
+    .slice(0, MAX_DATANODES)
     .flatMap(([name, node]): Server[] => {
       const origin = webOrigin(name, node, protocol);
       if (!origin) return [];

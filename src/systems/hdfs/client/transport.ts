@@ -8,7 +8,7 @@ import type { Origin } from "../../kit/web-address";
 import { allowLooking, type Permit } from "../allowed";
 import { type Call, withinCall } from "./call";
 import { dataNodeDestination, nameNodeDestination } from "./destinations";
-import { connectionFailure, nameOf, type ServerName, tooLarge } from "./failures";
+import { connectionFailure, formatServerName, type ServerName, tooLarge } from "./failures";
 import { type Body, sendBody } from "./upload-body";
 
 /** A request that the transport has checked against the list of allowed operations. */
@@ -58,7 +58,7 @@ export class Transport {
     const begin = performance.now();
     let outcome = "failed";
     try {
-      const result = await withinCall(nameOf(server), call, (signal) =>
+      const result = await withinCall(formatServerName(server), call, (signal) =>
         this.http.send(this.prepare(request, call), signal, (message) => {
           this.known.add(host);
           return use(message);
@@ -106,9 +106,9 @@ function operationIn(target: string): string | undefined {
   return new URLSearchParams(query).get("op")?.toUpperCase();
 }
 
-/** Reads a whole body. Fails if it is longer than `most` bytes, without reading the rest. */
-export async function readAll(message: Message, most: number, server: ServerName): Promise<Buffer> {
-  const { bytes, cut } = await readUpTo(message, most);
-  if (cut) throw tooLarge(server, size(most));
+/** Reads a whole body. Fails if it is longer than `maxBytes` bytes, without reading the rest. */
+export async function readAll(message: Message, maxBytes: number, server: ServerName): Promise<Buffer> {
+  const { bytes, cut } = await readUpTo(message, maxBytes);
+  if (cut) throw tooLarge(server, size(maxBytes));
   return bytes;
 }

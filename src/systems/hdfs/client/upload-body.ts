@@ -9,7 +9,7 @@ export interface Body {
   readonly sent: (bytes: number) => void;
 }
 
-export const bodyOf = (length: number, chunks: Body["chunks"], sent: Body["sent"]): Body => ({
+export const buildBody = (length: number, chunks: Body["chunks"], sent: Body["sent"]): Body => ({
   chunks,
   sent,
   headers: { "content-type": "application/octet-stream", "content-length": length, expect: "100-continue" },
@@ -24,11 +24,11 @@ const GRACE = 1_000;
  * request.
  */
 export function sendBody(request: ClientRequest, body: Body, moved: (grace?: number) => void): void {
-  let answered = false;
+  let responded = false;
   request.once("response", () => {
-    answered = true;
+    responded = true;
   });
-  const over = () => answered || request.destroyed;
+  const over = () => responded || request.destroyed;
   const send = async () => {
     request.flushHeaders();
     await welcome(request);

@@ -35,7 +35,7 @@ export async function readDocument(
 ): Promise<Preview> {
   const { length: reported, modified } =
     range.total === undefined ? await fileStatus(client, path, call) : { length: range.total, modified: undefined };
-  const preview = await readPart(part, range, async (offset, length) => {
+  const documentPart = await readPart(part, range, async (offset, length) => {
     const isFurther = range.total !== undefined;
     // If the part ends exactly at the reported length, only one more byte tells whether the file ends there.
     const extra = length > 0 && offset + length === reported ? 1 : 0;
@@ -50,7 +50,7 @@ export async function readDocument(
       grows && more && !isFurther && !late ? await presentLength(client, opened, path, reported, end, call) : end;
     return { bytes: bytes.subarray(0, length), total: grows ? found : reported, more };
   });
-  return modified ? { ...preview, modified } : preview;
+  return modified ? { ...documentPart, modified } : documentPart;
 }
 
 /** The length of a file that is being written; `known` if it cannot be found out. */
@@ -123,7 +123,7 @@ async function readOpened(client: Client, opened: OpenedFiles, piece: Piece, cal
   const known = Math.min(offset, Math.max(0, reported - 1));
   const params = { offset: known.toString(), length: length.toString() };
   const asked = { method: "GET", operation: "OPEN", path, params };
-  const read = (message: Message, server: ServerName) => bytesOf(message, length, server, call);
+  const read = (message: Message, server: ServerName) => readBytes(message, length, server, call);
   const key = joinPath(path);
   const before = isFurther ? opened.get(key) : undefined;
   const same = before && withRange(before, offset, length);
@@ -136,10 +136,10 @@ async function readOpened(client: Client, opened: OpenedFiles, piece: Piece, cal
       if (call.signal.aborted) throw error;
     }
   }
-  const answer = await askNameNode(client, asked, call, read);
-  if ("answer" in answer) return known === offset ? answer.answer : readSkipping(client, piece, known, call);
-  opened.set(key, answer);
-  const redirect = known === offset ? answer : withRange(answer, offset, length);
+  const first = await askNameNode(client, asked, call, read);
+  if ("response" in first) return known === offset ? first.response : readSkipping(client, piece, known, call);
+  opened.set(key, first);
+  const redirect = known === offset ? first : withRange(first, offset, length);
   return redirect ? askDataNode(client, asked, redirect, call, read) : readSkipping(client, piece, known, call);
 }
 
@@ -175,10 +175,10 @@ async function readSkipping(
 const contentType = (message: Message): string => message.headers["content-type"]?.toLowerCase() ?? "";
 
 /** WebHDFS sends every file as an octet stream. A web page in its place comes from a sign-in portal. */
-async function bytesOf(message: Message, most: number, server: ServerName, call: Call): Promise<Direct> {
+async function readBytes(message: Message, maxBytes: number, server: ServerName, call: Call): Promise<Direct> {
   assertBytes(message, server);
   const now = performance.now();
-  return readUpTo(message, most, now + (call.until - now) * ENOUGH);
+  return readUpTo(message, maxBytes, now + (call.until - now) * ENOUGH);
 }
 
 /** Throws if the answer cannot be the content of a file. */

@@ -34,8 +34,8 @@ export const statusAt = ({ client, call }: HdfsEditContext, path: Path): Promise
 export async function makeDirectory({ client, call }: HdfsEditContext, path: Path, permission?: string): Promise<void> {
   // As `hdfs dfs -mkdir` does: a default ACL of the parent directory takes precedence over the umask.
   const more: Params = permission === undefined ? { unmaskedpermission: "777" } : {};
-  const answer = client.run((hdfs, done) => hdfs.mkdir(joinPath(path), permission ?? "755", done), call(), more);
-  if (!(await isDone(answer, path))) throw refused(path);
+  const response = client.run((hdfs, done) => hdfs.mkdir(joinPath(path), permission ?? "755", done), call(), more);
+  if (!(await isDone(response, path))) throw refused(path);
 }
 
 export const alreadyThere = (path: Path): Failure =>
@@ -64,8 +64,8 @@ export async function setReplication(
   path: Path,
   replication: number,
 ): Promise<void> {
-  const answer = client.send("PUT", "SETREPLICATION", path, { replication: String(replication) }, call());
-  if (!(await isDone(answer, path))) throw refused(path);
+  const response = client.send("PUT", "SETREPLICATION", path, { replication: String(replication) }, call());
+  if (!(await isDone(response, path))) throw refused(path);
 }
 
 export interface Content {
@@ -76,7 +76,7 @@ export interface Content {
   readonly bytes: bigint;
 }
 
-export async function contentOf({ client, call }: HdfsEditContext, path: Path): Promise<Content> {
+export async function readContentSummary({ client, call }: HdfsEditContext, path: Path): Promise<Content> {
   const summary = await contentSummary(client, path, call());
   const figure = (name: string) => integer(own(summary, name)) ?? 0n;
   return { files: figure("fileCount"), directories: figure("directoryCount"), bytes: figure("length") };
@@ -91,9 +91,9 @@ export const userName = async ({ client, call }: HdfsEditContext): Promise<strin
   (await client.home(call()).catch(orUnknown))?.split("/").at(-1);
 
 /** Reads `{"boolean":…}`, the server's answer to a change; an empty answer means success. */
-export async function isDone(answer: Promise<Json>, path: Path): Promise<boolean> {
+export async function isDone(response: Promise<Json>, path: Path): Promise<boolean> {
   try {
-    return own(await answer, "boolean") !== false;
+    return own(await response, "boolean") !== false;
   } catch (error) {
     throw changeFailure(error, path);
   }
@@ -114,31 +114,34 @@ export interface Target {
 }
 
 /** The targets that exist, without those that lie within another target. */
-export async function targetsOf(context: HdfsEditContext, addresses: readonly Address[]): Promise<readonly Target[]> {
+export async function resolveTargets(
+  context: HdfsEditContext,
+  addresses: readonly Address[],
+): Promise<readonly Target[]> {
   const found = new Map<string, Target>();
   for (const address of addresses) {
     const path = parseTarget(address);
     const status = path && (await statusAt(context, path));
     if (!status) throw missing(address);
     const { profile, connection } = address;
-    found.set(keyOf(path), { address: { profile, connection, path: address.path }, path, status });
+    found.set(pathKey(path), { address: { profile, connection, path: address.path }, path, status });
   }
-  return [...found.values()].filter(({ path }) => !path.some((_, depth) => found.has(keyOf(path.slice(0, depth)))));
+  return [...found.values()].filter(({ path }) => !path.some((_, depth) => found.has(pathKey(path.slice(0, depth)))));
 }
 
 export async function selectedTarget(context: HdfsEditContext, addresses: readonly Address[]): Promise<Target> {
-  const [target, other] = await targetsOf(context, addresses);
+  const [target, other] = await resolveTargets(context, addresses);
   if (target && !other) return target;
   throw invalid(text("Choose one file or directory."));
 }
 
-export async function directoryOf(context: HdfsEditContext, addresses: readonly Address[]): Promise<Target> {
+export async function requireDirectory(context: HdfsEditContext, addresses: readonly Address[]): Promise<Target> {
   const target = await selectedTarget(context, addresses);
   if (target.status.type === "directory") return target;
   throw invalid(text("{0} is not a directory.", showPath(target.path)));
 }
 
-export const keyOf = (path: Path): string => path.join("/");
+export const pathKey = (path: Path): string => path.join("/");
 
 /** Whether `path` is `above` or lies within it. */
 export const isWithin = (path: Path, above: Path): boolean => above.every((name, index) => path[index] === name);

@@ -2,7 +2,7 @@ import type { Loss } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edit-plan";
 import { type Failure, isFailure } from "../../../core/failure";
 import { count, size, text } from "../../../core/text";
-import { type Content, changedMeanwhile, contentOf, type HdfsEditContext, type Target } from "./changes";
+import { type Content, changedMeanwhile, type HdfsEditContext, readContentSummary, type Target } from "./changes";
 
 const FIGURES = ["files", "directories", "bytes"] as const;
 
@@ -16,7 +16,7 @@ export async function readTotals(context: HdfsEditContext, targets: readonly Tar
       const { type, length: bytes = 0n } = target.status;
       totals.set(
         target,
-        type === "directory" ? await contentOf(context, target.path) : { files: 1n, directories: 0n, bytes },
+        type === "directory" ? await readContentSummary(context, target.path) : { files: 1n, directories: 0n, bytes },
       );
     }
     return totals;
@@ -43,6 +43,6 @@ export function deletionLoss(totals: Totals): Loss {
 export async function assertNotGrown(context: HdfsEditContext, target: Target, totals: Totals): Promise<void> {
   const planned = isFailure(totals) ? undefined : totals.get(target);
   if (!planned || target.status.type !== "directory") return;
-  const now = await contentOf(context, target.path);
+  const now = await readContentSummary(context, target.path);
   if (FIGURES.some((figure) => now[figure] > planned[figure])) throw changedMeanwhile(target.path);
 }

@@ -7,19 +7,19 @@ import {
   type EachWords,
   type HdfsEditContext,
   type HdfsEditKind,
-  keyOf,
+  pathKey,
   remove,
+  resolveTargets,
   type Target,
-  targetsOf,
 } from "./changes";
 import { assertMayTrash } from "./delete-permission";
 import { assertNotGrown, deletionLoss, readTotals } from "./delete-totals";
-import { findTrashPath, moveToTrash, type Trash, trashOf } from "./trash";
+import { findTrashPath, moveToTrash, readTrashSettings, type Trash } from "./trash";
 
 /** Deletes to the trash or permanently. Both are always offered: if the server's interval is 0, that of a client applies. */
 export const deletion: HdfsEditKind = {
   async form(context) {
-    const trash = await trashOf(context);
+    const trash = await readTrashSettings(context);
     return [
       {
         name: "how",
@@ -35,9 +35,9 @@ export const deletion: HdfsEditKind = {
   },
 
   async draft(context, addresses, answers) {
-    const targets = await targetsOf(context, addresses);
+    const targets = await resolveTargets(context, addresses);
     for (const { path } of targets) if (path.length === 0) throw invalid(text("The root cannot be deleted."));
-    const trash = await trashOf(context);
+    const trash = await readTrashSettings(context);
     const how = answers.how ?? (trash.state === "on" ? "trash" : trash.state === "off" ? "forever" : undefined);
     if (how !== "trash" && how !== "forever") throw invalid(text("Choose the trash or permanent deletion."));
     const deletions: { readonly target: Target; readonly trashPath?: Path }[] = [];
@@ -48,7 +48,7 @@ export const deletion: HdfsEditKind = {
     const [first, other] = deletions;
     const name = first && !other ? showPath(first.target.path) : undefined;
     return {
-      question: questionOf(name, targets.length, how),
+      question: formatQuestion(name, targets.length, how),
       destroys: deletionLoss(totals),
       sideEffects: [],
       writes: [],
@@ -65,7 +65,7 @@ export const deletion: HdfsEditKind = {
           await assertNotGrown(now, target, totals);
           if (trashPath) {
             const lies = await moveToTrash(now, path, trashPath);
-            if (keyOf(lies) !== keyOf(trashPath)) moved.push(lies);
+            if (pathKey(lies) !== pathKey(trashPath)) moved.push(lies);
           } else if (!(await remove(now, path))) {
             throw new Failure({ code: "changed", what: text("{0} had already been deleted.", showPath(path)) });
           }
@@ -109,7 +109,7 @@ const keptWords = ({ state, interval }: Trash): Text =>
       ? text("The NameNode does not empty the trash (its fs.trash.interval is 0).")
       : text("The trash retention period is unknown.");
 
-function questionOf(name: string | undefined, many: number, how: "trash" | "forever"): Text {
+function formatQuestion(name: string | undefined, many: number, how: "trash" | "forever"): Text {
   if (how === "trash")
     return name === undefined
       ? text("Move {0} entries to the trash?", count(many))

@@ -8,7 +8,6 @@ import { parseTarget } from "../tree/target";
 import {
   alreadyThere,
   changeEach,
-  directoryOf,
   type EachWords,
   type HdfsEditKind,
   isPath,
@@ -17,9 +16,10 @@ import {
   nameProblem,
   parentAddress,
   pathTyped,
+  requireDirectory,
+  resolveTargets,
   selectedTarget,
   statusAt,
-  targetsOf,
   typedPath,
 } from "./changes";
 import { rename } from "./rename";
@@ -32,7 +32,7 @@ const MOVING: EachWords = {
 /** Moves entries into another directory. They keep their names. */
 export const moving: HdfsEditKind = {
   async form(context, addresses) {
-    const [first] = await targetsOf(context, addresses);
+    const [first] = await resolveTargets(context, addresses);
     return [
       {
         name: "directory",
@@ -50,7 +50,7 @@ export const moving: HdfsEditKind = {
   },
 
   async draft(context, addresses, answers) {
-    const targets = await targetsOf(context, addresses);
+    const targets = await resolveTargets(context, addresses);
     const typed = required(answers, "directory");
     if (!typed.startsWith("/")) throw unusable(typed, text("must begin with /"));
     const directory = pathTyped(typed, []);
@@ -157,7 +157,7 @@ export const directoryMaking: HdfsEditKind = {
   },
 
   async draft(context, addresses, answers) {
-    const target = await directoryOf(context, addresses);
+    const target = await requireDirectory(context, addresses);
     const path = pathTyped(required(answers, "name").replace(/^\/+/, ""), target.path);
     if (await statusAt(context, path)) throw alreadyThere(path);
     const shown = showPath(path);

@@ -26,7 +26,7 @@ function isGatewayError(failure: Failure): boolean {
 export function explainChange(error: unknown, path: Path): Failure {
   const failure = asFailure(error, path);
   const remote = remoteException(failure);
-  const meaning = remote && meaningOf(remote, showPath(path));
+  const meaning = remote && explainException(remote, showPath(path));
   if (meaning) return new Failure({ ...meaning, why: failure.why, cause: remote });
   if (!remote || failure.code !== "unknown") return failure;
   return new Failure({ ...failure, what: text("{0} could not be changed.", showPath(path)), cause: remote });
@@ -34,7 +34,7 @@ export function explainChange(error: unknown, path: Path): Failure {
 
 export const asFailure = (error: unknown, path: Path): Failure => (isFailure(error) ? error : unexpected(error, path));
 
-function meaningOf({ exception, message }: RemoteException, path: string): FailureParts | undefined {
+function explainException({ exception, message }: RemoteException, path: string): FailureParts | undefined {
   if (/could only be (written|replicated) to 0|No space left|DiskOutOfSpace/i.test(message)) {
     return {
       code: "unavailable",

@@ -2,7 +2,14 @@ import { NO_LOSS } from "../../../core/edit-plan";
 import { count, type Text, text } from "../../../core/text";
 import { invalid, required, reviewList, unusable } from "../../kit/edits";
 import { permissionOctal, permissionWords, STICKY_BIT, showPath } from "../client/path";
-import { changedMeanwhile, changeEach, type EachWords, type HdfsEditKind, setPermission, targetsOf } from "./changes";
+import {
+  changedMeanwhile,
+  changeEach,
+  type EachWords,
+  type HdfsEditKind,
+  resolveTargets,
+  setPermission,
+} from "./changes";
 
 export const CHANGING: EachWords = {
   doing: (path) => text("Changing {0}", path),
@@ -12,7 +19,7 @@ export const CHANGING: EachWords = {
 /** Changes the targets themselves, not the content of directories. */
 export const permissionSetting: HdfsEditKind = {
   async form(context, addresses) {
-    const [first] = await targetsOf(context, addresses);
+    const [first] = await resolveTargets(context, addresses);
     const mode = first?.status.permission;
     return [
       {
@@ -33,7 +40,7 @@ export const permissionSetting: HdfsEditKind = {
     const typed = required(answers, "mode");
     const parsed = parseMode(typed);
     if (!isModeChange(parsed)) throw unusable(typed, parsed);
-    const all = (await targetsOf(context, addresses)).map((target) => {
+    const all = (await resolveTargets(context, addresses)).map((target) => {
       const before = target.status.permission ?? 0;
       return { target, before, after: parsed(before, target.status.type === "directory") };
     });
@@ -92,14 +99,14 @@ const WHAT: Readonly<Record<string, number>> = { r: 0o444, w: 0o222, x: 0o111 };
 
 /** Reads a mode as `hdfs dfs -chmod` does: `755`, `1777`, `u+x,go-w`, `a=rX`, `+t`. Returns a text if it is wrong. */
 export function parseMode(typed: string): ModeChange | Text {
-  const said = typed.trim();
-  if (/^[0-7]+$/.test(said)) {
-    const mode = Number.parseInt(said, 8);
-    if (said.length < 3) return text("must have three or four digits: {0}", "755");
+  const input = typed.trim();
+  if (/^[0-7]+$/.test(input)) {
+    const mode = Number.parseInt(input, 8);
+    if (input.length < 3) return text("must have three or four digits: {0}", "755");
     if (mode > 0o1777) return text("HDFS supports at most 1777: it has no setuid and no setgid");
     return () => mode;
   }
-  const clauses = said.split(",").map(parseClause);
+  const clauses = input.split(",").map(parseClause);
   const all = clauses.filter((clause) => clause !== undefined);
   if (all.length < clauses.length) return text("is neither octal ({0}) nor symbolic ({1})", "755", "u+x,go-w");
   return (mode, directory) => all.reduce((now, clause) => clause(now, directory || (mode & 0o111) !== 0), mode);

@@ -2,7 +2,7 @@ import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
 import { count, size, type Text, text } from "../../../core/text";
 import { assertUsable, invalid, required, reviewList } from "../../kit/edits";
 import { showPath } from "../client/path";
-import { changedMeanwhile, changeEach, type HdfsEditKind, setReplication, targetsOf } from "./changes";
+import { changedMeanwhile, changeEach, type HdfsEditKind, resolveTargets, setReplication } from "./changes";
 
 import { CHANGING } from "./set-permission";
 
@@ -11,7 +11,7 @@ const MAX_REPLICATION = 512;
 
 export const replicationSetting: HdfsEditKind = {
   async form(context, addresses) {
-    const [first] = await targetsOf(context, addresses);
+    const [first] = await resolveTargets(context, addresses);
     const { replication } = first?.status ?? {};
     return [
       {
@@ -29,7 +29,7 @@ export const replicationSetting: HdfsEditKind = {
     const typed = required(answers, "replication");
     assertUsable(typed, replicationProblem(typed));
     const replication = Number(typed);
-    const targets = await targetsOf(context, addresses);
+    const targets = await resolveTargets(context, addresses);
     for (const { path, status } of targets) {
       if (status.type !== "file") throw invalid(text("{0} is a directory or a link, not a file.", showPath(path)));
       if (status.erasureCoded) throw invalid(text("{0} is erasure coded: it has no replicas.", showPath(path)));

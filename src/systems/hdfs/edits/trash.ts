@@ -13,7 +13,7 @@ export interface Trash {
   readonly interval: number;
 }
 
-export async function trashOf(context: HdfsEditContext): Promise<Trash> {
+export async function readTrashSettings(context: HdfsEditContext): Promise<Trash> {
   const interval = smallInteger(own(await serverDefaults(context), "trashInterval"));
   return { state: interval === undefined ? "unknown" : interval > 0 ? "on" : "off", interval: interval ?? 0 };
 }

@@ -6,7 +6,7 @@ import { formatHostPort } from "../../kit/fields";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Origin } from "../../kit/web-address";
 import type { Endpoint } from "../client/endpoint";
-import { readHeartbeats, witnessesOf } from "./read/heartbeats";
+import { pickWitnesses, readHeartbeats } from "./read/heartbeats";
 import { findResponding, JournalContacts, readEpoch } from "./read/journal-contacts";
 import { type EndpointReading, type Match, matchMembers } from "./read/members";
 import { readInfo, readStatus } from "./read/namenode";
@@ -14,7 +14,7 @@ import type { Servlets, WebServer } from "./read/servlets";
 import { readSettings } from "./read/settings";
 import { DEFAULT_SETTINGS, type NameNodeInfo, type NameNodeReport, type Readings, type Settings } from "./readings";
 import { bestInfo } from "./rules/namenodes";
-import { sampleOf } from "./rules/sample";
+import { buildHealthSample } from "./rules/sample";
 
 /** Settings rarely change without a restart, and take about 15 requests. */
 const SETTINGS_TTL_MS = 300_000;
@@ -43,7 +43,7 @@ export class HdfsHealth implements HealthSource {
       isFailure(report) && isUnanswered(report) && !heartbeat ? [report] : [],
     );
     if (silences.length === readings.nameNodes.length) throw silences[0];
-    return sampleOf(readings, this.root, takenAt);
+    return buildHealthSample(readings, this.root, takenAt);
   }
 
   private async read(signal: AbortSignal): Promise<Readings> {
@@ -54,7 +54,7 @@ export class HdfsHealth implements HealthSource {
     const { members, journal, staleMs } = isFailure(settings) ? DEFAULT_SETTINGS : settings;
     const { matches, strays } = matchMembers(own, members, (endpoint, web) => servlets.leadsTo(endpoint, web));
     const info = bestInfo(own);
-    if (info) this.witnesses = witnessesOf(info.dataNodes, staleMs);
+    if (info) this.witnesses = pickWitnesses(info.dataNodes, staleMs);
     const needsWitnesses = matches.some(({ reading }) => !reading || isFailure(reading.report));
 
     const readingMatches = Promise.all(matches.map((match) => this.readMatch(match, own, info, signal)));

@@ -10,7 +10,7 @@ import type { Call } from "../client/call";
 import { type Batch, cursorAfter, type Listing, type ListingCursor } from "../client/listing";
 import { type FileStatus, type Path, showPath } from "../client/path";
 import { childNode } from "./nodes";
-import { keyOf, ReadAhead } from "./read-ahead";
+import { cacheKey, ReadAhead } from "./read-ahead";
 import { parseTyped, requireTarget } from "./target";
 
 const SUGGESTIONS = 20;
@@ -79,7 +79,7 @@ export class Directory {
     const entries: FileStatus[] = [];
     let cursor = after;
     for (;;) {
-      const rest = cursor && this.rests.get(keyOf(path, cursor.name));
+      const rest = cursor && this.rests.get(cacheKey(path, cursor.name));
       const batch = rest ?? (await this.lister.batch(path, cursor, call));
       const taken = batch.entries.slice(0, wanted - entries.length);
       entries.push(...taken);
@@ -87,7 +87,7 @@ export class Directory {
       const over = batch.entries.slice(taken.length);
       if (!batch.more && over.length === 0) return { entries };
       if (entries.length < wanted) continue;
-      if (cursor && over.length) this.rests.set(keyOf(path, cursor.name), { ...batch, entries: over });
+      if (cursor && over.length) this.rests.set(cacheKey(path, cursor.name), { ...batch, entries: over });
       const left = batch.remaining === undefined && batch.more ? undefined : over.length + (batch.remaining ?? 0);
       return { entries, next: cursor, left };
     }
@@ -95,7 +95,7 @@ export class Directory {
 
   forget(path: Path): void {
     this.lister.forget(path);
-    this.rests.clear(keyOf(path, ""));
+    this.rests.clear(cacheKey(path, ""));
     this.filters.forget(path);
   }
 
@@ -154,7 +154,7 @@ export class Filters {
   async rows(path: Path, { filter, after, limit, resume }: FilterRequest, call: Call): Promise<FilteredRows> {
     const begin = after?.index ?? 0;
     const wanted = begin + Math.max(1, limit) + (resume ? 1 : 0);
-    const key = keyOf(path, filter);
+    const key = cacheKey(path, filter);
     const known = this.walks.get(key);
     const walk = known ?? this.begin(key, filter);
     // Known matches are shown without a request; only a new filter or "continue" asks the server.
@@ -163,11 +163,11 @@ export class Filters {
     const end = begin + entries.length;
     if (walk.matched.length > end || (entries.length === limit && !walk.done))
       return { entries, next: cursorAfter(after, entries), left: walk.done ? walk.matched.length - end : undefined };
-    return walk.done ? { entries } : { entries, partial: partialOf(walk) };
+    return walk.done ? { entries } : { entries, partial: describeGap(walk) };
   }
 
   forget(path: Path): void {
-    this.walks.clear(keyOf(path, ""));
+    this.walks.clear(cacheKey(path, ""));
   }
 
   clear(): void {
@@ -184,11 +184,11 @@ export class Filters {
 
   private async goOn(walk: Walk, path: Path, wanted: number, call: Call): Promise<void> {
     const end = Math.min(performance.now() + BUDGET.ms, call.until);
-    const most = (walk.cursor?.index ?? 0) + BUDGET.names;
+    const max = (walk.cursor?.index ?? 0) + BUDGET.names;
     while (!walk.done && walk.matched.length < wanted) {
       await walk.steps.run(call.signal, () => this.step(walk, path, call));
       if (this.walks.get(walk.key) === walk) this.walks.set(walk.key, walk);
-      if (performance.now() >= end || (walk.cursor?.index ?? 0) >= most) return;
+      if (performance.now() >= end || (walk.cursor?.index ?? 0) >= max) return;
     }
   }
 
@@ -201,7 +201,7 @@ export class Filters {
   }
 }
 
-function partialOf({ cursor, remaining }: Walk): Gap {
+function describeGap({ cursor, remaining }: Walk): Gap {
   const looked = cursor?.index ?? 0;
   if (remaining === undefined)
     return { why: text("Checked {0} names; there are more", count(looked)), state: "resume" };

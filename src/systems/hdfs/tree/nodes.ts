@@ -3,7 +3,7 @@ import { shown } from "../../../core/bytes";
 import type { Fact, Node } from "../../../core/contract/system";
 import { Failure, hasCode, isFailure, orUnknown } from "../../../core/failure";
 import { age, count, duration, size, type Text, text, time, verbatim } from "../../../core/text";
-import { atMost, type Call } from "../client/call";
+import { type Call, withMaxTime } from "../client/call";
 import type { Client } from "../client/client";
 import { contentSummary } from "../client/content-summary";
 import type { Lister } from "../client/listing";
@@ -25,7 +25,7 @@ import { unfinishedUpload } from "../edits/transfer/local-files";
 export const childNode = (parent: Address, status: FileStatus): Node =>
   nodeAt(child(parent, status.name), status.name, status);
 
-export const nodeOf = (address: Address, path: Path, status: FileStatus): Node =>
+export const buildNode = (address: Address, path: Path, status: FileStatus): Node =>
   nodeAt(address, path.at(-1) ?? "/", status);
 
 function nodeAt(address: Address, name: string, status: FileStatus): Node {
@@ -126,7 +126,7 @@ async function contentFacts(client: Client, path: Path, call: Call): Promise<rea
       const [all, space] = [integer(own(usage, "fileAndDirectoryCount")), integer(own(usage, "spaceConsumed"))];
       return [...some(text("Files and directories"), all, count), ...some(text("Space used"), space, exactSize)];
     }
-    const summary = await contentSummary(client, path, atMost(call, COUNTING));
+    const summary = await contentSummary(client, path, withMaxTime(call, COUNTING));
     const of = (name: string) => integer(own(summary, name));
     return [
       ...some(text("Directories below"), decrement(of("directoryCount")), count),
@@ -150,7 +150,7 @@ async function contentFacts(client: Client, path: Path, call: Call): Promise<rea
 async function writingFacts(client: Client, path: Path, status: FileStatus, call: Call): Promise<readonly Fact[]> {
   const { type, length, replication, blockSize, erasureCoded } = status;
   if (type !== "file" || length === undefined || !replication || !blockSize || erasureCoded) return [];
-  const json = await client.json("GETCONTENTSUMMARY", path, {}, atMost(call, COUNTING)).catch(orUnknown);
+  const json = await client.json("GETCONTENTSUMMARY", path, {}, withMaxTime(call, COUNTING)).catch(orUnknown);
   const charged = integer(own(member(json, "ContentSummary"), "spaceConsumed"));
   if (charged !== (length / blockSize + 1n) * blockSize * BigInt(replication)) return [];
   return [fact(text("Being written"), text("The size may not include the latest data."))];
@@ -207,7 +207,7 @@ function exactSize(value: bigint): Text {
 export async function describeCluster(client: Client, call: Call): Promise<readonly Fact[]> {
   const [home, version] = await Promise.all([
     client.home(call),
-    client.nameNodeInfo("SoftwareVersion", atMost(call, 2_000)),
+    client.nameNodeInfo("SoftwareVersion", withMaxTime(call, 2_000)),
     client.status([], call),
   ]);
   return [

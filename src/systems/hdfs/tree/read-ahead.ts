@@ -23,7 +23,7 @@ export class ReadAhead implements Listing {
   }
 
   forget(path: Path): void {
-    this.pages.clear(keyOf(path, ""));
+    this.pages.clear(cacheKey(path, ""));
   }
 
   clear(): void {
@@ -31,9 +31,9 @@ export class ReadAhead implements Listing {
   }
 
   private page(path: Path, after: ListingCursor, call: Call): Promise<Batch> {
-    return this.pages.load(keyOf(path, after.name), call.signal, () => this.lister.batch(path, after, call));
+    return this.pages.load(cacheKey(path, after.name), call.signal, () => this.lister.batch(path, after, call));
   }
 }
 
 /** Names contain no slash, so `//` marks the end of the path. */
-export const keyOf = (path: Path, name: string): string => `${joinPath(path)}//${name}`;
+export const cacheKey = (path: Path, name: string): string => `${joinPath(path)}//${name}`;

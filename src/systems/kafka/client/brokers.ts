@@ -8,7 +8,7 @@ import { ANNOUNCED_FIELDS, brokerDestination } from "../fields";
 import { brokerName, type Cluster } from "./cluster";
 import { fetchBrokerConfig } from "./configs";
 import { type Broker, type ClusterMetadata, clusterOperations, fetchMetadata } from "./metadata";
-import { answerFailure } from "./protocol/errors";
+import { responseFailure } from "./protocol/errors";
 import releases from "./protocol/releases.json";
 
 export interface Brokers {
@@ -38,9 +38,9 @@ const WITH_FENCED = 2;
 export async function fencedBrokers(cluster: Cluster): Promise<readonly Broker[]> {
   if ((cluster.versions("DescribeCluster")?.maxVersion ?? 0) < WITH_FENCED) return [];
   const fields = { includeClusterAuthorizedOperations: false, endpointType: 1, includeFencedBrokers: true };
-  const answer = await cluster.ask("DescribeCluster", fields, WITH_FENCED).catch(orFailure(cluster.signal));
-  if (isFailure(answer) || answer.number("errorCode")) return [];
-  return answer
+  const response = await cluster.ask("DescribeCluster", fields, WITH_FENCED).catch(orFailure(cluster.signal));
+  if (isFailure(response) || response.number("errorCode")) return [];
+  return response
     .list("brokers")
     .filter((broker) => broker.boolean("isFenced", false))
     .map((broker) => ({
@@ -58,11 +58,11 @@ export const METADATA_LOG = { topics: [{ topicName: "__cluster_metadata", partit
 async function activeController(cluster: Cluster): Promise<number | undefined> {
   if (!cluster.versions("DescribeQuorum")) return undefined;
   // A broker forwards this to the controllers, and waits if they are down.
-  const answer = await withDeadline(text("The controller quorum"), 3_000, cluster.signal, (inner) =>
+  const response = await withDeadline(text("The controller quorum"), 3_000, cluster.signal, (inner) =>
     cluster.with(inner).ask("DescribeQuorum", METADATA_LOG),
   ).catch(orFailure(cluster.signal));
-  if (isFailure(answer) || answer.number("errorCode")) return undefined;
-  const leader = answer.list("topics")[0]?.list("partitions")[0]?.number("leaderId", -1) ?? -1;
+  if (isFailure(response) || response.number("errorCode")) return undefined;
+  const leader = response.list("topics")[0]?.list("partitions")[0]?.number("leaderId", -1) ?? -1;
   return leader >= 0 ? leader : undefined;
 }
 
@@ -83,10 +83,10 @@ export async function fetchLogDirectories(
   topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
 ): Promise<readonly LogDirectory[]> {
   const fields = { topics: topics.map(({ topic, partitions }) => ({ topic, partitions: [...partitions] })) };
-  const answer = await cluster.askNode(id, "DescribeLogDirs", fields);
-  const error = answer.number("errorCode", 0);
-  if (error) throw answerFailure(error, brokerName(cluster, id));
-  return answer.list("results").map((result) => ({
+  const response = await cluster.askNode(id, "DescribeLogDirs", fields);
+  const error = response.number("errorCode", 0);
+  if (error) throw responseFailure(error, brokerName(cluster, id));
+  return response.list("results").map((result) => ({
     path: result.string("logDir"),
     total: known(result.bigint("totalBytes", -1n)),
     free: known(result.bigint("usableBytes", -1n)),
@@ -118,8 +118,8 @@ export const CLIENT_SOFTWARE = { clientSoftwareName: "cluster-observer", clientS
 
 /** No request returns the release of a broker. It is derived from the supported versions, or from the settings. */
 export async function fetchRelease(cluster: Cluster, id: number): Promise<Release | undefined> {
-  const answer = await cluster.askNode(id, "ApiVersions", CLIENT_SOFTWARE);
-  const feature = answer.list("supportedFeatures").find((known) => known.string("name") === "metadata.version");
+  const response = await cluster.askNode(id, "ApiVersions", CLIENT_SOFTWARE);
+  const feature = response.list("supportedFeatures").find((known) => known.string("name") === "metadata.version");
   return feature ? releaseOfLevel(feature.number("maxVersion")) : releaseInSettings(cluster, id);
 }
 

@@ -24,8 +24,8 @@ export interface ClusterOptions {
 }
 
 /** The answers of several brokers, and the failures of the others. */
-export interface Answers<T> {
-  readonly answers: ReadonlyMap<number, T>;
+export interface BrokerResponses<T> {
+  readonly responses: ReadonlyMap<number, T>;
   readonly failures: ReadonlyMap<number, Failure>;
 }
 
@@ -75,7 +75,7 @@ export class Cluster {
   }
 
   /** `host:port` as the cluster announces it */
-  addressOf(id: number): string | undefined {
+  announcedAddress(id: number): string | undefined {
     const endpoint = this.shared.nodes.get(id);
     return endpoint && formatHostPort(endpoint);
   }
@@ -83,18 +83,18 @@ export class Cluster {
   /**
    * Asks any broker. Rejects if none answers. If one is slow, another is asked as well, so `pieces` may arrive twice.
    */
-  ask(api: ApiName, fields: Struct, least?: number, pieces?: Pieces): Promise<Fields> {
+  ask(api: ApiName, fields: Struct, minVersion?: number, pieces?: Pieces): Promise<Fields> {
     const through = (candidate: Candidate) => (inner: AbortSignal) =>
-      this.through(candidate, api, fields, inner, { least, pieces });
+      this.through(candidate, api, fields, inner, { minVersion, pieces });
     const attempts = this.candidates().map(through);
-    const patience = Math.min(1_500, this.options.context.timeout() / 6);
-    return firstAnswer(attempts, patience, this.signal);
+    const staggerMs = Math.min(1_500, this.options.context.timeout() / 6);
+    return firstResponse(attempts, staggerMs, this.signal);
   }
 
-  askNode(id: number, api: ApiName, fields: Struct, least?: number, pieces?: Pieces): Promise<Fields> {
+  askNode(id: number, api: ApiName, fields: Struct, minVersion?: number, pieces?: Pieces): Promise<Fields> {
     const endpoint = this.shared.nodes.get(id);
     if (!endpoint) return Promise.reject(gone(id));
-    return this.through({ endpoint, id }, api, fields, this.signal, { least, pieces });
+    return this.through({ endpoint, id }, api, fields, this.signal, { minVersion, pieces });
   }
 
   /** milliseconds that a whole call may take */
@@ -112,7 +112,7 @@ export class Cluster {
     return this.startedAt + this.timeout * RETRY_SHARE - performance.now();
   }
 
-  throttleOf(id: number): Throttle {
+  getThrottle(id: number): Throttle {
     const throttle = this.shared.throttles.get(id) ?? new Throttle();
     this.shared.throttles.set(id, throttle);
     return throttle;
@@ -120,26 +120,28 @@ export class Cluster {
 
   /**
    * Runs one call per broker, each with its own deadline, so that a dead broker only costs its own answer.
-   * @param most milliseconds for one broker
+   * @param brokerTimeout milliseconds for one broker
    */
   async each<T>(
     ids: Iterable<number>,
     call: (id: number, cluster: Cluster) => Promise<T>,
-    most: (id: number) => number = () => this.nodeTimeout,
-  ): Promise<Answers<T>> {
-    const answers = new Map<number, T>();
+    brokerTimeout: (id: number) => number = () => this.nodeTimeout,
+  ): Promise<BrokerResponses<T>> {
+    const responses = new Map<number, T>();
     const failures = new Map<number, Failure>();
     const one = async (id: number) => {
       try {
-        const answer = withDeadline(brokerName(this, id), most(id), this.signal, (inner) => call(id, this.with(inner)));
-        answers.set(id, await answer);
+        const response = withDeadline(brokerName(this, id), brokerTimeout(id), this.signal, (inner) =>
+          call(id, this.with(inner)),
+        );
+        responses.set(id, await response);
       } catch (error) {
         if (this.signal.aborted || !isFailure(error)) throw error;
         failures.set(id, error);
       }
     };
     await Promise.all([...ids].map(one));
-    return { answers, failures };
+    return { responses, failures };
   }
 
   /** The versions of an API that a connected broker supports. */
@@ -148,13 +150,13 @@ export class Cluster {
   }
 
   /** The versions of an API that one broker supports; undefined if there are none or it is not connected. */
-  versionsOf(id: number, api: ApiName): VersionRange | undefined {
-    return this.linkOf(id)?.versions(api);
+  supportedVersions(id: number, api: ApiName): VersionRange | undefined {
+    return this.findLink(id)?.versions(api);
   }
 
   /** milliseconds since 1970 when the connection to a broker was opened; absent if there is none */
   readySince(id: number): number | undefined {
-    return this.linkOf(id)?.readySince;
+    return this.findLink(id)?.readySince;
   }
 
   close(): void {
@@ -198,7 +200,7 @@ export class Cluster {
     return sorted.map(([, candidate]) => candidate);
   }
 
-  private linkOf(id: number): Link | undefined {
+  private findLink(id: number): Link | undefined {
     const endpoint = this.shared.nodes.get(id);
     return endpoint && this.shared.links.get(formatHostPort(this.dialled(endpoint)));
   }
@@ -259,8 +261,8 @@ export function brokerAt(
   return { server, hostPort, announced: announced.address, fields: ANNOUNCED_FIELDS };
 }
 
-export function brokerName(cluster: Pick<Cluster, "addressOf">, id: number): Message {
-  const address = cluster.addressOf(id) ?? "?";
+export function brokerName(cluster: Pick<Cluster, "announcedAddress">, id: number): Message {
+  const address = cluster.announcedAddress(id) ?? "?";
   return brokerAt(address, { id, address }).server;
 }
 
@@ -269,12 +271,12 @@ const FINAL: ReadonlySet<string> = new Set(["authentication", "denied", "forbidd
 
 /**
  * Asks one candidate after the other until one answers. The next one is asked if the last one has failed, or has not
- * answered within `patience` ms. Rejects with the first failure if all fail. The requests that are no longer needed
+ * answered within `staggerMs` ms. Rejects with the first failure if all fail. The requests that are no longer needed
  * are aborted.
  */
-export async function firstAnswer<T>(
+export async function firstResponse<T>(
   attempts: readonly ((signal: AbortSignal) => Promise<T>)[],
-  patience: number,
+  staggerMs: number,
   signal: AbortSignal,
 ): Promise<T> {
   const over = new AbortController();
@@ -293,7 +295,7 @@ export async function firstAnswer<T>(
           return;
         }
         running++;
-        if (next < attempts.length) timer = setTimeout(start, patience);
+        if (next < attempts.length) timer = setTimeout(start, staggerMs);
         attempt(inner).then(
           (value) => {
             clearTimeout(timer);

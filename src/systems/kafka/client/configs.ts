@@ -1,7 +1,7 @@
 import { isFailure, orFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { brokerName, type Cluster } from "./cluster";
-import { answerFailure } from "./protocol/errors";
+import { responseFailure } from "./protocol/errors";
 import { type Fields, MalformedError } from "./protocol/schema";
 
 export interface ConfigEntry {
@@ -27,8 +27,8 @@ export async function fetchTopicConfig(
   topic: string,
   keys: readonly string[] | null = null,
 ): Promise<readonly ConfigEntry[]> {
-  const answer = await cluster.ask("DescribeConfigs", fieldsOf(TOPIC, topic, keys));
-  return readConfig(answer, text("The configuration of the topic {0}", topic));
+  const response = await cluster.ask("DescribeConfigs", buildRequest(TOPIC, topic, keys));
+  return readConfig(response, text("The configuration of the topic {0}", topic));
 }
 
 export interface TopicSetting extends ConfigEntry {
@@ -38,9 +38,9 @@ export interface TopicSetting extends ConfigEntry {
 
 /** The settings of a topic, by name, with the values that a reset would restore. */
 export async function fetchTopicSettings(cluster: Cluster, topic: string): Promise<readonly TopicSetting[]> {
-  const answer = await cluster.ask("DescribeConfigs", { ...fieldsOf(TOPIC, topic, null), includeSynonyms: true });
-  const entries = readConfig(answer, text("The configuration of the topic {0}", topic));
-  const configs = answer.list("results").flatMap((result) => result.list("configs"));
+  const response = await cluster.ask("DescribeConfigs", { ...buildRequest(TOPIC, topic, null), includeSynonyms: true });
+  const entries = readConfig(response, text("The configuration of the topic {0}", topic));
+  const configs = response.list("results").flatMap((result) => result.list("configs"));
   const inherited = new Map(configs.map((config) => [config.string("name"), inheritedValue(config)]));
   const needsBroker = entries.some(({ name, source }) => source === "topic" && COARSE_DEFAULTS.has(name));
   const coarse = needsBroker ? await coarseDefaults(cluster) : undefined;
@@ -109,11 +109,11 @@ export async function describeTopicConfigs(
   keys: readonly string[],
 ): Promise<readonly TopicConfigResult[]> {
   const fields = {
-    ...fieldsOf(TOPIC, "", keys),
+    ...buildRequest(TOPIC, "", keys),
     resources: topics.map((resourceName) => ({ resourceType: TOPIC, resourceName, configurationKeys: keys })),
   };
-  const answer = await cluster.ask("DescribeConfigs", fields);
-  return answer.list("results").map((result) => ({
+  const response = await cluster.ask("DescribeConfigs", fields);
+  return response.list("results").map((result) => ({
     topic: result.string("resourceName"),
     error: result.number("errorCode"),
     entries: readEntries(result),
@@ -129,21 +129,21 @@ export async function fetchBrokerConfig(
   id: number,
   keys: readonly string[] | null = null,
 ): Promise<readonly ConfigEntry[]> {
-  const answer = await cluster.askNode(id, "DescribeConfigs", fieldsOf(BROKER, String(id), keys));
-  return readConfig(answer, text("The configuration of {0}", brokerName(cluster, id)));
+  const response = await cluster.askNode(id, "DescribeConfigs", buildRequest(BROKER, String(id), keys));
+  return readConfig(response, text("The configuration of {0}", brokerName(cluster, id)));
 }
 
-const fieldsOf = (resourceType: number, resourceName: string, configurationKeys: readonly string[] | null) => ({
+const buildRequest = (resourceType: number, resourceName: string, configurationKeys: readonly string[] | null) => ({
   resources: [{ resourceType, resourceName, configurationKeys }],
   includeSynonyms: false,
   includeDocumentation: false,
 });
 
-function readConfig(answer: Fields, what: Text & object): readonly ConfigEntry[] {
-  const [result] = answer.list("results");
+function readConfig(response: Fields, what: Text & object): readonly ConfigEntry[] {
+  const [result] = response.list("results");
   if (!result) throw new MalformedError("no configuration in the answer");
   const error = result.number("errorCode");
-  if (error) throw answerFailure(error, what, result.optionalString("errorMessage"));
+  if (error) throw responseFailure(error, what, result.optionalString("errorMessage"));
   return readEntries(result);
 }
 

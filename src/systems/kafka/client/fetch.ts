@@ -5,7 +5,7 @@ import { brokerName, type Cluster } from "./cluster";
 import { throttled } from "./delays";
 import type { PartitionName } from "./metadata";
 import type { Isolation } from "./offsets";
-import { answerFailure, ErrorCode } from "./protocol/errors";
+import { ErrorCode, responseFailure } from "./protocol/errors";
 import type { Fields, Struct } from "./protocol/schema";
 import { isCompactedAway } from "./storage";
 
@@ -38,7 +38,7 @@ export interface FetchLimits {
 }
 
 /** "outside": the offset is not in the log; "delayed": its records did not arrive; `error`: Kafka's error code. */
-export type FetchAnswer = Fetched | "outside" | "delayed" | { readonly error: number };
+export type FetchResult = Fetched | "outside" | "delayed" | { readonly error: number };
 
 /** The offset before which a request with this isolation gets records. */
 export const readableEnd = ({ lastStableOffset, highWatermark }: Fetched, isolation: Isolation): bigint =>
@@ -60,25 +60,25 @@ export async function fetchLogs(
   positions: readonly FetchPosition[],
   limits: FetchLimits,
   name: Text & object = brokerName(cluster, leader),
-): Promise<readonly (FetchAnswer | undefined)[]> {
-  const answers = await fetchWithinQuota(cluster, leader, positions, limits, name);
+): Promise<readonly (FetchResult | undefined)[]> {
+  const results = await fetchWithinQuota(cluster, leader, positions, limits, name);
   const [first] = positions;
-  for (let retry = 0; first && lacksRecords(answers[0], first, limits); retry++) {
+  for (let retry = 0; first && lacksRecords(results[0], first, limits); retry++) {
     if (retry === 1 && (await isCompactedAway(cluster, leader, first, first.offset))) break;
     const pause = RETRY_PAUSES_MS[retry];
-    if (pause === undefined || (retry > 0 && pause > cluster.retryTime)) return answers.with(0, "delayed");
+    if (pause === undefined || (retry > 0 && pause > cluster.retryTime)) return results.with(0, "delayed");
     if (pause) await sleep(pause, undefined, { signal: cluster.signal });
     // A smaller remote read is more likely to finish in time.
-    [answers[0]] = await fetchWithinQuota(cluster, leader, [first], halved(limits, 2 * retry), name);
+    [results[0]] = await fetchWithinQuota(cluster, leader, [first], halved(limits, 2 * retry), name);
   }
-  return answers;
+  return results;
 }
 
-const lacksRecords = (answer: FetchAnswer | undefined, { offset }: FetchPosition, { isolation }: FetchLimits) =>
-  typeof answer === "object" &&
-  "records" in answer &&
-  !answer.records.length &&
-  offset < readableEnd(answer, isolation);
+const lacksRecords = (result: FetchResult | undefined, { offset }: FetchPosition, { isolation }: FetchLimits) =>
+  typeof result === "object" &&
+  "records" in result &&
+  !result.records.length &&
+  offset < readableEnd(result, isolation);
 
 const MIN_HALVED_BYTES = 16 * 1024;
 
@@ -94,8 +94,8 @@ async function fetchWithinQuota(
   positions: readonly FetchPosition[],
   limits: FetchLimits,
   name: Text & object,
-): Promise<(FetchAnswer | undefined)[]> {
-  const throttle = cluster.throttleOf(leader);
+): Promise<(FetchResult | undefined)[]> {
+  const throttle = cluster.getThrottle(leader);
   for (;;) {
     const { waitMs } = throttle;
     if (waitMs > 0) {
@@ -105,11 +105,11 @@ async function fetchWithinQuota(
     const request = fetchRequest(positions, halved(limits, throttle.rejections));
     const response = await cluster.askNode(leader, "Fetch", request, 4);
     const error = response.number("errorCode", 0);
-    if (error) throw answerFailure(error, name);
+    if (error) throw responseFailure(error, name);
     const throttleTimeMs = response.number("throttleTimeMs", 0);
     const isRejected = throttleTimeMs > 0 && !response.list("responses").length;
     throttle.record(throttleTimeMs, isRejected);
-    if (!isRejected) return answersIn(response, positions);
+    if (!isRejected) return parseFetchResults(response, positions);
   }
 }
 
@@ -142,8 +142,8 @@ function fetchRequest(
   };
 }
 
-function answersIn(response: Fields, positions: readonly FetchPosition[]): (FetchAnswer | undefined)[] {
-  const found = new Map<string, FetchAnswer>();
+function parseFetchResults(response: Fields, positions: readonly FetchPosition[]): (FetchResult | undefined)[] {
+  const found = new Map<string, FetchResult>();
   for (const topic of response.list("responses")) {
     for (const partition of topic.list("partitions")) {
       found.set(`${partition.number("partitionIndex")} ${topic.string("topic")}`, readFetched(partition));
@@ -152,7 +152,7 @@ function answersIn(response: Fields, positions: readonly FetchPosition[]): (Fetc
   return positions.map(({ topic, partition }) => found.get(`${partition} ${topic}`));
 }
 
-function readFetched(found: Fields): FetchAnswer {
+function readFetched(found: Fields): FetchResult {
   const error = found.number("errorCode");
   if (error === ErrorCode.offsetOutOfRange) return "outside";
   if (error) return { error };

@@ -5,7 +5,7 @@ import type { Cluster } from "./cluster";
 import type { GroupListing } from "./groups";
 import { lookUpGroup, noGroup } from "./groups";
 import { decode } from "./protocol/decode";
-import { answerFailure, ErrorCode } from "./protocol/errors";
+import { ErrorCode, responseFailure } from "./protocol/errors";
 import { type ApiName, Fields, MalformedError, parseSchema } from "./protocol/schema";
 
 export interface GroupDetails {
@@ -57,10 +57,10 @@ export async function describeGroups(
     const kind = KINDS.get(type);
     const ids = list.map(({ id }) => id);
     const fields = { groups: ids, groupIds: ids, includeAuthorizedOperations: false };
-    const answer = kind && (await cluster.askNode(coordinator, kind.api, fields).catch(orFailure(cluster.signal)));
-    if (!kind || !answer) for (const id of ids) found.set(id, { failure: unknownType(id, type) });
-    else if (isFailure(answer)) for (const id of ids) found.set(id, { failure: answer });
-    else for (const group of answer.list("groups")) found.set(group.string("groupId"), readDescribed(group, kind));
+    const response = kind && (await cluster.askNode(coordinator, kind.api, fields).catch(orFailure(cluster.signal)));
+    if (!kind || !response) for (const id of ids) found.set(id, { failure: unknownType(id, type) });
+    else if (isFailure(response)) for (const id of ids) found.set(id, { failure: response });
+    else for (const group of response.list("groups")) found.set(group.string("groupId"), readDescribed(group, kind));
   });
   await Promise.all(asked);
   return found;
@@ -87,7 +87,7 @@ export async function describeGroup(cluster: Cluster, group: GroupListing): Prom
   if ("details" in found) return found.details;
   if ("failure" in found) throw found.failure;
   if (found.error === ErrorCode.groupNotFound) return undefined;
-  throw answerFailure(found.error, text("The group {0}", group.id), found.message);
+  throw responseFailure(found.error, text("The group {0}", group.id), found.message);
 }
 
 interface Kind {
@@ -111,7 +111,7 @@ function readClassic(group: Fields): GroupDetails {
       id: member.string("memberId"),
       instanceId: member.optionalString("groupInstanceId"),
       clientId: member.string("clientId"),
-      host: hostOf(member),
+      host: parseClientHost(member),
       // In other kinds of groups (Kafka Connect), only their own software can read these bytes.
       ...(isConsumer
         ? {
@@ -138,7 +138,7 @@ function readModern(group: Fields, assigned: (assignment: Fields) => readonly As
         id: member.string("memberId"),
         instanceId: member.optionalString("instanceId"),
         clientId: member.string("clientId"),
-        host: hostOf(member),
+        host: parseClientHost(member),
         rack: member.optionalString("rackId"),
         epoch: member.number("memberEpoch"),
         subscribed: regex ? [...(names ?? []), `/${regex}/`] : names,
@@ -149,7 +149,7 @@ function readModern(group: Fields, assigned: (assignment: Fields) => readonly As
 }
 
 /** Java writes an address as `/10.0.0.1`. */
-const hostOf = (member: Fields): string => member.string("clientHost").replace(/^\//, "");
+const parseClientHost = (member: Fields): string => member.string("clientHost").replace(/^\//, "");
 
 const readPartitions = (assignment: Fields): readonly Assigned[] =>
   assignment.list("topicPartitions").map((topic) => ({

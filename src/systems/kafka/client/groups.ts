@@ -5,7 +5,7 @@ import { text } from "../../../core/text";
 import { compareNames } from "../../kit/paging";
 import { brokerName, type Cluster } from "./cluster";
 import { fetchMetadata, GROUPS_TOPIC } from "./metadata";
-import { answerFailure, ErrorCode } from "./protocol/errors";
+import { ErrorCode, responseFailure } from "./protocol/errors";
 import type { Fields } from "./protocol/schema";
 
 /** A group as its coordinator lists it. */
@@ -29,7 +29,7 @@ export interface Groups {
 }
 
 /** An empty list would be wrong if no broker has answered. */
-export function throwIfNobodyAnswered({ failures }: Groups, brokers: readonly number[]): void {
+export function throwIfNobodyResponded({ failures }: Groups, brokers: readonly number[]): void {
   const [failure] = failures.values();
   if (failure && failures.size === brokers.length) throw failure;
 }
@@ -42,21 +42,21 @@ export async function listGroups(cluster: Cluster): Promise<Groups> {
 
 export interface ListOptions {
   /** milliseconds for which a broker is asked again while it loads its groups */
-  readonly patience?: number;
+  readonly loadingTimeout?: number;
   /** milliseconds for one broker */
-  readonly most?: (id: number) => number;
+  readonly brokerTimeout?: (id: number) => number;
 }
 
 /** The groups of some coordinators, with one request to each. */
 export async function listGroupsAt(
   cluster: Cluster,
   brokers: readonly number[],
-  { patience = cluster.nodeTimeout * 0.9, most }: ListOptions = {},
+  { loadingTimeout = cluster.nodeTimeout * 0.9, brokerTimeout }: ListOptions = {},
 ): Promise<Groups> {
-  const ask = (id: number, inner: Cluster) => listOf(inner, id, Date.now() + patience);
-  const { answers, failures } = await cluster.each(brokers, ask, most);
+  const ask = (id: number, inner: Cluster) => listBrokerGroups(inner, id, Date.now() + loadingTimeout);
+  const { responses, failures } = await cluster.each(brokers, ask, brokerTimeout);
   const groups = new Map<string, GroupListing>();
-  for (const [coordinator, listings] of answers) {
+  for (const [coordinator, listings] of responses) {
     for (const listing of listings) {
       // While a group moves, two brokers may list it: the one that reports a state is right.
       const known = groups.get(listing.id);
@@ -73,18 +73,18 @@ export const PAUSES: readonly number[] = [50, 100, 200, 400, 800, 1_600, 3_200];
 /** milliseconds after connecting in which an empty list may mean that the broker has just started */
 const YOUNG = 5_000;
 
-async function listOf(cluster: Cluster, id: number, until: number): Promise<readonly Listing[]> {
+async function listBrokerGroups(cluster: Cluster, id: number, until: number): Promise<readonly Listing[]> {
   for (let attempt = 0; ; attempt++) {
     const listings: Listing[] = [];
     const take = (group: Fields) => void listings.push(readListing(group));
     const fields = { statesFilter: [], typesFilter: [] };
-    const answer = await cluster.askNode(id, "ListGroups", fields, undefined, { list: "groups", take });
-    const error = answer.number("errorCode");
+    const response = await cluster.askNode(id, "ListGroups", fields, undefined, { list: "groups", take });
+    const error = response.number("errorCode");
     const pause = PAUSES[attempt];
     const late = pause === undefined || Date.now() + pause > until;
     const wait = isLoading(error) || (!error && !listings.length && attempt < 4 && (await mayHaveMore(cluster, id)));
     if (!wait || late) {
-      if (error) throw answerFailure(error, brokerName(cluster, id));
+      if (error) throw responseFailure(error, brokerName(cluster, id));
       return listings;
     }
     await sleep(pause, undefined, { signal: cluster.signal });
@@ -147,8 +147,8 @@ export async function fetchCommits(
   groups: readonly string[],
   take: TakeCommits,
 ): Promise<void> {
-  const most = cluster.versionsOf(coordinator, "OffsetFetch")?.maxVersion;
-  if (most !== undefined && most < MANY_GROUPS) return oneByOne(cluster, coordinator, groups, take);
+  const maxVersion = cluster.supportedVersions(coordinator, "OffsetFetch")?.maxVersion;
+  if (maxVersion !== undefined && maxVersion < MANY_GROUPS) return oneByOne(cluster, coordinator, groups, take);
   const fields = {
     groups: groups.map((groupId) => ({ groupId, memberId: null, memberEpoch: -1, topics: null })),
     requireStable: false,
@@ -156,11 +156,12 @@ export async function fetchCommits(
   const pieces = {
     list: "groups",
     columns: "partitions",
-    take: (group: Fields) => take(group.string("groupId"), commitsOf(group, group.list("topics").map(readCommits))),
+    take: (group: Fields) =>
+      take(group.string("groupId"), toGroupCommits(group, group.list("topics").map(readCommits))),
   };
-  const answer = await cluster.askNode(coordinator, "OffsetFetch", fields, MANY_GROUPS, pieces);
-  const error = answer.number("errorCode", 0);
-  if (error) throw answerFailure(error, brokerName(cluster, coordinator));
+  const response = await cluster.askNode(coordinator, "OffsetFetch", fields, MANY_GROUPS, pieces);
+  const error = response.number("errorCode", 0);
+  if (error) throw responseFailure(error, brokerName(cluster, coordinator));
 }
 
 /** The first version that returns all partitions of a group without naming them (Kafka 0.10.2). */
@@ -184,8 +185,8 @@ async function oneByOne(
         columns: "partitions",
         take: (topic: Fields) => void commits.push(readCommits(topic)),
       };
-      const answer = await cluster.askNode(coordinator, "OffsetFetch", fields, ALL_PARTITIONS, pieces);
-      take(groupId, commitsOf(answer, commits));
+      const response = await cluster.askNode(coordinator, "OffsetFetch", fields, ALL_PARTITIONS, pieces);
+      take(groupId, toGroupCommits(response, commits));
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, ask));
@@ -206,12 +207,12 @@ export async function fetchShareOffsets(
     list: "groups",
     columns: "partitions",
     take: (group: Fields) =>
-      take(group.string("groupId"), commitsOf(group, group.list("topics").map(readShareOffsets))),
+      take(group.string("groupId"), toGroupCommits(group, group.list("topics").map(readShareOffsets))),
   };
   await cluster.askNode(coordinator, "DescribeShareGroupOffsets", fields, undefined, pieces);
 }
 
-function commitsOf(group: Fields, commits: readonly TopicCommits[]): GroupCommits {
+function toGroupCommits(group: Fields, commits: readonly TopicCommits[]): GroupCommits {
   const error = group.number("errorCode");
   return error ? { error, message: group.optionalString("errorMessage") } : { commits };
 }

@@ -5,7 +5,7 @@ import type { HostPort } from "../../kit/fields";
 import { compareNames } from "../../kit/paging";
 import type { Cluster } from "./cluster";
 import { DelayFailure } from "./delays";
-import { answerFailure, ErrorCode } from "./protocol/errors";
+import { ErrorCode, responseFailure } from "./protocol/errors";
 import type { Fields } from "./protocol/schema";
 
 export interface ClusterMetadata {
@@ -103,19 +103,19 @@ export async function fetchUnsortedMetadata(
     const topic = readTopic(item);
     found.set(topic.name, topic);
   };
-  const answer = await cluster.ask("Metadata", fields, WITHOUT_CREATING, { list: "topics", take });
-  const metadata = readMetadata(answer, found);
+  const response = await cluster.ask("Metadata", fields, WITHOUT_CREATING, { list: "topics", take });
+  const metadata = readMetadata(response, found);
   cluster.announce(new Map<number, HostPort>(metadata.brokers.map((broker) => [broker.id, broker])));
   return metadata;
 }
 
 const NO_ID = Buffer.alloc(16).toString("base64url");
 
-function readMetadata(answer: Fields, topics: ReadonlyMap<string, Topic>): UnsortedMetadata {
+function readMetadata(response: Fields, topics: ReadonlyMap<string, Topic>): UnsortedMetadata {
   return {
-    clusterId: answer.optionalString("clusterId"),
-    controllerId: answer.number("controllerId", -1),
-    brokers: answer.list("brokers").map((broker) => ({
+    clusterId: response.optionalString("clusterId"),
+    controllerId: response.number("controllerId", -1),
+    brokers: response.list("brokers").map((broker) => ({
       id: broker.number("nodeId"),
       host: broker.string("host"),
       port: broker.number("port"),
@@ -160,7 +160,7 @@ export async function findTopic(cluster: Cluster, name: string): Promise<Topic |
   const topic = topics.find((candidate) => candidate.name === name);
   if (!topic || isAbsent(topic)) return undefined;
   if (topic.error && topic.error !== ErrorCode.leaderNotAvailable) {
-    throw answerFailure(topic.error, text("The topic {0}", name));
+    throw responseFailure(topic.error, text("The topic {0}", name));
   }
   return topic;
 }
@@ -183,7 +183,7 @@ export function needPartition(topic: Topic, index: number): Partition {
 }
 
 /** The leader of a partition. Throws a failure "unavailable" if there is none. */
-export function leaderOf(topic: Topic, index: number): number {
+export function requireLeader(topic: Topic, index: number): number {
   const { leader, replicas } = needPartition(topic, index);
   if (leader >= 0) return leader;
   throw new Failure({
@@ -213,7 +213,7 @@ export async function withLeader<T>(
   for (let attempt = 0; ; attempt++) {
     const pause = PAUSES[attempt];
     try {
-      return await call(leaderOf(await needTopic(cluster, topic), partition));
+      return await call(requireLeader(await needTopic(cluster, topic), partition));
     } catch (error) {
       if (error instanceof DelayFailure) throw error;
       if (pause === undefined || cluster.signal.aborted || !hasCode(error, "unavailable")) throw error;
@@ -233,9 +233,9 @@ export async function clusterOperations(cluster: Cluster): Promise<number | "uns
   const { maxVersion = 0 } = cluster.versions("Metadata") ?? {};
   const isNew = cluster.versions("DescribeCluster") !== undefined;
   if (!isNew && (maxVersion < FIRST_WITH_OPERATIONS || maxVersion > LAST_WITH_OPERATIONS)) return "unsupported";
-  const answer = isNew
+  const response = isNew
     ? await cluster.ask("DescribeCluster", { ...asked, endpointType: 1, includeFencedBrokers: false })
     : await cluster.ask("Metadata", { ...METADATA_OF_NOTHING, ...asked }, FIRST_WITH_OPERATIONS);
-  const bits = answer.number("clusterAuthorizedOperations", NOT_TOLD);
-  return answer.number("errorCode", 0) || bits === NOT_TOLD ? undefined : bits;
+  const bits = response.number("clusterAuthorizedOperations", NOT_TOLD);
+  return response.number("errorCode", 0) || bits === NOT_TOLD ? undefined : bits;
 }

@@ -2,7 +2,7 @@ import type { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Cluster } from "./cluster";
 import type { Partition, PartitionName, Topic } from "./metadata";
-import { answerFailure } from "./protocol/errors";
+import { responseFailure } from "./protocol/errors";
 import type { Fields } from "./protocol/schema";
 
 export const LATEST = -1n;
@@ -23,14 +23,14 @@ type Take = (partition: number, offset: bigint, error: number) => void;
 /**
  * Asks a leader for offsets by time, in one request.
  * @param timestamp LATEST, EARLIEST, or milliseconds since 1970: the first record from then on
- * @param takeOf returns for each topic the function that receives its partitions, of which there may be 100,000
+ * @param createTake returns for each topic the function that receives its partitions, of which there may be 100,000
  */
 export async function askOffsets(
   cluster: Cluster,
   leader: number,
   wanted: Named,
   { timestamp, isolation }: { readonly timestamp: bigint; readonly isolation: Isolation },
-  takeOf: (topic: string) => Take,
+  createTake: (topic: string) => Take,
 ): Promise<void> {
   const request = {
     replicaId: -1,
@@ -45,7 +45,7 @@ export async function askOffsets(
     list: "topics",
     columns: "partitions",
     take(topic: Fields) {
-      const take = takeOf(topic.string("name"));
+      const take = createTake(topic.string("name"));
       const columns = topic.columns("partitions");
       const errors = columns.numbers("errorCode");
       const offsets = columns.bigints("offset");
@@ -58,13 +58,13 @@ export async function askOffsets(
 }
 
 /** An offset, or Kafka's error code. */
-export type OffsetAnswer =
+export type OffsetResult =
   | { readonly offset: bigint; readonly error?: undefined }
   | { readonly offset?: undefined; readonly error: number };
 
 export interface Offsets {
   /** by topic and partition; missing ones were not answered */
-  readonly found: ReadonlyMap<string, ReadonlyMap<number, OffsetAnswer>>;
+  readonly found: ReadonlyMap<string, ReadonlyMap<number, OffsetResult>>;
   /** failures by broker */
   readonly failures: ReadonlyMap<number, Failure>;
 }
@@ -85,14 +85,14 @@ export async function listOffsets(
   for (const { name, partitions } of topics) {
     for (const { index, leader } of partitions) if (leader >= 0) leaders.add(leader, name, index);
   }
-  const found = new Map<string, Map<number, OffsetAnswer>>(topics.map(({ name }) => [name, new Map()]));
+  const found = new Map<string, Map<number, OffsetResult>>(topics.map(({ name }) => [name, new Map()]));
   const { failures } = await cluster.each(leaders.ids, (id, inner) => {
-    const takeOf = (topic: string) => {
+    const createTake = (topic: string) => {
       const partitions = found.get(topic);
       return (partition: number, offset: bigint, error: number) =>
         void partitions?.set(partition, error ? { error } : { offset });
     };
-    return askOffsets(inner, id, leaders.of(id), { timestamp, isolation }, takeOf);
+    return askOffsets(inner, id, leaders.of(id), { timestamp, isolation }, createTake);
   });
   return { found, failures };
 }
@@ -152,7 +152,7 @@ export async function fetchExtents(cluster: Cluster, topics: readonly TopicParti
 export function needExtent({ extent, failures }: Extents, { topic, partition }: PartitionName, leader: number) {
   const { start, end, error } = extent(topic, partition);
   if (start !== undefined && end !== undefined) return { start, end };
-  throw failures.get(leader) ?? answerFailure(error ?? -1, partitionText({ topic, partition }));
+  throw failures.get(leader) ?? responseFailure(error ?? -1, partitionText({ topic, partition }));
 }
 
 export const partitionText = ({ topic, partition }: PartitionName) =>
@@ -162,7 +162,7 @@ export const partitionText = ({ topic, partition }: PartitionName) =>
  * The largest possible number of records: compaction and transaction markers leave gaps between offsets. undefined if
  * one of the extents is not known.
  */
-export function mostRecords(extents: readonly Extent[]): bigint | undefined {
+export function maxRecordCount(extents: readonly Extent[]): bigint | undefined {
   let sum = 0n;
   for (const { start, end } of extents) {
     if (start === undefined || end === undefined) return undefined;

@@ -22,14 +22,15 @@ export function murmur2(key: Uint8Array): number {
 }
 
 /** The partition that Java's producer chooses for a key. Other clients, such as librdkafka, may choose differently. */
-export const partitionOf = (key: Uint8Array, partitions: number): number => (murmur2(key) & 0x7fffffff) % partitions;
+export const choosePartition = (key: Uint8Array, partitions: number): number =>
+  (murmur2(key) & 0x7fffffff) % partitions;
 
 export interface Partitioner {
   readonly name: string;
-  partitionOf(key: Uint8Array, partitions: number): number;
+  choosePartition(key: Uint8Array, partitions: number): number;
 }
 
-export const JAVA_PARTITIONER: Partitioner = { name: "murmur2 (Java)", partitionOf };
+export const JAVA_PARTITIONER: Partitioner = { name: "murmur2 (Java)", choosePartition };
 
 const CRC_TABLES = crcTables("CRC32");
 const crc32 = (key: Uint8Array): number => ~advanceCrc(CRC_TABLES, -1, key, 0, key.length) >>> 0;
@@ -39,6 +40,6 @@ const fnv1a = (key: Uint8Array): number =>
 /** The defaults of the common clients. */
 export const PARTITIONERS: readonly Partitioner[] = [
   JAVA_PARTITIONER,
-  { name: "CRC32 (librdkafka)", partitionOf: (key, partitions) => crc32(key) % partitions },
-  { name: "FNV-1a (Sarama)", partitionOf: (key, partitions) => Math.abs(fnv1a(key)) % partitions },
+  { name: "CRC32 (librdkafka)", choosePartition: (key, partitions) => crc32(key) % partitions },
+  { name: "FNV-1a (Sarama)", choosePartition: (key, partitions) => Math.abs(fnv1a(key)) % partitions },
 ];

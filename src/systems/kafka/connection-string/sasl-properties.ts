@@ -20,7 +20,7 @@ export function readSasl(found: ConnectionBuilder, properties: Options): void {
   const config = properties.take("sasl.jaas.config") ?? "";
   const { module, options: jaas } = parseJaas(config);
   if (config && !module) found.ignore("sasl.jaas.config");
-  const mechanism = mechanismOf(found, properties, module);
+  const mechanism = parseMechanism(found, properties, module);
   switch (mechanism) {
     case "plain":
     case "scram-sha-256":
@@ -49,7 +49,7 @@ export function readSasl(found: ConnectionBuilder, properties: Options): void {
   found.ignoreRemaining(jaas);
 }
 
-function mechanismOf(found: ConnectionBuilder, properties: Options, module: string): string | undefined {
+function parseMechanism(found: ConnectionBuilder, properties: Options, module: string): string | undefined {
   const named = properties.take("sasl.mechanism", "sasl.mechanisms");
   // MSK also takes its IAM signature as an OAUTHBEARER token.
   if (properties.peek(...HANDLERS)?.includes(".msk.auth.iam.")) return "aws-msk-iam";

@@ -10,14 +10,14 @@ import { needPartition, needTopic, partitionsLed, type Topic } from "../client/m
 import { fetchExtents, LATEST, listOffsets } from "../client/offsets";
 import { errorName } from "../client/protocol/errors";
 import type { Json, JsonObject } from "./json";
-import { offsetOf } from "./records";
+import { toJsonInteger } from "./records";
 
 /** The description of a topic: partitions with their offsets and sizes, and its configuration. */
 export async function topicDocument(cluster: Cluster, name: string): Promise<JsonObject> {
   const topic = await needTopic(cluster, name);
   const [partitions, config] = await Promise.all([
-    partitionsOf(cluster, topic),
-    fetchTopicConfig(cluster, name).then(configOf).catch(orReason(cluster)),
+    describePartitions(cluster, topic),
+    fetchTopicConfig(cluster, name).then(describeConfig).catch(orReason(cluster)),
   ]);
   return { topic: name, id: topic.id, internal: topic.internal, partitions, config };
 }
@@ -25,11 +25,11 @@ export async function topicDocument(cluster: Cluster, name: string): Promise<Jso
 /** The leader, replicas, offsets and sizes of one partition. */
 export async function partitionDocument(cluster: Cluster, name: string, index: number): Promise<JsonObject> {
   const topic = await needTopic(cluster, name);
-  const [partition] = await partitionsOf(cluster, { ...topic, partitions: [needPartition(topic, index)] });
+  const [partition] = await describePartitions(cluster, { ...topic, partitions: [needPartition(topic, index)] });
   return { topic: name, ...partition };
 }
 
-async function partitionsOf(cluster: Cluster, topic: Topic): Promise<readonly JsonObject[]> {
+async function describePartitions(cluster: Cluster, topic: Topic): Promise<readonly JsonObject[]> {
   const [{ extent }, stable, sizes] = await Promise.all([
     fetchExtents(cluster, [topic]),
     listOffsets(cluster, [topic], LATEST, 1),
@@ -44,10 +44,10 @@ async function partitionsOf(cluster: Cluster, topic: Topic): Promise<readonly Js
       replicas,
       inSync,
       offline,
-      start: offsetOf(start),
-      end: offsetOf(end),
-      lastStable: offsetOf(stable.found.get(topic.name)?.get(index)?.offset),
-      bytes: Object.fromEntries(replicas.map((id) => [String(id), offsetOf(sizes.get(`${id}/${index}`))])),
+      start: toJsonInteger(start),
+      end: toJsonInteger(end),
+      lastStable: toJsonInteger(stable.found.get(topic.name)?.get(index)?.offset),
+      bytes: Object.fromEntries(replicas.map((id) => [String(id), toJsonInteger(sizes.get(`${id}/${index}`))])),
     };
   });
 }
@@ -55,12 +55,12 @@ async function partitionsOf(cluster: Cluster, topic: Topic): Promise<readonly Js
 /** The size of each replica, as reported by its broker, by `broker/partition`. */
 export async function replicaSizes(cluster: Cluster, topic: Topic): Promise<ReadonlyMap<string, bigint>> {
   const ids = new Set(topic.partitions.flatMap(({ replicas }) => replicas));
-  const { answers } = await cluster.each(ids, (id, inner) => {
+  const { responses } = await cluster.each(ids, (id, inner) => {
     const own = topic.partitions.filter(({ replicas }) => replicas.includes(id)).map(({ index }) => index);
     return fetchLogDirectories(inner, id, [{ topic: topic.name, partitions: own }]);
   });
   const sizes = new Map<string, bigint>();
-  for (const [id, directories] of answers) {
+  for (const [id, directories] of responses) {
     for (const { partition, size } of directories.flatMap((directory) => directory.partitions)) {
       sizes.set(`${id}/${partition}`, size);
     }
@@ -69,7 +69,7 @@ export async function replicaSizes(cluster: Cluster, topic: Topic): Promise<Read
 }
 
 /** Explicitly set values first, then the defaults. */
-export function configOf(entries: readonly ConfigEntry[]): JsonObject {
+export function describeConfig(entries: readonly ConfigEntry[]): JsonObject {
   const isSet = ({ source }: ConfigEntry) => source !== "default";
   const set = entries.filter(isSet).map(({ name, value = null, source }) => [name, { value, source }] as const);
   const others = entries.filter((entry) => !isSet(entry)).map(({ name, value = null }) => [name, value] as const);
@@ -102,18 +102,18 @@ export async function brokerDocument(cluster: Cluster, id: number): Promise<Json
     fetchRelease(cluster, id)
       .then((release) => (release ? `${release.version}${release.orNewer ? " or newer" : ""}` : null))
       .catch(orReason(cluster)),
-    disksOf(cluster, id).catch(orReason(cluster)),
-    fetchBrokerConfig(cluster, id).then(configOf).catch(orReason(cluster)),
+    describeDisks(cluster, id).catch(orReason(cluster)),
+    fetchBrokerConfig(cluster, id).then(describeConfig).catch(orReason(cluster)),
   ]);
   return { ...facts, version, disks, config };
 }
 
-async function disksOf(cluster: Cluster, id: number): Promise<Json> {
+async function describeDisks(cluster: Cluster, id: number): Promise<Json> {
   const directories = await fetchLogDirectories(cluster, id, []);
   return directories.map(({ path, total, free, error }) => ({
     path,
-    totalBytes: total === undefined ? undefined : offsetOf(total),
-    freeBytes: free === undefined ? undefined : offsetOf(free),
+    totalBytes: total === undefined ? undefined : toJsonInteger(total),
+    freeBytes: free === undefined ? undefined : toJsonInteger(free),
     error: error ? errorName(error) : undefined,
   }));
 }
@@ -129,14 +129,14 @@ export async function groupDocument(cluster: Cluster, id: string): Promise<JsonO
     assignor: details.assignor,
     epoch: details.epoch,
     coordinator: group.coordinator,
-    members: details.members.map(memberOf),
+    members: details.members.map(describeMember),
   };
 }
 
 export async function memberDocument(cluster: Cluster, id: string, memberId: string): Promise<JsonObject> {
   const { details } = await needGroup(cluster, id);
   const member = details.members.find((candidate) => candidate.id === memberId);
-  if (member) return { group: id, ...memberOf(member) };
+  if (member) return { group: id, ...describeMember(member) };
   throw new Failure({
     code: "notFound",
     what: text("{0} is no longer a member of the consumer group {1}.", shown(memberId), shown(id)),
@@ -144,7 +144,7 @@ export async function memberDocument(cluster: Cluster, id: string, memberId: str
   });
 }
 
-const memberOf = (member: Member): JsonObject => ({
+const describeMember = (member: Member): JsonObject => ({
   member: member.id,
   instance: member.instanceId,
   client: member.clientId,

@@ -20,7 +20,7 @@ import {
   topicDocument,
 } from "./descriptions";
 import { type JsonObject, writeJson } from "./json";
-import { markDocument, newestRecords, rawParts, recordDocument, schemasOf, wantsRegistry } from "./records";
+import { listSchemas, markDocument, newestRecords, rawParts, recordDocument, wantsRegistry } from "./records";
 import { schemaDocument } from "./schema";
 
 /** The default length of the API's `read`. Callers parse one result as JSON, so extra fields must not truncate it. */
@@ -57,13 +57,16 @@ export class Documents {
     const known = isFirst ? undefined : this.written.get(key);
     const written = known ?? (await write(call, target));
     const { bytes, language = "json", modified, missing, schemas, wantsRegistry, hasBinaryValue } = written;
-    const preview = partOfBytes(bytes, part, range);
+    const documentPart = partOfBytes(bytes, part, range);
     // Only documents with several parts are cached.
-    if (preview.bytes.length < bytes.length) this.written.set(key, written);
+    if (documentPart.bytes.length < bytes.length) this.written.set(key, written);
     else this.written.clear();
-    const notice = missing && preview.notice ? text("{0} · {1}", missing, preview.notice) : (missing ?? preview.notice);
+    const notice =
+      missing && documentPart.notice
+        ? text("{0} · {1}", missing, documentPart.notice)
+        : (missing ?? documentPart.notice);
     return {
-      ...preview,
+      ...documentPart,
       ...(notice ? { notice } : {}),
       language,
       ...(modified === undefined ? {} : { modified }),
@@ -79,20 +82,20 @@ export async function readValue(call: CallContext, target: KafkaTarget, range: R
   const entry = target.is === "record" ? await findEntry(call, target, target.offset) : undefined;
   if (target.is !== "record" || entry?.is !== "record") return undefined;
   const { record } = entry;
-  const preview = partOfBytes(record.value ?? new Uint8Array(), undefined, range);
-  return { ...preview, thing: valueThing(target.topic, record), ...(record.value ? {} : { isNull: true }) };
+  const documentPart = partOfBytes(record.value ?? new Uint8Array(), undefined, range);
+  return { ...documentPart, thing: valueThing(target.topic, record), ...(record.value ? {} : { isNull: true }) };
 }
 
 async function write(call: CallContext, target: KafkaTarget): Promise<Written> {
   if (target.is === "subject" || target.is === "version") return schemaDocument(await readVersion(call, target));
-  const { document, extra, ...rest } = await contentOf(call, target);
+  const { document, extra, ...rest } = await readContent(call, target);
   const serialize = (json: JsonObject) => Buffer.from(`${writeJson(json)}\n`);
   const bytes = serialize(document);
   const extended = extra && bytes.length < MAX_EXTENDED_BYTES ? serialize({ ...document, ...extra }) : bytes;
   return { bytes: extended.length <= MAX_EXTENDED_BYTES ? extended : bytes, ...rest };
 }
 
-async function contentOf(call: CallContext, target: KafkaTarget): Promise<Content> {
+async function readContent(call: CallContext, target: KafkaTarget): Promise<Content> {
   const { cluster } = call;
   switch (target.is) {
     case "topic":
@@ -143,7 +146,7 @@ async function recordContent(call: CallContext, target: KafkaTarget & { is: "rec
   return {
     document: recordDocument(target, entry, meanings),
     extra: rawParts(entry, meanings),
-    schemas: schemasOf(meanings),
+    schemas: listSchemas(meanings),
     wantsRegistry: wantsRegistry(meanings),
     hasBinaryValue: value !== null && !isReadable(value),
     ...(timestamp >= 0n ? { modified: Number(timestamp) } : {}),

@@ -34,8 +34,8 @@ export function writeJson(value: Json, indent = ""): string {
   const inner = `${indent}  `;
   const parts = isList(value)
     ? value.map((item) => writeJson(item, inner))
-    : fieldsOf(value).map(([name, field]) => `${JSON.stringify(name)}: ${writeJson(field, inner)}`);
-  const values = isList(value) ? value : fieldsOf(value).map(([, field]) => field);
+    : definedFields(value).map(([name, field]) => `${JSON.stringify(name)}: ${writeJson(field, inner)}`);
+  const values = isList(value) ? value : definedFields(value).map(([, field]) => field);
   const short = open === "[" || !parts.length ? parts.join(", ") : ` ${parts.join(", ")} `;
   const plain = values.every((item) => typeof item !== "object" || item === null);
   // The top level always has one line per field.
@@ -44,7 +44,7 @@ export function writeJson(value: Json, indent = ""): string {
   return `${open}\n${parts.map((part) => inner + part).join(",\n")}\n${indent}${close}`;
 }
 
-const fieldsOf = (value: JsonObject): [string, Json][] =>
+const definedFields = (value: JsonObject): [string, Json][] =>
   Object.entries(value).filter((field): field is [string, Json] => field[1] !== undefined);
 
 const LINE = 100;

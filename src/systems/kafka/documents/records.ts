@@ -15,9 +15,9 @@ import { AS_WRITTEN, type Meanings } from "../records/record-decoder";
 import { inBase64, type Json, type JsonObject, Meaning, type Written, writeBytes } from "./json";
 
 /** largest number of records in a document, shared among the partitions of a topic */
-const RECORDS_MOST = 100;
+const MAX_RECORDS = 100;
 /** approximate size of all values in a document */
-const BYTES_MOST = 4 * 1024 * 1024;
+const MAX_BYTES = 4 * 1024 * 1024;
 /** number of partitions that are read in parallel */
 const AT_ONCE = 8;
 
@@ -55,8 +55,8 @@ export async function newestRecords(
       return [];
     }
   });
-  const read = filled.slice(0, RECORDS_MOST);
-  const limit = Math.max(1, Math.floor(RECORDS_MOST / Math.max(1, read.length)));
+  const read = filled.slice(0, MAX_RECORDS);
+  const limit = Math.max(1, Math.floor(MAX_RECORDS / Math.max(1, read.length)));
   const found: Found[] = [];
   for (const batch of chunks(read, AT_ONCE)) {
     const some = batch.map(async ({ index, leader, start, end }) => {
@@ -122,14 +122,14 @@ async function written(
   const result = (cut: boolean) => ({ records, schemas: [...schemas.values()], wantsRegistry: isWanted, cut });
   let bytes = 0;
   for (const { partition, entry } of all) {
-    if (bytes > BYTES_MOST) return result(true);
+    if (bytes > MAX_BYTES) return result(true);
     if (entry.is === "unreadable") {
-      records.push({ partition, offset: offsetOf(entry.offset), unreadable: entry.failure.message });
+      records.push({ partition, offset: toJsonInteger(entry.offset), unreadable: entry.failure.message });
       continue;
     }
     bytes += (entry.record.value?.length ?? 0) + (entry.record.key?.length ?? 0);
     const meanings = await decoder.meanings(topic, entry.record, cluster.signal);
-    for (const schema of schemasOf(meanings)) schemas.set(`${schema.name} ${schema.id}`, schema);
+    for (const schema of listSchemas(meanings)) schemas.set(`${schema.name} ${schema.id}`, schema);
     isWanted ||= wantsRegistry(meanings);
     const of = { topic, partition };
     const { offset, time, headers, key, value, format, transaction, problems } = recordDocument(of, entry, meanings);
@@ -160,7 +160,7 @@ function guessedHeaders({ headers }: Meanings): JsonObject | undefined {
 }
 
 /** The schemas of the key and the value of a record. */
-export const schemasOf = ({ value, key }: Meanings): readonly SchemaText[] =>
+export const listSchemas = ({ value, key }: Meanings): readonly SchemaText[] =>
   [value?.schema, key?.schema].filter((schema) => schema !== undefined);
 
 /** Whether a part of a record names a schema that no registry has returned. */
@@ -179,9 +179,9 @@ export function recordDocument(
   return {
     topic,
     partition,
-    offset: offsetOf(record.offset),
-    ...timesOf(record.timestamp, record.timestampType),
-    headers: headersOf(record.headers, meanings),
+    offset: toJsonInteger(record.offset),
+    ...formatTimes(record.timestamp, record.timestampType),
+    headers: formatHeaders(record.headers, meanings),
     key: key.json,
     value: value.json,
     format: { key: key.format, value: value.format, headers: guessedHeaders(meanings) },
@@ -189,7 +189,7 @@ export function recordDocument(
     problems: ofBoth(meanings, (decoding) => (decoding.problems ? problemLines(decoding) : undefined)),
     size: { key: record.key?.length ?? null, value: record.value?.length ?? null },
     transaction: outcome === "plain" ? undefined : outcome,
-    producerId: producerId >= 0n ? offsetOf(producerId) : undefined,
+    producerId: producerId >= 0n ? toJsonInteger(producerId) : undefined,
     leaderEpoch,
     compression: codec,
   };
@@ -206,8 +206,8 @@ export function rawParts({ record }: RecordEntry, meanings: Meanings): JsonObjec
 
 /** Information about the key and the value; undefined if there is none. */
 function ofBoth({ key, value }: Meanings, say: (decoding: Decoding) => Json | undefined): JsonObject | undefined {
-  const said = { key: key && say(key), value: value && say(value) };
-  return said.key === undefined && said.value === undefined ? undefined : said;
+  const formats = { key: key && say(key), value: value && say(value) };
+  return formats.key === undefined && formats.value === undefined ? undefined : formats;
 }
 
 function write(bytes: Uint8Array | null, decoding: Decoding | undefined): Written {
@@ -219,33 +219,33 @@ function write(bytes: Uint8Array | null, decoding: Decoding | undefined): Writte
 
 /** A transaction marker, which takes an offset but is not a record. */
 export function markDocument({ topic, partition }: PartitionName, { offset, end }: MarkEntry): JsonObject {
-  return { topic, partition, offset: offsetOf(offset), control: end ?? "unknown" };
+  return { topic, partition, offset: toJsonInteger(offset), control: end ?? "unknown" };
 }
 
 /** A number if every reader of JSON can hold it exactly, otherwise a string. */
-export function offsetOf(value: bigint | undefined): Json {
+export function toJsonInteger(value: bigint | undefined): Json {
   if (value === undefined) return null;
   const isExact = value <= BigInt(Number.MAX_SAFE_INTEGER) && value >= BigInt(Number.MIN_SAFE_INTEGER);
   return isExact ? Number(value) : `${value}`;
 }
 
-function timesOf(timestamp: bigint, timestampType: string): JsonObject {
+function formatTimes(timestamp: bigint, timestampType: string): JsonObject {
   if (timestamp < 0n) return { timestamp: null };
   const time = new Date(Number(timestamp));
   const iso = Number.isNaN(time.getTime()) ? undefined : time.toISOString();
-  return { timestamp: offsetOf(timestamp), time: iso, timestampType };
+  return { timestamp: toJsonInteger(timestamp), time: iso, timestampType };
 }
 
 /**
  * An object by name, or a list if a name occurs more than once. (A record of a megabyte can have 500,000 headers of one
  * name.)
  */
-function headersOf(headers: readonly Header[], meanings: Meanings): JsonObject {
+function formatHeaders(headers: readonly Header[], meanings: Meanings): JsonObject {
   const named = groupBy(headers, ({ key }) => utf8(key) ?? shown(key));
   const fields = [...named].map(([name, list]) => {
     const values = list.map((header) => {
       const meaning = meanings.headers.get(header);
-      return meaning ? write(header.value, meaning).json : textOf(header.value);
+      return meaning ? write(header.value, meaning).json : formatHeaderValue(header.value);
     });
     return [name, values.length === 1 ? (values[0] ?? null) : values] as const;
   });
@@ -253,4 +253,4 @@ function headersOf(headers: readonly Header[], meanings: Meanings): JsonObject {
 }
 
 /** A header's value is never parsed as JSON, because a list means that the name occurs more than once. */
-const textOf = (bytes: Uint8Array | null): Json => (bytes && utf8(bytes)) ?? writeBytes(bytes).json;
+const formatHeaderValue = (bytes: Uint8Array | null): Json => (bytes && utf8(bytes)) ?? writeBytes(bytes).json;

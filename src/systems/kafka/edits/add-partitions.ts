@@ -105,8 +105,8 @@ const notAdded = (name: string): Text => text("No partitions were added to {0}."
 
 async function createPartitions(context: KafkaEditContext, name: string, total: number, validateOnly: boolean) {
   const fields = { topics: [{ name, count: total, assignments: null }], validateOnly };
-  const read = (answer: Fields): Verdict => {
-    const result = answer.list("results").find((found) => found.string("name") === name);
+  const read = (response: Fields): Verdict => {
+    const result = response.list("results").find((found) => found.string("name") === name);
     if (!result) throw new MalformedError("no topic in the response to CreatePartitions");
     return { error: result.number("errorCode"), message: result.optionalString("errorMessage") };
   };

@@ -9,7 +9,7 @@ import { serverWords } from "../../kit/network-failure";
 import type { CallContext, RunCall } from "../call-context";
 import type { Cluster } from "../client/cluster";
 import { fetchMetadata, findTopic, METADATA_OF_NOTHING, type Topic } from "../client/metadata";
-import { errorName, KINDS_OF_ERRORS, kindOf } from "../client/protocol/errors";
+import { classifyError, errorName, KINDS_OF_ERRORS } from "../client/protocol/errors";
 import type { Fields, Struct } from "../client/protocol/schema";
 import { type KafkaTarget, parseTarget } from "../tree/target";
 import { type EditApi, type Permit, permitFor } from "./list";
@@ -29,9 +29,9 @@ export interface KafkaEditContext extends Pick<KafkaEditOptions, "connection" | 
    * Sends a change to one broker, once. If it fails before it is sent, nothing has changed. Later failures reject with
    * an `UncertainFailure`.
    * @param read reads the answer; if it is malformed, the outcome is uncertain, too
-   * @param least the lowest version of the API that can be used
+   * @param minVersion the lowest version of the API that can be used
    */
-  send<T>(broker: number, api: EditApi, fields: Struct, read: (answer: Fields) => T, least?: number): Promise<T>;
+  send<T>(broker: number, api: EditApi, fields: Struct, read: (response: Fields) => T, minVersion?: number): Promise<T>;
   /** milliseconds that the broker may take, less than our own timeout, so that its answer arrives in time */
   readonly brokerTimeout: number;
 }
@@ -45,7 +45,7 @@ export async function withEditContext<T>(
   run: (context: KafkaEditContext) => Promise<T>,
 ): Promise<T> {
   const clusters = new Map<EditApi, Cluster>();
-  const clusterOf = (api: EditApi): Cluster =>
+  const getCluster = (api: EditApi): Cluster =>
     getOrCreate(clusters, api, () => clusterFor(permitFor(connection.profile.access, api)));
   try {
     return await run({
@@ -55,8 +55,8 @@ export async function withEditContext<T>(
       signal,
       brokerTimeout: Math.round(context.timeout() * BROKER_SHARE),
       look: (call) => runCall(signal, ({ cluster }) => call(cluster)),
-      async send(broker, api, fields, read, least) {
-        const sending = clusterOf(api);
+      async send(broker, api, fields, read, minVersion) {
+        const sending = getCluster(api);
         // Once the broker has answered on this connection, only the change itself can still fail.
         await runCall(signal, async ({ cluster }) => {
           await fetchMetadata(sending.with(cluster.signal), []);
@@ -64,7 +64,7 @@ export async function withEditContext<T>(
         });
         try {
           return await runCall(signal, async ({ cluster }) =>
-            read(await sending.with(cluster.signal).askNode(broker, api, fields, least)),
+            read(await sending.with(cluster.signal).askNode(broker, api, fields, minVersion)),
           );
         } catch (error) {
           if (!isFailure(error) || NOT_SENT.some((code) => hasCode(error, code))) throw error;
@@ -121,13 +121,13 @@ export function notDone(error: unknown, what: Text): unknown {
 
 /** Explains why Kafka refused a change. `what` says what was not done. */
 export function refusal(errorCode: number, what: Text, message?: string): Failure {
-  const code = kindOf(errorCode, KINDS);
-  const said = message ? serverWords(message).verbatim : "";
+  const code = classifyError(errorCode, KINDS);
+  const words = message ? serverWords(message).verbatim : "";
   return new Failure({
     code,
     what,
-    why: verbatim(said ? `${errorName(errorCode)}: ${said}` : errorName(errorCode)),
-    fix: FIXES.get(errorCode) ?? fixOf(code),
+    why: verbatim(words ? `${errorName(errorCode)}: ${words}` : errorName(errorCode)),
+    fix: FIXES.get(errorCode) ?? suggestFix(code),
   });
 }
 
@@ -158,7 +158,7 @@ const FIXES: ReadonlyMap<number, Text> = new Map<number, Text>([
   [73, text("The broker setting delete.topic.enable is off.")],
 ]);
 
-function fixOf(code: FailureCode): Text | undefined {
+function suggestFix(code: FailureCode): Text | undefined {
   if (code === "denied") return text("Ask the cluster's administrator for the permission, or use another user.");
   if (code === "unavailable") return text("Try again later.");
   if (code === "changed" || code === "notFound") return text("Refresh, and check it again.");
@@ -166,7 +166,7 @@ function fixOf(code: FailureCode): Text | undefined {
 }
 
 /** The targets of an edit, which must all be of these kinds. */
-export function targetsOf<Is extends KafkaTarget["is"]>(
+export function requireTargets<Is extends KafkaTarget["is"]>(
   addresses: readonly Address[],
   ...kinds: readonly Is[]
 ): readonly Extract<KafkaTarget, { is: Is }>[] {
@@ -181,7 +181,7 @@ export function singleTarget<Is extends KafkaTarget["is"]>(
   addresses: readonly Address[],
   ...kinds: readonly Is[]
 ): Extract<KafkaTarget, { is: Is }> {
-  const [target, other] = targetsOf(addresses, ...kinds);
+  const [target, other] = requireTargets(addresses, ...kinds);
   if (target && !other) return target;
   throw invalid(text("Choose one row."));
 }
@@ -215,15 +215,15 @@ export async function askController<T extends Verdict>(
   context: KafkaEditContext,
   api: "CreatePartitions" | "CreateTopics" | "DeleteTopics" | "IncrementalAlterConfigs",
   fields: Struct,
-  read: (answer: Fields) => T,
+  read: (response: Fields) => T,
   refused: Text,
-  least?: number,
+  minVersion?: number,
 ): Promise<T> {
   try {
     const { brokers, controllerId } = await context.look((cluster) => fetchMetadata(cluster, []));
     // With KRaft, any broker forwards the request; with ZooKeeper, only the controller accepts it.
     const broker = brokers.some(({ id }) => id === controllerId) ? controllerId : (brokers[0]?.id ?? controllerId);
-    const verdict = await context.send(broker, api, { ...fields, timeoutMs: context.brokerTimeout }, read, least);
+    const verdict = await context.send(broker, api, { ...fields, timeoutMs: context.brokerTimeout }, read, minVersion);
     if (!verdict.error) return verdict;
     throw MAY_BE_DONE.includes(verdict.error)
       ? uncertainResponse(verdict.error, verdict.message)

@@ -76,16 +76,16 @@ export const topicCreation: KafkaEditKind = {
  * The largest number that KRaft's controller accepts in one request. The controller of an older Kafka would accept any
  * number.
  */
-const MOST_PARTITIONS = 10_000;
-const MOST_REPLICAS = 2 ** 15 - 1;
+const MAX_PARTITIONS = 10_000;
+const MAX_REPLICAS = 2 ** 15 - 1;
 /** The first version that supports the brokers' defaults (Kafka 2.4). */
 const WITH_DEFAULTS = 4;
 const DEFAULT = -1;
 
 const INPUTS: readonly EditInput[] = [
   { name: "name", type: "text", label: text("Name"), check: newNameProblem },
-  numberInput("partitions", text("Partitions"), MOST_PARTITIONS),
-  numberInput("replicas", text("Replication Factor"), MOST_REPLICAS),
+  numberInput("partitions", text("Partitions"), MAX_PARTITIONS),
+  numberInput("replicas", text("Replication Factor"), MAX_REPLICAS),
   {
     name: "config",
     type: "text",
@@ -99,7 +99,7 @@ const INPUTS: readonly EditInput[] = [
   },
 ];
 
-function numberInput(name: string, label: Text, most: number): EditInput {
+function numberInput(name: string, label: Text, max: number): EditInput {
   return {
     name,
     type: "number",
@@ -107,9 +107,9 @@ function numberInput(name: string, label: Text, most: number): EditInput {
     help: text("Defaults to the broker setting."),
     optional: true,
     check: (answer) =>
-      /^\d{1,10}$/.test(answer) && Number(answer) >= 1 && Number(answer) <= most
+      /^\d{1,10}$/.test(answer) && Number(answer) >= 1 && Number(answer) <= max
         ? undefined
-        : text("is not a number from 1 to {0}", count(most)),
+        : text("is not a number from 1 to {0}", count(max)),
   };
 }
 
@@ -146,11 +146,11 @@ function create(context: KafkaEditContext, topic: NewTopic, validate: boolean): 
     ],
     validateOnly: validate,
   };
-  const least = topic.partitions === DEFAULT || topic.replicas === DEFAULT ? WITH_DEFAULTS : undefined;
-  const read = (answer: Fields) => readCreated(answer, topic.name);
+  const minVersion = topic.partitions === DEFAULT || topic.replicas === DEFAULT ? WITH_DEFAULTS : undefined;
+  const read = (response: Fields) => readCreated(response, topic.name);
   const refused = text("The topic {0} was not created.", topic.name);
-  return askController(context, "CreateTopics", fields, read, refused, least).catch((error: unknown) => {
-    if (least === undefined || !hasCode(error, "unsupported")) throw error;
+  return askController(context, "CreateTopics", fields, read, refused, minVersion).catch((error: unknown) => {
+    if (minVersion === undefined || !hasCode(error, "unsupported")) throw error;
     throw new Failure({
       code: "unsupported",
       what: refused,
@@ -161,8 +161,8 @@ function create(context: KafkaEditContext, topic: NewTopic, validate: boolean): 
   });
 }
 
-function readCreated(answer: Fields, name: string): Created & Verdict {
-  const topic = answer.list("topics").find((found) => found.string("name") === name);
+function readCreated(response: Fields, name: string): Created & Verdict {
+  const topic = response.list("topics").find((found) => found.string("name") === name);
   if (!topic) throw new MalformedError("no topic in the answer to CreateTopics");
   return {
     error: topic.number("errorCode"),

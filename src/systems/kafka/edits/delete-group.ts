@@ -10,25 +10,25 @@ import type { Cluster } from "../client/cluster";
 import { type GroupListing, listGroups, noGroup } from "../client/groups";
 import { fetchMetadata } from "../client/metadata";
 import { type Extents, fetchExtents, greater } from "../client/offsets";
-import { answerFailure, ErrorCode } from "../client/protocol/errors";
+import { ErrorCode, responseFailure } from "../client/protocol/errors";
 import { type Fields, MalformedError } from "../client/protocol/schema";
-import type { GroupAnswers } from "../lag/groups";
+import type { GroupResponses } from "../lag/groups";
 import {
   type KafkaEditContext,
   type KafkaEditKind,
   namingAcl,
   notDone,
   refusal,
+  requireTargets,
   table,
-  targetsOf,
   UncertainFailure,
   uncertainResponse,
   type Verdict,
 } from "./context";
 import { isIdle } from "./offsets/commit-offsets";
-import { committedOf } from "./offsets/reset-plan";
+import { indexCommits } from "./offsets/reset-plan";
 import { outdatedPlan } from "./planned-topic";
-import { fewOf, isRestricted, readCommits } from "./topic-groups";
+import { abbreviateNames, isRestricted, readCommits } from "./topic-groups";
 
 /** Deletes groups without members, with their committed offsets. */
 export const groupDeletion: KafkaEditKind = {
@@ -37,7 +37,7 @@ export const groupDeletion: KafkaEditKind = {
   },
 
   async draft(context, addresses) {
-    const ids = [...new Set(targetsOf(addresses, "group").map(({ group }) => group))];
+    const ids = [...new Set(requireTargets(addresses, "group").map(({ group }) => group))];
     const [groups, mayHaveMore] = await Promise.all([
       context.look((cluster) => emptyGroups(cluster, ids, "invalid")),
       context.look(isRestricted),
@@ -46,14 +46,14 @@ export const groupDeletion: KafkaEditKind = {
     const extents = await context
       .look(async (cluster) => fetchExtents(cluster, (await fetchMetadata(cluster, topics)).topics))
       .catch(orFailure(context.signal));
-    const commits = groups.flatMap((group) => commitsOf(group, isFailure(extents) ? undefined : extents));
+    const commits = groups.flatMap((group) => listCommits(group, isFailure(extents) ? undefined : extents));
     const [first = "", other] = ids;
     return {
       question:
         other === undefined
           ? text("Delete the group {0}?", shown(first))
           : text("Delete {0} groups?", count(ids.length)),
-      destroys: lossOf(commits, topics, mayHaveMore),
+      destroys: describeLoss(commits, topics, mayHaveMore),
       sideEffects: commits.length
         ? [
             text(
@@ -65,7 +65,7 @@ export const groupDeletion: KafkaEditKind = {
       detail: [text("Topics and their records are not deleted.")],
       button: text("Delete"),
       ...((commits.length > 0 || other !== undefined) && {
-        review: { title: text("Committed offsets to delete"), text: reviewOf(groups, commits) },
+        review: { title: text("Committed offsets to delete"), text: formatReview(groups, commits) },
       }),
       run: (now, progress) => deleteAll(now, groups, progress),
     };
@@ -74,7 +74,7 @@ export const groupDeletion: KafkaEditKind = {
 
 interface EmptyGroup {
   readonly listing: GroupListing;
-  readonly commits: ReturnType<typeof committedOf>;
+  readonly commits: ReturnType<typeof indexCommits>;
 }
 
 /** @param code of the failure if a group has members */
@@ -93,26 +93,26 @@ async function emptyGroups(
   return (await readCommits(cluster, listings, "all")).map((reading) => emptyGroup(reading, code));
 }
 
-function emptyGroup({ listing, described, commits }: GroupAnswers, code: "invalid" | "changed"): EmptyGroup {
+function emptyGroup({ listing, described, commits }: GroupResponses, code: "invalid" | "changed"): EmptyGroup {
   const { id } = listing;
   if (!described || !("details" in described)) throw unreadable(id, described);
   const { state, members } = described.details;
   if (members.length > 0 || !isIdle(state)) {
-    const clients = fewOf([...new Set(members.map(({ clientId, host }) => `${clientId}@${host}`))]);
+    const clients = abbreviateNames([...new Set(members.map(({ clientId, host }) => `${clientId}@${host}`))]);
     const why = text("State: {0}, members: {1}.", state, count(members.length));
     throw hasMembers(id, code, clients ? joinSentences(why, text("Clients: {0}.", clients)) : why);
   }
   if (!commits || !("commits" in commits)) throw unreadable(id, commits);
   const [error] = commits.commits.flatMap(({ errors }) => [...(errors?.values() ?? [])]);
   if (error) throw unreadable(id, { error });
-  return { listing, commits: committedOf(commits.commits) };
+  return { listing, commits: indexCommits(commits.commits) };
 }
 
-function unreadable(id: string, answer: Verdict | { readonly failure: Failure } | undefined): Failure {
-  if (answer && "failure" in answer) return answer.failure;
-  if (!answer || answer.error === ErrorCode.groupNotFound) return noGroup(id);
+function unreadable(id: string, response: Verdict | { readonly failure: Failure } | undefined): Failure {
+  if (response && "failure" in response) return response.failure;
+  if (!response || response.error === ErrorCode.groupNotFound) return noGroup(id);
   return namingAcl(
-    answerFailure(answer.error, text("The group {0}", shown(id)), answer.message),
+    responseFailure(response.error, text("The group {0}", shown(id)), response.message),
     "Delete",
     groupResource(id),
   );
@@ -136,7 +136,7 @@ interface Commit {
   readonly end?: bigint;
 }
 
-const commitsOf = ({ listing, commits }: EmptyGroup, extents: Extents | undefined): readonly Commit[] =>
+const listCommits = ({ listing, commits }: EmptyGroup, extents: Extents | undefined): readonly Commit[] =>
   [...commits].flatMap(([topic, offsets]) =>
     [...offsets]
       .sort(([one], [other]) => one - other)
@@ -149,24 +149,29 @@ const commitsOf = ({ listing, commits }: EmptyGroup, extents: Extents | undefine
       })),
   );
 
-const lagOf = ({ offset, end }: Commit): bigint | undefined =>
+const computeLag = ({ offset, end }: Commit): bigint | undefined =>
   end === undefined ? undefined : greater(end - offset, 0n);
 
-function lossOf(commits: readonly Commit[], topics: readonly string[], mayHaveMore: boolean): Loss {
-  const lags = commits.map(lagOf).filter((lag) => lag !== undefined);
+function describeLoss(commits: readonly Commit[], topics: readonly string[], mayHaveMore: boolean): Loss {
+  const lags = commits.map(computeLag).filter((lag) => lag !== undefined);
   const lag = lags.length === commits.length ? count(lags.reduce((sum, one) => sum + one, 0n)) : text("unknown");
   const what = commits.length
-    ? text("Committed offsets to delete: {0}, in {1}. Total lag: {2}.", count(commits.length), fewOf(topics), lag)
+    ? text(
+        "Committed offsets to delete: {0}, in {1}. Total lag: {2}.",
+        count(commits.length),
+        abbreviateNames(topics),
+        lag,
+      )
     : text("Committed offsets to delete: {0}.", count(0));
   return mayHaveMore
     ? unknownLoss(what, text("Offsets in topics that your user may not describe are not listed, but also deleted."))
     : knownLoss(what);
 }
 
-function reviewOf(groups: readonly EmptyGroup[], commits: readonly Commit[]): string {
+function formatReview(groups: readonly EmptyGroup[], commits: readonly Commit[]): string {
   const rows = commits.map((commit) => {
     const { group, topic, partition, offset, end } = commit;
-    return [shown(group), topic, ...[partition, offset, end ?? "?", lagOf(commit) ?? "?"].map(String)];
+    return [shown(group), topic, ...[partition, offset, end ?? "?", computeLag(commit) ?? "?"].map(String)];
   });
   const others = groups.filter((group) => !group.commits.size).map(({ listing }) => [shown(listing.id), "–"]);
   return table([["GROUP", "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG"], ...rows, ...others]);
@@ -214,8 +219,8 @@ const MAY_BE_DONE: readonly number[] = [-1, 7, ErrorCode.coordinatorNotAvailable
 async function deleteOne(context: KafkaEditContext, planned: EmptyGroup): Promise<void> {
   const { id } = planned.listing;
   const refused = text("The group {0} was not deleted.", shown(id));
-  const read = (answer: Fields): Verdict => {
-    const result = answer.list("results").find((found) => found.string("groupId") === id);
+  const read = (response: Fields): Verdict => {
+    const result = response.list("results").find((found) => found.string("groupId") === id);
     if (!result) throw new MalformedError("no group in the response to DeleteGroups");
     return { error: result.number("errorCode"), message: result.optionalString("errorMessage") };
   };

@@ -5,20 +5,20 @@ import { count, type Text, text } from "../../../core/text";
 import { endsAll, invalid, Tally } from "../../kit/edits";
 import { addressIn } from "../call-context";
 import { findTopic, isInternal, needTopic, type Topic } from "../client/metadata";
-import { type Extents, fetchExtents, mostRecords } from "../client/offsets";
+import { type Extents, fetchExtents, maxRecordCount } from "../client/offsets";
 import { type Fields, MalformedError } from "../client/protocol/schema";
 import {
   askController,
   type KafkaEditContext,
   type KafkaEditKind,
   notDone,
+  requireTargets,
   table,
-  targetsOf,
   UncertainFailure,
   type Verdict,
   waitUntilVisible,
 } from "./context";
-import { fewOf, MOST_NAMES, type TopicGroups, topicGroups } from "./topic-groups";
+import { abbreviateNames, MAX_NAMES, type TopicGroups, topicGroups } from "./topic-groups";
 
 export const topicDeletion: KafkaEditKind = {
   async form() {
@@ -26,7 +26,7 @@ export const topicDeletion: KafkaEditKind = {
   },
 
   async draft(context, addresses) {
-    const names = [...new Set(targetsOf(addresses, "topic").map(({ topic }) => topic))];
+    const names = [...new Set(requireTargets(addresses, "topic").map(({ topic }) => topic))];
     const topics = await Promise.all(names.map((name) => context.look((cluster) => needTopic(cluster, name))));
     for (const topic of topics)
       if (isInternal(topic)) throw invalid(text("{0} is an internal topic and cannot be deleted here.", topic.name));
@@ -35,7 +35,7 @@ export const topicDeletion: KafkaEditKind = {
       topicGroups(context, names),
     ]);
     const partitions = topics.reduce((sum, topic) => sum + topic.partitions.length, 0);
-    const most = mostRecords(topics.flatMap((topic) => extentsOf(topic, extents)));
+    const maxRecords = maxRecordCount(topics.flatMap((topic) => listExtents(topic, extents)));
     const groups = [...new Set(commits.groups.map(({ name }) => name))].sort();
     const active = [...new Set(commits.groups.filter(({ isActive }) => isActive).map(({ name }) => name))].sort();
     const [first, other] = topics;
@@ -43,14 +43,14 @@ export const topicDeletion: KafkaEditKind = {
       question:
         first && !other ? text("Delete the topic {0}?", first.name) : text("Delete {0} topics?", count(topics.length)),
       destroys:
-        most === undefined
+        maxRecords === undefined
           ? unknownLoss(ALL_DELETED, text("The offsets of some partitions could not be read."))
-          : knownLoss(text("Partitions: {0}. Records: up to {1}.", count(partitions), count(most)), ALL_DELETED),
+          : knownLoss(text("Partitions: {0}. Records: up to {1}.", count(partitions), count(maxRecords)), ALL_DELETED),
       sideEffects: [],
       writes: [],
       detail: [groupsText(groups, commits.partial), ...activeText(active)],
       button: text("Delete"),
-      ...(other ? { review: { title: text("Items to delete"), text: listOf(topics, extents, commits) } } : {}),
+      ...(other ? { review: { title: text("Items to delete"), text: formatReview(topics, extents, commits) } } : {}),
       run: (now, progress) => deleteAll(now, topics, progress),
     };
   },
@@ -61,11 +61,11 @@ const ALL_DELETED = text(
 );
 
 function groupsText(groups: readonly string[], partial: boolean): Text {
-  const names = groups.slice(0, MOST_NAMES).join(", ");
-  const more = groups.length - MOST_NAMES;
+  const names = groups.slice(0, MAX_NAMES).join(", ");
+  const more = groups.length - MAX_NAMES;
   if (partial)
     return groups.length
-      ? text("Groups known to have committed offsets: {0}.", fewOf(groups))
+      ? text("Groups known to have committed offsets: {0}.", abbreviateNames(groups))
       : text("It is unknown whether any group has committed offsets.");
   if (groups.length === 0) return text("No group has committed offsets.");
   return more > 0
@@ -74,17 +74,22 @@ function groupsText(groups: readonly string[], partial: boolean): Text {
 }
 
 const activeText = (groups: readonly string[]): readonly Text[] =>
-  groups.length ? [text("Active groups: {0}. Their clients may recreate the topic.", fewOf(groups))] : [];
+  groups.length ? [text("Active groups: {0}. Their clients may recreate the topic.", abbreviateNames(groups))] : [];
 
-const extentsOf = ({ name, partitions }: Topic, { extent }: Extents) =>
+const listExtents = ({ name, partitions }: Topic, { extent }: Extents) =>
   partitions.map(({ index }) => extent(name, index));
 
-function listOf(topics: readonly Topic[], extents: Extents, { groups, partial }: TopicGroups): string {
+function formatReview(topics: readonly Topic[], extents: Extents, { groups, partial }: TopicGroups): string {
   const lines = topics.map((topic) => {
-    const most = mostRecords(extentsOf(topic, extents));
+    const maxRecords = maxRecordCount(listExtents(topic, extents));
     const own = groups.filter((group) => group.topic === topic.name).map(({ name }) => name);
     const names = [...own, ...(partial ? ["?"] : [])].join(", ");
-    return [topic.name, String(topic.partitions.length), most === undefined ? "?" : `≤ ${most}`, names || "–"];
+    return [
+      topic.name,
+      String(topic.partitions.length),
+      maxRecords === undefined ? "?" : `≤ ${maxRecords}`,
+      names || "–",
+    ];
   });
   return table([["TOPIC", "PARTITIONS", "RECORDS", "GROUPS"], ...lines]);
 }
@@ -145,12 +150,12 @@ async function deleteOne(context: KafkaEditContext, topic: Topic): Promise<void>
       code: "changed",
       what: text("{0} has been replaced by another topic of the same name, which was not deleted.", name),
     });
-  const read = (answer: Fields) => readDeleted(answer, name);
+  const read = (response: Fields) => readDeleted(response, name);
   await askController(context, "DeleteTopics", { topicNames: [name] }, read, refused);
 }
 
-function readDeleted(answer: Fields, name: string): Verdict {
-  const topic = answer.list("responses").find((found) => found.string("name") === name);
+function readDeleted(response: Fields, name: string): Verdict {
+  const topic = response.list("responses").find((found) => found.string("name") === name);
   if (!topic) throw new MalformedError("no topic in the answer to DeleteTopics");
   return { error: topic.number("errorCode"), message: topic.optionalString("errorMessage") };
 }

@@ -3,10 +3,10 @@ import { isFailure, orFailure } from "../../../core/failure";
 import type { Cluster } from "../client/cluster";
 import { type GroupListing, listGroups } from "../client/groups";
 import { clusterOperations } from "../client/metadata";
-import { type GroupAnswers, readGroups } from "../lag/groups";
+import { type GroupResponses, readGroups } from "../lag/groups";
 import type { KafkaEditContext } from "./context";
 import { isIdle } from "./offsets/commit-offsets";
-import { committedOf } from "./offsets/reset-plan";
+import { indexCommits } from "./offsets/reset-plan";
 
 /** The commits of one group in one topic. */
 export interface TopicGroup {
@@ -43,7 +43,7 @@ async function fetchTopicGroups(cluster: Cluster, topics: ReadonlySet<string>): 
       continue;
     }
     const isActive = listing.state !== undefined && !isIdle(listing.state);
-    for (const [topic, offsets] of committedOf(commits.commits.filter(({ topic }) => topics.has(topic))))
+    for (const [topic, offsets] of indexCommits(commits.commits.filter(({ topic }) => topics.has(topic))))
       groups.push({ name: shown(listing.id), topic, offsets, isActive });
   }
   return { groups, partial };
@@ -54,8 +54,12 @@ export const readCommits = (
   cluster: Cluster,
   groups: readonly GroupListing[],
   describe: "all" | ReadonlySet<string>,
-): Promise<readonly GroupAnswers[]> =>
-  readGroups(cluster, groups, { describe, patience: cluster.nodeTimeout * 0.5, most: () => cluster.nodeTimeout * 0.6 });
+): Promise<readonly GroupResponses[]> =>
+  readGroups(cluster, groups, {
+    describe,
+    loadingTimeout: cluster.nodeTimeout * 0.5,
+    brokerTimeout: () => cluster.nodeTimeout * 0.6,
+  });
 
 const DESCRIBE = 1 << 8;
 
@@ -66,10 +70,10 @@ export async function isRestricted(cluster: Cluster): Promise<boolean> {
 }
 
 /** number of groups that are named */
-export const MOST_NAMES = 5;
+export const MAX_NAMES = 5;
 
 /** The first names, and the number of the others. */
-export function fewOf(names: readonly string[]): string {
-  const more = names.length - MOST_NAMES;
-  return [...names.slice(0, MOST_NAMES), ...(more > 0 ? [`+${more}`] : [])].join(", ");
+export function abbreviateNames(names: readonly string[]): string {
+  const more = names.length - MAX_NAMES;
+  return [...names.slice(0, MAX_NAMES), ...(more > 0 ? [`+${more}`] : [])].join(", ");
 }

@@ -48,7 +48,7 @@ function unreachable({ contacts, root }: Readings, id: number): Finding | undefi
 
 /** The paths need a permission and may be a minute old; the metadata shows offline replicas at once. */
 function offlineLogDirs(readings: Readings, id: number, replicas = 0): Finding | undefined {
-  const paths = logDirsOf(readings, id)?.offline ?? [];
+  const paths = knownLogDirs(readings, id)?.offline ?? [];
   if (!paths.length && !replicas) return undefined;
   const found: Text = paths.length
     ? text("Offline log directories of broker {0}: {1}.", id, paths.slice(0, MAX_FINDINGS).join(", "))
@@ -63,12 +63,16 @@ function offlineLogDirs(readings: Readings, id: number, replicas = 0): Finding |
   };
 }
 
-export function logDirsOf({ logDirs }: Readings, id: number): LogDirs | undefined {
+export function knownLogDirs({ logDirs }: Readings, id: number): LogDirs | undefined {
   const reading = logDirs.get(id);
   return isFailure(reading) ? undefined : reading;
 }
 
-export function balanceOf(readings: Readings, up: readonly number[], { leaders }: PartitionSurvey): readonly Balance[] {
+export function computeBalance(
+  readings: Readings,
+  up: readonly number[],
+  { leaders }: PartitionSurvey,
+): readonly Balance[] {
   const all: readonly Balance[] = [
     {
       what: "leaders",
@@ -84,7 +88,7 @@ export function balanceOf(readings: Readings, up: readonly number[], { leaders }
       title: text("Bytes per broker"),
       unit: "bytes",
       shares: up.flatMap((id) => {
-        const logDirs = logDirsOf(readings, id);
+        const logDirs = knownLogDirs(readings, id);
         // The size of an offline directory is unknown.
         return logDirs && !logDirs.offline.length ? [{ node: String(id), value: Number(logDirs.bytes) }] : [];
       }),

@@ -1,14 +1,14 @@
 import type { MissingHealth } from "../../../core/contract/health";
 import { type Failure, isFailure, isUnanswered, reasonOf } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
-import { logDirsOf } from "./brokers";
+import { knownLogDirs } from "./brokers";
 import type { PartitionSurvey, UnknownMinIsr } from "./partitions";
 import type { Readings } from "./readings";
 
 const NOT_YET = text("Not read yet. Large clusters are read over several refreshes.");
 
 /** All requests that are explained with this need the same permission. */
-const whyOf = (failure: Failure): Text =>
+const explainFailure = (failure: Failure): Text =>
   failure.code === "denied" ? text("Requires the Describe permission on the cluster.") : reasonOf(failure);
 
 const topicsText = (topics: number): Text => (topics === 1 ? text("1 topic") : text("{0} topics", count(topics)));
@@ -21,7 +21,7 @@ export function missingParts(
 ): readonly MissingHealth[] {
   const { reassignments, listed, contacts } = readings;
   const missing = [...missingQuorum(readings), ...missingMinIsr(readings, survey), ...missingLogDirs(readings)];
-  if (listed.some((id) => logDirsOf(readings, id)?.hasHiddenTopics)) {
+  if (listed.some((id) => knownLogDirs(readings, id)?.hasHiddenTopics)) {
     const why = text("Requires the Describe permission on all topics.");
     missing.push({ what: text("Topics that your user may not see"), why, hides: lacksBrokers ? "state" : "tolerance" });
   }
@@ -29,7 +29,8 @@ export function missingParts(
     const why = text("Kafka lists them without partitions. They may be being created or deleted.");
     missing.push({ what: text("The partitions of {0}", topicsText(survey.undescribed)), why, hides: "tolerance" });
   }
-  if (isFailure(reassignments)) missing.push({ what: text("The list of reassignments"), why: whyOf(reassignments) });
+  if (isFailure(reassignments))
+    missing.push({ what: text("The list of reassignments"), why: explainFailure(reassignments) });
   if (contacts.size < listed.length) {
     const why = text("Only the first {0} brokers are contacted.", count(contacts.size));
     missing.push({ what: text("The reachability and size of some brokers"), why });
@@ -43,7 +44,7 @@ function missingQuorum({ controllers }: Readings): readonly MissingHealth[] {
     case "unread": {
       // Any response from a controller, even a refusal, shows that the quorum has a leader.
       const { failure } = controllers;
-      return [{ what, why: whyOf(failure), hides: isUnanswered(failure) ? "state" : "tolerance" }];
+      return [{ what, why: explainFailure(failure), hides: isUnanswered(failure) ? "state" : "tolerance" }];
     }
     case "hidden":
       return [{ what, why: text("This cluster does not report it. Only failures of brokers are counted.") }];
@@ -73,7 +74,7 @@ function missingMinIsr({ minIsr }: Readings, { unknownMinIsr }: PartitionSurvey)
 
 function missingLogDirs(readings: Readings): readonly MissingHealth[] {
   const { contacts, logDirs } = readings;
-  const unknown = [...contacts.keys()].filter((id) => !logDirsOf(readings, id));
+  const unknown = [...contacts.keys()].filter((id) => !knownLogDirs(readings, id));
   const [first] = unknown;
   if (first === undefined) return [];
   const failure = [logDirs.get(first), contacts.get(first)].find(isFailure);
@@ -81,5 +82,5 @@ function missingLogDirs(readings: Readings): readonly MissingHealth[] {
     unknown.length === 1
       ? text("The log directories of broker {0}", first)
       : text("The log directories of {0} brokers", count(unknown.length));
-  return [{ what, why: failure ? whyOf(failure) : NOT_YET }];
+  return [{ what, why: failure ? explainFailure(failure) : NOT_YET }];
 }

@@ -2,7 +2,7 @@ import { child } from "../../../core/address";
 import type { NodeSample } from "../../../core/contract/health";
 import { isFailure, reasonOf } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
-import { type Progress, votersOf } from "./quorum";
+import { listVoters, type Progress } from "./quorum";
 import type { Readings } from "./readings";
 
 export type Status = Pick<NodeSample, "status" | "why">;
@@ -12,7 +12,7 @@ export function listedBrokers(
   { listed, contacts, controllers }: Readings,
   progress: ReadonlyMap<number, Progress>,
 ): ReadonlyMap<number, Status> {
-  const statusOf = (id: number): Status => {
+  const judgeStatus = (id: number): Status => {
     const contact = contacts.get(id);
     if (!isFailure(contact)) return { status: "up" };
     // Only a controller removes a broker from the metadata, so without one the list proves nothing.
@@ -21,7 +21,7 @@ export function listedBrokers(
     const own = progress.get(id);
     return own?.is === "silent" ? { status: "down", why: silenceText(own.ms) } : { status: "up" };
   };
-  return new Map(listed.map((id) => [id, statusOf(id)]));
+  return new Map(listed.map((id) => [id, judgeStatus(id)]));
 }
 
 /** @param withReplicas the ids of all brokers that partitions name */
@@ -43,7 +43,7 @@ export function nodeSamples(
       why: text("It has replicas, but is not among the live brokers."),
     });
   }
-  for (const id of votersOf(controllers))
+  for (const id of listVoters(controllers))
     add(id, { name: text("controller {0}", id), ...memberStatus(progress.get(id), "down") });
   // The leader lists an observer for five minutes after its last fetch, also one that was removed on purpose.
   for (const [id, own] of progress) add(id, { name: text("observer {0}", id), ...memberStatus(own, "unknown") });

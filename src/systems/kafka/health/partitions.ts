@@ -63,8 +63,8 @@ export class PartitionSurvey {
     for (const partition of topic.partitions) {
       if (++this.seen % BATCH === 0) yield;
       this.countPerBroker(partition);
-      const replication = this.replicationOf(partition, configured ?? 1, adding?.get(partition.index));
-      const condition = conditionOf(replication, configured !== undefined);
+      const replication = this.assessReplication(partition, configured ?? 1, adding?.get(partition.index));
+      const condition = judgeCondition(replication, configured !== undefined);
       const { inSync, needed, wanted } = replication;
       const evidence = { topic, partition: partition.index, inSync: inSync.length, replicas: wanted, minIsr: needed };
       if (condition) problems.add(condition, evidence);
@@ -72,10 +72,10 @@ export class PartitionSurvey {
         problems.add("min-isr-capped", { ...evidence, minIsr: configured });
       lacksReplicas ||= inSync.length < partition.replicas.length;
       // Partitions with spare replicas name no critical node, so the tightest one stands for all of them.
-      if (inSync.length <= needed) requirements.push(requirementOf(what, replication));
-      else if (!tightest || spareOf(replication) < spareOf(tightest)) tightest = replication;
+      if (inSync.length <= needed) requirements.push(buildRequirement(what, replication));
+      else if (!tightest || countSpare(replication) < countSpare(tightest)) tightest = replication;
     }
-    if (tightest) requirements.push(requirementOf(what, tightest));
+    if (tightest) requirements.push(buildRequirement(what, tightest));
     if (typeof setting === "number") return;
     const { topics = 0, hidesOutage = false } = this.unknownMinIsr.get(setting) ?? {};
     this.unknownMinIsr.set(setting, { topics: topics + 1, hidesOutage: hidesOutage || lacksReplicas });
@@ -87,7 +87,7 @@ export class PartitionSurvey {
     for (const id of offline) if (this.listed.has(id)) increment(this.offlineReplicas, id);
   }
 
-  private replicationOf(partition: Partition, minIsr: number, adding: readonly number[] = []): Replication {
+  private assessReplication(partition: Partition, minIsr: number, adding: readonly number[] = []): Replication {
     const { replicas, inSync } = partition;
     return {
       // The last in-sync replica of an offline partition stays in the list, also if its broker is down.
@@ -115,7 +115,7 @@ interface Replication {
   readonly isMoving: boolean;
 }
 
-function conditionOf(
+function judgeCondition(
   { inSync: { length }, needed, wanted, isMoving }: Replication,
   knowsMinIsr: boolean,
 ): Condition | undefined {
@@ -126,9 +126,9 @@ function conditionOf(
   return length === needed ? "no-redundancy" : undefined;
 }
 
-const spareOf = ({ inSync, needed }: Replication): number => inSync.length - needed;
+const countSpare = ({ inSync, needed }: Replication): number => inSync.length - needed;
 
-const requirementOf = (what: Text, { inSync, needed }: Replication): Requirement => ({
+const buildRequirement = (what: Text, { inSync, needed }: Replication): Requirement => ({
   what,
   nodes: inSync.map(String),
   needed,

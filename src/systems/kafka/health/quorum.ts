@@ -1,6 +1,6 @@
 import type { Finding, QuorumMember, QuorumSample, Requirement } from "../../../core/contract/health";
 import { text } from "../../../core/text";
-import { majorityOf } from "../../kit/health";
+import { majoritySize } from "../../kit/health";
 import type { Controllers, Quorum, QuorumReplica, Readings } from "./readings";
 
 /** A replica fetches at least twice a second, and by default a voter starts an election after 2 s without a response. */
@@ -13,7 +13,7 @@ export type Progress =
   | { readonly is: "silent"; readonly ms?: number };
 
 /** By id: how the voters and observers follow the leader. Empty if the quorum was not read. */
-export function progressOf(controllers: Controllers): ReadonlyMap<number, Progress> {
+export function computeProgress(controllers: Controllers): ReadonlyMap<number, Progress> {
   if (controllers.is !== "quorum") return new Map();
   const replicas = [...controllers.voters, ...controllers.observers];
   // The leader reports its current time as its own last fetch, so the clock of this machine does not matter.
@@ -28,7 +28,7 @@ export function progressOf(controllers: Controllers): ReadonlyMap<number, Progre
   return new Map(replicas.map((replica) => [replica.id, progress(replica)]));
 }
 
-export function votersOf(controllers: Controllers): readonly number[] {
+export function listVoters(controllers: Controllers): readonly number[] {
   if (controllers.is === "silent") return controllers.voters;
   return controllers.is === "quorum" ? controllers.voters.map(({ id }) => id) : [];
 }
@@ -42,7 +42,7 @@ export function quorumSamples(
   switch (controllers.is) {
     case "quorum": {
       const { leader, epoch } = controllers;
-      const members = membersOf(controllers, progress, new Set(listed));
+      const members = buildMembers(controllers, progress, new Set(listed));
       return [{ name: NAME, protocol: "KRaft", leader: String(leader), term: BigInt(epoch), members }];
     }
     case "silent":
@@ -66,7 +66,7 @@ export function quorumSamples(
   }
 }
 
-function membersOf(
+function buildMembers(
   { leader, voters, observers }: Quorum,
   progress: ReadonlyMap<number, Progress>,
   listed: ReadonlySet<number>,
@@ -96,13 +96,13 @@ export function quorumRequirements(
   progress: ReadonlyMap<number, Progress>,
 ): readonly Requirement[] {
   if (controllers.is !== "quorum") return [];
-  const voters = votersOf(controllers);
+  const voters = listVoters(controllers);
   const brokers = new Set(listed);
   const isUnknown = (id: number): boolean => progress.get(id)?.is === "unknown";
   // A voter that is also a live broker is running, whatever the leader reports about it.
   const nodes = voters.filter((id) => progress.get(id)?.is === "current" || (isUnknown(id) && brokers.has(id)));
   const uncertain = voters.filter((id) => isUnknown(id) && !brokers.has(id)).length;
-  return [{ what: CONTROL, nodes: nodes.map(String), uncertain, needed: majorityOf(voters.length) }];
+  return [{ what: CONTROL, nodes: nodes.map(String), uncertain, needed: majoritySize(voters.length) }];
 }
 
 export function controllerFindings({ controllers }: Readings): readonly Finding[] {

@@ -1,17 +1,17 @@
 import type { HealthSample, Requirement } from "../../../core/contract/health";
 import { text } from "../../../core/text";
-import { balanceOf, brokerFindings } from "./brokers";
+import { brokerFindings, computeBalance } from "./brokers";
 import { missingParts } from "./missing";
 import { listedBrokers, nodeSamples } from "./nodes";
 import { PartitionSurvey } from "./partitions";
-import { controllerFindings, progressOf, quorumRequirements, quorumSamples } from "./quorum";
+import { computeProgress, controllerFindings, quorumRequirements, quorumSamples } from "./quorum";
 import type { Readings } from "./readings";
 import { topicFindings } from "./topic-findings";
 
 /** Builds a sample in time linear to the number of partitions. Run it with `inSlices`. */
 export function* buildSample(readings: Readings): Generator<void, HealthSample> {
   const { takenAt, root } = readings;
-  const progress = progressOf(readings.controllers);
+  const progress = computeProgress(readings.controllers);
   const listed = listedBrokers(readings, progress);
   const up = readings.listed.filter((id) => listed.get(id)?.status === "up");
   const survey = yield* new PartitionSurvey(readings, listed).run();
@@ -35,7 +35,7 @@ export function* buildSample(readings: Readings): Generator<void, HealthSample> 
       ...topicFindings(user.problems, root, brokers),
       ...topicFindings(internal.problems, root, brokers),
     ],
-    balance: balanceOf(readings, up, survey),
+    balance: computeBalance(readings, up, survey),
     missing: missingParts(readings, survey, up.length < brokers),
   };
 }

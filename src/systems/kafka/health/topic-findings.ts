@@ -80,11 +80,11 @@ const RULES: Readonly<Record<Condition, Rule>> = {
 export function topicFindings(problems: TopicProblems, root: Address, brokers: number): readonly Finding[] {
   return CONDITIONS.flatMap((condition) => {
     const tally = problems.of(condition);
-    return !tally || (condition === "no-redundancy" && brokers <= 1) ? [] : findingsOf(condition, tally, root);
+    return !tally || (condition === "no-redundancy" && brokers <= 1) ? [] : listFindings(condition, tally, root);
   });
 }
 
-function findingsOf(
+function listFindings(
   rule: Condition,
   { first, topics, partitions }: Readonly<Tally>,
   root: Address,

@@ -18,7 +18,7 @@ import { ErrorCode } from "../client/protocol/errors";
 import { failureProblem, groupProblem, type LogRange, type Partitions, partitionProblem } from "./partitions";
 
 /** The information about one group from its coordinator; absent parts were not requested. */
-export interface GroupAnswers {
+export interface GroupResponses {
   readonly listing: GroupListing;
   commits?: Committed;
   described?: Described;
@@ -32,19 +32,19 @@ interface GivenTopic {
 }
 
 /** The partitions of one member; undefined if the group's protocol does not report them. */
-const topicsOf = ({ assigned }: Member, { subtopologies }: GroupDetails): readonly GivenTopic[] | undefined =>
+const listAssignedTopics = ({ assigned }: Member, { subtopologies }: GroupDetails): readonly GivenTopic[] | undefined =>
   assigned?.flatMap(({ name, partitions }) =>
     subtopologies
       ? (subtopologies.get(name) ?? []).map((topic): GivenTopic => ({ topic, partitions, areTasks: true }))
       : [{ topic: name, partitions, areTasks: false }],
   );
 
-export function givenTopics(reading: GroupAnswers): readonly GivenTopic[] {
-  const details = detailsOf(reading);
-  return details?.members.flatMap((member) => topicsOf(member, details) ?? []) ?? [];
+export function givenTopics(reading: GroupResponses): readonly GivenTopic[] {
+  const details = knownDetails(reading);
+  return details?.members.flatMap((member) => listAssignedTopics(member, details) ?? []) ?? [];
 }
 
-const detailsOf = ({ described }: GroupAnswers): GroupDetails | undefined =>
+const knownDetails = ({ described }: GroupResponses): GroupDetails | undefined =>
   described && "details" in described ? described.details : undefined;
 
 /** The commits of a group, Kafka's error code, or the failure of the request. */
@@ -53,19 +53,19 @@ type Committed = GroupCommits | { readonly failure: Failure };
 interface CoordinatorOptions {
   readonly describe: "all" | ReadonlySet<string>;
   /** milliseconds for which a coordinator is asked again while it loads its groups */
-  readonly patience: number;
-  readonly most: (id: number) => number;
+  readonly loadingTimeout: number;
+  readonly brokerTimeout: (id: number) => number;
 }
 
 /** Asks all coordinators for the commits of their groups, and for the members of the requested ones. */
 export async function readGroups(
   cluster: Cluster,
   listings: readonly GroupListing[],
-  { describe, patience, most }: CoordinatorOptions,
-): Promise<readonly GroupAnswers[]> {
-  const readings = listings.map((listing): GroupAnswers => ({ listing }));
+  { describe, loadingTimeout, brokerTimeout }: CoordinatorOptions,
+): Promise<readonly GroupResponses[]> {
+  const readings = listings.map((listing): GroupResponses => ({ listing }));
   const byCoordinator = groupBy(readings, ({ listing }) => listing.coordinator);
-  const until = Date.now() + patience;
+  const until = Date.now() + loadingTimeout;
   const { failures } = await cluster.each(
     byCoordinator.keys(),
     (id, inner) => {
@@ -88,7 +88,7 @@ export async function readGroups(
         ),
       ]);
     },
-    most,
+    brokerTimeout,
   );
   for (const [id, failure] of failures) {
     for (const reading of byCoordinator.get(id) ?? []) {
@@ -105,32 +105,32 @@ const isWanted = ({ id, state }: GroupListing, describe: CoordinatorOptions["des
 
 /** Asks again about groups whose coordinator was not ready. */
 async function again(
-  readings: readonly GroupAnswers[],
+  readings: readonly GroupResponses[],
   until: number,
   signal: AbortSignal,
-  ask: (readings: readonly GroupAnswers[]) => Promise<void>,
-  answerOf: (reading: GroupAnswers) => Committed | Described | undefined,
+  ask: (readings: readonly GroupResponses[]) => Promise<void>,
+  getResponse: (reading: GroupResponses) => Committed | Described | undefined,
 ): Promise<void> {
   let left = readings;
   for (const pause of PAUSES) {
     if (!left.length) return;
     await ask(left);
     left = left.filter((reading) => {
-      const answer = answerOf(reading);
-      return answer !== undefined && "error" in answer && isLoading(answer.error);
+      const response = getResponse(reading);
+      return response !== undefined && "error" in response && isLoading(response.error);
     });
     if (!left.length || Date.now() + pause > until) return;
     await sleep(pause, undefined, { signal });
   }
 }
 
-async function readMembers(cluster: Cluster, id: number, readings: readonly GroupAnswers[]) {
+async function readMembers(cluster: Cluster, id: number, readings: readonly GroupResponses[]) {
   const listings = readings.map(({ listing }) => listing);
   const found = await describeGroups(cluster, id, listings);
   for (const reading of readings) reading.described = found.get(reading.listing.id);
 }
 
-async function readCommits(cluster: Cluster, id: number, readings: readonly GroupAnswers[]) {
+async function readCommits(cluster: Cluster, id: number, readings: readonly GroupResponses[]) {
   const byId = new Map(readings.map((reading) => [reading.listing.id, reading]));
   const take = (group: string, commits: GroupCommits) => {
     const reading = byId.get(group);
@@ -145,25 +145,25 @@ async function readCommits(cluster: Cluster, id: number, readings: readonly Grou
   await Promise.all(asked);
 }
 
-export function groupSample(reading: GroupAnswers, partitions: Partitions): GroupSample {
+export function groupSample(reading: GroupResponses, partitions: Partitions): GroupSample {
   const { listing } = reading;
-  const details = detailsOf(reading);
+  const details = knownDetails(reading);
   const state = listing.state ?? details?.state;
   const members = details?.members.map((member): MemberSample => memberSample(member, details, partitions));
   return {
     id: listing.id,
     ...(listing.type ? { type: listing.type } : {}),
     ...(state ? { state } : {}),
-    phase: phaseOf(state),
+    phase: toPhase(state),
     ...(members ? { members } : {}),
     partitions: partitionSamples(reading, members ?? [], partitions),
-    ...problemOf(reading),
+    ...findProblem(reading),
   };
 }
 
 function memberSample(member: Member, details: GroupDetails, partitions: Partitions): MemberSample {
   const { id, instanceId, clientId, host } = member;
-  const topics = topicsOf(member, details)?.map(({ topic, partitions: numbers, areTasks }) => ({
+  const topics = listAssignedTopics(member, details)?.map(({ topic, partitions: numbers, areTasks }) => ({
     topic,
     partitions: areTasks ? partitions.existing(topic, numbers) : numbers,
   }));
@@ -176,7 +176,7 @@ function memberSample(member: Member, details: GroupDetails, partitions: Partiti
   };
 }
 
-function problemOf({ commits, described }: GroupAnswers): { readonly problem?: Problem } {
+function findProblem({ commits, described }: GroupResponses): { readonly problem?: Problem } {
   if (!commits) return { problem: groupProblem(ErrorCode.coordinatorNotAvailable) };
   if ("failure" in commits) return { problem: failureProblem(commits.failure) };
   if ("error" in commits) return { problem: groupProblem(commits.error, commits.message) };
@@ -189,13 +189,13 @@ function problemOf({ commits, described }: GroupAnswers): { readonly problem?: P
 }
 
 function partitionSamples(
-  { commits }: GroupAnswers,
+  { commits }: GroupResponses,
   members: readonly MemberSample[],
   partitions: Partitions,
 ): readonly PartitionSample[] {
   const committed = new Map<string, TopicCommits>();
   if (commits && "commits" in commits) for (const one of commits.commits) committed.set(one.topic, one);
-  const owners = ownersOf(members);
+  const owners = indexOwners(members);
   const rows: PartitionSample[] = [];
   for (const topic of [...new Set([...committed.keys(), ...owners.keys()])].sort(compareNames)) {
     const [found, owned, extents] = [committed.get(topic), owners.get(topic), partitions.topic(topic)];
@@ -204,7 +204,7 @@ function partitionSamples(
       const offset = index === undefined || error ? -1n : (found?.offsets[index] ?? -1n);
       const counted = index === undefined ? undefined : found?.lags?.[index];
       const member = owned?.get(partition);
-      const row = rowOf(topic, partition, offset, counted, extents.get(partition) ?? NOTHING);
+      const row = buildRow(topic, partition, offset, counted, extents.get(partition) ?? NOTHING);
       if (member !== undefined) row.member = member;
       if (error) row.problem = partitionProblem(error);
       rows.push(row);
@@ -215,7 +215,7 @@ function partitionSamples(
 
 const NOTHING: LogRange = {};
 
-function ownersOf(members: readonly MemberSample[]): ReadonlyMap<string, ReadonlyMap<number, string>> {
+function indexOwners(members: readonly MemberSample[]): ReadonlyMap<string, ReadonlyMap<number, string>> {
   const owners = new Map<string, Map<number, string>>();
   for (const { id, assigned } of members) {
     for (const { topic, partitions } of assigned ?? []) {
@@ -247,7 +247,7 @@ function commitIndexes(found: TopicCommits | undefined, owned: ReadonlyMap<numbe
 type Row = { -readonly [name in keyof PartitionSample]: PartitionSample[name] };
 
 /** Adds only known fields, since there may be 100,000 rows. */
-function rowOf(
+function buildRow(
   topic: string,
   partition: number,
   offset: bigint,
@@ -289,4 +289,4 @@ const PHASES: ReadonlyMap<string, GroupPhase> = new Map<string, GroupPhase>([
   ["Dead", "dead"],
 ]);
 
-const phaseOf = (state: string | undefined): GroupPhase => PHASES.get(state ?? "") ?? "unknown";
+const toPhase = (state: string | undefined): GroupPhase => PHASES.get(state ?? "") ?? "unknown";

@@ -61,7 +61,7 @@ export class Partitions {
    * answers them in order. The last stable offset is read after the end, so that records written in between do not
    * look like an open transaction.
    */
-  async fill(cluster: Cluster, topics: readonly Topic[], most: (id: number) => number): Promise<void> {
+  async fill(cluster: Cluster, topics: readonly Topic[], brokerTimeout: (id: number) => number): Promise<void> {
     const slice = new TimeSlice();
     const leaders = await this.byLeader(topics, slice, cluster.signal);
     const askLeader = async (id: number, inner: Cluster) => {
@@ -69,16 +69,16 @@ export class Partitions {
       for (const { end, ...wanted } of ENDS) {
         // Encoding 10,000 partitions takes a while, so the event loop gets its turn.
         if (asked.length) await slice.next(inner.signal);
-        const takeOf = (topic: string) => this.taker(topic, end);
-        const answer = askOffsets(inner, id, leaders.of(id), wanted, takeOf);
+        const createTake = (topic: string) => this.taker(topic, end);
+        const response = askOffsets(inner, id, leaders.of(id), wanted, createTake);
         // Before Kafka 0.11, there is no last stable offset.
-        asked.push(end === "stable" ? answer.catch(unlessUnsupported) : answer);
+        asked.push(end === "stable" ? response.catch(unlessUnsupported) : response);
         // A failure is handled when all answers are awaited below.
         asked.at(-1)?.catch(() => {});
       }
       await Promise.all(asked);
     };
-    const { failures } = await cluster.each(leaders.ids, askLeader, most);
+    const { failures } = await cluster.each(leaders.ids, askLeader, brokerTimeout);
     for (const [id, failure] of failures) {
       const problem = failureProblem(failure);
       for (const [topic, indexes] of leaders.of(id)) {
@@ -142,15 +142,15 @@ const DENIED: readonly number[] = [ErrorCode.topicDenied, ErrorCode.groupDenied,
 
 /** The problem that Kafka's error code means for a group. */
 export function groupProblem(error: number, message?: string): Problem {
-  const said = verbatim(message ? `${errorName(error)}: ${serverWords(message).verbatim}` : errorName(error));
+  const why = verbatim(message ? `${errorName(error)}: ${serverWords(message).verbatim}` : errorName(error));
   if (error === ErrorCode.topicDenied) {
     return { kind: "denied", why: text("Your user is not authorized to describe a topic that the group reads.") };
   }
   if (DENIED.includes(error))
     return { kind: "denied", why: text("Your user is not authorized to describe this group.") };
   if (isLoading(error)) return { kind: "loading", why: text("Its coordinator is still loading its groups.") };
-  if (error === ErrorCode.unsupportedVersion) return { kind: "unsupported", why: said };
-  return { kind: "failed", why: said };
+  if (error === ErrorCode.unsupportedVersion) return { kind: "unsupported", why };
+  return { kind: "failed", why };
 }
 
 /** The problem that Kafka's error code means for a topic or a partition. */

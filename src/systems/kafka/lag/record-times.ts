@@ -1,9 +1,9 @@
 import type { Position, RecordTime } from "../../../core/contract/lag";
 import { groupBy } from "../../../core/group-by";
 import type { Cluster } from "../client/cluster";
-import { type FetchAnswer, fetchLogs } from "../client/fetch";
+import { type FetchResult, fetchLogs } from "../client/fetch";
 import { fetchMetadata } from "../client/metadata";
-import { readBatches, recordsOf } from "../client/records/batch";
+import { readBatches, readRecords } from "../client/records/batch";
 
 /**
  * Bytes to read per partition: few at first, since there may be many positions, and more if the first batch is larger.
@@ -11,7 +11,7 @@ import { readBatches, recordsOf } from "../client/records/batch";
  */
 const SIZES = [8 * 1024, 64 * 1024, 1_152 * 1024] as const;
 /** bytes of one answer */
-const ANSWER = 4 * 1024 * 1024;
+const RESPONSE_BYTES = 4 * 1024 * 1024;
 /** number of requests to one leader; several are needed for large batches, transaction markers and compacted ranges */
 const ROUNDS = 6;
 /** largest batch in bytes after decompression */
@@ -77,17 +77,17 @@ async function readRound(cluster: Cluster, leader: number, searches: readonly Se
 
 async function readWave(cluster: Cluster, leader: number, wave: readonly Search[]) {
   const bytes = SIZES[Math.min(wave[0]?.tooSmall ?? 0, SIZES.length - 1)] ?? SIZES[0];
-  const limits = { bytes, allBytes: Math.min(ANSWER, bytes * wave.length), isolation: 0 } as const;
+  const limits = { bytes, allBytes: Math.min(RESPONSE_BYTES, bytes * wave.length), isolation: 0 } as const;
   // In the order of the request, which is sorted by topic.
   const searches = [...groupBy(wave, ({ position }) => position.topic).values()].flat();
   const wanted = searches.map(({ position, at }) => ({ ...position, offset: at }));
-  const answers = await fetchLogs(cluster, leader, wanted, limits);
+  const results = await fetchLogs(cluster, leader, wanted, limits);
   const again: Search[] = [];
   for (const [index, search] of searches.entries()) {
-    const answer = answers[index];
-    const empty = typeof answer === "object" && "records" in answer && !answer.records.length;
+    const result = results[index];
+    const empty = typeof result === "object" && "records" in result && !result.records.length;
     if (empty && index === 0) search.found = { ...search.position };
-    else if (await advance(search, answer).catch(() => false)) again.push(search);
+    else if (await advance(search, result).catch(() => false)) again.push(search);
   }
   return again;
 }
@@ -96,13 +96,13 @@ async function readWave(cluster: Cluster, leader: number, wave: readonly Search[
  * Processes the answer for one partition. Returns true if more must be read. Rejects if it is damaged, or older than
  * Kafka 0.11.
  */
-async function advance(search: Search, answer: FetchAnswer | undefined): Promise<boolean> {
-  if (typeof answer !== "object" || "error" in answer) return false;
+async function advance(search: Search, result: FetchResult | undefined): Promise<boolean> {
+  if (typeof result !== "object" || "error" in result) return false;
   const { position } = search;
-  const batches = readBatches(answer.records);
+  const batches = readBatches(result.records);
   for (const batch of batches) {
     if (batch.lastOffset < search.at) continue;
-    const records = batch.control || !batch.count ? [] : await recordsOf(batch, LARGEST);
+    const records = batch.control || !batch.count ? [] : await readRecords(batch, LARGEST);
     const record = records.find(({ offset }) => offset >= search.at);
     if (record) {
       const { offset, timestamp } = record;
@@ -111,7 +111,7 @@ async function advance(search: Search, answer: FetchAnswer | undefined): Promise
     }
     search.at = batch.lastOffset + 1n;
   }
-  if (search.at >= answer.highWatermark) {
+  if (search.at >= result.highWatermark) {
     search.found = { ...position };
     return false;
   }

@@ -7,10 +7,10 @@ import { RecentCache } from "../../kit/recent-cache";
 import { addressIn, type RunCall } from "../call-context";
 import type { Cluster } from "../client/cluster";
 import { type ConfigEntry, fetchTopicConfigs } from "../client/configs";
-import { type GroupListing, type Groups, listGroupsAt, throwIfNobodyAnswered } from "../client/groups";
+import { type GroupListing, type Groups, listGroupsAt, throwIfNobodyResponded } from "../client/groups";
 import { type ClusterMetadata, clusterOperations, fetchMetadata, GROUPS_TOPIC, type Topic } from "../client/metadata";
 import { ErrorCode } from "../client/protocol/errors";
-import { type GroupAnswers, givenTopics, groupSample, readGroups } from "./groups";
+import { type GroupResponses, givenTopics, groupSample, readGroups } from "./groups";
 import { groupProblem, missingParts, Partitions } from "./partitions";
 import { fetchRecordTimes } from "./record-times";
 
@@ -42,7 +42,7 @@ class RetentionReader {
       const found = await fetchTopicConfigs(cluster, stale, KEYS);
       for (const topic of stale) {
         const entries = found.get(topic);
-        this.known.set(topic, { at: now, ...(entries ? { value: retentionOf(entries) } : {}) });
+        this.known.set(topic, { at: now, ...(entries ? { value: parseRetention(entries) } : {}) });
       }
     }
     const result = new Map<string, Retention>();
@@ -54,12 +54,12 @@ class RetentionReader {
   }
 }
 
-function retentionOf(entries: readonly ConfigEntry[]): Retention | undefined {
-  const entryOf = (key: (typeof KEYS)[number]) => entries.find(({ name }) => name === key)?.value;
+function parseRetention(entries: readonly ConfigEntry[]): Retention | undefined {
+  const findValue = (key: (typeof KEYS)[number]) => entries.find(({ name }) => name === key)?.value;
   const [policy, ms, bytes] = [
-    entryOf("cleanup.policy"),
-    wholeNumber(entryOf("retention.ms")),
-    wholeNumber(entryOf("retention.bytes")),
+    findValue("cleanup.policy"),
+    wholeNumber(findValue("retention.ms")),
+    wholeNumber(findValue("retention.bytes")),
   ];
   if (policy === undefined) return undefined;
   return {
@@ -117,22 +117,22 @@ class Sampler {
 
   private async read(cluster: Cluster, request: LagRequest, brokers: readonly number[]): Promise<LagSample> {
     const { signal } = cluster;
-    const most = this.limits(cluster);
+    const brokerTimeout = this.limits(cluster);
     const [listed, operations] = await Promise.all([
-      listGroupsAt(cluster, brokers, { patience: TIMEOUT_MS, most }),
+      listGroupsAt(cluster, brokers, { loadingTimeout: TIMEOUT_MS, brokerTimeout }),
       this.operations.load("", signal, async () => {
         const told = await clusterOperations(cluster).catch(orFailure(signal));
         return typeof told === "number" ? told : UNKNOWN;
       }),
     ]);
-    throwIfNobodyAnswered(listed, brokers);
+    throwIfNobodyResponded(listed, brokers);
     this.silent = this.silentNow(listed);
-    const mostOf = (id: number) => (this.silent.has(id) ? 1 : most(id));
+    const timeoutUnlessSilent = (id: number) => (this.silent.has(id) ? 1 : brokerTimeout(id));
 
     const listings = wanted(listed.groups, request.groups);
     const takenAt = Date.now();
     const ahead = this.topicsAhead(cluster);
-    const options = { describe: request.describe, patience: TIMEOUT_MS, most: mostOf };
+    const options = { describe: request.describe, loadingTimeout: TIMEOUT_MS, brokerTimeout: timeoutUnlessSilent };
     const readings = await readGroups(cluster, listings, options);
     const slice = new TimeSlice();
     const partitions = new Partitions();
@@ -142,7 +142,7 @@ class Sampler {
     }
     const topics = await this.topics([...partitions.names, GROUPS_TOPIC], ahead, cluster);
     addTasks(readings, partitions, topics);
-    await partitions.fill(cluster, topics, mostOf);
+    await partitions.fill(cluster, topics, timeoutUnlessSilent);
     const groups: GroupSample[] = [];
     for (const reading of readings) {
       groups.push(groupSample(reading, partitions));
@@ -192,11 +192,11 @@ class Sampler {
     const { silent } = this;
     const begin = Date.now();
     return (id) => {
-      const most = Math.min(cluster.nodeTimeout, (begin + cluster.timeout - Date.now()) * 0.8);
+      const timeout = Math.min(cluster.nodeTimeout, (begin + cluster.timeout - Date.now()) * 0.8);
       const since = silent.get(id);
       return Math.max(
         1,
-        since !== undefined && begin - since < SHORT_TIMEOUT_FOR ? Math.min(SHORT_TIMEOUT, most) : most,
+        since !== undefined && begin - since < SHORT_TIMEOUT_FOR ? Math.min(SHORT_TIMEOUT, timeout) : timeout,
       );
     };
   }
@@ -208,7 +208,7 @@ function wanted(groups: readonly GroupListing[], ids: readonly string[] | undefi
 }
 
 /** Adds the partitions with commits, and those assigned to members. */
-function addPartitions(reading: GroupAnswers, partitions: Partitions): void {
+function addPartitions(reading: GroupResponses, partitions: Partitions): void {
   const { commits } = reading;
   if (commits && "commits" in commits) for (const one of commits.commits) partitions.add(one.topic, one.partitions);
   // The partitions of streams groups are added later, when the topics are known.
@@ -216,7 +216,7 @@ function addPartitions(reading: GroupAnswers, partitions: Partitions): void {
 }
 
 /** Adds the partitions of the tasks of streams groups. A topic may have fewer partitions than there are tasks. */
-function addTasks(readings: readonly GroupAnswers[], partitions: Partitions, topics: readonly Topic[]): void {
+function addTasks(readings: readonly GroupResponses[], partitions: Partitions, topics: readonly Topic[]): void {
   const counts = new Map(topics.map((topic) => [topic.name, topic.partitions.length]));
   for (const { topic, partitions: tasks, areTasks } of readings.flatMap(givenTopics)) {
     const count = counts.get(topic) ?? 0;
@@ -232,8 +232,8 @@ function addTasks(readings: readonly GroupAnswers[], partitions: Partitions, top
 async function deniedGroups(cluster: Cluster, ids: readonly string[]): Promise<readonly GroupSample[]> {
   if (!ids.length) return [];
   const fields = { groups: ids, groupIds: ids, includeAuthorizedOperations: false };
-  const answer = await cluster.ask("DescribeGroups", fields);
-  return answer
+  const response = await cluster.ask("DescribeGroups", fields);
+  return response
     .list("groups")
     .filter((group) => group.number("errorCode") === ErrorCode.groupDenied)
     .map((group) => ({

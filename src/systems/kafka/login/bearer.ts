@@ -1,8 +1,8 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { listOf } from "../../kit/fields";
+import { fieldList } from "../../kit/fields";
 import { LoginError } from "../client/protocol/errors";
-import { extensionsOf } from "./fields";
+import { readExtensions } from "./fields";
 import type { Mechanism } from "./mechanism";
 import { requiredSecret } from "./required-secret";
 
@@ -18,7 +18,7 @@ export const bearer = (source: TokenSource, values: Values): Mechanism => ({
   advice: source.advice,
   async authenticate({ exchange }) {
     const token = await source.get();
-    const pairs = [["auth", `Bearer ${token}`], ...extensionsOf(values)].map((pair) => pair.join("="));
+    const pairs = [["auth", `Bearer ${token}`], ...readExtensions(values)].map((pair) => pair.join("="));
     try {
       const rejection = await exchange(Buffer.from(["n,,", ...pairs, "", ""].join("\u0001")));
       if (rejection.length) throw new LoginError(rejection.toString());
@@ -32,7 +32,7 @@ export const bearer = (source: TokenSource, values: Values): Mechanism => ({
 /** The stored token, or the output of `tokenCommand`. */
 export const givenToken = (values: Values, context: SessionContext): TokenSource => ({
   get: () => requiredSecret(context, "token"),
-  advice: listOf(values.tokenCommand).length
+  advice: fieldList(values.tokenCommand).length
     ? { fix: text("Check that “tokenCommand” prints an unexpired token for this cluster."), field: "tokenCommand" }
     : {
         fix: text(

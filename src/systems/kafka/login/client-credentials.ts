@@ -6,7 +6,7 @@ import { Failure } from "../../../core/failure";
 import { isRecord } from "../../../core/is-record";
 import { remembered } from "../../../core/known-secrets";
 import { type Message, text } from "../../../core/text";
-import { formatHostPort, textOf } from "../../kit/fields";
+import { fieldText, formatHostPort } from "../../kit/fields";
 import { readBody } from "../../kit/http/body";
 import { HttpTransport } from "../../kit/http/transport";
 import { requestFailure, serverWords } from "../../kit/network-failure";
@@ -78,10 +78,10 @@ class OAuthClient {
   }
 
   private async grant(authentication: oauth.ClientAuth, signal: AbortSignal): Promise<Token | Rejection> {
-    const url = textOf(this.values["oauth.tokenUrl"]) ?? "";
+    const url = fieldText(this.values["oauth.tokenUrl"]) ?? "";
     const issuer = { issuer: url, token_endpoint: url };
-    const client = { client_id: textOf(this.values["oauth.clientId"]) ?? "" };
-    const scope = textOf(this.values["oauth.scope"]);
+    const client = { client_id: fieldText(this.values["oauth.clientId"]) ?? "" };
+    const scope = fieldText(this.values["oauth.scope"]);
     const response = await oauth.clientCredentialsGrantRequest(issuer, client, authentication, scope ? { scope } : {}, {
       [oauth.allowInsecureRequests]: isSafeForSecret(this.server, this.values),
       [oauth.customFetch]: (target, { headers, body }) => this.post(new URL(target), headers, String(body), signal),
@@ -89,7 +89,7 @@ class OAuthClient {
     const { status } = response;
     const body: unknown = await response.json().catch(() => undefined);
     if (!isRecord(body)) return { status };
-    if (status !== 200) return { status, error: stringOf(body.error), description: stringOf(body.error_description) };
+    if (status !== 200) return { status, error: asString(body.error), description: asString(body.error_description) };
     // With the scope "openid" there is also an ID token, which the library would check against an issuer unknown here.
     const granted = Response.json({ token_type: "bearer", ...body, id_token: undefined });
     // The library's errors contain the response.
@@ -133,7 +133,7 @@ class OAuthClient {
   }
 }
 
-const stringOf = (value: unknown): string | undefined => (typeof value === "string" ? value : undefined);
+const asString = (value: unknown): string | undefined => (typeof value === "string" ? value : undefined);
 
 /** An error response may repeat the secret as it was sent, with more escapes than the redaction expects. */
 function rememberEncodedSecret(authorization: string | undefined, body: string): void {

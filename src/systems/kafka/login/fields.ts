@@ -3,8 +3,8 @@ import type { Field, Values } from "../../../core/contract/system";
 import { isRecord } from "../../../core/is-record";
 import { text } from "../../../core/text";
 import { mapDestination } from "../../kit/connection/host-map";
-import { tlsOf } from "../../kit/connection/tls-fields";
-import { type FieldProblem, listOf, parseHostPort, textOf } from "../../kit/fields";
+import { readTlsSettings } from "../../kit/connection/tls-fields";
+import { type FieldProblem, fieldList, fieldText, parseHostPort } from "../../kit/fields";
 import { isWebAddress, parseWebAddress } from "../../kit/web-address";
 
 const PASSWORD_MECHANISMS = ["plain", "scram-sha-256", "scram-sha-512"] as const;
@@ -83,36 +83,36 @@ const MECHANISM_OF_GROUP: Readonly<Record<string, string>> = {
 };
 
 /** The secret that the login needs, if any. */
-export function secretFieldOf(values: Values) {
-  if (values.sasl === "oauthbearer") return textOf(values["oauth.tokenUrl"]) ? "oauth.clientSecret" : "token";
+export function findSecretField(values: Values) {
+  if (values.sasl === "oauthbearer") return fieldText(values["oauth.tokenUrl"]) ? "oauth.clientSecret" : "token";
   return PASSWORD_MECHANISMS.some((name) => name === values.sasl) ? "password" : undefined;
 }
 
 export function checkLogin(values: Values): FieldProblem {
   const { sasl, user } = values;
-  if (textOf(user) && !textOf(sasl)) {
+  if (fieldText(user) && !fieldText(sasl)) {
     const why = text("is missing: specify the SASL mechanism for “user”, for example {0}", "scram-sha-512");
     return { field: "sasl", why };
   }
-  if (secretFieldOf(values) === "password" && !textOf(user))
+  if (findSecretField(values) === "password" && !fieldText(user))
     return { field: "user", why: text("is missing: this SASL mechanism needs a user") };
   for (const { name, type } of MECHANISM_FIELDS) {
     const needed = MECHANISM_OF_GROUP[name.replace(/\..*/, "")];
-    const isSet = type === "map" ? extensionsOf(values).length > 0 : textOf(values[name]) !== undefined;
+    const isSet = type === "map" ? readExtensions(values).length > 0 : fieldText(values[name]) !== undefined;
     if (isSet && sasl !== needed) return { field: name, why: text("is used only with {0}", `"sasl": "${needed}"`) };
   }
   if (sasl === "oauthbearer") return checkExtensions(values) ?? checkOAuthClient(values);
   return sasl === "aws-msk-iam" ? checkAws(values) : undefined;
 }
 
-export function extensionsOf(values: Values): readonly (readonly [string, string])[] {
+export function readExtensions(values: Values): readonly (readonly [string, string])[] {
   const extensions = values["oauth.extensions"];
   return isRecord(extensions) ? Object.entries(extensions).map(([name, value]) => [name, String(value)]) : [];
 }
 
 /** RFC 7628, section 3.1 */
 function checkExtensions(values: Values): FieldProblem {
-  const isValid = extensionsOf(values).every(
+  const isValid = readExtensions(values).every(
     ([name, value]) => /^[A-Za-z]+$/.test(name) && name !== "auth" && /^[ -~]+$/.test(value),
   );
   const why = text("must have names of letters only (other than “auth”), and values of printable ASCII characters");
@@ -121,9 +121,9 @@ function checkExtensions(values: Values): FieldProblem {
 
 function checkOAuthClient(values: Values): FieldProblem {
   const field = "oauth.tokenUrl";
-  const url = textOf(values[field]);
+  const url = fieldText(values[field]);
   if (url === undefined) {
-    const hasClient = ["oauth.clientId", "oauth.clientSecret", "oauth.scope"].some((name) => textOf(values[name]));
+    const hasClient = ["oauth.clientId", "oauth.clientSecret", "oauth.scope"].some((name) => fieldText(values[name]));
     return hasClient ? { field, why: text("is missing") } : undefined;
   }
   const address = parseTokenUrl(url);
@@ -131,8 +131,8 @@ function checkOAuthClient(values: Values): FieldProblem {
   const server = tokenServer(values);
   if (server && !isSafeForSecret(server, values))
     return { field, why: text("must begin with https://, or the client secret would cross the network unencrypted") };
-  if (!textOf(values["oauth.clientId"])) return { field: "oauth.clientId", why: text("is missing") };
-  if (!listOf(values.tokenCommand).length) return undefined;
+  if (!fieldText(values["oauth.clientId"])) return { field: "oauth.clientId", why: text("is missing") };
+  if (!fieldList(values.tokenCommand).length) return undefined;
   return { field: "tokenCommand", why: text("cannot be combined with “{0}”: remove one of them", field) };
 }
 
@@ -141,7 +141,7 @@ const parseTokenUrl = (url: string) => parseWebAddress(url.replace(/\?[^#]*/, ""
 
 /** Without TLS, a request must stay on this machine or inside the SSH tunnel. */
 export const isSafeForSecret = ({ tls, host }: Server, values: Values): boolean =>
-  tls !== undefined || (isLoopback(host) && !textOf(values.proxy));
+  tls !== undefined || (isLoopback(host) && !fieldText(values.proxy));
 
 const isLoopback = (host: string): boolean => /^(localhost|::1|127(\.\d{1,3}){3})$/.test(host);
 
@@ -151,10 +151,10 @@ const isLoopback = (host: string): boolean => /^(localhost|::1|127(\.\d{1,3}){3}
  * must not be reached through the editor's proxy.
  */
 export function tokenServer(values: Values): Server | undefined {
-  const address = parseTokenUrl(textOf(values["oauth.tokenUrl"]) ?? "");
+  const address = parseTokenUrl(fieldText(values["oauth.tokenUrl"]) ?? "");
   if (!isWebAddress(address)) return undefined;
   const { protocol, host, port } = address;
-  const { ca, trustStore } = tlsOf(values);
+  const { ca, trustStore } = readTlsSettings(values);
   const security = protocol === "https:" ? { tls: { ca, trustStore, keepsMachineTrust: true }, isHttp: true } : {};
   const fields = { host: "oauth.tokenUrl", ca: "ca" };
   return mapDestination({ role: text("The token server"), host, port, ...security, fields }, values);
@@ -162,11 +162,11 @@ export function tokenServer(values: Values): Server | undefined {
 
 /** The client secret belongs to the whole URL, since tenants of one provider differ only in the path. */
 export const clientSecretEndpoint = (values: Values): string =>
-  `${textOf(values["oauth.tokenUrl"]) ?? ""} ${textOf(values["oauth.clientId"]) ?? ""}`;
+  `${fieldText(values["oauth.tokenUrl"]) ?? ""} ${fieldText(values["oauth.clientId"]) ?? ""}`;
 
 function checkAws(values: Values): FieldProblem {
   if (values.ssl !== true) return { field: "ssl", why: text("must be true: aws-msk-iam requires TLS") };
-  const region = awsRegionOf(values);
+  const region = findAwsRegion(values);
   if (region === undefined) return { field: "aws.region", why: text("is missing: no broker name contains a region") };
   if (/^[a-z]+(-[a-z]+)+-\d+$/.test(region)) return undefined;
   return { field: "aws.region", why: text("must look like {0}", "eu-west-1") };
@@ -174,8 +174,8 @@ function checkAws(values: Values): FieldProblem {
 
 const MSK_HOST = /\.kafka(?:-serverless)?\.([a-z\d-]+)\.(?:amazonaws\.com(?:\.cn)?|api\.aws)\.?$/;
 
-export const awsRegionOf = (values: Values): string | undefined =>
-  textOf(values["aws.region"]) ??
-  listOf(values.brokers)
+export const findAwsRegion = (values: Values): string | undefined =>
+  fieldText(values["aws.region"]) ??
+  fieldList(values.brokers)
     .map((broker) => MSK_HOST.exec(parseHostPort(broker)?.host ?? "")?.[1])
     .find(Boolean);

@@ -1,7 +1,7 @@
 import type { Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { textOf } from "../../kit/fields";
+import { fieldText } from "../../kit/fields";
 import { rejectedTicketFix } from "../../kit/kerberos/failures";
 import { type KerberosHost, startContext } from "../../kit/kerberos/security-context";
 import type { Mechanism } from "./mechanism";
@@ -11,7 +11,7 @@ const NO_SECURITY_LAYER = 1;
 
 /** Logs in with the user's Kerberos ticket (RFC 4752). The broker must prove that it has the principal's key. */
 export function gssapi(values: Values, kerberos: KerberosHost): Mechanism {
-  const name = textOf(values.kerberosServiceName) || "kafka";
+  const name = fieldText(values.kerberosServiceName) || "kafka";
   const alternative = text("Or use a listener with another login, such as SCRAM or a client certificate.");
   return {
     name: "GSSAPI",

@@ -5,9 +5,9 @@ import { Failure, isFailure } from "../../../core/failure";
 import { isRecord } from "../../../core/is-record";
 import { remembered } from "../../../core/known-secrets";
 import { text } from "../../../core/text";
-import { textOf } from "../../kit/fields";
+import { fieldText } from "../../kit/fields";
 import type { TokenSource } from "./bearer";
-import { awsRegionOf } from "./fields";
+import { findAwsRegion } from "./fields";
 import { sharedToken, type Token } from "./shared-token";
 
 interface AwsCredentials {
@@ -34,12 +34,12 @@ export function mskTokens(
       what: text("Only profiles in your own user settings may use your AWS credentials."),
       fix: text("Copy the profile to your user settings."),
     });
-  const profile = textOf(values["aws.profile"]);
+  const profile = fieldText(values["aws.profile"]);
   const request = async () => {
     const credentials = (profile ? undefined : fromEnvironment(env)) ?? (await fromCli(profile, machine, closed));
     remembered(credentials.secretAccessKey);
     remembered(credentials.sessionToken);
-    return signToken(awsRegionOf(values) ?? "", credentials, new Date());
+    return signToken(findAwsRegion(values) ?? "", credentials, new Date());
   };
   const fix = text("Check the region, and that your AWS credentials are current and allow kafka-cluster:Connect.");
   return { ...sharedToken(request), advice: { fix, field: "aws.profile" } };

@@ -1,6 +1,6 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { listOf } from "../../kit/fields";
+import { fieldList } from "../../kit/fields";
 import { scramLogin } from "../client/transport/kafkajs";
 import type { Mechanism } from "./mechanism";
 import { requiredSecret } from "./required-secret";
@@ -24,6 +24,6 @@ export const scram = (bits: 256 | 512, values: Values, context: SessionContext):
 });
 
 const adviceFor = (values: Values): Mechanism["advice"] =>
-  listOf(values.passwordCommand).length
+  fieldList(values.passwordCommand).length
     ? { fix: text("Check “user”, and that “passwordCommand” prints the current password."), field: "passwordCommand" }
     : undefined;

@@ -2,8 +2,8 @@ import type { SessionContext, Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { secretOf } from "../../../core/known-secrets";
 import { text } from "../../../core/text";
-import { listOf } from "../../kit/fields";
-import { secretFieldOf } from "./fields";
+import { fieldList } from "../../kit/fields";
+import { findSecretField } from "./fields";
 
 const MISSING = {
   password: text("The login needs a password, and none is stored."),
@@ -20,6 +20,6 @@ export async function requiredSecret(context: SessionContext, field: keyof typeo
 
 /** Reports a missing secret before anything is dialed. Commands run only at a login. */
 export async function checkStoredSecret(values: Values, context: SessionContext): Promise<void> {
-  const field = secretFieldOf(values);
-  if (field && !listOf(values[`${field}Command`]).length) await requiredSecret(context, field);
+  const field = findSecretField(values);
+  if (field && !fieldList(values[`${field}Command`]).length) await requiredSecret(context, field);
 }

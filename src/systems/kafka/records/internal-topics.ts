@@ -43,7 +43,7 @@ export function decodeInternal(
   const { id, rest: key } = numbered(record.key ?? new Uint8Array());
   const kind = TOPICS.get(topic)?.get(id);
   if (!kind) throw new DecodeError(text("Records of type {0} are not supported.", id), 0);
-  const fields = fieldsOf(kind, read(kind.key, key, { version: 0, flexible: false }));
+  const fields = decodeFields(kind, read(kind.key, key, { version: 0, flexible: false }));
   return { key: new Map<Decoded, Decoded>([["type", kind.name], ...fields]), value: decodeValue(kind, record.value) };
 }
 
@@ -53,7 +53,7 @@ function decodeValue(kind: RecordKind, value: Uint8Array | null): Decoded {
   const { id: version, rest } = numbered(value);
   if (version < 0 || version > kind.highest)
     throw new DecodeError(text("Version {0} of this record is not supported.", version), 0);
-  return fieldsOf(kind, read(kind.value, rest, { version, flexible: version >= kind.flexible }));
+  return decodeFields(kind, read(kind.value, rest, { version, flexible: version >= kind.flexible }));
 }
 
 function numbered(bytes: Uint8Array): { readonly id: number; readonly rest: Uint8Array } {
@@ -74,17 +74,17 @@ function read(notation: string, bytes: Uint8Array, layout: Layout): Struct {
   }
 }
 
-function fieldsOf(kind: RecordKind, struct: Struct, protocol = struct.protocolType): Map<Decoded, Decoded> {
-  const meaningOf = (name: string, value: Value): Decoded => {
+function decodeFields(kind: RecordKind, struct: Struct, protocol = struct.protocolType): Map<Decoded, Decoded> {
+  const decodeField = (name: string, value: Value): Decoded => {
     if (value === null || typeof value === "boolean" || typeof value === "string") return value;
-    if (typeof value === "number") return namesOf(kind, name)[value] ?? value;
+    if (typeof value === "number") return enumNames(kind, name)[value] ?? value;
     if (typeof value === "bigint" && /timestamp/i.test(name)) return value < 0n ? null : isoTime(value, 3);
     if (typeof value === "bigint") return exactInteger(value);
     if (value instanceof Uint8Array) return (protocol === "consumer" && memberBytes(name, value)) || value;
-    if (isList(value)) return value.map((item) => meaningOf(name, item));
-    return isStruct(value) ? fieldsOf(kind, value, protocol) : null;
+    if (isList(value)) return value.map((item) => decodeField(name, item));
+    return isStruct(value) ? decodeFields(kind, value, protocol) : null;
   };
-  return new Map(Object.entries(struct).map(([name, value]) => [name, meaningOf(name, value)]));
+  return new Map(Object.entries(struct).map(([name, value]) => [name, decodeField(name, value)]));
 }
 
 /** The messages that the members of a group exchange. */
@@ -116,7 +116,7 @@ const TRANSACTION_STATES: Names = {
 };
 
 /** Kafka's own names for the numbers in a field. */
-function namesOf(kind: RecordKind, field: string): Names {
+function enumNames(kind: RecordKind, field: string): Names {
   if (field === "transactionStatus") return TRANSACTION_STATES;
   if (field === "deliveryState") return DELIVERY_STATES;
   if (field !== "state") return {};

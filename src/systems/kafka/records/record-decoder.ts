@@ -15,7 +15,7 @@ export interface Meanings {
 export const AS_WRITTEN: Meanings = { headers: new Map() };
 
 /** number of headers that are decoded, since a crafted record has half a million */
-export const HEADERS_MOST = 100;
+export const MAX_HEADERS = 100;
 
 /** Decodes records: those of internal topics by Kafka's own formats, all others by the rules of the profile. */
 export class RecordDecoder implements ValueDecoder {
@@ -49,9 +49,7 @@ export class RecordDecoder implements ValueDecoder {
     if (value && mayBeEncoded(value, thing, this)) return true;
     if (key && mayBeEncoded(key, { ...thing, role: "key" }, this)) return true;
     const header = { name: topic, role: "header" } as const;
-    return headers.some(
-      ({ value: content }, at) => at < HEADERS_MOST && content && mayBeEncoded(content, header, this),
-    );
+    return headers.some(({ value: content }, at) => at < MAX_HEADERS && content && mayBeEncoded(content, header, this));
   }
 
   async meanings(topic: string, record: LogRecord, signal: AbortSignal): Promise<Meanings> {
@@ -61,7 +59,7 @@ export class RecordDecoder implements ValueDecoder {
       this.meaning(record.value, thing, signal),
     ]);
     const headers = new Map<Header, Decoding>();
-    for (const header of record.headers.slice(0, HEADERS_MOST)) {
+    for (const header of record.headers.slice(0, MAX_HEADERS)) {
       const meaning = await this.headerMeaning(topic, header, signal);
       if (meaning) headers.set(header, meaning);
     }

@@ -3,8 +3,8 @@ import type { Field, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
 import { mapDestination } from "../../kit/connection/host-map";
 import { PASSWORD_COMMAND_FIELD } from "../../kit/connection/login-fields";
-import { checkTls, prefixedTlsFields, tlsOf } from "../../kit/connection/tls-fields";
-import { formatHostPort, textOf } from "../../kit/fields";
+import { checkTls, prefixedTlsFields, readTlsSettings } from "../../kit/connection/tls-fields";
+import { fieldText, formatHostPort } from "../../kit/fields";
 import { isWebAddress, parseWebAddress, urlCompleter, type WebAddress } from "../../kit/web-address";
 
 const EXAMPLE = "http://localhost:8081";
@@ -39,18 +39,18 @@ export const registryFields: readonly Field[] = [
 
 /** The address of the schema registry; undefined if the connection has none. */
 export function registryAddress(values: Values): WebAddress | undefined {
-  const url = textOf(values["registry.url"]);
+  const url = fieldText(values["registry.url"]);
   const address = url === undefined ? undefined : parseWebAddress(url, EXAMPLE);
   return address && isWebAddress(address) ? address : undefined;
 }
 
 /** Checks the fields of the registry. */
 export function checkRegistry(values: Values) {
-  const url = textOf(values["registry.url"]);
+  const url = fieldText(values["registry.url"]);
   const tlsProblem = (isOn: boolean) => checkTls(values, isOn, '"registry.url": "https://…"', "registry.");
   if (url === undefined) {
     const why = text("is missing: a schema registry user is set without a registry URL");
-    return textOf(values["registry.user"]) === undefined ? tlsProblem(false) : { field: "registry.url", why };
+    return fieldText(values["registry.user"]) === undefined ? tlsProblem(false) : { field: "registry.url", why };
   }
   const address = parseWebAddress(url, EXAMPLE);
   return isWebAddress(address) ? tlsProblem(address.protocol === "https:") : { field: "registry.url", why: address };
@@ -60,12 +60,12 @@ export function checkRegistry(values: Values) {
 export function registryEndpoint(values: Values): string {
   const address = registryAddress(values);
   const endpoint = address ? `${address.protocol}//${formatHostPort(address)}` : String(values["registry.url"] ?? "");
-  return `${endpoint} ${textOf(values["registry.user"]) ?? ""}`;
+  return `${endpoint} ${fieldText(values["registry.user"]) ?? ""}`;
 }
 
 /** Where the registry is dialed. */
 export function registryServer({ protocol, host, port }: WebAddress, values: Values): Server {
-  const tls = protocol === "https:" ? { tls: tlsOf(values, "registry.") } : {};
+  const tls = protocol === "https:" ? { tls: readTlsSettings(values, "registry.") } : {};
   const fields = { host: "registry.url", ca: "registry.ca", serverName: "registry.serverName" };
   return mapDestination({ role: text("The schema registry"), host, port, isHttp: true, ...tls, fields }, values);
 }

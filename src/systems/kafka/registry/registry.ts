@@ -23,10 +23,10 @@ const MAX_UNKNOWN_GUIDS = 20;
 /** by status, while the registry is rate-limiting or restarting */
 const MAX_RETRIES = { 408: 2, 429: 6, 502: 2, 503: 2, 504: 2 };
 /** largest answer in bytes */
-const ANSWER_MOST = 4 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
 /** The schema registry of a connection; undefined if there is none. Nothing is sent until a schema is needed. */
-export function registryOf(values: Values, context: SessionContext): Registry | undefined {
+export function createRegistry(values: Values, context: SessionContext): Registry | undefined {
   const address = registryAddress(values);
   if (!address) return undefined;
   const name = text("The schema registry at {0}", formatHostPort(address));
@@ -39,7 +39,7 @@ export function registryOf(values: Values, context: SessionContext): Registry | 
       requests: REGISTRY_REQUESTS,
       fields: { url: "registry.url", user: "registry.user", password: "registry.password" },
       accept: "application/vnd.schemaregistry.v1+json, application/json, */*;q=0.5",
-      most: ANSWER_MOST,
+      maxBytes: MAX_RESPONSE_BYTES,
       retries: { maxByStatus: MAX_RETRIES, time: () => context.timeout() / 3 },
       explain: (status) =>
         status === 404 ? { what: text("{0} does not have this schema.", name), fix: undefined } : undefined,

@@ -34,7 +34,7 @@ export class SchemaReader {
     const versions = this.versions(id, query);
     let response: Fields;
     try {
-      response = fieldsOf(await this.client.json("GET /schemas/ids/{id}", [String(id)], this.signal, { query }));
+      response = asFields(await this.client.json("GET /schemas/ids/{id}", [String(id)], this.signal, { query }));
     } catch (error) {
       await versions;
       // A registry may treat the subject as a filter, or check the user's access to it.
@@ -43,8 +43,8 @@ export class SchemaReader {
     }
     const listed = await versions;
     const subjects = listed?.length ? listed : versionIn(response);
-    const references = await this.withGroups(id, listOf(response.references));
-    const schema = await this.parse(response, contextOf(subjects[0]?.subject), references);
+    const references = await this.withGroups(id, asFieldsList(response.references));
+    const schema = await this.parse(response, parseContext(subjects[0]?.subject), references);
     return { ...schema, id, subjects, isProvisional: !listed };
   }
 
@@ -63,7 +63,7 @@ export class SchemaReader {
       this.signal,
       { query },
     );
-    return this.parse(response, contextOf(subject));
+    return this.parse(response, parseContext(subject));
   }
 
   /** Apicurio's own API returns only the text. */
@@ -74,7 +74,7 @@ export class SchemaReader {
       this.signal,
       this.apicurioRoot,
     );
-    const listed = listOf(await this.apicurio("GET /apis/registry/v2/ids/globalIds/{id}/references", id));
+    const listed = asFieldsList(await this.apicurio("GET /apis/registry/v2/ids/globalIds/{id}/references", id));
     const references = new Map<string, RegisteredSchema>();
     await this.follow(
       listed.map((reference) => ({ ...reference, subject: reference.artifactId })),
@@ -82,7 +82,7 @@ export class SchemaReader {
       references,
     );
     return {
-      type: type.includes("protobuf") ? "PROTOBUF" : languageOf(text),
+      type: type.includes("protobuf") ? "PROTOBUF" : detectLanguage(text),
       id: `globalId ${id}`,
       subjects: [],
       text,
@@ -98,7 +98,7 @@ export class SchemaReader {
           query: { ...query, ...WITH_DELETED },
         }),
       );
-      return listOf(response).flatMap(versionIn);
+      return asFieldsList(response).flatMap(versionIn);
     } catch (error) {
       return isRefusal(error) ? [] : undefined;
     }
@@ -108,7 +108,9 @@ export class SchemaReader {
   private async withGroups(id: number, references: readonly Fields[]): Promise<readonly Fields[]> {
     if (!references.length || !this.client.service.address.prefix.includes("/apis/ccompat/")) return references;
     try {
-      const listed = listOf(await this.apicurio("GET /apis/registry/v2/ids/contentIds/{id}/references", String(id)));
+      const listed = asFieldsList(
+        await this.apicurio("GET /apis/registry/v2/ids/contentIds/{id}/references", String(id)),
+      );
       const groups = new Map(listed.map(({ artifactId, groupId }) => [artifactId, groupId]));
       return references.map((reference) => ({ ...reference, groupId: groups.get(reference.subject) }));
     } catch (error) {
@@ -120,19 +122,19 @@ export class SchemaReader {
   private async parse(
     response: unknown,
     context = "",
-    references = listOf(fieldsOf(response).references),
+    references = asFieldsList(asFields(response).references),
   ): Promise<RegisteredSchema> {
-    const fields = fieldsOf(response);
+    const fields = asFields(response);
     const { schema, id } = fields;
-    const type = schemaTypeOf(fields);
+    const type = parseSchemaType(fields);
     if (typeof schema !== "string" || !type) throw this.client.unexpected(JSON.stringify(response));
     const followed = new Map<string, RegisteredSchema>();
     const subjects = versionIn(fields);
     const parsed = { type, id: typeof id === "number" ? id : "", subjects, text: schema, references: followed };
     // Marked as known before its references are read, since they may be circular.
     for (const { subject, version } of subjects)
-      this.known.set(keyOf(inContext(context, subject), String(version)), parsed);
-    await this.follow(references, contextOf(subjects[0]?.subject) || context, followed);
+      this.known.set(versionKey(inContext(context, subject), String(version)), parsed);
+    await this.follow(references, parseContext(subjects[0]?.subject) || context, followed);
     return parsed;
   }
 
@@ -145,7 +147,7 @@ export class SchemaReader {
       if (typeof name !== "string") continue;
       const [subject, version] = [inContext(context, String(reference.subject)), String(reference.version)];
       const group = typeof groupId === "string" && groupId !== "default" ? groupId : undefined;
-      const key = keyOf(subject, version, group);
+      const key = versionKey(subject, version, group);
       const schema = this.known.get(key) ?? (await this.reference(subject, version, group));
       this.known.set(key, schema);
       into.set(name, schema);
@@ -162,7 +164,7 @@ export class SchemaReader {
     try {
       if (group === undefined) return await this.byVersion(subject, version);
       const request = "GET /apis/registry/v2/groups/{group}/artifacts/{artifact}/versions/{version}/meta";
-      return await this.byGlobalId(String(fieldsOf(await this.apicurio(request, group, subject, version)).globalId));
+      return await this.byGlobalId(String(asFields(await this.apicurio(request, group, subject, version)).globalId));
     } catch (error) {
       if (!hasCode(error, "notFound")) throw error;
       const what = text(
@@ -187,13 +189,13 @@ export class SchemaReader {
 const TYPES = ["AVRO", "PROTOBUF", "JSON"] as const;
 
 /** Undefined for a type that is not supported. */
-export const schemaTypeOf = ({ schemaType }: Fields) => TYPES.find((known) => known === (schemaType ?? "AVRO"));
+export const parseSchemaType = ({ schemaType }: Fields) => TYPES.find((known) => known === (schemaType ?? "AVRO"));
 
 const JSON_SCHEMA_KEYWORDS = ["$schema", "$id", "$ref", "properties", "oneOf", "anyOf", "allOf"];
 
-function languageOf(schema: string): "AVRO" | "JSON" {
+function detectLanguage(schema: string): "AVRO" | "JSON" {
   try {
-    const root = fieldsOf(JSON.parse(schema));
+    const root = asFields(JSON.parse(schema));
     const hasKeyword = root.type === "object" || JSON_SCHEMA_KEYWORDS.some((keyword) => keyword in root);
     return hasKeyword && root.type !== "record" ? "JSON" : "AVRO";
   } catch {
@@ -207,16 +209,17 @@ const isRefusal = (error: unknown): boolean =>
   (["notFound", "denied", "unsupported", "protocol", "tooLarge"] as const).some((code) => hasCode(error, code));
 
 /** `:.eu:` of `:.eu:stock-value` */
-const contextOf = (subject = ""): string => /^:\.[^:]*:/.exec(subject)?.[0] ?? "";
+const parseContext = (subject = ""): string => /^:\.[^:]*:/.exec(subject)?.[0] ?? "";
 
 /** A reference without a context is in that of the schema that has it. */
-const inContext = (context: string, subject: string): string => (contextOf(subject) ? subject : context + subject);
+const inContext = (context: string, subject: string): string => (parseContext(subject) ? subject : context + subject);
 
-const keyOf = (subject: string, version: string, group?: string): string => JSON.stringify([group, subject, version]);
+const versionKey = (subject: string, version: string, group?: string): string =>
+  JSON.stringify([group, subject, version]);
 
-const fieldsOf = (response: unknown): Fields => (isRecord(response) ? response : {});
+const asFields = (response: unknown): Fields => (isRecord(response) ? response : {});
 
-const listOf = (response: unknown): readonly Fields[] => (Array.isArray(response) ? response.map(fieldsOf) : []);
+const asFieldsList = (response: unknown): readonly Fields[] => (Array.isArray(response) ? response.map(asFields) : []);
 
 const versionIn = ({ subject, version }: Fields): readonly SchemaVersion[] =>
   typeof subject === "string" && typeof version === "number" ? [{ subject, version }] : [];

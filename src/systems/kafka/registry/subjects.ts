@@ -4,7 +4,7 @@ import { isRecord } from "../../../core/is-record";
 import { text } from "../../../core/text";
 import { compareNames } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";
-import { type RegistryClient, schemaTypeOf } from "./schema-reader";
+import { parseSchemaType, type RegistryClient } from "./schema-reader";
 
 export interface SubjectVersion extends Pick<RegisteredSchema, "type" | "text"> {
   readonly version: number;
@@ -44,7 +44,7 @@ export class Subjects {
     const response = await this.client.json("GET /subjects/{subject}/versions/{version}", params, signal);
     const fields = isRecord(response) ? response : {};
     const { schema, version, id, references } = fields;
-    const type = schemaTypeOf(fields);
+    const type = parseSchemaType(fields);
     if (typeof schema !== "string" || typeof version !== "number" || !type) throw this.unexpected(response);
     return {
       type,

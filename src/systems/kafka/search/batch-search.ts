@@ -78,7 +78,7 @@ export class BatchSearch {
       this.lastRead = offset;
       if (offset < range.low || offset >= range.high) continue;
       if ((from !== undefined && timestamp < from) || (to !== undefined && timestamp >= to)) continue;
-      const item = this.reader.itemOf(range, record);
+      const item = this.reader.createItem(range, record);
       const words = await filter.matches(item);
       if (item.unanswered) throw new Failure({ code: "unavailable", what: item.unanswered });
       if (typeof words === "string") found.push({ record, found: words });

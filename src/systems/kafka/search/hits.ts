@@ -4,7 +4,7 @@ import { ownRecord } from "./item";
 import type { SearchRange } from "./ranges";
 
 /** largest size in bytes of the records that one step returns */
-const BYTES_MOST = 32 * 1024 * 1024;
+const MAX_BYTES = 32 * 1024 * 1024;
 
 export interface Hit {
   readonly range: SearchRange;
@@ -64,8 +64,8 @@ export class Hits {
     this.ranks.set(range, rank);
     this.counts.set(range, (this.counts.get(range) ?? 0) + 1);
     this.list.push({ ...hit, record: ownRecord(record), rank });
-    this.bytes += sizeOf(record);
-    if (this.bytes > BYTES_MOST * 2) this.take();
+    this.bytes += estimateSize(record);
+    if (this.bytes > MAX_BYTES * 2) this.take();
   }
 
   /** The first hits in the order of the search, as many as the limits allow. */
@@ -76,20 +76,20 @@ export class Hits {
     });
     let room = 0;
     for (let bytes = 0; room < Math.min(this.limit, this.list.length); room++) {
-      bytes += sizeOf((this.list[room] as Hit).record);
-      if (bytes > BYTES_MOST && room > 0) break;
+      bytes += estimateSize((this.list[room] as Hit).record);
+      if (bytes > MAX_BYTES && room > 0) break;
     }
     for (const { range, record } of this.list.splice(room).reverse()) {
       this.cut.add(range);
       if (this.isNewest) range.high = record.offset + 1n;
       else range.low = record.offset;
     }
-    this.bytes = this.list.reduce((sum, { record }) => sum + sizeOf(record), 0);
+    this.bytes = this.list.reduce((sum, { record }) => sum + estimateSize(record), 0);
     return this.list;
   }
 }
 
-const sizeOf = ({ key, value, headers }: LogRecord): number =>
+const estimateSize = ({ key, value, headers }: LogRecord): number =>
   headers.reduce(
     (sum, header) => sum + header.key.length + (header.value?.length ?? 0),
     100 + (key?.length ?? 0) + (value?.length ?? 0),

@@ -7,7 +7,7 @@ import { plainText, searchedValue } from "../../kit/decoded-value";
 import type { PartitionName } from "../client/metadata";
 import type { LogRecord } from "../client/records/batch";
 import { isInternalTopic } from "../records/internal-topics";
-import { HEADERS_MOST, type RecordDecoder, valueThing } from "../records/record-decoder";
+import { MAX_HEADERS, type RecordDecoder, valueThing } from "../records/record-decoder";
 
 type Role = "key" | "value";
 
@@ -23,7 +23,7 @@ export class RecordReader {
     return (role !== "header" && isInternalTopic(topic)) || this.decoder.hasRule({ name: topic, role });
   }
 
-  itemOf(name: PartitionName, record: LogRecord): RecordItem {
+  createItem(name: PartitionName, record: LogRecord): RecordItem {
     return new RecordItem(name, record, this.decoder, this.signal);
   }
 }
@@ -68,7 +68,9 @@ class RecordItem implements SearchedItem {
 
   text(role: Role): string | undefined {
     const bytes = this.record[role];
-    return bytes && !isInternalTopic(this.name.topic) ? plainText(bytes, this.thing(role), this.decoder) : undefined;
+    return bytes && !isInternalTopic(this.name.topic)
+      ? plainText(bytes, this.valueSource(role), this.decoder)
+      : undefined;
   }
 
   decoded(role: Role): Promise<Decoded> {
@@ -84,7 +86,7 @@ class RecordItem implements SearchedItem {
     const header = this.record.headers[at];
     if (!header?.value) return null;
     const { topic } = this.name;
-    const meaning = at < HEADERS_MOST ? await this.decoder.headerMeaning(topic, header, this.signal) : undefined;
+    const meaning = at < MAX_HEADERS ? await this.decoder.headerMeaning(topic, header, this.signal) : undefined;
     return meaning ? meaning.value : (utf8(header.value) ?? header.value);
   }
 
@@ -94,7 +96,7 @@ class RecordItem implements SearchedItem {
     const { value, problem, unanswered, format } = await searchedValue(
       bytes,
       this.text(role),
-      this.thing(role),
+      this.valueSource(role),
       this.decoder,
       this.signal,
     );
@@ -104,7 +106,7 @@ class RecordItem implements SearchedItem {
     return value;
   }
 
-  private thing(role: Role): DecodedThing {
+  private valueSource(role: Role): DecodedThing {
     return { ...valueThing(this.name.topic, this.record), role };
   }
 }

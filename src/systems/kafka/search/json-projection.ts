@@ -26,14 +26,14 @@ const OBJECT = 0x7b;
 const OBJECT_END = 0x7d;
 
 /** Mirrors how conditions follow a path: names may have dots, and pairs and an `Any` wrap their value. */
-function membersOf(paths: readonly Path[], depth: number): readonly Member[] {
+function buildMembers(paths: readonly Path[], depth: number): readonly Member[] {
   const rests = new Map<string, Path[]>();
   for (const path of depth ? [...paths, ["key"], ["value"], ["@type"]] : paths)
     for (let end = 1; end <= path.length; end++)
       getOrCreate(rests, path.slice(0, end).join("."), () => []).push(path.slice(end));
   return [...rests].map(([name, below]) => {
     const isWhole = depth >= MAX_DEPTH || below.some(([next]) => next === undefined || /^\d+$/.test(next));
-    return { name, bytes: Buffer.from(name), members: isWhole ? undefined : membersOf(below, depth + 1) };
+    return { name, bytes: Buffer.from(name), members: isWhole ? undefined : buildMembers(below, depth + 1) };
   });
 }
 
@@ -53,7 +53,7 @@ export class JsonProjection {
   constructor(private readonly projection: SearchProjection) {
     const { paths } = projection;
     this.members = paths.every(({ length }) => length > 0 && length <= MAX_PATH_LENGTH)
-      ? membersOf(paths, 0)
+      ? buildMembers(paths, 0)
       : undefined;
   }
 

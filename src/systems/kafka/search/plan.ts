@@ -6,15 +6,15 @@ import { fetchCommits, lookUpGroup } from "../client/groups";
 import {
   fetchMetadata,
   isAbsent,
-  leaderOf,
   needPartition,
   needTopic,
   type Partition,
+  requireLeader,
   type Topic,
 } from "../client/metadata";
 import { type Extents, fetchExtents, greater, lesser, listOffsets, needExtent } from "../client/offsets";
-import { partitionOf } from "../client/partitioner";
-import { answerFailure } from "../client/protocol/errors";
+import { choosePartition } from "../client/partitioner";
+import { responseFailure } from "../client/protocol/errors";
 import type { KafkaTarget } from "../tree/target";
 import type { SearchRange, SearchState } from "./ranges";
 
@@ -22,24 +22,24 @@ import type { SearchRange, SearchState } from "./ranges";
  * Number of offsets after an end by time that are searched at once, since a producer may give a later record an earlier
  * time.
  */
-const LATE_MOST = 200_000n;
+const MAX_LATE_OFFSETS = 200_000n;
 
 /** Plans the ranges to search. Partitions that cannot be read have a `problem`. */
 export async function planSearch(cluster: Cluster, target: KafkaTarget, request: SearchRequest): Promise<SearchState> {
-  const topics = await topicsOf(cluster, target, request.partitions);
-  const ranges = await rangesOf(cluster, topics, request);
+  const topics = await resolveTopics(cluster, target, request.partitions);
+  const ranges = await resolveRanges(cluster, topics, request);
   const { key } = request.filter;
   const isWhole = target.is !== "partition" && target.is !== "record" && !request.partitions;
   // New records are so few that all partitions are read.
   if (key && isWhole && !request.follow) {
     const counts = new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
     for (const range of ranges)
-      if (range.partition !== partitionOf(key, counts.get(range.topic) ?? 1)) range.later = "partition";
+      if (range.partition !== choosePartition(key, counts.get(range.topic) ?? 1)) range.later = "partition";
   }
   return { ranges, hasFound: false, skipped: [] };
 }
 
-async function topicsOf(
+async function resolveTopics(
   cluster: Cluster,
   target: KafkaTarget,
   only: readonly number[] | undefined,
@@ -49,25 +49,25 @@ async function topicsOf(
     const wanted = "partition" in target ? [target.partition] : only;
     return [wanted ? { ...topic, partitions: wanted.map((index) => needPartition(topic, index)) } : topic];
   }
-  const names = target.is === "group" ? [...(await commitsOf(cluster, target.group)).keys()] : "all";
+  const names = target.is === "group" ? [...(await readCommits(cluster, target.group)).keys()] : "all";
   const { topics } = await fetchMetadata(cluster, names);
   return topics.filter((topic) => !isAbsent(topic) && (names !== "all" || !topic.internal));
 }
 
 /** The ranges of all partitions of some topics. */
-export async function rangesOf(
+export async function resolveRanges(
   cluster: Cluster,
   topics: readonly Topic[],
   request: SearchRequest,
 ): Promise<SearchRange[]> {
   const [extents, from, to] = await Promise.all([
     fetchExtents(cluster, topics),
-    positionsOf(cluster, topics, request.from),
-    positionsOf(cluster, topics, request.to),
+    resolvePositions(cluster, topics, request.from),
+    resolvePositions(cluster, topics, request.to),
   ]);
   return topics.flatMap((topic) => {
     if (topic.error && !topic.partitions.length)
-      return [unknownRange(topic.name, 0, answerFailure(topic.error, text("The topic {0}", topic.name)))];
+      return [unknownRange(topic.name, 0, responseFailure(topic.error, text("The topic {0}", topic.name)))];
     return topic.partitions.flatMap((partition) =>
       partitionRanges(cluster, topic, partition, { extents, from, to }, request),
     );
@@ -93,7 +93,7 @@ function partitionRanges(
   const name = { topic: topic.name, partition };
   try {
     // Throws the failure that says so.
-    if (leader < 0) leaderOf(topic, partition);
+    if (leader < 0) requireLeader(topic, partition);
     const log = needExtent(extents, name, leader);
     const inLog = (offset: bigint) => lesser(greater(offset, log.start), log.end);
     const missing = request.from && "group" in request.from ? log.start : log.end;
@@ -101,7 +101,7 @@ function partitionRanges(
     const start = from ? inLog(from(topic.name, partition) ?? missing) : begin;
     const last = to && !request.follow ? inLog(to(topic.name, partition) ?? log.end) : log.end;
     const isTime = request.to !== undefined && "time" in request.to;
-    const end = greater(start, isTime && log.end - last <= LATE_MOST ? log.end : last);
+    const end = greater(start, isTime && log.end - last <= MAX_LATE_OFFSETS ? log.end : last);
     const range = { ...name, leader, start, end, low: start, high: end };
     if (!isTime || end >= log.end) return [range];
     return [range, { ...name, leader, start: end, end: log.end, low: end, high: log.end, later: "time" }];
@@ -117,7 +117,7 @@ const unknownRange = (topic: string, partition: number, { what }: Failure): Sear
   problem: what,
 });
 
-async function positionsOf(
+async function resolvePositions(
   cluster: Cluster,
   topics: readonly Topic[],
   position: SearchPosition | undefined,
@@ -125,28 +125,28 @@ async function positionsOf(
   if (!position) return undefined;
   if ("offset" in position) return () => position.offset;
   if ("group" in position) {
-    const commits = await commitsOf(cluster, position.group);
+    const commits = await readCommits(cluster, position.group);
     return (topic, partition) => commits.get(topic)?.get(partition);
   }
   const { found, failures } = await listOffsets(cluster, topics, BigInt(Math.ceil(position.time)), 0);
   return (topic, partition) => {
-    const answer = found.get(topic)?.get(partition);
-    if (answer?.offset !== undefined) return answer.offset < 0n ? undefined : answer.offset;
+    const result = found.get(topic)?.get(partition);
+    if (result?.offset !== undefined) return result.offset < 0n ? undefined : result.offset;
     const [failure] = failures.values();
-    throw failure ?? answerFailure(answer?.error ?? -1, text("Partition {0} of the topic {1}", partition, topic));
+    throw failure ?? responseFailure(result?.error ?? -1, text("Partition {0} of the topic {1}", partition, topic));
   };
 }
 
 /** The next offsets of a group, by topic and partition. */
-async function commitsOf(cluster: Cluster, group: string): Promise<ReadonlyMap<string, ReadonlyMap<number, bigint>>> {
+async function readCommits(cluster: Cluster, group: string): Promise<ReadonlyMap<string, ReadonlyMap<number, bigint>>> {
   const what = text("The consumer group {0}", group);
   const listing = await lookUpGroup(cluster, group);
   // GROUP_ID_NOT_FOUND
-  if (!listing) throw answerFailure(69, what);
+  if (!listing) throw responseFailure(69, what);
   const found = new Map<string, ReadonlyMap<number, bigint>>();
-  await fetchCommits(cluster, listing.coordinator, [group], (_, answer) => {
-    if ("error" in answer) throw answerFailure(answer.error, what, answer.message);
-    for (const { topic, partitions, offsets } of answer.commits) {
+  await fetchCommits(cluster, listing.coordinator, [group], (_, response) => {
+    if ("error" in response) throw responseFailure(response.error, what, response.message);
+    for (const { topic, partitions, offsets } of response.commits) {
       const known = partitions.map((partition, at) => [partition, offsets[at] ?? -1n] as const);
       found.set(topic, new Map(known.filter(([, offset]) => offset >= 0n)));
     }

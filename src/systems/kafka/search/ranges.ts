@@ -57,16 +57,18 @@ export function writeCursor({ ranges, hasFound, skipped, pace }: SearchState): s
     ({ topic, partition, leader, start, end, low, high, density, later, boundary }) =>
       `${indexes.get(topic)} ${partition} ${leader ?? ""} ${start} ${end} ${low} ${high} ${density ?? ""} ${later ?? ""} ${boundary ?? ""}`,
   );
-  const said = ranges.flatMap(({ problem, damage }, index) => (problem || damage ? [{ index, problem, damage }] : []));
+  const problems = ranges.flatMap(({ problem, damage }, index) =>
+    problem || damage ? [{ index, problem, damage }] : [],
+  );
   const asText = (_: string, value: unknown) => (typeof value === "bigint" ? { bigint: `${value}` } : value);
-  return JSON.stringify({ topics, ranges: lines.join("\n"), said, hasFound, skipped, pace }, asText);
+  return JSON.stringify({ topics, ranges: lines.join("\n"), said: problems, hasFound, skipped, pace }, asText);
 }
 
 export function readCursor(cursor: string): SearchState {
   try {
     const asValue = (_: string, value: { bigint?: string } | null) =>
       typeof value?.bigint === "string" ? BigInt(value.bigint) : value;
-    const { topics, ranges: lines, said, hasFound, skipped, pace } = JSON.parse(cursor, asValue);
+    const { topics, ranges: lines, said: problems, hasFound, skipped, pace } = JSON.parse(cursor, asValue);
     const ranges = (lines === "" ? [] : lines.split("\n")).map((line: string): SearchRange => {
       const [topic = "", partition, leader, start = "", end = "", low = "", high = "", density, later, boundary] =
         line.split(" ");
@@ -83,7 +85,7 @@ export function readCursor(cursor: string): SearchState {
         ...(later === "partition" || later === "time" ? { later } : {}),
       };
     });
-    for (const { index, problem, damage } of said) Object.assign(ranges[index], { problem, damage });
+    for (const { index, problem, damage } of problems) Object.assign(ranges[index], { problem, damage });
     return {
       ranges,
       hasFound: hasFound === true,

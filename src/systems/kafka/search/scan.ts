@@ -4,9 +4,9 @@ import { groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
 import { DelayFailure, notDelivered } from "../client/delays";
-import { type FetchAnswer, fetchLogs } from "../client/fetch";
+import { type FetchResult, fetchLogs } from "../client/fetch";
 import { EARLIEST, greater, lesser, listOffsets, partitionText } from "../client/offsets";
-import { answerFailure, ErrorCode } from "../client/protocol/errors";
+import { ErrorCode, responseFailure } from "../client/protocol/errors";
 import { fetchLocalStart } from "../client/storage";
 import { BatchSearch, type FoundRecord, type SearchCriteria } from "./batch-search";
 import { Hits } from "./hits";
@@ -22,12 +22,12 @@ const STEP_OF_PARTITION = 0.1;
 const STEP_WITH_HITS = 50;
 /** bytes per request: for all brokers together, and the most and the least for each */
 const ALL_BYTES = 32 * 1024 * 1024;
-const [LEAST_BYTES, MOST_BYTES] = [1024 * 1024, 8 * 1024 * 1024];
+const [MIN_BYTES, MAX_BYTES] = [1024 * 1024, 8 * 1024 * 1024];
 /** For slow connections: a request should take this share of the timeout, but has at least this size. */
 const PART_OF_TIMEOUT = 0.1;
 const SLOW_BYTES = 128 * 1024;
 /** number of partitions per request */
-const PARTITIONS_MOST = 500;
+const MAX_PARTITIONS = 500;
 /** estimated size of a record, for partitions with few of them */
 const RECORD_BYTES = 512n;
 
@@ -51,8 +51,8 @@ export class Scan {
   private readonly begin = performance.now();
   /** bytes per request to a broker, adjusted to the speed of the answers */
   pace: number;
-  private share = MOST_BYTES;
-  private most = STEP;
+  private share = MAX_BYTES;
+  private maxStepMs = STEP;
 
   constructor(
     private readonly cluster: Cluster,
@@ -60,19 +60,19 @@ export class Scan {
     private readonly options: ScanOptions,
   ) {
     this.hits = new Hits(options.limit, options.isNewest);
-    this.pace = options.pace ?? MOST_BYTES;
+    this.pace = options.pace ?? MAX_BYTES;
   }
 
   async run(ranges: readonly SearchRange[]): Promise<void> {
-    this.most = Math.min(STEP + ranges.length * STEP_OF_PARTITION, this.cluster.timeout / 4);
+    this.maxStepMs = Math.min(STEP + ranges.length * STEP_OF_PARTITION, this.cluster.timeout / 4);
     const leaders = groupBy(ranges, ({ leader }) => leader ?? -1);
-    this.share = Math.max(LEAST_BYTES, Math.min(MOST_BYTES, Math.floor(ALL_BYTES / leaders.size)));
+    this.share = Math.max(MIN_BYTES, Math.min(MAX_BYTES, Math.floor(ALL_BYTES / leaders.size)));
     this.pace = Math.min(this.pace, this.share);
     await Promise.all([...leaders].map(([leader, own]) => this.readLeader(leader, own)));
   }
 
   private get isOver(): boolean {
-    return this.hits.isFull || performance.now() - this.begin > (this.hits.isEmpty ? this.most : STEP_WITH_HITS);
+    return this.hits.isFull || performance.now() - this.begin > (this.hits.isEmpty ? this.maxStepMs : STEP_WITH_HITS);
   }
 
   private async readLeader(leader: number, ranges: readonly SearchRange[]): Promise<void> {
@@ -118,7 +118,7 @@ export class Scan {
     const picked: PartitionWindows[] = [];
     let bytes = 0;
     for (const windows of queue) {
-      if (picked.length >= PARTITIONS_MOST || bytes >= this.pace) break;
+      if (picked.length >= MAX_PARTITIONS || bytes >= this.pace) break;
       if (windows.isolation !== queue[0]?.isolation) continue;
       picked.push(windows);
       const { low, high } = windows.range;
@@ -136,19 +136,19 @@ export class Scan {
     const bytes = Math.max(...picked.map((windows) => windows.bytes));
     const limits = { bytes, allBytes: this.pace, isolation: picked[0]?.isolation ?? 1 };
     const begin = performance.now();
-    const { answers, failures } = await this.cluster.each([leader], (id, inner) =>
+    const { responses, failures } = await this.cluster.each([leader], (id, inner) =>
       fetchLogs(inner, id, positions, limits),
     );
     const failure = failures.get(leader);
     if (failure instanceof DelayFailure) this.pace = SLOW_BYTES;
     else this.adapt(limits.allBytes, performance.now() - begin);
-    this.isThrottled ||= this.cluster.throttleOf(leader).until > begin;
+    this.isThrottled ||= this.cluster.getThrottle(leader).until > begin;
     if (failure) await this.handleFailure(leader, picked, failure);
     const chunks: Chunk[] = [];
-    for (const [at, answer] of (answers.get(leader) ?? []).entries()) {
+    for (const [at, result] of (responses.get(leader) ?? []).entries()) {
       const windows = picked[at];
       if (!windows) continue;
-      const chunk = await this.take(windows, answer, at === 0);
+      const chunk = await this.take(windows, result, at === 0);
       if (chunk === "again") again(windows);
       else if (chunk) chunks.push(chunk);
     }
@@ -156,7 +156,7 @@ export class Scan {
   }
 
   private async handleFailure(leader: number, picked: readonly PartitionWindows[], failure: Failure): Promise<void> {
-    const { waitMs, isStarved } = this.cluster.throttleOf(leader);
+    const { waitMs, isStarved } = this.cluster.getThrottle(leader);
     // A throttle time can exceed the timeout, so it is waited out over several steps.
     if (failure instanceof DelayFailure && !isStarved)
       await sleep(Math.min(waitMs, STEP_WITH_HITS), undefined, { signal: this.cluster.signal });
@@ -168,18 +168,18 @@ export class Scan {
     this.pace = Math.max(SLOW_BYTES, Math.min(fit, this.pace * 2, this.share));
   }
 
-  private async take(windows: PartitionWindows, answer: FetchAnswer | undefined, isFirst: boolean) {
+  private async take(windows: PartitionWindows, result: FetchResult | undefined, isFirst: boolean) {
     const { range } = windows;
-    if (answer === "outside") return this.cutOff(windows);
-    if (answer === "delayed") {
+    if (result === "outside") return this.cutOff(windows);
+    if (result === "delayed") {
       const local = await fetchLocalStart(this.cluster, range.leader ?? -1, range);
       if (local === undefined || !windows.splitAt(local)) range.problem = notDelivered(partitionText(range)).what;
       return undefined;
     }
-    if (answer && !("error" in answer)) {
-      this.bytes += answer.records.length;
+    if (result && !("error" in result)) {
+      this.bytes += result.records.length;
       try {
-        const taken = await windows.take(answer, isFirst);
+        const taken = await windows.take(result, isFirst);
         if (taken !== "ended") return taken;
         range.problem = text("{0}: its log has changed since the search began.", partitionText(range));
         return undefined;
@@ -188,10 +188,10 @@ export class Scan {
         return undefined;
       }
     }
-    const error = answer?.error ?? -1;
+    const error = result?.error ?? -1;
     // The next step looks up the new leader.
     if (error === ErrorCode.notLeader || error === ErrorCode.fencedLeaderEpoch) range.leader = undefined;
-    else range.problem = answerFailure(error, partitionText(range)).what;
+    else range.problem = responseFailure(error, partitionText(range)).what;
     return undefined;
   }
 

@@ -20,7 +20,7 @@ import { isSchemaTarget, type KafkaTarget, requireTarget } from "../tree/target"
 import { searchCoverage, totalAmount } from "./coverage";
 import type { Hit } from "./hits";
 import { RecordReader } from "./item";
-import { planSearch, rangesOf } from "./plan";
+import { planSearch, resolveRanges } from "./plan";
 import { isLeft, isUnknown, isWaiting, readCursor, type SearchRange, type SearchState, writeCursor } from "./ranges";
 import { canRead, Scan } from "./scan";
 
@@ -56,20 +56,20 @@ export class KafkaSearch implements SearchSource {
       filter: request.filter,
       isNewest: !request.follow && request.order !== "oldest",
       limit: Math.max(1, request.limit),
-      from: timeOf(request.from),
-      to: timeOf(request.to),
+      from: toTimestamp(request.from),
+      to: toTimestamp(request.to),
       pace: state.pace,
     });
     await scan.run(ranges.filter(canRead));
     state.pace = scan.pace;
     dropLateRanges(ranges);
-    const hits = scan.hits.take().map((hit) => hitOf(call, reader, hit));
+    const hits = scan.hits.take().map((hit) => toSearchHit(call, reader, hit));
     state.skipped = scan.skips.settle(state.skipped);
     state.hasFound ||= hits.length > 0;
     // Not found where Java's producers put the key: another producer may have written it.
     if (!state.hasFound && !ranges.some(isWaiting)) release(ranges, "partition");
-    const searched = searchedOf(call, ranges, request);
-    const progress = progressOf(searched, state);
+    const searched = listSearchedRanges(call, ranges, request);
+    const progress = formatProgress(searched, state);
     const cursor = ranges.some(isLeft) || request.follow ? writeCursor(state) : undefined;
     return {
       hits,
@@ -82,11 +82,11 @@ export class KafkaSearch implements SearchSource {
 }
 
 function askedFirst(call: CallContext, state: SearchState, request: SearchRequest, waiting: bigint): SearchStep {
-  const searched = searchedOf(call, state.ranges, request);
+  const searched = listSearchedRanges(call, state.ranges, request);
   return {
     hits: [],
     searched,
-    progress: progressOf(searched, state),
+    progress: formatProgress(searched, state),
     ...searchStatus(
       coverageOf(0, { why: text("Up to {0} records would be read.", count(waiting)), state: "resume" }),
       writeCursor(state),
@@ -105,7 +105,7 @@ function dropLateRanges(ranges: SearchRange[]): void {
   if (appended.size) ranges.splice(0, ranges.length, ...ranges.filter((range) => !isLate(range)));
 }
 
-const timeOf = (position: SearchPosition | undefined): bigint | undefined =>
+const toTimestamp = (position: SearchPosition | undefined): bigint | undefined =>
   position && "time" in position ? BigInt(Math.ceil(position.time)) : undefined;
 
 function release(ranges: readonly SearchRange[], later: SearchRange["later"]): void {
@@ -144,7 +144,7 @@ async function addedPartitions(
   const [topic] = (await fetchMetadata(cluster, [name])).topics;
   const partitions = topic?.partitions.filter(({ index }) => !known.has(index)) ?? [];
   if (!topic || partitions.length === 0) return [];
-  const added = await rangesOf(cluster, [{ ...topic, partitions }], { ...request, from: { offset: 0n } });
+  const added = await resolveRanges(cluster, [{ ...topic, partitions }], { ...request, from: { offset: 0n } });
   // A leader may not be ready yet. Left out, its partition is tried again from its start in the next step.
   return added.filter((range) => !isUnknown(range));
 }
@@ -180,7 +180,7 @@ async function findLeaders(
     if (own.length === 1 && !("topic" in target)) return topic;
     return { ...topic, partitions: topic.partitions.filter(({ index }) => indexes.has(index)) };
   });
-  const found = await rangesOf(cluster, wanted, request);
+  const found = await resolveRanges(cluster, wanted, request);
   ranges.splice(0, ranges.length, ...ranges.filter((range) => !unknown.has(range)), ...found);
 }
 
@@ -203,7 +203,7 @@ async function takeNewEnds(cluster: Cluster, ranges: readonly SearchRange[]): Pr
   }
 }
 
-function searchedOf(
+function listSearchedRanges(
   call: CallContext,
   ranges: readonly SearchRange[],
   { order, follow }: SearchRequest,
@@ -216,14 +216,14 @@ function searchedOf(
       if (later) return [];
       const problem = range.problem ?? range.damage;
       const address = { ...above, path: [...above.path, `${partition}`] };
-      const said = { what: `${topic}/${partition}`, address, ...(problem ? { problem } : {}) };
-      if (isUnknown(range)) return { ...said, from: 0n, to: 0n };
-      return { ...said, ...(isForward ? { from: start, to: low } : { from: high, to: end }), of: end - start };
+      const base = { what: `${topic}/${partition}`, address, ...(problem ? { problem } : {}) };
+      if (isUnknown(range)) return { ...base, from: 0n, to: 0n };
+      return { ...base, ...(isForward ? { from: start, to: low } : { from: high, to: end }), of: end - start };
     });
   });
 }
 
-function progressOf(searched: readonly SearchedRange[], { skipped }: SearchState): Text {
+function formatProgress(searched: readonly SearchedRange[], { skipped }: SearchState): Text {
   let [read, all, whole] = [0n, 0n, 0];
   for (const { from, to, of = 0n, problem } of searched) {
     read += to - from;
@@ -237,14 +237,14 @@ function progressOf(searched: readonly SearchedRange[], { skipped }: SearchState
   );
 }
 
-function hitOf(call: CallContext, reader: RecordReader, { range, record, found, outcome }: Hit): SearchHit {
+function toSearchHit(call: CallContext, reader: RecordReader, { range, record, found, outcome }: Hit): SearchHit {
   const { topic, partition } = range;
   return {
     address: addressIn(call, "topics", topic, `${partition}`, `${record.offset}`),
     ...(record.timestamp < 0n ? {} : { time: Number(record.timestamp) }),
     sequence: record.offset,
     found,
-    item: reader.itemOf(range, record),
+    item: reader.createItem(range, record),
     ...(outcome === "aborted" || outcome === "unstable" ? { outcome } : {}),
   };
 }

@@ -7,16 +7,16 @@ import type { SearchRange } from "./ranges";
 
 /** bytes per read of a partition: small at first, so that the first hits appear soon, and the maximum */
 const FIRST_BYTES = 256 * 1024;
-const MOST_BYTES = 4 * 1024 * 1024;
+const MAX_BYTES = 4 * 1024 * 1024;
 /** assumed bytes per offset, until it is known */
 const DENSITY = 512;
 /** how many times wider a window may be than the last one, since compaction may have left gaps */
 const WIDER = 16;
 /** Windows are requested with some extra bytes, so that one request is usually enough. */
 const SPARE = 1.1;
-const LEAST_BYTES = 64 * 1024;
+const MIN_BYTES = 64 * 1024;
 /** bytes of an incomplete window that are kept; if there are more, a narrower one is read */
-const HELD_MOST = 16 * 1024 * 1024;
+const MAX_HELD_BYTES = 16 * 1024 * 1024;
 
 export interface JudgedBatch {
   readonly batch: RecordBatch;
@@ -51,26 +51,26 @@ export class PartitionWindows {
   private at?: bigint;
   private held: JudgedBatch[] = [];
   private heldBytes = 0;
-  private readonly most: number;
+  private readonly maxBytes: number;
 
-  /** @param most largest number of bytes per request */
+  /** @param maxBytes largest number of bytes per request */
   constructor(
     readonly range: SearchRange,
     private readonly isNewest: boolean,
-    most: number,
+    maxBytes: number,
   ) {
     this.low = range.low;
     this.high = range.high;
-    this.most = Math.min(most, MOST_BYTES);
-    this.size = range.density === undefined ? Math.min(FIRST_BYTES, this.most) : this.most;
-    this.width = widthOf(this.size, range.density);
+    this.maxBytes = Math.min(maxBytes, MAX_BYTES);
+    this.size = range.density === undefined ? Math.min(FIRST_BYTES, this.maxBytes) : this.maxBytes;
+    this.width = estimateWidth(this.size, range.density);
   }
 
   /** bytes to request */
   get bytes(): number {
     if (!this.isNewest) return this.size;
     const left = Number(this.high - this.offset) * (this.range.density ?? DENSITY);
-    return Math.ceil(Math.min(this.most, Math.max(LEAST_BYTES, left * SPARE)));
+    return Math.ceil(Math.min(this.maxBytes, Math.max(MIN_BYTES, left * SPARE)));
   }
 
   get isDone(): boolean {
@@ -149,7 +149,7 @@ export class PartitionWindows {
   private windowEnd(next: bigint): Chunk | undefined {
     if (this.isNewest && next < this.high) {
       this.at = next;
-      if (this.heldBytes > HELD_MOST && this.high - this.begin > 1n) {
+      if (this.heldBytes > MAX_HELD_BYTES && this.high - this.begin > 1n) {
         this.narrow((this.high - this.begin) / 4n);
         this.restart();
       }
@@ -160,11 +160,11 @@ export class PartitionWindows {
     const low = first === undefined ? this.begin : greater(lesser(first, this.begin), this.low);
     const high = this.isNewest ? this.high : lesser(next, this.high);
     const chunk = { range: this.range, batches: this.held, low, high };
-    this.size = Math.min(this.size * 2, this.most);
+    this.size = Math.min(this.size * 2, this.maxBytes);
     const bytes = this.held.reduce((sum, { batch }) => sum + batch.packed.length, 0);
     this.range.density = Math.ceil(bytes / Number(greater(high - low, 1n)));
     if (this.isNewest) {
-      this.width = lesser(widthOf(this.size, this.range.density), greater(high - low, 1n) * BigInt(WIDER));
+      this.width = lesser(estimateWidth(this.size, this.range.density), greater(high - low, 1n) * BigInt(WIDER));
       this.high = low;
     } else this.low = high;
     this.restart();
@@ -174,7 +174,7 @@ export class PartitionWindows {
   /** Makes the next windows narrower, including those of later steps, which only know the density. */
   private narrow(width: bigint): void {
     this.width = greater(width, 1n);
-    this.range.density = Math.ceil(this.most / Number(this.width));
+    this.range.density = Math.ceil(this.maxBytes / Number(this.width));
   }
 
   private restart(): void {
@@ -185,4 +185,5 @@ export class PartitionWindows {
   }
 }
 
-const widthOf = (bytes: number, density = DENSITY): bigint => BigInt(Math.ceil(bytes / SPARE / Math.max(1, density)));
+const estimateWidth = (bytes: number, density = DENSITY): bigint =>
+  BigInt(Math.ceil(bytes / SPARE / Math.max(1, density)));

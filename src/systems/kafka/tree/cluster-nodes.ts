@@ -4,7 +4,7 @@ import { coverageOf, gap } from "../../../core/coverage";
 import { isFailure, orFailure } from "../../../core/failure";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
-import { compareNames, compareNumbers, filtered, pageOf, pieceOf } from "../../kit/paging";
+import { buildPage, compareNames, compareNumbers, filtered, slicePage } from "../../kit/paging";
 import { addressIn, type CallContext } from "../call-context";
 import {
   type Brokers,
@@ -16,17 +16,17 @@ import {
 } from "../client/brokers";
 import { brokerName, type Cluster } from "../client/cluster";
 import { describeGroup, type Member, needGroup } from "../client/group-details";
-import { type GroupListing, listGroups, lookUpGroup, throwIfNobodyAnswered } from "../client/groups";
+import { type GroupListing, listGroups, lookUpGroup, throwIfNobodyResponded } from "../client/groups";
 import { partitionsLed } from "../client/metadata";
 import { partitionsText } from "./topic-nodes";
 
 export async function groupPage(call: CallContext, request: PageRequest): Promise<Page> {
   const again = request.cursor === undefined || request.refresh;
   const list = await call.caches.groups.load("", call.cluster.signal, () => listGroups(call.cluster), again);
-  if (!list.groups.length) throwIfNobodyAnswered(list, call.cluster.brokers);
+  if (!list.groups.length) throwIfNobodyResponded(list, call.cluster.brokers);
   const wanted = filtered(list.groups, request.filter, (group) => group.id);
-  const piece = pieceOf(wanted, request, (group) => group.id);
-  const page = pageOf(
+  const piece = slicePage(wanted, request, (group) => group.id);
+  const page = buildPage(
     piece.items.map((group) => groupNode(call, group)),
     piece,
   );
@@ -38,7 +38,7 @@ export async function groupPage(call: CallContext, request: PageRequest): Promis
 
 function groupNode(call: CallContext, group: GroupListing): Node {
   const { id, type, state, protocolType } = group;
-  const tone = toneOf(state);
+  const tone = chooseTone(state);
   return {
     address: addressIn(call, "groups", id),
     kind: "kafka.group",
@@ -57,7 +57,7 @@ function groupNode(call: CallContext, group: GroupListing): Node {
   };
 }
 
-function toneOf(state: string | undefined): Tone | undefined {
+function chooseTone(state: string | undefined): Tone | undefined {
   if (state === "Empty" || state === "Dead") return "muted";
   return state && /Rebalanc|Assigning|Reconciling|NotReady/.test(state) ? "warning" : undefined;
 }
@@ -70,8 +70,8 @@ export async function findGroup(call: CallContext, id: string): Promise<Node | u
 export async function memberPage(call: CallContext, id: string, request: PageRequest): Promise<Page> {
   const { details } = await needGroup(call.cluster, id);
   const members = [...details.members].sort((one, other) => compareNames(one.id, other.id));
-  const piece = pieceOf(members, request, (member) => member.id);
-  return pageOf(
+  const piece = slicePage(members, request, (member) => member.id);
+  return buildPage(
     piece.items.map((member) => memberNode(call, id, member)),
     piece,
   );
@@ -138,8 +138,8 @@ export async function memberFacts(call: CallContext, id: string, memberId: strin
 export async function brokerPage(call: CallContext, request: PageRequest): Promise<Page> {
   const known = await fetchBrokers(call.cluster, "all");
   const nodes = brokerNodes(call, known);
-  const piece = pieceOf(nodes, request, ({ label }) => label, compareNumbers);
-  return pageOf(piece.items, piece);
+  const piece = slicePage(nodes, request, ({ label }) => label, compareNumbers);
+  return buildPage(piece.items, piece);
 }
 
 export async function findBroker(call: CallContext, id: number): Promise<Node | undefined> {

@@ -11,7 +11,7 @@ import { fetchExtents, lesser, needExtent } from "../client/offsets";
 import type { LogRecord } from "../client/records/batch";
 import { type Entry, PartitionLog, type RecordEntry } from "../client/records/log";
 import { newest } from "../client/records/newest";
-import { schemasOf } from "../documents/records";
+import { listSchemas } from "../documents/records";
 import { findEntry } from "../records/find-entry";
 import { AS_WRITTEN, type Meanings } from "../records/record-decoder";
 import { beginning, excerptText, headersLine, keyLabel, keyNotes, meaningFacts, wholeText } from "./record-texts";
@@ -21,13 +21,13 @@ export function recordPage(call: CallContext, name: PartitionName, request: Page
   return withLeader(call.cluster, name, async (leader) => {
     const wanted = { name: name.topic, partitions: [{ index: name.partition, leader }] };
     const { start, end } = needExtent(await fetchExtents(call.cluster, [wanted]), name, leader);
-    const before = request.cursor === undefined ? end : offsetOf(request.cursor);
+    const before = request.cursor === undefined ? end : parseCursor(request.cursor);
     const log = new PartitionLog(call.cluster, leader, name);
     const span = { start, before: lesser(before, end), limit: Math.max(1, request.limit) };
     const { entries, before: older } = await newest(log, span);
     // The registry has half of the timeout for a schema, so its answer or failure is known by then.
-    const patience = request.resume ? call.context.timeout() / 2 : TIMEOUT_MS;
-    const { meanings, areAll } = await meaningsOf(call, name, entries, patience);
+    const timeoutMs = request.resume ? call.context.timeout() / 2 : TIMEOUT_MS;
+    const { meanings, areAll } = await decodeEntries(call, name, entries, timeoutMs);
     return {
       nodes: entries.map((entry) => entryNode(call, name, entry, meanings.get(entry))),
       ...(older === undefined ? {} : { next: older.toString() }),
@@ -51,24 +51,25 @@ const UNDECODED = text("Some records are not decoded yet");
 /** milliseconds that new rows wait for schemas, so that a slow registry does not delay them */
 const TIMEOUT_MS = 1_000;
 /** largest key and value in bytes that are decoded for a row */
-const ROW_MOST = 64 * 1024;
+const MAX_ROW_BYTES = 64 * 1024;
 
 /**
  * The decoded records, as far as decoding finishes in time.
- * @param patience milliseconds
+ * @param timeoutMs milliseconds
  */
-export async function meaningsOf(
+export async function decodeEntries(
   { cluster: { signal }, decoder }: CallContext,
   { topic }: PartitionName,
   entries: readonly Entry[],
-  patience = TIMEOUT_MS,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<{ readonly meanings: ReadonlyMap<Entry, Meanings>; readonly areAll: boolean }> {
   const found = new Map<Entry, Meanings>();
   const slice = new TimeSlice();
   const decoding: Promise<unknown>[] = [];
   for (const entry of entries) {
     if (slice.isOver) await slice.next(signal);
-    if (entry.is !== "record" || sizeOf(entry) > ROW_MOST || !decoder.mayBeEncoded(topic, entry.record)) continue;
+    if (entry.is !== "record" || recordSize(entry) > MAX_ROW_BYTES || !decoder.mayBeEncoded(topic, entry.record))
+      continue;
     const decoded = decoder.meanings(topic, entry.record, signal).then((meanings) => found.set(entry, meanings));
     // A failure is handled when all are awaited.
     decoded.catch(() => {});
@@ -77,21 +78,21 @@ export async function meaningsOf(
   if (decoding.length === 0) return { meanings: found, areAll: true };
   let timer: NodeJS.Timeout | undefined;
   const over = new Promise((resolve) => {
-    timer = setTimeout(resolve, patience);
+    timer = setTimeout(resolve, timeoutMs);
   });
   await Promise.race([Promise.all(decoding), over]).finally(() => clearTimeout(timer));
   return { meanings: new Map(found), areAll: found.size === decoding.length };
 }
 
-const sizeOf = ({ record: { key, value } }: RecordEntry): number => (key?.length ?? 0) + (value?.length ?? 0);
+const recordSize = ({ record: { key, value } }: RecordEntry): number => (key?.length ?? 0) + (value?.length ?? 0);
 
-function offsetOf(cursor: string): bigint {
+function parseCursor(cursor: string): bigint {
   if (/^\d{1,19}$/.test(cursor)) return BigInt(cursor);
   throw new Failure({ code: "invalid", what: text("“{0}” is not an offset.", cursor) });
 }
 
 /** number of characters of a key in a row */
-const KEY_MOST = 40;
+const MAX_KEY_LENGTH = 40;
 
 export function entryNode(
   call: CallContext,
@@ -120,12 +121,12 @@ export function entryNode(
   return {
     ...common,
     // The search of the tree only compares labels, and developers know records by their keys.
-    label: key === null ? offset : keyLabel(key, KEY_MOST, meanings.key),
+    label: key === null ? offset : keyLabel(key, MAX_KEY_LENGTH, meanings.key),
     ...(name === undefined ? {} : { name }),
     detail: [...keyNotes(meanings.key), ...recordTexts(entry, meanings), ...(key === null ? [] : [verbatim(offset)])],
     icon: value === null ? "circle-slash" : "note",
     ...(value === null ? {} : { copyable: true }),
-    ...(schemasOf(meanings).length ? { hasSchema: true } : {}),
+    ...(listSchemas(meanings).length ? { hasSchema: true } : {}),
     ...(aborted ? { tone: "muted" } : {}),
     role: aborted ? text("aborted record") : RECORD,
   };
@@ -164,7 +165,7 @@ export async function recordFacts(call: CallContext, name: PartitionName, offset
   const { key, value } = record;
   const meanings = await call.decoder.meanings(name.topic, record, call.cluster.signal);
   return [
-    ...outcomeTexts(outcome).map((said) => ({ label: text("Transaction"), value: said })),
+    ...outcomeTexts(outcome).map((value) => ({ label: text("Transaction"), value })),
     value
       ? {
           label: text("Value"),

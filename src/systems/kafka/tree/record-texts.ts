@@ -10,27 +10,27 @@ import { writeBytes, writeJson } from "../documents/json";
 import type { Meanings } from "../records/record-decoder";
 
 /** number of characters of a value in a row */
-const VALUE_MOST = 80;
+const MAX_VALUE_LENGTH = 80;
 /** number of bytes that are read for a row */
 const GLANCE = 1_024;
 
 export const excerptText = (bytes: Uint8Array, meaning?: Decoding): Text =>
-  bytes.length ? verbatim(excerpt(bytes, VALUE_MOST, meaning)) : text("empty");
+  bytes.length ? verbatim(excerpt(bytes, MAX_VALUE_LENGTH, meaning)) : text("empty");
 
 /** A decoded value in one line. Undefined if nothing was decoded. */
-export function wholeText(meaning: Decoding | undefined, most?: number): string | undefined {
+export function wholeText(meaning: Decoding | undefined, maxLength?: number): string | undefined {
   if (!meaning || meaning.value instanceof Uint8Array) return undefined;
-  return typeof meaning.value === "string" ? meaning.value : decodedLine(meaning.value, most);
+  return typeof meaning.value === "string" ? meaning.value : decodedLine(meaning.value, maxLength);
 }
 
 /** Bytes, or their decoded value, in one line. Guesses are marked. */
-export function excerpt(bytes: Uint8Array, most: number, meaning?: Decoding): string {
+export function excerpt(bytes: Uint8Array, maxLength: number, meaning?: Decoding): string {
   const decoded = wholeText(meaning, GLANCE);
   if (decoded !== undefined)
-    return clip(`${meaning?.chosen === "guess" ? "≈ " : ""}${shown(decoded.slice(0, GLANCE))}`, most);
-  const cut = bytes.length > GLANCE ? beginningOf(bytes) : bytes;
+    return clip(`${meaning?.chosen === "guess" ? "≈ " : ""}${shown(decoded.slice(0, GLANCE))}`, maxLength);
+  const cut = bytes.length > GLANCE ? takeBeginning(bytes) : bytes;
   const line = shown(cut);
-  return clip(cut.length < bytes.length ? `${line}…` : line, most);
+  return clip(cut.length < bytes.length ? `${line}…` : line, maxLength);
 }
 
 /** Windowed and composite keys differ only at their ends, so they get more room than text. */
@@ -50,26 +50,26 @@ export function keyNotes(meaning: Decoding | undefined): Text[] {
 }
 
 /** The beginning without an incomplete last character, which would look like binary data. */
-const beginningOf = (bytes: Uint8Array): Uint8Array =>
+const takeBeginning = (bytes: Uint8Array): Uint8Array =>
   bytes.subarray(0, withoutCutCharacter(bytes.subarray(0, GLANCE)));
 
 /** number of headers in a tooltip (a crafted record has half a million), and of characters of each name and value */
-const HEADERS_MOST = 10;
-const HEADER_MOST = 60;
+const MAX_HEADERS = 10;
+const MAX_HEADER_LENGTH = 60;
 
 /** Headers in one line, with what their values mean: `source: web, attempts: 3`. */
 export function headersLine(headers: readonly Header[], meanings: Meanings["headers"]): string {
-  const written = headers.slice(0, HEADERS_MOST).map((header) => {
-    const name = excerpt(header.key, HEADER_MOST);
-    return header.value ? `${name}: ${excerpt(header.value, HEADER_MOST, meanings.get(header))}` : name;
+  const written = headers.slice(0, MAX_HEADERS).map((header) => {
+    const name = excerpt(header.key, MAX_HEADER_LENGTH);
+    return header.value ? `${name}: ${excerpt(header.value, MAX_HEADER_LENGTH, meanings.get(header))}` : name;
   });
-  if (headers.length > HEADERS_MOST) written.push(`… (${headers.length})`);
+  if (headers.length > MAX_HEADERS) written.push(`… (${headers.length})`);
   return written.join(", ") || "–";
 }
 
 /** number of characters and lines of a value in a tooltip */
-const CONTENT_MOST = 800;
-const LINES_MOST = 15;
+const MAX_CONTENT_LENGTH = 800;
+const MAX_LINES = 15;
 
 /** The beginning of a value, written as in its document. */
 export function beginning(value: Uint8Array, meaning: Decoding | undefined): string {
@@ -78,7 +78,7 @@ export function beginning(value: Uint8Array, meaning: Decoding | undefined): str
       typeof meaning.value === "string" ? meaning.value : decodedJson(meaning.value, { most: GLANCE * 2 }),
     );
   const whole = value.length <= GLANCE * 8;
-  const piece = whole ? value : beginningOf(value);
+  const piece = whole ? value : takeBeginning(value);
   const { json, format } = writeBytes(piece);
   return fitting(format === "json" ? writeJson(json) : (utf8(piece) ?? shown(piece)), whole);
 }
@@ -86,8 +86,10 @@ export function beginning(value: Uint8Array, meaning: Decoding | undefined): str
 /** @param whole false if `written` is only the beginning */
 function fitting(line: string, whole = true): string {
   const all = line.split("\n").map(shown);
-  const lines = all.slice(0, LINES_MOST).join("\n");
-  return whole && all.length <= LINES_MOST && lines.length <= CONTENT_MOST ? lines : `${clip(lines, CONTENT_MOST)}\n…`;
+  const lines = all.slice(0, MAX_LINES).join("\n");
+  return whole && all.length <= MAX_LINES && lines.length <= MAX_CONTENT_LENGTH
+    ? lines
+    : `${clip(lines, MAX_CONTENT_LENGTH)}\n…`;
 }
 
 /** The format of a value, or why it could not be decoded. */

@@ -1,7 +1,7 @@
 import type { Fact, Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { hasCode, isFailure, orFailure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
-import { fixedPage, pageOf } from "../../kit/paging";
+import { buildPage, fixedPage } from "../../kit/paging";
 import { addressIn, type CallContext } from "../call-context";
 import { listGroups } from "../client/groups";
 import { fetchMetadata, findTopic } from "../client/metadata";
@@ -18,7 +18,7 @@ import {
   memberFacts,
   memberPage,
 } from "./cluster-nodes";
-import { entryNode, meaningsOf, recordFacts, recordPage } from "./record-nodes";
+import { decodeEntries, entryNode, recordFacts, recordPage } from "./record-nodes";
 import { findSchemaNode, schemaFacts, schemaPage, schemasNode } from "./schema-nodes";
 import { isSchemaTarget, type KafkaTarget } from "./target";
 import {
@@ -32,7 +32,7 @@ import {
   topicPage,
 } from "./topic-nodes";
 
-export async function childrenOf(call: CallContext, target: KafkaTarget, request: PageRequest): Promise<Page> {
+export async function listChildren(call: CallContext, target: KafkaTarget, request: PageRequest): Promise<Page> {
   if (isSchemaTarget(target)) return schemaPage(call, target, request);
   switch (target.is) {
     case "root":
@@ -50,7 +50,7 @@ export async function childrenOf(call: CallContext, target: KafkaTarget, request
     case "brokers":
       return brokerPage(call, request);
     default:
-      return pageOf([]);
+      return buildPage([]);
   }
 }
 
@@ -83,7 +83,7 @@ async function findRecord(call: CallContext, target: KafkaTarget & { is: "record
   try {
     const entry = await findEntry(call, target, target.offset);
     if (!entry) return undefined;
-    const { meanings } = await meaningsOf(call, target, [entry]);
+    const { meanings } = await decodeEntries(call, target, [entry]);
     return entryNode(call, target, entry, meanings.get(entry));
   } catch (error) {
     // There is no such topic or partition.
@@ -103,7 +103,7 @@ async function findInTopic(
   return findPartition(call, topic, target.partition);
 }
 
-export async function factsOf(call: CallContext, target: KafkaTarget): Promise<readonly Fact[]> {
+export async function readFacts(call: CallContext, target: KafkaTarget): Promise<readonly Fact[]> {
   if (isSchemaTarget(target)) return schemaFacts(call, target);
   switch (target.is) {
     case "root":
@@ -131,7 +131,7 @@ const SUGGESTIONS = 20;
 export async function suggestions(call: CallContext, way: string, typed: string): Promise<readonly Suggestion[]> {
   const is = way === "goToGroup" ? "groups" : "topics";
   const request = { limit: SUGGESTIONS, filter: typed.replace(/[/@].*$/, "") };
-  const { nodes } = await childrenOf(call, { is }, request);
+  const { nodes } = await listChildren(call, { is }, request);
   return nodes.map(({ name, label, address }) => ({ label: name ?? label, address }));
 }
 

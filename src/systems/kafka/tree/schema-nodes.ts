@@ -4,14 +4,14 @@ import type { Fact, Node, Page, PageRequest } from "../../../core/contract/syste
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, hasCode, orFailure } from "../../../core/failure";
 import { count, text, verbatim } from "../../../core/text";
-import { compareNumbers, filtered, pageOf, pieceOf } from "../../kit/paging";
+import { buildPage, compareNumbers, filtered, slicePage } from "../../kit/paging";
 import { addressIn, type CallContext } from "../call-context";
 import { readVersion, requireSubjects } from "../registry/read-version";
 import { SCHEMAS, type SchemaTarget, type SubjectTarget } from "./target";
 
 /** Costs no request, so that a slow registry delays no other row. @param topic absent: the list of all subjects */
 export const schemasNode = (call: CallContext, topic?: string): Node => ({
-  address: addressOf(call, topic),
+  address: schemaAddress(call, topic),
   kind: "kafka.schemas",
   label: "Schemas",
   title: text("Schemas"),
@@ -23,7 +23,7 @@ export const schemasNode = (call: CallContext, topic?: string): Node => ({
 });
 
 export async function schemaPage(call: CallContext, target: SchemaTarget, request: PageRequest): Promise<Page> {
-  if (target.is === "version") return pageOf([]);
+  if (target.is === "version") return buildPage([]);
   if (target.is === "subject") return versionPage(call, target, request);
   const { ofTopic } = target;
   const isFresh = request.cursor === undefined || request.refresh === true;
@@ -33,8 +33,8 @@ export async function schemaPage(call: CallContext, target: SchemaTarget, reques
       : await topicSubjects(call, ofTopic);
   // Like its partitions, the subjects of a topic are not filtered.
   const wanted = filtered(names, ofTopic === undefined ? request.filter : undefined, (name) => name);
-  const piece = pieceOf(wanted, request, (name) => name);
-  const page = pageOf(
+  const piece = slicePage(wanted, request, (name) => name);
+  const page = buildPage(
     piece.items.map((subject) => subjectNode(call, { is: "subject", subject, ofTopic })),
     piece,
   );
@@ -66,8 +66,8 @@ async function versionPage(call: CallContext, target: SubjectTarget, request: Pa
       what: text("There is no subject {0}.", target.subject),
       fix: text("Refresh to see the current state."),
     });
-  const piece = pieceOf(versions, request, String, (one, other) => compareNumbers(other, one));
-  return pageOf(
+  const piece = slicePage(versions, request, String, (one, other) => compareNumbers(other, one));
+  return buildPage(
     piece.items.map((version) => versionNode(call, target, version, version === versions[0])),
     piece,
   );
@@ -85,7 +85,7 @@ export async function findSchemaNode(call: CallContext, target: SchemaTarget): P
 }
 
 const subjectNode = (call: CallContext, { subject, ofTopic }: SubjectTarget): Node => ({
-  address: addressOf(call, ofTopic, subject),
+  address: schemaAddress(call, ofTopic, subject),
   kind: "kafka.subject",
   label: shown(subject),
   ...(shown(subject) !== subject && { name: subject }),
@@ -101,7 +101,7 @@ const versionNode = (
   version: number,
   isLatest: boolean,
 ): Node => ({
-  address: addressOf(call, ofTopic, subject, `v${version}`),
+  address: schemaAddress(call, ofTopic, subject, `v${version}`),
   kind: "kafka.version",
   label: `v${version}`,
   ...(isLatest && { detail: [text("latest")] }),
@@ -129,5 +129,5 @@ export async function schemaFacts(call: CallContext, target: SchemaTarget): Prom
   ];
 }
 
-const addressOf = (call: CallContext, topic: string | undefined, ...names: readonly string[]): Address =>
+const schemaAddress = (call: CallContext, topic: string | undefined, ...names: readonly string[]): Address =>
   addressIn(call, ...(topic === undefined ? [] : ["topics", topic]), SCHEMAS, ...names);

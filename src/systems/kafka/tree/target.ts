@@ -80,7 +80,7 @@ export const parseGroup = (typed: string, root: Address): Address | Text =>
   typed.trim() ? child(root, "groups", typed.trim()) : text("Type a consumer group ID");
 
 /** The rows of a topic stand for the topic, those of a group for the group. */
-export function lagTargetOf({ path: [list, name] }: Address): LagTarget {
+export function parseLagTarget({ path: [list, name] }: Address): LagTarget {
   const known = name === undefined ? undefined : segmentText(name);
   if (known === undefined) return {};
   return list === "groups" ? { group: known } : list === "topics" ? { topic: known } : {};
@@ -112,8 +112,8 @@ function targetInTopic(topic: string, second: string | undefined, third: string 
 }
 
 /** Accepts only the normal form of a number, so that everything has one address. */
-function wholeNumber(text: string, most: bigint): bigint | undefined {
+function wholeNumber(text: string, max: bigint): bigint | undefined {
   if (!/^(0|[1-9]\d{0,18})$/.test(text)) return undefined;
   const value = BigInt(text);
-  return value <= most ? value : undefined;
+  return value <= max ? value : undefined;
 }

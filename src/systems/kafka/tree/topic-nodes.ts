@@ -1,7 +1,7 @@
 import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
 import { isFailure, orFailure } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
-import { compareNumbers, filtered, pageOf, pieceOf } from "../../kit/paging";
+import { buildPage, compareNumbers, filtered, slicePage } from "../../kit/paging";
 import { addressIn, type CallContext } from "../call-context";
 import { fetchTopicConfig } from "../client/configs";
 import {
@@ -14,8 +14,8 @@ import {
   type Partition,
   type Topic,
 } from "../client/metadata";
-import { type Extent, type Extents, fetchExtents, LATEST, listOffsets, mostRecords } from "../client/offsets";
-import { answerFailure } from "../client/protocol/errors";
+import { type Extent, type Extents, fetchExtents, LATEST, listOffsets, maxRecordCount } from "../client/offsets";
+import { responseFailure } from "../client/protocol/errors";
 import { schemasNode } from "./schema-nodes";
 import { CONFIGURATION } from "./target";
 
@@ -33,8 +33,8 @@ export async function topicPage(call: CallContext, request: PageRequest): Promis
     again,
   );
   const wanted = filtered(shownTopics(call, topics), request.filter, (topic) => topic.name);
-  const piece = pieceOf(wanted, request, (topic) => topic.name);
-  return pageOf(await topicNodes(call, piece.items), piece);
+  const piece = slicePage(wanted, request, (topic) => topic.name);
+  return buildPage(await topicNodes(call, piece.items), piece);
 }
 
 /** Rows of topics. Offsets are only requested for these topics. */
@@ -46,12 +46,12 @@ export async function topicNodes(call: CallContext, topics: readonly Topic[]): P
 function topicNode(call: CallContext, topic: Topic, extent: Extents["extent"]): Node {
   const { name, partitions } = topic;
   const trouble = topicTrouble(topic);
-  const most = spanText(mostRecords(partitions.map(({ index }) => extent(name, index))));
+  const span = spanText(maxRecordCount(partitions.map(({ index }) => extent(name, index))));
   return {
     address: addressIn(call, "topics", name),
     kind: "kafka.topic",
     label: name,
-    detail: [...trouble, most, partitionsText(partitions.length), ...replicationText(topic)],
+    detail: [...trouble, span, partitionsText(partitions.length), ...replicationText(topic)],
     icon: isInternal(topic) ? "gear" : "output",
     ...(trouble.length ? { tone: "warning" } : isInternal(topic) ? { tone: "muted" } : {}),
     expandable: partitions.length > 0,
@@ -66,7 +66,7 @@ function topicTrouble(topic: Topic): Text[] {
   const thin = topic.partitions.filter((partition) => isLed(partition) && !isWhole(partition)).length;
   const trouble: Text[] = [];
   if (topic.error && !topic.partitions.length) {
-    const { why } = answerFailure(topic.error, verbatim(topic.name));
+    const { why } = responseFailure(topic.error, verbatim(topic.name));
     if (why) trouble.push(why);
   }
   if (offline) trouble.push(text("offline: {0} of {1}", count(offline), count(topic.partitions.length)));
@@ -77,21 +77,21 @@ function topicTrouble(topic: Topic): Text[] {
 export const partitionsText = (partitions: number): Text =>
   partitions === 1 ? text("1 partition") : text("{0} partitions", count(partitions));
 
-function spanText(most: bigint | undefined): Text {
-  if (most === undefined) return text("messages unknown");
-  return most === 0n ? text("empty") : text("≤ {0}", count(most));
+function spanText(maxRecords: bigint | undefined): Text {
+  if (maxRecords === undefined) return text("messages unknown");
+  return maxRecords === 0n ? text("empty") : text("≤ {0}", count(maxRecords));
 }
 
 /** The same for a tooltip, which has a label. */
-const mostText = (most: bigint | undefined): Text =>
-  most === undefined ? text("unknown") : text("at most {0}", count(most));
+const formatMaxRecords = (maxRecords: bigint | undefined): Text =>
+  maxRecords === undefined ? text("unknown") : text("at most {0}", count(maxRecords));
 
 /** `replication 3`, or `replication 2–3` if partitions differ. */
 function replicationText({ partitions }: Topic): Text[] {
   if (!partitions.length) return [];
   const numbers = partitions.map(({ replicas }) => replicas.length);
-  const [least, most] = [Math.min(...new Set(numbers)), Math.max(...new Set(numbers))];
-  return [text("replication {0}", least === most ? least : `${least}–${most}`)];
+  const [min, max] = [Math.min(...new Set(numbers)), Math.max(...new Set(numbers))];
+  return [text("replication {0}", min === max ? min : `${min}–${max}`)];
 }
 
 export async function topicFacts(call: CallContext, name: string): Promise<readonly Fact[]> {
@@ -102,7 +102,10 @@ export async function topicFacts(call: CallContext, name: string): Promise<reado
   ]);
   return [
     ...topicTrouble(topic).map((value) => ({ label: text("Problem"), value })),
-    { label: text("Messages"), value: mostText(mostRecords(topic.partitions.map(({ index }) => extent(name, index)))) },
+    {
+      label: text("Messages"),
+      value: formatMaxRecords(maxRecordCount(topic.partitions.map(({ index }) => extent(name, index)))),
+    },
     { label: text("Partitions"), value: count(topic.partitions.length) },
     ...[...failures.values()].map(({ what }) => ({ label: text("Unknown because"), value: what, isMissing: true })),
     { label: text("Replicas"), value: verbatim(String(topic.partitions[0]?.replicas.length ?? 0)) },
@@ -134,8 +137,9 @@ export async function partitionPage(call: CallContext, name: string, request: Pa
   const topic = await needTopic(call.cluster, name);
   const others = [configurationNode(call, name), ...(call.subjects ? [schemasNode(call, name)] : [])];
   // The other rows come last, and count towards the limit.
-  const keyOf = (row: Partition | Node) => String("index" in row ? row.index : AFTER_PARTITIONS + others.indexOf(row));
-  const piece = pieceOf([...topic.partitions, ...others], request, keyOf, compareNumbers);
+  const pageKey = (row: Partition | Node) =>
+    String("index" in row ? row.index : AFTER_PARTITIONS + others.indexOf(row));
+  const piece = slicePage([...topic.partitions, ...others], request, pageKey, compareNumbers);
   const partitions = piece.items.filter((row) => "index" in row);
   const { extent } = await fetchExtents(call.cluster, [{ ...topic, partitions }]);
   const nodes = piece.items.map((row) =>
@@ -144,7 +148,7 @@ export async function partitionPage(call: CallContext, name: string, request: Pa
   // If all partitions are shown, the number of messages is that of the topic, from the same offsets.
   const whole = partitions.length === topic.partitions.length;
   return {
-    ...pageOf(nodes, piece),
+    ...buildPage(nodes, piece),
     ...(whole ? { parent: topicNode(call, topic, extent) } : {}),
   };
 }
@@ -157,7 +161,7 @@ export async function findPartition(call: CallContext, topic: Topic, index: numb
 }
 
 function partitionNode(call: CallContext, topic: string, partition: Partition, extent: Extent): Node {
-  const trouble = troubleOf(partition);
+  const trouble = describeTrouble(partition);
   return {
     address: addressIn(call, "topics", topic, String(partition.index)),
     kind: "kafka.partition",
@@ -177,7 +181,7 @@ function partitionNode(call: CallContext, topic: string, partition: Partition, e
   };
 }
 
-function troubleOf(partition: Partition): Text | undefined {
+function describeTrouble(partition: Partition): Text | undefined {
   if (!isLed(partition)) return text("offline");
   return isWhole(partition) ? undefined : text("under-replicated");
 }
@@ -186,7 +190,7 @@ function troubleOf(partition: Partition): Text | undefined {
 function extentTexts(extent: Extent): Text[] {
   const { start, end } = extent;
   if (start === undefined || end === undefined) return [spanText(undefined)];
-  return [spanText(mostRecords([extent])), text("start {0}", start), text("end {0}", end)];
+  return [spanText(maxRecordCount([extent])), text("start {0}", start), text("end {0}", end)];
 }
 
 export async function partitionFacts(call: CallContext, name: string, index: number): Promise<readonly Fact[]> {
@@ -200,10 +204,10 @@ export async function partitionFacts(call: CallContext, name: string, index: num
   const { start, end } = extent(name, index);
   const unknown = text("unknown");
   const offset = (value: bigint | undefined): Text => (value === undefined ? unknown : verbatim(value.toString()));
-  const trouble = troubleOf(partition);
+  const trouble = describeTrouble(partition);
   return [
     ...(trouble ? [{ label: text("Problem"), value: trouble }] : []),
-    { label: text("Messages"), value: mostText(mostRecords([{ start, end }])) },
+    { label: text("Messages"), value: formatMaxRecords(maxRecordCount([{ start, end }])) },
     { label: text("Leader"), value: isLed(partition) ? verbatim(String(partition.leader)) : text("none") },
     { label: text("In sync"), value: verbatim(partition.inSync.join(", ") || "–") },
     { label: text("Partition"), value: verbatim(`${name}/${index}`) },

@@ -8,13 +8,13 @@ export class Options {
 
   /** The last value given under any of these names. */
   peek(...names: string[]): string | undefined {
-    const keys = names.map(keyOf);
-    return this.entries.findLast(([name]) => keys.includes(keyOf(name)))?.[1];
+    const keys = names.map(normalizeName);
+    return this.entries.findLast(([name]) => keys.includes(normalizeName(name)))?.[1];
   }
 
   /** Like `peek`, and marks the option as honored. */
   take(...names: string[]): string | undefined {
-    for (const name of names) this.taken.add(keyOf(name));
+    for (const name of names) this.taken.add(normalizeName(name));
     return this.peek(...names);
   }
 
@@ -27,9 +27,9 @@ export class Options {
   }
 
   get remaining(): readonly Option[] {
-    return this.entries.filter(([name]) => !this.taken.has(keyOf(name)));
+    return this.entries.filter(([name]) => !this.taken.has(normalizeName(name)));
   }
 }
 
 /** Names match in any case, except for short flags: `-p` is not `-P`. */
-const keyOf = (name: string): string => (/^-.$/.test(name) ? name : name.replace(/^--/, "").toLowerCase());
+const normalizeName = (name: string): string => (/^-.$/.test(name) ? name : name.replace(/^--/, "").toLowerCase());

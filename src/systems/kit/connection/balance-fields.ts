@@ -1,7 +1,7 @@
 import type { Field, Values } from "../../../core/contract/system";
 import { withoutLogin } from "../../../core/known-secrets";
 import { text } from "../../../core/text";
-import { entriesOf, type FieldProblem, formatHostPort, parseHostPort } from "../fields";
+import { type FieldProblem, fieldEntries, formatHostPort, parseHostPort } from "../fields";
 
 const STRATEGIES = ["round-robin", "random", "weighted"] as const;
 export type Strategy = (typeof STRATEGIES)[number];
@@ -28,19 +28,19 @@ export const BALANCE_FIELDS: readonly Field[] = [
   },
 ];
 
-export const strategyOf = (values: Values): Strategy | undefined => STRATEGIES.find((one) => one === values.balance);
+export const readStrategy = (values: Values): Strategy | undefined => STRATEGIES.find((one) => one === values.balance);
 
 /** By `host:port`. */
-export const weightsOf = (values: Values): ReadonlyMap<string, number> =>
+export const readWeights = (values: Values): ReadonlyMap<string, number> =>
   new Map(
-    entriesOf(values.weights).flatMap(([node, weight]) => {
+    fieldEntries(values.weights).flatMap(([node, weight]) => {
       const server = parseHostPort(node);
       return server ? [[formatHostPort(server), Number(weight)] as const] : [];
     }),
   );
 
 export function checkBalance(values: Values): FieldProblem {
-  const entries = entriesOf(values.weights);
+  const entries = fieldEntries(values.weights);
   const wrong = entries.find(([node, weight]) => !parseHostPort(node) || !/^\d{1,6}(\.\d+)?$/.test(weight.trim()));
   if (wrong) {
     const entry = wrong.map(withoutLogin).join(" → ");
@@ -49,7 +49,7 @@ export function checkBalance(values: Values): FieldProblem {
   const nodes = entries.flatMap(([node]) => parseHostPort(node) ?? []).map(formatHostPort);
   const repeated = nodes.find((node, index) => nodes.indexOf(node) !== index);
   if (repeated) return { field: "weights", why: text("names {0} twice", repeated) };
-  if (entries.length && strategyOf(values) !== "weighted") {
+  if (entries.length && readStrategy(values) !== "weighted") {
     return { field: "weights", why: text("requires “balance” to be “weighted”") };
   }
   return undefined;

@@ -3,11 +3,18 @@ import type { Field, System, Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { withoutLogin } from "../../../core/known-secrets";
 import { type Text, text, verbatim } from "../../../core/text";
-import { completeHostPort, type FieldProblem, formatHostPort, type HostPort, listOf, parseHostPort } from "../fields";
+import {
+  completeHostPort,
+  type FieldProblem,
+  fieldList,
+  formatHostPort,
+  type HostPort,
+  parseHostPort,
+} from "../fields";
 import { checkHostMapField, HOST_MAP_FIELD, mapServer } from "./host-map";
 import { LOGIN_FIELDS } from "./login-fields";
 import { ROUTE_FIELDS } from "./route-fields";
-import { checkTls, TLS_FIELDS, tlsOf } from "./tls-fields";
+import { checkTls, readTlsSettings, TLS_FIELDS } from "./tls-fields";
 
 /**
  * The declarations of a system with one server: its field, those of login and TLS, and everything that follows from them.
@@ -66,16 +73,17 @@ export function serverList(name: string, port: number, label: Text, help: Text) 
       complete: (typed) => completeHostPort(typed, port) ?? typed,
     } satisfies Field,
     localhost: { port, values: { [name]: [example] } },
-    of: (values: Values): readonly HostPort[] => listOf(values[name]).flatMap((server) => parseHostPort(server) ?? []),
+    of: (values: Values): readonly HostPort[] =>
+      fieldList(values[name]).flatMap((server) => parseHostPort(server) ?? []),
     endpoint(values: Values): string {
-      const servers = listOf(values[name]).map((entry) => {
+      const servers = fieldList(values[name]).map((entry) => {
         const server = parseHostPort(entry);
         return server ? formatHostPort(server) : entry;
       });
       return [...new Set(servers)].sort().join(",");
     },
     check(values: Values): FieldProblem {
-      const servers = listOf(values[name]);
+      const servers = fieldList(values[name]);
       if (!servers.length) return { field: name, why: text("must list at least one server") };
       const index = servers.findIndex((server) => !parseHostPort(server));
       const wrong = servers[index];
@@ -110,7 +118,7 @@ export function declareServers(title: string, list: ServersField) {
 
 /** How to dial an address: with the connection's TLS settings and host map. */
 export function serverAt(title: string, field: string, address: HostPort, values: Values): Server {
-  const tls = values.tls === true ? { tls: tlsOf(values) } : {};
+  const tls = values.tls === true ? { tls: readTlsSettings(values) } : {};
   const fields = { host: field, ca: "ca", serverName: "serverName", tls: "tls" };
   return mapServer({ role: verbatim(title), ...address, ...tls, fields }, values);
 }

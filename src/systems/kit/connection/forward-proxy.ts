@@ -20,5 +20,5 @@ const PROXY = Symbol.for("cluster-observer.forward-proxy");
 export const withForwardProxy = (socket: Socket, proxy: ForwardProxy): Socket =>
   Object.assign(socket, { [PROXY]: proxy });
 
-export const forwardProxyOf = (socket: Socket & { readonly [PROXY]?: ForwardProxy }): ForwardProxy | undefined =>
+export const getForwardProxy = (socket: Socket & { readonly [PROXY]?: ForwardProxy }): ForwardProxy | undefined =>
   socket[PROXY];

@@ -1,7 +1,7 @@
 import type { Destination, Server } from "../../../core/contract/server";
 import type { Field, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { checkHostMap, type FieldProblem, hostMapOf, mapHostPort } from "../fields";
+import { checkHostMap, type FieldProblem, mapHostPort, toHostMap } from "../fields";
 
 export const HOST_MAP_FIELD: Field = {
   name: "hostMap",
@@ -13,7 +13,7 @@ export const HOST_MAP_FIELD: Field = {
 
 /** Where to dial a server, after the connection's `hostMap`. Its certificate must still have the original name. */
 export function mapDestination<T extends Destination>(server: T, values: Values): T {
-  const { host, port } = mapHostPort(server, hostMapOf(values.hostMap));
+  const { host, port } = mapHostPort(server, toHostMap(values.hostMap));
   return host === server.host && port === server.port ? server : { ...server, host, port, originalHost: server.host };
 }
 

@@ -1,6 +1,6 @@
 import type { Field, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { type FieldProblem, type HostPort, parseHostPort, textOf } from "../fields";
+import { type FieldProblem, fieldText, type HostPort, parseHostPort } from "../fields";
 
 /** How the servers are reached. A profile can set these fields for all of its connections. */
 export const ROUTE_FIELDS: readonly Field[] = [
@@ -73,7 +73,7 @@ const isSshDestination = (input: string): boolean =>
 
 /** An empty field means no route. The messages do not repeat the input, which may contain a password. */
 export function checkRoute(values: Values): FieldProblem {
-  const [ssh, proxy] = [textOf(values.ssh), textOf(values.proxy)];
+  const [ssh, proxy] = [fieldText(values.ssh), fieldText(values.proxy)];
   if (ssh && !isSshDestination(ssh))
     return { field: "ssh", why: text("must be an SSH alias, user@host or ssh://user@host:port, without options") };
   if (ssh && /(?:^|@)[^:@]+:\d+$/.test(ssh) && !ssh.startsWith("ssh://"))

@@ -1,7 +1,7 @@
 import type { TlsSettings } from "../../../core/contract/server";
 import type { Field, Values } from "../../../core/contract/system";
 import { type Text, text } from "../../../core/text";
-import { type FieldProblem, textOf } from "../fields";
+import { type FieldProblem, fieldText } from "../fields";
 
 /** The fields that name PEM files. */
 const CA_FIELD: Field = {
@@ -98,7 +98,7 @@ const CLIENT_FILES = ["cert", "key", "keyStore"] as const;
 
 /** Checks the fields that need TLS. `how` is the setting that turns it on: `"ssl": true`. */
 export function checkTls(values: Values, isOn: boolean, how: string, prefix = ""): FieldProblem {
-  const isSet = (name: string) => textOf(values[prefix + name]) !== undefined;
+  const isSet = (name: string) => fieldText(values[prefix + name]) !== undefined;
   const problem = (name: string, why: Text) => ({ field: prefix + name, why });
   if (!isOn) {
     const skipsName = values[`${prefix}verifyHostname`] === false;
@@ -117,9 +117,9 @@ export function checkTls(values: Values, isOn: boolean, how: string, prefix = ""
  * @param prefix that of another server, such as `registry.`. It uses the connection's authorities unless it has its own,
  * and likewise the client certificate. It never inherits `serverName` or `verifyHostname`, which describe one server.
  */
-export function tlsOf(values: Values, prefix = ""): TlsSettings {
+export function readTlsSettings(values: Values, prefix = ""): TlsSettings {
   const read = (from: string, names: readonly string[]) =>
-    names.map((name) => [name, textOf(values[from + name])] as const).filter(([, value]) => value !== undefined);
+    names.map((name) => [name, fieldText(values[from + name])] as const).filter(([, value]) => value !== undefined);
   const trustPrefix = read(prefix, TRUST_FILES).length ? prefix : "";
   const clientPrefix = read(prefix, CLIENT_FILES).length ? prefix : "";
   return {

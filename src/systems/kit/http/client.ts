@@ -5,11 +5,11 @@ import { withDeadline } from "../../../core/deadline";
 import { Failure, type FailureParts } from "../../../core/failure";
 import { type Message, text } from "../../../core/text";
 import { notAllowed } from "../allowed";
-import { listOf, textOf } from "../fields";
+import { fieldList, fieldText } from "../fields";
 import { checkScheme, explainFault, requestFailure, serverWords } from "../network-failure";
 import type { WebAddress } from "../web-address";
 import { readBody } from "./body";
-import { authorizationOf, CachedSecret } from "./login";
+import { buildAuthorization, CachedSecret } from "./login";
 import { type HttpRequest, HttpTransport } from "./transport";
 
 /** A service that answers requests over HTTP. */
@@ -33,7 +33,7 @@ export interface WebService<Request extends string> {
   readonly guest?: { readonly user: string; readonly password: string };
   readonly accept: string;
   /** largest answer in bytes */
-  readonly most: number;
+  readonly maxBytes: number;
   /** true: sockets stay open until `close` */
   readonly keepAlive?: boolean;
   /** How a GET is retried. Default: not at all. */
@@ -42,8 +42,8 @@ export interface WebService<Request extends string> {
     /** milliseconds for all of them */
     time(): number;
   };
-  /** The service's own explanation of an error. @param said its message */
-  explain?(status: number, said: string): Partial<FailureParts> | undefined;
+  /** The service's own explanation of an error. @param message its message */
+  explain?(status: number, message: string): Partial<FailureParts> | undefined;
 }
 
 export interface RequestOptions {
@@ -54,7 +54,7 @@ export interface RequestOptions {
   readonly prefix?: string;
 }
 
-export interface HttpAnswer {
+export interface ResponseBody {
   readonly bytes: Buffer;
   /** the body as UTF-8, decoded on each access */
   readonly text: string;
@@ -62,7 +62,7 @@ export interface HttpAnswer {
   readonly type: string;
 }
 
-interface HttpResponse extends HttpAnswer {
+interface HttpResponse extends ResponseBody {
   readonly status: number;
   readonly retryAfter?: string;
 }
@@ -98,15 +98,15 @@ export class HttpClient<Request extends string> {
     params: readonly string[],
     signal: AbortSignal,
     options: RequestOptions = {},
-  ): Promise<HttpAnswer> {
+  ): Promise<ResponseBody> {
     const { service, context } = this;
-    const target = this.pathOf(request, params, options);
-    const prepared = { operation: request, method: methodOf(request), target, body: options.body };
+    const target = this.buildPath(request, params, options);
+    const prepared = { operation: request, method: parseMethod(request), target, body: options.body };
     return withDeadline(service.name, context.timeout(), signal, async (inner) => {
       try {
         return await this.withRetries(prepared, inner);
       } catch (error) {
-        throw this.failureOf(error);
+        throw this.toFailure(error);
       }
     });
   }
@@ -117,36 +117,36 @@ export class HttpClient<Request extends string> {
     signal: AbortSignal,
     options: RequestOptions = {},
   ): Promise<unknown> {
-    const answer = await this.send(request, params, signal, options);
+    const response = await this.send(request, params, signal, options);
     try {
-      return JSON.parse(answer.text);
+      return JSON.parse(response.text);
     } catch {
-      throw this.unexpected(answer.text);
+      throw this.unexpected(response.text);
     }
   }
 
   /** A name that a server would take for a part of the path (`..`), or for another one, is refused. */
-  private pathOf(request: Request, params: readonly string[], { query = {}, prefix }: RequestOptions): string {
+  private buildPath(request: Request, params: readonly string[], { query = {}, prefix }: RequestOptions): string {
     const { system, requests, address } = this.service;
     const isWhole = params.every((param) => param.isWellFormed() && !/^\.{0,2}$/.test(param));
     if (!requests.includes(request) || !isWhole) throw notAllowed(system, request);
     let index = 0;
     const path = request
-      .slice(methodOf(request).length + 1)
+      .slice(parseMethod(request).length + 1)
       .replace(/\{\w+\}/g, () => encodeURIComponent(params[index++] ?? ""));
     const search = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(value.toWellFormed())}`);
     return `${prefix ?? address.prefix}${path}${search.length ? `?${search.join("&")}` : ""}`;
   }
 
-  private async withRetries(request: PreparedRequest, signal: AbortSignal): Promise<HttpAnswer> {
+  private async withRetries(request: PreparedRequest, signal: AbortSignal): Promise<ResponseBody> {
     const policy = request.method === "GET" ? this.service.retries : undefined;
     const until = performance.now() + (policy?.time() ?? 0);
     for (let retries = 0; ; retries++) {
-      const { status, retryAfter, ...answer } = await this.withLogin(request, signal);
-      if (status >= 200 && status <= 299) return answer;
+      const { status, retryAfter, ...response } = await this.withLogin(request, signal);
+      if (status >= 200 && status <= 299) return response;
       const wait = Math.max(FIRST_RETRY_MS * 2 ** retries, requestedDelay(retryAfter));
       if (retries >= (policy?.maxByStatus[status] ?? 0) || performance.now() + wait > until)
-        throw this.refusal(status, messageIn(answer.text));
+        throw this.refusal(status, messageIn(response.text));
       await delay(wait, undefined, { signal });
     }
   }
@@ -161,16 +161,16 @@ export class HttpClient<Request extends string> {
   }
 
   private exchange(request: PreparedRequest, password: string | undefined, signal: AbortSignal): Promise<HttpResponse> {
-    const { name, address, server, fields, accept, guest, most } = this.service;
-    const login = authorizationOf(textOf(this.values[fields.user]), password);
+    const { name, address, server, fields, accept, guest, maxBytes } = this.service;
+    const login = buildAuthorization(fieldText(this.values[fields.user]), password);
     const headers = {
       accept,
-      authorization: login ?? authorizationOf(guest?.user, guest?.password),
+      authorization: login ?? buildAuthorization(guest?.user, guest?.password),
       "content-type": request.body === undefined ? undefined : "application/json",
     };
     const addressed = { ...request, destination: server, authority: address, headers };
     return this.transport.send(addressed, signal, async (response) => {
-      const bytes = await readBody(response, most, name);
+      const bytes = await readBody(response, maxBytes, name);
       return {
         status: response.statusCode ?? 0,
         retryAfter: response.headers["retry-after"],
@@ -184,7 +184,7 @@ export class HttpClient<Request extends string> {
   }
 
   /** An error without an answer. Node says “socket hang up” if not even the beginning of one came. */
-  private failureOf(error: unknown): Failure {
+  private toFailure(error: unknown): Failure {
     const { name, server } = this.service;
     const dialled = { server: name, fields: server.fields };
     const isUnanswered = error instanceof Error && error.message === "socket hang up";
@@ -192,15 +192,15 @@ export class HttpClient<Request extends string> {
     return requestFailure(error, dialled, isUnanswered ? { closed: { what, fix: checkScheme(dialled.fields) } } : {});
   }
 
-  private refusal(status: number, said: string): Failure {
-    const why = serverWords(`HTTP ${status} ${said}`.trim());
-    return new Failure({ ...this.meaningOf(status), why, ...this.service.explain?.(status, said) });
+  private refusal(status: number, message: string): Failure {
+    const why = serverWords(`HTTP ${status} ${message}`.trim());
+    return new Failure({ ...this.explainStatus(status), why, ...this.service.explain?.(status, message) });
   }
 
-  private meaningOf(status: number): FailureParts {
+  private explainStatus(status: number): FailureParts {
     const { name, fields } = this.service;
     const command = `${fields.password}Command`;
-    const field = listOf(this.values[command]).length ? command : fields.password;
+    const field = fieldList(this.values[command]).length ? command : fields.password;
     if (status === 401)
       return {
         code: "authentication",
@@ -228,12 +228,12 @@ export class HttpClient<Request extends string> {
   }
 
   /** The answer is not one of this service. */
-  unexpected(answer: string): Failure {
+  unexpected(response: string): Failure {
     const { name, fields } = this.service;
     return new Failure({
       code: "protocol",
       what: text("{0} sent an unexpected response.", name),
-      why: serverWords(answer),
+      why: serverWords(response),
       fix: text("Check the address in the field “{0}”.", fields.url),
       field: fields.url,
     });
@@ -248,12 +248,12 @@ export class HttpClient<Request extends string> {
 const requestedDelay = (header = ""): number =>
   (/^[\d.]+$/.test(header) ? Number(header) * 1_000 : Date.parse(header) - Date.now()) || 0;
 
-const methodOf = (request: string): string => request.slice(0, request.indexOf(" "));
+const parseMethod = (request: string): string => request.slice(0, request.indexOf(" "));
 
 /** The server's own words for an error. */
-function messageIn(answer: string): string {
+function messageIn(response: string): string {
   try {
-    const { message, reason, error }: Readonly<Record<string, unknown>> = JSON.parse(answer) ?? {};
+    const { message, reason, error }: Readonly<Record<string, unknown>> = JSON.parse(response) ?? {};
     return String(message ?? reason ?? error ?? "");
   } catch {
     return "";

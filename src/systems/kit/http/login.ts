@@ -2,7 +2,7 @@ import type { SessionContext } from "../../../core/contract/system";
 import { secretOf } from "../../../core/known-secrets";
 
 /** The Authorization header. Without a user, the password is a bearer token. */
-export function authorizationOf(user: string | undefined, password = ""): string | undefined {
+export function buildAuthorization(user: string | undefined, password = ""): string | undefined {
   if (user !== undefined) return `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}`;
   return password ? `Bearer ${password}` : undefined;
 }

@@ -9,20 +9,20 @@ import type { SentEnd, SentLog } from "../../../core/contract/sent";
 export function logRequest(request: ClientRequest, log: SentLog, hostPort: string, operation: string): void {
   const ended = log.begin(hostPort, operation);
   let traffic = (): Pick<SentEnd, "sent" | "received"> => ({});
-  let answer: IncomingMessage | undefined;
+  let response: IncomingMessage | undefined;
   request.once("socket", (socket: Socket) => {
     const { bytesWritten, bytesRead } = socket;
     traffic = () => ({ sent: socket.bytesWritten - bytesWritten, received: socket.bytesRead - bytesRead });
   });
   request.once("response", (message) => {
-    answer = message;
+    response = message;
   });
-  request.once("close", () => ended({ ...traffic(), ...outcomeOf(answer) }));
+  request.once("close", () => ended({ ...traffic(), ...classifyOutcome(response) }));
 }
 
-function outcomeOf(answer: IncomingMessage | undefined): Pick<SentEnd, "outcome" | "code"> {
-  const status = answer?.statusCode;
+function classifyOutcome(response: IncomingMessage | undefined): Pick<SentEnd, "outcome" | "code"> {
+  const status = response?.statusCode;
   // An answer that was not read completely has no error, but one that broke off has.
-  if (status === undefined || answer?.errored) return { outcome: "unanswered" };
+  if (status === undefined || response?.errored) return { outcome: "unanswered" };
   return status < 400 ? { outcome: "answered" } : { outcome: "refused", code: `${status}` };
 }

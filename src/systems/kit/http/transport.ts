@@ -3,9 +3,9 @@ import type { Socket } from "node:net";
 import type { Destination } from "../../../core/contract/server";
 import type { SessionContext } from "../../../core/contract/system";
 import { getOrCreate } from "../../../core/group-by";
-import { forwardProxyOf } from "../connection/forward-proxy";
+import { getForwardProxy } from "../connection/forward-proxy";
 import { formatHostPort, type HostPort } from "../fields";
-import { codeOf } from "../network-failure";
+import { errorCode } from "../network-failure";
 import { addressToProxy, proxyFailure } from "./proxied-request";
 import { logRequest } from "./sent-requests";
 import { type Dialing, SocketPool } from "./socket-pool";
@@ -76,7 +76,7 @@ export class HttpTransport {
         return await this.start(outgoing, request);
       } catch (error) {
         outgoing.destroy();
-        const isStale = outgoing.reusedSocket && /^(ECONNRESET|EPIPE)$/.test(codeOf(error));
+        const isStale = outgoing.reusedSocket && /^(ECONNRESET|EPIPE)$/.test(errorCode(error));
         if (!isStale || dialing.signal.aborted) throw error;
         return this.exchange(request, dialing, false);
       }
@@ -103,7 +103,7 @@ export class HttpTransport {
       outgoing.once("response", (response) => {
         // An error after the response was read must not become an uncaught exception.
         response.on("error", () => {});
-        const proxy = forwardProxyOf(response.socket);
+        const proxy = getForwardProxy(response.socket);
         const failure = proxy && proxyFailure(response, proxy, server);
         if (failure) reject(failure);
         else resolve(response);
@@ -113,7 +113,7 @@ export class HttpTransport {
       if (this.options.keepAlive === false) outgoing.setHeader("connection", "close");
       outgoing.once("socket", (socket) => {
         try {
-          const proxy = forwardProxyOf(socket);
+          const proxy = getForwardProxy(socket);
           if (proxy) addressToProxy(outgoing, proxy, server);
           // A route may have paused the socket after its handshake.
           socket.resume();

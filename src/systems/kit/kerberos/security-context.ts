@@ -29,7 +29,7 @@ export interface SecurityContext {
 /** A native call times out before the request that waits for it, so that the error names the KDC and not the server. */
 const SHARE_OF_TIMEOUT = 0.75;
 
-export const principalOf = ({ name, host }: Service): string => `${name}/${host}`;
+export const formatPrincipal = ({ name, host }: Service): string => `${name}/${host}`;
 
 /**
  * Starts a login with the user's ticket, which is never delegated. The ticket cache is read each time, so kinit takes
@@ -41,7 +41,7 @@ export async function startContext(
   signal: AbortSignal,
 ): Promise<SecurityContext> {
   const kerberos = loadModule(host, service);
-  const principal = principalOf(service);
+  const principal = formatPrincipal(service);
   const guarded = <T>(call: (signal: AbortSignal) => Promise<T>) =>
     endable(verbatim("Kerberos"), signal, call, (stop) =>
       systemClock.after(host.timeout() * SHARE_OF_TIMEOUT, () => stop(new Failure(kdcUnreachable(principal)))),
@@ -50,7 +50,7 @@ export async function startContext(
     });
   const [client, firstToken] = await guarded((waiting) => oneAtATime(waiting, () => firstStep(kerberos, service)));
   const onBytes = (call: (input: string) => Promise<string | null>) => async (input: Buffer) =>
-    bytesOf(await guarded(() => call(input.toString("base64"))));
+    decodeBase64(await guarded(() => call(input.toString("base64"))));
   return {
     firstToken,
     isEstablished: () => client.contextComplete,
@@ -72,12 +72,12 @@ function loadModule({ credentials }: KerberosHost, { alternative }: Service): Na
 
 /** Uses plain Kerberos for HTTP too. SPNEGO would hide why there is no ticket, and may fall back to NTLM on Windows. */
 async function firstStep(kerberos: NativeKerberos, service: Service): Promise<[NativeClient, Buffer]> {
-  const target = process.platform === "win32" ? principalOf(service) : `${service.name}@${service.host}`;
+  const target = process.platform === "win32" ? formatPrincipal(service) : `${service.name}@${service.host}`;
   const client = await kerberos.initializeClient(target, { mechOID: kerberos.GSS_MECH_OID_KRB5 });
-  return [client, bytesOf(await client.step(""))];
+  return [client, decodeBase64(await client.step(""))];
 }
 
-const bytesOf = (base64: string | null): Buffer => Buffer.from(base64 ?? "", "base64");
+const decodeBase64 = (base64: string | null): Buffer => Buffer.from(base64 ?? "", "base64");
 
 let queue: Promise<unknown> = Promise.resolve();
 

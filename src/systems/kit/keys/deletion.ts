@@ -56,7 +56,7 @@ export const keyDeletion = <Context extends KeyEditContext, Key extends EditedKe
       writes: [],
       detail: [text("This cannot be undone.")],
       button: text("Delete"),
-      ...(other ? { review: reviewOf(keys.map(({ key }) => key)) } : {}),
+      ...(other ? { review: buildReview(keys.map(({ key }) => key)) } : {}),
       run: (applying, progress) => deleteAll(removal, applying, keys, progress),
     };
   },
@@ -67,7 +67,7 @@ const keysLoss = (keys: number): Loss =>
     keys === 1 ? text("Deletes 1 key and its value.") : text("Deletes {0} keys and their values.", count(keys)),
   );
 
-const reviewOf = (keys: readonly Uint8Array[]) => ({
+const buildReview = (keys: readonly Uint8Array[]) => ({
   title: text("Keys to delete"),
   text: keys.map(wholeKey).join("\n"),
 });
@@ -98,7 +98,7 @@ async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
     if (outcomes.some((outcome) => isFailure(outcome) && endsAll(outcome))) break;
   }
   for (const [first, ...more] of groupBy(lost, ({ failure }) => failure.message).values())
-    if (first) tally.fail(lossOf(first.failure, first.key, more.length));
+    if (first) tally.fail(describeFailedDeletion(first.failure, first.key, more.length));
   const unknown = lost.filter(({ failure }) => isOutcomeUnknown(failure)).length;
   const kept = targets.length - deleted - goneBefore - unknown;
   if (kept > 0 && targets.length > 1)
@@ -113,7 +113,7 @@ async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
 }
 
 /** @param more number of other keys that failed for the same reason */
-function lossOf(failure: Failure, key: Uint8Array, more: number): Failure {
+function describeFailedDeletion(failure: Failure, key: Uint8Array, more: number): Failure {
   const names = more ? text("{0} and {1} more", shownKey(key), count(more)) : shownKey(key);
   if (isOutcomeUnknown(failure)) return unsure(failure, names);
   const { code, what, why, fix } = failure;
@@ -135,9 +135,9 @@ function doneWords(deleted: number, goneBefore: number, keys: readonly { readonl
 }
 
 /** Largest number of keys in one deletion, since nobody reviews a longer list. */
-const MOST = 100_000;
+const MAX_KEYS = 100_000;
 /** Largest size of their names in bytes, since editors cannot show much larger lists. */
-const NAMES_MOST = 12 * 1024 * 1024;
+const MAX_NAMES_BYTES = 12 * 1024 * 1024;
 
 /** Where a pattern is searched. */
 export interface KeySpace {
@@ -150,7 +150,7 @@ export interface KeySpace {
 
 export interface PatternRemoval<Context extends KeyEditContext, Key extends EditedKey, Space extends KeySpace>
   extends KeyRemoval<Context, Key> {
-  spaceOf(targets: readonly Address[], context: Context): Space;
+  resolveSpace(targets: readonly Address[], context: Context): Space;
   /** what a scan can miss, if the server does not guarantee a complete list */
   readonly caveat?: Text;
   keyIn(space: Space, key: Buffer): Key;
@@ -166,7 +166,7 @@ export const patternDeletion = <Context extends KeyEditContext, Key extends Edit
   removal: PatternRemoval<Context, Key, Space>,
 ): EditKind<Context> => ({
   async form(context, targets) {
-    const { prefix: bytes } = removal.spaceOf(targets, context);
+    const { prefix: bytes } = removal.resolveSpace(targets, context);
     const prefix = bytes && utf8(bytes);
     return [
       {
@@ -181,7 +181,7 @@ export const patternDeletion = <Context extends KeyEditContext, Key extends Edit
   },
 
   async draft(context, targets, answers) {
-    const space = removal.spaceOf(targets, context);
+    const space = removal.resolveSpace(targets, context);
     const pattern = required(answers, "pattern");
     const keys = await matching(removal, context, space, pattern);
     if (keys.length === 0)
@@ -201,7 +201,7 @@ export const patternDeletion = <Context extends KeyEditContext, Key extends Edit
         text("Keys that are created later are not deleted. This cannot be undone."),
       ],
       button: text("Delete"),
-      review: reviewOf(keys),
+      review: buildReview(keys),
       run: (applying, progress) =>
         deleteAll(
           removal,
@@ -227,9 +227,9 @@ async function matching<Context extends KeyEditContext, Key extends EditedKey, S
       found.set(key.toString("latin1"), key);
       bytes += key.length;
     }
-    if (found.size > MOST) throw tooMany(text("More than {0} keys match {1}.", count(MOST), pattern));
-    if (bytes > NAMES_MOST)
-      throw tooMany(text("The names of the keys that match {0} exceed {1} in total.", pattern, size(NAMES_MOST)));
+    if (found.size > MAX_KEYS) throw tooMany(text("More than {0} keys match {1}.", count(MAX_KEYS), pattern));
+    if (bytes > MAX_NAMES_BYTES)
+      throw tooMany(text("The names of the keys that match {0} exceed {1} in total.", pattern, size(MAX_NAMES_BYTES)));
   });
   return [...found.values()].sort(compareBytes);
 }

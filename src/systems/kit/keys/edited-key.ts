@@ -48,10 +48,10 @@ export const keyChanged = (context: KeyEditContext, { database, key }: EditedKey
   allDone(done, changedBy(context, database, [key]));
 
 /** characters */
-const NAME_MOST = 300;
+const MAX_NAME_LENGTH = 300;
 
 /** The name of a key for a sentence, truncated if it is long. */
-export const shownKey = (key: Uint8Array): string => clip(wholeKey(key), NAME_MOST);
+export const shownKey = (key: Uint8Array): string => clip(wholeKey(key), MAX_NAME_LENGTH);
 
 /** The whole name of a key, for a list. */
 export const wholeKey = (key: Uint8Array): string => (key.length === 0 ? '""' : shown(key));

@@ -13,7 +13,7 @@ import {
   shownKey,
   wholeKey,
 } from "./edited-key";
-import { ttlOf, ttlProblem, ttlText } from "./ttl";
+import { requireTtl, ttlProblem, ttlText } from "./ttl";
 
 export interface TtlSettingOptions<Context extends KeyEditContext, Key extends EditedKey> {
   readonly keyAt: KeyAt<Key>;
@@ -50,13 +50,13 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
   },
 
   async draft(context, targets, answers) {
-    const ttl = ttlOf(required(answers, "ttl"), (ms) => limit?.(context, ms));
+    const ttl = requireTtl(required(answers, "ttl"), (ms) => limit?.(context, ms));
     const chosen = selectedKeys(targets, keyAt);
     const now = await read(context, chosen);
     const one = chosen.length === 1 ? chosen[0] : undefined;
     if (one && now[0] === -2) throw gone(one.key);
     return {
-      question: questionOf(one, chosen.length, ttl),
+      question: formatQuestion(one, chosen.length, ttl),
       destroys: expiryLoss(now, ttl),
       sideEffects: [],
       writes: [],
@@ -110,7 +110,7 @@ function named(error: unknown, key: Buffer): Failure {
   return new Failure({ code, what: text("Not changed: {0}. {1}", shownKey(key), what), why, fix, cause: error });
 }
 
-function questionOf(one: EditedKey | undefined, many: number, ttl: number | "none"): Text {
+function formatQuestion(one: EditedKey | undefined, many: number, ttl: number | "none"): Text {
   if (ttl === "none")
     return one
       ? text("Remove the time to live of {0}?", shownKey(one.key))

@@ -13,7 +13,7 @@ const UNITS: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 /** 1,000 years; larger values might overflow when they are added to the server's time. */
-const MOST = 1_000 * 365 * 86_400_000;
+const MAX_TTL_MS = 1_000 * 365 * 86_400_000;
 /** As seconds, 31 years; as a Unix time, which EXPIREAT and Memcached take, the year 2001. */
 const MIN_TIMESTAMP = 1_000_000_000;
 
@@ -71,7 +71,7 @@ export function ttlProblem(typed: string, limit?: TtlLimit): Text | undefined {
 }
 
 /** Like `parseTtl`, but throws a failure "invalid". */
-export function ttlOf(typed: string, limit?: TtlLimit): number | "none" {
+export function requireTtl(typed: string, limit?: TtlLimit): number | "none" {
   const parsed = parseWithin(typed, limit);
   if (isTtl(parsed)) return parsed;
   throw unusable(typed, parsed);
@@ -79,5 +79,5 @@ export function ttlOf(typed: string, limit?: TtlLimit): number | "none" {
 
 function checked(ms: number): number | Text {
   if (ms <= 0) return text("must be greater than 0; to remove the key now, delete it");
-  return ms <= MOST ? ms : text("is longer than 1,000 years");
+  return ms <= MAX_TTL_MS ? ms : text("is longer than 1,000 years");
 }

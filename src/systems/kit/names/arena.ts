@@ -41,7 +41,7 @@ export const BLOCK_BITS = 20;
 /** size of a block in bytes; a longer name gets its own block */
 export const BLOCK_SIZE = 1 << BLOCK_BITS;
 export const BLOCK_MASK = BLOCK_SIZE - 1;
-export const BLOCKS_MOST = 1 << (32 - BLOCK_BITS);
+export const MAX_BLOCKS = 1 << (32 - BLOCK_BITS);
 
 /** An array that other threads can read, too. */
 export function shared<A>(

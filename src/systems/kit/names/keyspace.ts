@@ -4,7 +4,7 @@ import { throwIfAborted } from "../../../core/deadline";
 import { type Failure, hasCode, isFailure } from "../../../core/failure";
 import { count, size, text } from "../../../core/text";
 import { SharedTask } from "../recent-cache";
-import { INDEX_MOST, NameIndex } from "./name-index";
+import { MAX_INDEX_BYTES, NameIndex } from "./name-index";
 import { type KnownNames, missingNodes, type NamesRequest } from "./name-tree";
 import { NameView } from "./name-view";
 import { type LongNamed, LongNames, Scanner, type Source } from "./scanner";
@@ -38,7 +38,7 @@ export interface KeyspaceOptions {
   /** number of names after which the scan pauses and asks */
   readonly limit: number;
   /** largest size of all names in bytes */
-  readonly most?: number;
+  readonly maxBytes?: number;
 }
 
 /** The names of one database, as far as they were scanned. It only scans on request. */
@@ -62,7 +62,7 @@ export class Keyspace {
   private ended = performance.now();
 
   constructor(private readonly options: KeyspaceOptions) {
-    this.index = new NameIndex(options.most ?? INDEX_MOST);
+    this.index = new NameIndex(options.maxBytes ?? MAX_INDEX_BYTES);
     this.limit = options.limit;
   }
 
@@ -234,8 +234,8 @@ const WAITING = 300_000;
 export class Keyspaces {
   private readonly known = new Map<number, Keyspace>();
 
-  /** @param optionsOf how to scan a database, asked at the beginning of a scan */
-  constructor(private readonly optionsOf: (db: number) => KeyspaceOptions) {}
+  /** @param getOptions how to scan a database, asked at the beginning of a scan */
+  constructor(private readonly getOptions: (db: number) => KeyspaceOptions) {}
 
   /** Scans for a short time if requested, and returns the known names. */
   async names(db: number, request: NamesRequest, signal: AbortSignal): Promise<KnownNames> {
@@ -262,7 +262,7 @@ export class Keyspaces {
       this.known.set(db, known);
       return known;
     }
-    const keyspace = new Keyspace(this.optionsOf(db));
+    const keyspace = new Keyspace(this.getOptions(db));
     this.known.delete(db);
     this.known.set(db, keyspace);
     this.makeRoom();
@@ -282,7 +282,7 @@ export class Keyspaces {
     let sum = 0;
     for (const { bytes } of this.known.values()) sum += bytes;
     for (const [db, { bytes }] of this.known) {
-      if (sum <= INDEX_MOST || this.known.size === 1) return;
+      if (sum <= MAX_INDEX_BYTES || this.known.size === 1) return;
       this.known.delete(db);
       sum -= bytes;
     }
@@ -317,7 +317,7 @@ function unfinishedGap(keyspace: Keyspace): Gap | undefined {
       };
     }
     case "full":
-      return gap(text("Scanned {0} keys; reached the {1} limit for key names", seen, size(INDEX_MOST)));
+      return gap(text("Scanned {0} keys; reached the {1} limit for key names", seen, size(MAX_INDEX_BYTES)));
     default:
       return undefined;
   }

@@ -69,9 +69,9 @@ export function countBelow(names: Names, prefix: Uint8Array): number {
 }
 
 /** The first names with the prefix, as copies. */
-export function namesBelow(names: Names, prefix: Uint8Array, most: number): Buffer[] {
+export function namesBelow(names: Names, prefix: Uint8Array, max: number): Buffer[] {
   const begin = lowerBound(names, prefix);
-  const end = Math.min(begin + most, upperBound(names, prefix));
+  const end = Math.min(begin + max, upperBound(names, prefix));
   return Array.from({ length: Math.max(0, end - begin) }, (_, index) => Buffer.from(nameAt(names, begin + index)));
 }
 

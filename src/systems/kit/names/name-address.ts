@@ -12,7 +12,7 @@ export type NameTarget =
   | { readonly kind: "name"; readonly name: Buffer };
 
 /** Reads the path below the top: `[]`, `["app:", ""]` or `["app:user:42"]`. Returns undefined for other paths. */
-export function nameTargetOf([name, end, ...more]: readonly string[]): NameTarget | undefined {
+export function parseNameTarget([name, end, ...more]: readonly string[]): NameTarget | undefined {
   if (name === undefined || (name === "" && end === undefined)) return { kind: "top" };
   const bytes = Buffer.from(segmentBytes(name));
   if (end === undefined) return { kind: "name", name: bytes };
@@ -54,7 +54,7 @@ export function rowsAboveNamespace(top: Address, prefix: Uint8Array, delimiter: 
 
 /** The number of bytes of a name that its parent row already shows. */
 export function bytesShownBy(rows: readonly Address[], top: Address): number {
-  const last = nameTargetOf(rows.at(-1)?.path.slice(top.path.length) ?? []);
+  const last = parseNameTarget(rows.at(-1)?.path.slice(top.path.length) ?? []);
   return last?.kind === "namespace" ? last.prefix.length : 0;
 }
 

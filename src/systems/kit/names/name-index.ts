@@ -1,9 +1,9 @@
 import { joined } from "../recent-cache";
-import { Arena, BLOCK_SIZE, BLOCKS_MOST, headerFor, shared, writeName } from "./arena";
+import { Arena, BLOCK_SIZE, headerFor, MAX_BLOCKS, shared, writeName } from "./arena";
 import { sort } from "./sort-thread";
 
 /** largest size of all names in bytes, enough for about ten million keys */
-export const INDEX_MOST = 256 * 1024 * 1024;
+export const MAX_INDEX_BYTES = 256 * 1024 * 1024;
 
 const NOTHING = new Uint32Array();
 
@@ -27,8 +27,8 @@ export class NameIndex {
   /** blocks that are not in the arena yet, and their bytes */
   private readonly waiting = { blocks: 0, bytes: 0 };
 
-  /** @param most largest size of all names in bytes */
-  constructor(private readonly most = INDEX_MOST) {}
+  /** @param maxBytes largest size of all names in bytes */
+  constructor(private readonly maxBytes = MAX_INDEX_BYTES) {}
 
   /** The positions of all names in order, since the last `settle`. The array is never changed, only replaced. */
   get order(): Uint32Array {
@@ -46,7 +46,7 @@ export class NameIndex {
 
   /** True if no more names can be added. */
   get full(): boolean {
-    return this.bytes >= this.most || this.arena.next + this.waiting.blocks >= BLOCKS_MOST - 2;
+    return this.bytes >= this.maxBytes || this.arena.next + this.waiting.blocks >= MAX_BLOCKS - 2;
   }
 
   add(bytes: Uint8Array, start = 0, end = bytes.length): void {

@@ -12,7 +12,7 @@ import {
   bytesShownBy,
   type NameTarget,
   namespaceAt,
-  nameTargetOf,
+  parseNameTarget,
   rowsAbove,
   rowsAboveNamespace,
 } from "./name-address";
@@ -99,16 +99,18 @@ export class NameTree {
     const failures = rows.filter((row) => isFailure(row));
     if (failures[0] && failures.length === rows.length && !namespaces.length) throw failures[0];
     const gaps = [...(known.gaps ?? []), ...(failures.length ? [missingNodes(failures)] : [])];
-    const atLeast = gaps.length > 0;
+    const isLowerBound = gaps.length > 0;
     return {
       ...(prefix.length
-        ? { parent: this.namespaceNode(prefix, { keys: countBelow(view.names, prefix), atLeast }) }
+        ? { parent: this.namespaceNode(prefix, { keys: countBelow(view.names, prefix), isLowerBound }) }
         : {}),
       nodes: [
-        ...namespaces.map((found) => this.namespaceNode(found.prefix, { keys: found.keys, atLeast }, prefix.length)),
+        ...namespaces.map((found) =>
+          this.namespaceNode(found.prefix, { keys: found.keys, isLowerBound }, prefix.length),
+        ),
         ...shownRows,
       ],
-      ...(next === undefined ? {} : { next, ...(atLeast ? {} : { left }) }),
+      ...(next === undefined ? {} : { next, ...(isLowerBound ? {} : { left }) }),
       coverage: coverageOf(namespaces.length + shownRows.length, ...gaps),
     };
   }
@@ -146,7 +148,7 @@ export class NameTree {
     throwIfAborted(signal);
     const keys = countBelow(view.names, target.prefix);
     if (keys === 0 && !gaps.length) return undefined;
-    const node = this.namespaceNode(target.prefix, { keys, atLeast: gaps.length > 0 });
+    const node = this.namespaceNode(target.prefix, { keys, isLowerBound: gaps.length > 0 });
     return keys > 0 ? node : { ...node, detail: [text("no keys found yet")], tone: "muted" };
   }
 
@@ -179,7 +181,7 @@ export class NameTree {
     }
   }
   private targetAt({ path }: Address): NameTarget | undefined {
-    return nameTargetOf(path.slice(this.options.top.path.length));
+    return parseNameTarget(path.slice(this.options.top.path.length));
   }
 
   /** @param above number of bytes of the prefix that the parent row already shows */
@@ -204,12 +206,12 @@ export class NameTree {
 /** The number of keys: exact, a minimum while the scan is incomplete, or unknown. */
 export interface KeyCount {
   readonly keys: number | undefined;
-  readonly atLeast?: boolean;
+  readonly isLowerBound?: boolean;
 }
 
-export function countText({ keys, atLeast }: KeyCount): Text {
+export function countText({ keys, isLowerBound }: KeyCount): Text {
   if (keys === undefined) return text("number of keys unknown");
-  if (atLeast) return keys === 1 ? text("≥ 1 key") : text("≥ {0} keys", count(keys));
+  if (isLowerBound) return keys === 1 ? text("≥ 1 key") : text("≥ {0} keys", count(keys));
   return keys === 1 ? text("1 key") : text("{0} keys", count(keys));
 }
 

@@ -62,9 +62,9 @@ class Sorter {
     for (let i = begin + 1; i < end && same > depth; i++) {
       const at = positions[i] ?? 0;
       const other = at + headerLength(block, at);
-      const most = Math.min(same, nameLength(block, at));
+      const max = Math.min(same, nameLength(block, at));
       same = depth;
-      while (same < most && block[from + same] === block[other + same]) same++;
+      while (same < max && block[from + same] === block[other + same]) same++;
     }
     return same;
   }

@@ -21,7 +21,7 @@ export function namesWithout(names: ByteList, literal: SearchLiteral | undefined
   if (!literal) return () => false;
   if (!literal.parts.includes("key")) return () => true;
   const hasLiteral = containing(names, (at) => literal.next(names.bytes, at));
-  const isUnusual = containing(names, matchOf(UNUSUAL_IN_NAME, names.bytes.toString("latin1")));
+  const isUnusual = containing(names, createFinder(UNUSUAL_IN_NAME, names.bytes.toString("latin1")));
   return (index) => names.size(index) > 0 && !hasLiteral(index) && !isUnusual(index);
 }
 
@@ -36,8 +36,8 @@ export function valuesWithout(
   const content = values.bytes.toString("latin1");
   const hasLiteral = containing(values, (at) => literal.next(values.bytes, at));
   const hasEscape = containing(values, (at) => content.indexOf("\\u", at));
-  const hasControl = containing(values, matchOf(CONTROL, content));
-  const isUnusual = containing(values, matchOf(NOT_PLAIN_ASCII, content));
+  const hasControl = containing(values, createFinder(CONTROL, content));
+  const isUnusual = containing(values, createFinder(NOT_PLAIN_ASCII, content));
   return (index) => {
     if (hasLiteral(index) || hasEscape(index)) return false;
     // A binary number may begin with a byte that is also white space.
@@ -65,7 +65,7 @@ function containing(list: ByteList, find: Find): (index: number) => boolean {
   };
 }
 
-const matchOf =
+const createFinder =
   (pattern: RegExp, content: string): Find =>
   (at) => {
     pattern.lastIndex = at;

@@ -6,18 +6,18 @@ import type { Decoded } from "../../../core/decoded";
 import { text } from "../../../core/text";
 import {
   binaryTable,
-  compressionOf,
+  decodeHead,
+  detectFileCompression,
+  detectTableFormat,
+  detectUnsupportedCompression,
+  detectWideEncoding,
   HEAD,
-  headOf,
   TABLE_FORMATS,
-  tableFormatOf,
-  unsupportedCompressionOf,
-  wideEncodingOf,
 } from "../../../decoders/file-kind";
 import type { Compression } from "../../../decoders/format-names";
 import { type Chain, parseChain } from "../../../decoders/rule";
 import { type ByteSource, bytesSource, type Table } from "../../../decoders/table";
-import { partitionOf } from "../../../decoders/tables/directory/conventions";
+import { parsePartitionFolder } from "../../../decoders/tables/directory/conventions";
 import { encodingNamed } from "../../../decoders/text-options";
 import { openDocumentSource } from "../document-source";
 import { type Content, textContent } from "./items";
@@ -42,29 +42,29 @@ export async function readFile(reading: Reading, first: Preview, signal: AbortSi
   if (first.bytes.length === 0 || (rule.format && !table && !ruledEncoding)) return readValue(reading, first);
 
   const name = reading.node.address.path.at(-1) ?? "";
-  const codecs = rule.packed.length ? rule.packed : [compressionOf(headOf(first.bytes), name) ?? []].flat();
+  const codecs = rule.packed.length ? rule.packed : [detectFileCompression(decodeHead(first.bytes), name) ?? []].flat();
   const packed = codecs.length ? await openFile(reading, first, signal) : undefined;
   const chunk = packed
     ? await sourceChunk(await decompressed(packed, codecs), 0, signal)
     : documentChunk(reading, first);
-  const head = headOf(chunk.bytes);
-  const unsupported = unsupportedCompressionOf(head);
+  const head = decodeHead(chunk.bytes);
+  const unsupported = detectUnsupportedCompression(head);
   if (unsupported) {
     const why = text("{0} files are not decompressed.", unsupported);
     return { contents: [], bytes: first.bytes.length, gaps: [gap(why)] };
   }
-  const encoding = ruledEncoding ?? wideEncodingOf(head);
+  const encoding = ruledEncoding ?? detectWideEncoding(head);
   if (reading.isTextSearch && !binaryTable(head) && isText(chunk.bytes, encoding)) {
     const isPlainValue = written === undefined && first.next === undefined && isReadable(first.bytes);
     const part = isPlainValue ? readValue(reading, first) : readText(chunk, encoding);
-    return (table ?? tableFormatOf(head, name))?.id === "csv" ? withUnescapedQuotes(part) : part;
+    return (table ?? detectTableFormat(head, name))?.id === "csv" ? withUnescapedQuotes(part) : part;
   }
-  if (!table && !tableFormatOf(head, name)) return readValue(reading, first);
+  if (!table && !detectTableFormat(head, name)) return readValue(reading, first);
   const { openTable } = await import("../../../decoders/open-table");
   const file = packed ?? (await openFile(reading, first, signal));
   const as = table ? [...rule.packed, table.id] : rule.packed;
   const opened = await openTable(file, name, signal, as, { ...rule.options, encoding: ruledEncoding });
-  return readRows(opened, reading.isTextSearch ? [] : partitionsOf(reading), 0, signal);
+  return readRows(opened, reading.isTextSearch ? [] : parsePartitions(reading), 0, signal);
 }
 
 /** CSV doubles the quotes in a cell, but people search for what the cell shows. */
@@ -79,15 +79,15 @@ function withUnescapedQuotes({ contents, next, ...part }: Part): Part {
   };
 }
 
-type Partitions = readonly ReturnType<typeof partitionOf>[];
+type Partitions = readonly ReturnType<typeof parsePartitionFolder>[];
 
 /** Spark and Hive store partition columns only in folder names. */
-const partitionsOf = ({ node }: Reading): Partitions =>
+const parsePartitions = ({ node }: Reading): Partitions =>
   node.address.path
     .slice(0, -1)
     .map((segment) => segmentText(segment) ?? "")
     .filter((folder) => folder.includes("="))
-    .map(partitionOf);
+    .map(parsePartitionFolder);
 
 /** Whether the bytes begin like text that `TextDecoder` can read. It may have Hive's separators, and a log's colors. */
 const isText = (bytes: Uint8Array, encoding: string | undefined): boolean =>

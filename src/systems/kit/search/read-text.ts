@@ -50,7 +50,7 @@ export function readText(first: Chunk, encoding?: string): Part {
     const all = rest.length ? Buffer.concat([rest, bytes]) : bytes;
     const whole = next ? all.subarray(0, withoutCutCharacter(all)) : all;
     const isOther = encoding === undefined && streams.length === 1 && !isUtf8(whole);
-    const detected = isOther ? legacyEncodingOf(whole) : undefined;
+    const detected = isOther ? detectLegacyEncoding(whole) : undefined;
     if (detected) streams.unshift(new TextStream(detected, streams[0]?.tail));
     rest = all.subarray(whole.length);
     return {
@@ -64,7 +64,7 @@ export function readText(first: Chunk, encoding?: string): Part {
   return read(first);
 }
 
-function legacyEncodingOf(bytes: Uint8Array): string | undefined {
+function detectLegacyEncoding(bytes: Uint8Array): string | undefined {
   const start = Math.max(0, bytes.findIndex((byte) => byte >= 0x80) - 1);
   const encoding = detectEncoding(bytes.subarray(start, start + SAMPLE_BYTES));
   return encoding.startsWith("utf-") ? undefined : encoding;

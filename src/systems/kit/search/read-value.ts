@@ -30,7 +30,7 @@ const UNNAMED: DecodedThing = { name: "", role: "value" };
 /** Reads a value, or a document that the system generates, from its first part on. */
 export function readValue(reading: Reading, first: Preview): Part {
   const { bytes, next, language, total = 0, thing = UNNAMED } = first;
-  if (next === undefined) return partOf(reading, first);
+  if (next === undefined) return toPart(reading, first);
   if (reading.isTextSearch && !language && !mayBeEncoded(bytes, thing, reading.session.decoder ?? UNDECODED))
     return readText(documentChunk(reading, first));
   if (total > MAX_VALUE_BYTES) {
@@ -62,8 +62,8 @@ const gather =
     if (last.next !== undefined)
       return { contents: [], bytes: 0, next: gather(reading, last.next, all), nextSize: MAX_VALUE_BYTES };
     const bytes = joinParts(all);
-    const omitted = all.find((preview) => preview.omitted)?.omitted;
-    return bytes ? partOf(reading, { ...first, bytes, omitted }) : readSeparately(reading, first, UNJOINED);
+    const omitted = all.find((documentPart) => documentPart.omitted)?.omitted;
+    return bytes ? toPart(reading, { ...first, bytes, omitted }) : readSeparately(reading, first, UNJOINED);
   };
 
 /** Undefined if the parts are pieces of a collection that are neither all lists nor all objects. */
@@ -77,19 +77,19 @@ function joinParts(parts: readonly Preview[]): Uint8Array | undefined {
 }
 
 /** @param problem why a match may be missed that way */
-function readSeparately(reading: Reading, preview: Preview, problem?: Text): Part {
-  const why = problem ?? (isCut(preview) ? TOO_LARGE : undefined);
-  const { contents, bytes, gaps = [] } = partOf(reading, preview);
-  const length = preview.language ? MAX_VALUE_BYTES : PART_BYTES;
+function readSeparately(reading: Reading, documentPart: Preview, problem?: Text): Part {
+  const why = problem ?? (isCut(documentPart) ? TOO_LARGE : undefined);
+  const { contents, bytes, gaps = [] } = toPart(reading, documentPart);
+  const length = documentPart.language ? MAX_VALUE_BYTES : PART_BYTES;
   const next: ReadPart = async (signal) => ({
-    ...readSeparately(reading, await readAt(reading, preview.next, length, signal), why),
-    at: preview.next,
+    ...readSeparately(reading, await readAt(reading, documentPart.next, length, signal), why),
+    at: documentPart.next,
   });
   return {
     contents: why ? contents.map((content) => withProblem(content, why)) : contents,
     bytes,
     gaps: why ? [...gaps, gap(why)] : gaps,
-    ...(preview.next !== undefined && { next }),
+    ...(documentPart.next !== undefined && { next }),
   };
 }
 
@@ -98,7 +98,7 @@ const withProblem = (content: Content, problem: Text): Content => ({
   decode: async (signal) => ({ ...(await content.decode(signal)), problem }),
 });
 
-function partOf(reading: Reading, { bytes, language, omitted, thing = UNNAMED }: Preview): Part {
+function toPart(reading: Reading, { bytes, language, omitted, thing = UNNAMED }: Preview): Part {
   const part = { bytes: bytes.length, gaps: omitted ? [gap(omitted)] : [] };
   if (!language) return { ...part, contents: [rawContent(reading, bytes, thing)] };
   const written = Buffer.from(bytes).toString();

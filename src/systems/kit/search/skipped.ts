@@ -14,7 +14,7 @@ export type Pass = "names" | "contents";
 /** What a walk could not read or judge. */
 export class Skipped {
   private all: Gap[] = [];
-  private readonly places = new Map<string, SearchedRange>();
+  private readonly locations = new Map<string, SearchedRange>();
   /** by folder and reason: the pass that reported it */
   private readonly listings = new Map<string, Pass>();
 
@@ -25,7 +25,7 @@ export class Skipped {
   }
 
   get ranges(): readonly SearchedRange[] {
-    return [...this.places.values()];
+    return [...this.locations.values()];
   }
 
   /** Each folder is listed in both passes, but its gaps count once. */
@@ -47,7 +47,7 @@ export class Skipped {
   private add(address: Address, skipped: Gap): void {
     if (this.all.push(skipped) > MAX_UNMERGED) this.all = [...mergeGaps(this.all)];
     const what = shownPath(address.path);
-    if (this.places.has(what) || this.places.size >= MAX_LISTED) return;
-    this.places.set(what, { what, address, from: 0n, to: 0n, problem: skipped.why });
+    if (this.locations.has(what) || this.locations.size >= MAX_LISTED) return;
+    this.locations.set(what, { what, address, from: 0n, to: 0n, problem: skipped.why });
   }
 }

@@ -8,14 +8,14 @@ import { Walk, type WalkOptions } from "./walk";
 
 /** milliseconds after which a search can no longer be continued, and how many can be */
 const CONTINUED = 30 * 60_000;
-const SEARCHES_MOST = 32;
+const MAX_SEARCHES = 32;
 
 /**
  * Searches what is below a row by what every session can do: it lists all names first, which is cheap, and then reads the
  * contents. The position is kept here, and the cursor only names it.
  */
 export class WalkSearch implements SearchSource {
-  private readonly walks = new RecentCache<Walk>(CONTINUED, SEARCHES_MOST);
+  private readonly walks = new RecentCache<Walk>(CONTINUED, MAX_SEARCHES);
   private last = 0;
 
   constructor(

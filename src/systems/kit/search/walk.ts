@@ -12,7 +12,7 @@ import { isDecodeError } from "../../../decoders/budget";
 import type { ByteList } from "../names/byte-list";
 import { keyValue } from "../names/name-address";
 import { type KeyPage, LONG_NAME, type NameTree } from "../names/name-tree";
-import { pageOf } from "../paging";
+import { buildPage } from "../paging";
 import { ContentSearch, hitAt } from "./content-search";
 import { matchName, NO_CONTENT, namedItem } from "./items";
 import { namesWithout, valuesWithout } from "./prefilter";
@@ -154,7 +154,10 @@ export class Walk {
       folders.map((folder) =>
         this.nextPage(folder, signal).catch((error: unknown): Listed => {
           if (folder.address === this.top) throw error;
-          return { nodes: [], coverage: coverageOf(0, gap(reasonOf(error, signal), { count: 1, unit: "folders" })) };
+          return {
+            nodes: [],
+            coverage: coverageOf(0, gap(explainError(error, signal), { count: 1, unit: "folders" })),
+          };
         }),
       ),
     );
@@ -197,7 +200,7 @@ export class Walk {
     }
     if (address === this.top && begins && address.path.length) {
       const node = await this.session.find(address, signal);
-      if (node?.readable && !node.expandable) return pageOf([node]);
+      if (node?.readable && !node.expandable) return buildPage([node]);
       if (!node && address.path.at(-1) !== "") throw nothingAt(address);
     }
     return this.session.children(address, { cursor, resume, limit: PAGE, brief: true }, signal);
@@ -334,7 +337,9 @@ export class Walk {
     signal: AbortSignal,
   ): Promise<void> {
     const before = content.bytes;
-    const hit = await content.next(filter, signal).catch((error: unknown) => content.abandon(reasonOf(error, signal)));
+    const hit = await content
+      .next(filter, signal)
+      .catch((error: unknown) => content.abandon(explainError(error, signal)));
     if (hit) this.hits.push(hit);
     this.readable.readBytes += content.bytes - before;
     if (!content.isDone) return;
@@ -369,7 +374,7 @@ export class Walk {
 }
 
 /** Why one folder or content cannot be read. Throws if the step has to end, because the server does not respond. */
-function reasonOf(error: unknown, signal: AbortSignal): Text {
+function explainError(error: unknown, signal: AbortSignal): Text {
   const why = isFailure(error) ? error.what : isDecodeError(error) ? error.why : undefined;
   if (signal.aborted || !why || isUnanswered(error)) throw error;
   // Its own message names the key, so that each expired one would be a reason of its own.

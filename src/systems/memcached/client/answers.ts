@@ -4,16 +4,16 @@ import { text } from "../../../core/text";
 import { type DialledServer, explainFault, protocolIn, serverWords } from "../../kit/network-failure";
 
 /** longest line in bytes, since another server may never send a line end */
-const LINE_MOST = 65_536;
+const MAX_LINE_BYTES = 65_536;
 /** bytes to skip that take less time than a new connection */
-const SKIPPED_MOST = 65_536;
+const MAX_SKIPPED_BYTES = 65_536;
 const LINE_END = 0x0a;
 /** what no line of Memcached begins with or has: another server may send it and then wait */
 const BINARY = /^[\x80-\xff]|[^\t\r\x20-\xff]/;
 const EMPTY = Buffer.alloc(0);
 
 /** The answers that arrive at a socket, one after the other. Reads no more than it is asked for. */
-export class Answers {
+export class ResponseReader {
   private rest: Buffer = EMPTY;
   private isLeft = false;
   /** false until the first byte */
@@ -32,7 +32,7 @@ export class Answers {
   /** The next line without its end. Each character is one byte. */
   async line(): Promise<string> {
     let end = this.rest.indexOf(LINE_END);
-    while (end < 0 && this.rest.length < LINE_MOST) {
+    while (end < 0 && this.rest.length < MAX_LINE_BYTES) {
       const before = this.rest;
       const more = await this.more();
       const found = more.indexOf(LINE_END);
@@ -75,7 +75,7 @@ export class Answers {
 
   /** Skips the end of an answer. A long one is left, so that this connection cannot be used again. */
   async skip(length: number): Promise<void> {
-    if (length <= SKIPPED_MOST) await this.bytes(length, 0);
+    if (length <= MAX_SKIPPED_BYTES) await this.bytes(length, 0);
     else this.isLeft = true;
   }
 

@@ -18,18 +18,18 @@ const BUSY = /^(?:BUSY|ERROR locked)/;
 
 /**
  * Begins to list all items. The server makes one list at a time, also when it looks for expired items by itself.
- * @param patience milliseconds to wait for the end of another list
+ * @param busyTimeout milliseconds to wait for the end of another list
  */
-export async function beginDump(client: Client, stats: Stats, patience: number, signal: AbortSignal): Promise<Dump> {
-  for (const end = performance.now() + patience; ; ) {
+export async function beginDump(client: Client, stats: Stats, busyTimeout: number, signal: AbortSignal): Promise<Dump> {
+  for (const end = performance.now() + busyTimeout; ; ) {
     const dump = await client.dump(dumpMode(stats), signal);
-    const said = await peekLine(dump, signal).catch((error: unknown) => {
+    const line = await peekLine(dump, signal).catch((error: unknown) => {
       dump.close();
       throw error;
     });
-    if (BEGINNINGS.test(said)) return dump;
+    if (BEGINNINGS.test(line)) return dump;
     dump.close();
-    if (!BUSY.test(said) || performance.now() > end) throw refusalOf(said, client.dialled);
+    if (!BUSY.test(line) || performance.now() > end) throw explainRefusal(line, client.dialled);
     await pause(BUSY_PAUSE, undefined, { signal }).catch(() => throwIfAborted(signal));
   }
 }
@@ -44,23 +44,23 @@ async function peekLine(dump: Dump, signal: AbortSignal): Promise<string> {
   return "";
 }
 
-function refusalOf(said: string, { server }: DialledServer): Failure {
-  const why = serverWords(said);
+function explainRefusal(line: string, { server }: DialledServer): Failure {
+  const why = serverWords(line);
   const byName = text("“Go to Key…” opens a key by its name.");
   const refuse = (what: Text, fix: Text = byName) => new Failure({ code: "unsupported", what, why, fix });
-  if (BUSY.test(said))
+  if (BUSY.test(line))
     return new Failure({
       code: "unavailable",
       what: text("{0} is busy with another listing.", server),
       why,
       fix: text("Try again later."),
     });
-  if (said.includes("not allowed")) return refuse(text("{0} was started with key listing disabled (-X).", server));
-  if (said.includes("disabled"))
+  if (line.includes("not allowed")) return refuse(text("{0} was started with key listing disabled (-X).", server));
+  if (line.includes("disabled"))
     return refuse(
       text("{0} cannot list keys because its LRU crawler is off.", server),
       text("Start it with “-o modern”, the default since version 1.5. “Go to Key…” opens a key by its name."),
     );
-  if (said === "ERROR") return refuse(text("{0} cannot list keys (requires Memcached 1.4.31 or later).", server));
+  if (line === "ERROR") return refuse(text("{0} cannot list keys (requires Memcached 1.4.31 or later).", server));
   return new Failure({ code: "protocol", what: text("{0} sent an unexpected response.", server), why });
 }

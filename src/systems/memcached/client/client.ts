@@ -8,12 +8,12 @@ import type { SecretSource } from "../../kit/connection/secret-source";
 import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, requestFailure } from "../../kit/network-failure";
 import { allowLogin, allowLooking, type Permit, type Request } from "../allowed";
-import { Answers } from "./answers";
+import { ResponseReader } from "./answers";
 import { Dump, type DumpMode } from "./dump";
 
 /** milliseconds for which an unused connection stays open, and how many do */
 const IDLE = 10_000;
-const IDLE_MOST = 32;
+const MAX_IDLE_CONNECTIONS = 32;
 
 export interface ClientOptions {
   readonly server: Server;
@@ -26,7 +26,7 @@ export interface ClientOptions {
 
 interface Link {
   readonly socket: Socket;
-  readonly answers: Answers;
+  readonly responses: ResponseReader;
 }
 
 /** Each request has a connection for itself, so that a cancelled one does not disturb the others. */
@@ -55,7 +55,11 @@ export class Client {
   }
 
   /** Sends requests together; `read` reads their answers to the end. */
-  ask<T>(requests: readonly Request[], signal: AbortSignal, read: (answers: Answers) => Promise<T>): Promise<T> {
+  ask<T>(
+    requests: readonly Request[],
+    signal: AbortSignal,
+    read: (responses: ResponseReader) => Promise<T>,
+  ): Promise<T> {
     return this.inTime(signal, (inner) => this.send(requests, inner, read));
   }
 
@@ -67,7 +71,7 @@ export class Client {
   private async send<T>(
     requests: readonly Request[],
     signal: AbortSignal,
-    read: (answers: Answers) => Promise<T>,
+    read: (responses: ResponseReader) => Promise<T>,
   ): Promise<T> {
     throwIfAborted(signal);
     const operations = requests.map(this.permit);
@@ -77,7 +81,7 @@ export class Client {
         return await this.exchange(known, operations, requests, signal, read);
       } catch (error) {
         // The server may have closed the unused connection.
-        if (signal.aborted || !hasCode(error, "closed") || known.answers.hasBegun) throw error;
+        if (signal.aborted || !hasCode(error, "closed") || known.responses.hasBegun) throw error;
       }
     }
     return this.exchange(undefined, operations, requests, signal, read);
@@ -109,7 +113,7 @@ export class Client {
     operations: readonly string[],
     requests: readonly Request[],
     signal: AbortSignal,
-    read: (answers: Answers) => Promise<T>,
+    read: (responses: ResponseReader) => Promise<T>,
   ): Promise<T> {
     let link = known;
     const before = { sent: known?.socket.bytesWritten ?? 0, received: known?.socket.bytesRead ?? 0 };
@@ -119,14 +123,14 @@ export class Client {
     let outcome: "answered" | "refused" | "unanswered" = "unanswered";
     try {
       link ??= await this.open(signal);
-      const { socket, answers } = link;
+      const { socket, responses } = link;
       socket.cork();
       for (const { line, data } of requests) {
         socket.write(`${line}\r\n`, "latin1");
         if (data) socket.write(Buffer.concat([data, Buffer.from("\r\n")]));
       }
       socket.uncork();
-      const result = await read(answers);
+      const result = await read(responses);
       outcome = "answered";
       this.keep(link);
       return result;
@@ -152,7 +156,7 @@ export class Client {
     const { server, dial, login } = this.options;
     const socket = await dial(server, signal);
     socket.on("timeout", () => socket.destroy());
-    const link = { socket, answers: new Answers(socket, this.dialled) };
+    const link = { socket, responses: new ResponseReader(socket, this.dialled) };
     if (this.isKnown && !login) return link;
     const end = () => socket.destroy();
     signal.addEventListener("abort", end, { once: true });
@@ -170,27 +174,27 @@ export class Client {
   }
 
   /** Returns whether the server asks for a login. */
-  private async greet({ socket, answers }: Link): Promise<boolean> {
+  private async greet({ socket, responses }: Link): Promise<boolean> {
     // A server that speaks only the binary protocol waits for 24 bytes before it closes the connection.
     const request = { line: "version".padEnd(24) };
     const ended = this.log([this.permit(request)]);
     socket.write(`${request.line}\r\n`);
-    let answer = "";
+    let response = "";
     try {
-      answer = await answers.line();
+      response = await responses.line();
     } catch (error) {
       ended({ outcome: "unanswered" });
-      if (!hasCode(error, "closed") || answers.hasBegun) throw error;
+      if (!hasCode(error, "closed") || responses.hasBegun) throw error;
       const { fix = "", ...unanswered } = explainFault("unanswered", this.dialled);
       const sasl = text(
         "With SASL authentication (-S), the server accepts only the binary protocol, which is not supported here: start it with -Y.",
       );
       throw new Failure({ ...unanswered, fix: text("{0} {1}", fix, sasl), cause: error });
     }
-    const asksForLogin = /^CLIENT_ERROR unauthenticated/.test(answer);
-    const isGood = answer.startsWith("VERSION") || (asksForLogin && this.options.login !== undefined);
+    const asksForLogin = /^CLIENT_ERROR unauthenticated/.test(response);
+    const isGood = response.startsWith("VERSION") || (asksForLogin && this.options.login !== undefined);
     ended({ outcome: isGood ? "answered" : "refused" });
-    if (!isGood) throw answers.refusal(answer);
+    if (!isGood) throw responses.refusal(response);
     return asksForLogin;
   }
 
@@ -198,12 +202,12 @@ export class Client {
    * A login looks like a value to be stored, and a server that asks for none would keep the password as one, for everybody to
    * read. So it is only sent over a connection on which the server has just refused another request.
    */
-  private async logIn({ socket, answers }: Link, user: string, password: string): Promise<void> {
+  private async logIn({ socket, responses }: Link, user: string, password: string): Promise<void> {
     const data = Buffer.from(`${user} ${password}`);
     const request = { line: `set login 0 0 ${data.length}`, data };
     const ended = this.log([allowLogin(request)]);
     socket.write(Buffer.concat([Buffer.from(`${request.line}\r\n`), data, Buffer.from("\r\n")]));
-    const isAccepted = (await answers.line()) === "STORED";
+    const isAccepted = (await responses.line()) === "STORED";
     ended({ outcome: isAccepted ? "answered" : "refused" });
     if (isAccepted) return;
     throw new Failure({
@@ -223,13 +227,13 @@ export class Client {
   }
 
   private keep(link: Link): void {
-    const { socket, answers } = link;
+    const { socket, responses } = link;
     // An edit keeps none: a request that was lost on such a connection would be sent again.
-    if (this.isClosed || !answers.isAtEnd || this.idle.size >= IDLE_MOST || this.permit !== allowLooking) {
+    if (this.isClosed || !responses.isAtEnd || this.idle.size >= MAX_IDLE_CONNECTIONS || this.permit !== allowLooking) {
       socket.destroy();
       return;
     }
-    answers.hasBegun = false;
+    responses.hasBegun = false;
     for (const other of this.idle) if (other.socket.destroyed) this.idle.delete(other);
     this.idle.add(link);
     socket.setTimeout(IDLE);

@@ -9,7 +9,7 @@ import { allowLooking } from "../allowed";
 /** milliseconds after which a dump is closed that nobody reads */
 const UNREAD = 3_000;
 /** largest size in bytes of what has arrived and was not read */
-const UNREAD_MOST = 128 * 1024 * 1024;
+const MAX_UNREAD_BYTES = 128 * 1024 * 1024;
 /** milliseconds without an item after which the end is asked for */
 const SILENCE = 300;
 const LINE_END = 0x0a;
@@ -63,9 +63,9 @@ export class Dump {
   async next(signal: AbortSignal): Promise<Buffer | undefined> {
     this.isAwaited = true;
     try {
-      for (let least = PIECE; ; least += PIECE) {
+      for (let minBytes = PIECE; ; minBytes += PIECE) {
         while (!this.chunks.length && !this.socket.destroyed) await this.arrival(signal);
-        const lines = this.takeLines(least);
+        const lines = this.takeLines(minBytes);
         if (lines.length) return lines;
         if (this.isWhole) return undefined;
         // The list is ASCII: what begins otherwise may never end its line.
@@ -96,10 +96,10 @@ export class Dump {
     this.socket.destroy();
   }
 
-  /** Whole lines of about `least` bytes; none if a line is longer or has not arrived completely. */
-  private takeLines(least: number): Buffer {
+  /** Whole lines of about `minBytes` bytes; none if a line is longer or has not arrived completely. */
+  private takeLines(minBytes: number): Buffer {
     let [count, size] = [0, 0];
-    while (count < this.chunks.length && size < least) size += this.chunks[count++]?.length ?? 0;
+    while (count < this.chunks.length && size < minBytes) size += this.chunks[count++]?.length ?? 0;
     const all = Buffer.concat(this.chunks.splice(0, count));
     const end = all.lastIndexOf(LINE_END) + 1;
     if (end < all.length) this.chunks.unshift(all.subarray(end));
@@ -120,7 +120,7 @@ export class Dump {
     this.silence.refresh();
     const tail = chunk.length < TAIL ? Buffer.concat(this.chunks.slice(-2)) : chunk;
     this.isWhole = END.test(tail.toString("latin1", Math.max(0, tail.length - TAIL)));
-    if (this.isWhole || this.bytes > UNREAD_MOST) this.close();
+    if (this.isWhole || this.bytes > MAX_UNREAD_BYTES) this.close();
     this.wake();
   }
 

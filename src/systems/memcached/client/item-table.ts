@@ -4,7 +4,7 @@ import type { DumpedItem } from "./dumped-items";
 const WIDTH = 5;
 const FIRST = 1024;
 /** items that are kept; they take 20 to 60 bytes each */
-const MOST = 4_000_000;
+const MAX_ITEMS = 4_000_000;
 const NEVER = 0xffff_ffff;
 const SECONDS = 1_000;
 
@@ -33,10 +33,10 @@ export class ItemTable {
   /** Returns false if the item was known already. */
   add({ name, expires, used, memory = 0 }: DumpedItem): boolean {
     if (this.size * WIDTH * 2 > this.table.length) this.grow();
-    const hash = hashOf(name);
+    const hash = hashName(name);
     const at = this.slot(hash);
     const isNew = !this.table[at];
-    if (this.size >= MOST) return isNew;
+    if (this.size >= MAX_ITEMS) return isNew;
     if (isNew) this.size++;
     this.table.set([...hash, expires < 0 ? NEVER : expires, used, memory], at);
     return isNew;
@@ -44,7 +44,7 @@ export class ItemTable {
 
   /** undefined if it was not listed */
   get(name: Uint8Array): Item | undefined {
-    const at = this.slot(hashOf(name));
+    const at = this.slot(hashName(name));
     const [first, , expires = 0, used = 0, memory = 0] = this.table.subarray(at, at + WIDTH);
     if (!first) return undefined;
     const now = this.now();
@@ -83,7 +83,7 @@ export class ItemTable {
 type Hash = readonly [first: number, second: number];
 
 /** 64 bits, so that two names have the same hash practically never. The first part is never 0. */
-function hashOf(name: Uint8Array): Hash {
+function hashName(name: Uint8Array): Hash {
   let [first, second] = [0x811c_9dc5, 0x9747_b28c];
   for (const byte of name) {
     first = Math.imul(first ^ byte, 0x0100_0193);

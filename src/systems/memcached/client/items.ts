@@ -2,7 +2,7 @@ import { shown } from "../../../core/bytes";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { RecentCache } from "../../kit/recent-cache";
-import type { Answers } from "./answers";
+import type { ResponseReader } from "./answers";
 import type { Client } from "./client";
 import type { Item, ItemTable } from "./item-table";
 
@@ -57,14 +57,14 @@ export class Items {
     const items = new Map<Uint8Array, Item | "gone">();
     const requests = possible.map((key) => ({ line: `me ${writtenKey(key)}` }));
     if (possible.length)
-      await this.client.ask(requests, signal, async (answers) => {
-        for (const key of possible) items.set(key, (await this.itemIn(key, answers)) ?? "gone");
+      await this.client.ask(requests, signal, async (responses) => {
+        for (const key of possible) items.set(key, (await this.itemIn(key, responses)) ?? "gone");
       });
     return keys.map((key) => items.get(key));
   }
 
-  private async itemIn(key: Uint8Array, answers: Answers): Promise<Item | undefined> {
-    const found = await answers.match(
+  private async itemIn(key: Uint8Array, responses: ResponseReader): Promise<Item | undefined> {
+    const found = await responses.match(
       /^ME [^ ]+ exp=(-?\d{1,15}) la=(\d{1,15}) cas=(\d{1,20}) .*\bsize=(\d{1,15})/,
       "EN",
     );
@@ -87,13 +87,13 @@ export class Items {
     if (!this.isAskable(key)) throw gone(key);
     const written = writtenKey(key);
     const line = this.keepsOrder ? `mg ${written} v u f t c` : `gets ${written}`;
-    const value = await this.client.ask([{ line }], signal, async (answers) => {
-      const head = await (this.keepsOrder ? metaHead(answers) : classicHead(answers));
+    const value = await this.client.ask([{ line }], signal, async (responses) => {
+      const head = await (this.keepsOrder ? metaHead(responses) : classicHead(responses));
       if (!head) return undefined;
       const begin = Math.min(offset, head.total);
-      const bytes = await answers.bytes(begin, Math.min(length, head.total - begin));
+      const bytes = await responses.bytes(begin, Math.min(length, head.total - begin));
       const ending = this.keepsOrder ? "\r\n" : "\r\nEND\r\n";
-      await answers.skip(head.total - begin - bytes.length + ending.length);
+      await responses.skip(head.total - begin - bytes.length + ending.length);
       return { ...head, bytes };
     });
     if (!value) throw gone(key);
@@ -104,8 +104,8 @@ export class Items {
 
 type Head = Omit<ItemValue, "bytes">;
 
-async function metaHead(answers: Answers): Promise<Head | undefined> {
-  const found = await answers.match(/^VA (\d{1,10})( .*)?$/, "EN");
+async function metaHead(responses: ResponseReader): Promise<Head | undefined> {
+  const found = await responses.match(/^VA (\d{1,10})( .*)?$/, "EN");
   if (!found) return undefined;
   const [total = "", flags = ""] = found;
   const told = (letter: string) => new RegExp(` ${letter}(-?\\d{1,20})\\b`).exec(flags)?.[1] ?? "0";
@@ -119,8 +119,8 @@ async function metaHead(answers: Answers): Promise<Head | undefined> {
   };
 }
 
-async function classicHead(answers: Answers): Promise<Head | undefined> {
-  const found = await answers.match(/^VALUE [^ ]+ (\d{1,10}) (\d{1,10}) (\d{1,20})$/, "END");
+async function classicHead(responses: ResponseReader): Promise<Head | undefined> {
+  const found = await responses.match(/^VALUE [^ ]+ (\d{1,10}) (\d{1,10}) (\d{1,20})$/, "END");
   return found && { flags: Number(found[0]), total: Number(found[1]), cas: BigInt(found[2] ?? 0) };
 }
 

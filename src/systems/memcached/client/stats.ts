@@ -8,18 +8,18 @@ export type Stats = ReadonlyMap<string, string>;
 
 const STAT = /^STAT ([^ ]+) ?(.*)$/;
 /** No server has so many; another one could send them without end. */
-const STATS_MOST = 20_000;
+const MAX_STATS = 20_000;
 
 export async function readStats(
   client: Client,
   about: "" | "items" | "settings" | "slabs",
   signal: AbortSignal,
 ): Promise<Stats> {
-  return client.ask([{ line: `stats ${about}`.trim() }], signal, async (answers) => {
+  return client.ask([{ line: `stats ${about}`.trim() }], signal, async (responses) => {
     const stats = new Map<string, string>();
-    for (let stat = await answers.match(STAT, "END"); stat; stat = await answers.match(STAT, "END")) {
+    for (let stat = await responses.match(STAT, "END"); stat; stat = await responses.match(STAT, "END")) {
       const [name = "", value = ""] = stat;
-      if (stats.size >= STATS_MOST) throw answers.refusal(name);
+      if (stats.size >= MAX_STATS) throw responses.refusal(name);
       stats.set(name, value);
     }
     return stats;
@@ -39,7 +39,7 @@ export function versionIn(stats: Stats): number {
 }
 
 /** The time of the server in milliseconds since 1970, for what it tells as a point in time. */
-export function clockOf(stats: Stats): () => number {
+export function createServerClock(stats: Stats): () => number {
   const ahead = (numberIn(stats, "time") ?? Number.NaN) * 1_000 - Date.now();
   // The server tells whole seconds.
   return () => Date.now() + (Math.abs(ahead) < 2_000 || Number.isNaN(ahead) ? 0 : ahead);
@@ -61,12 +61,14 @@ export function serverFacts(stats: Stats): readonly Fact[] {
     const value = numberIn(stats, name);
     return value === undefined ? [] : [{ label, value: show(value) }];
   };
-  const [hits, misses, most] = ["get_hits", "get_misses", "limit_maxbytes"].map((name) => numberIn(stats, name));
+  const [hits, misses, maxBytes] = ["get_hits", "get_misses", "limit_maxbytes"].map((name) => numberIn(stats, name));
   const rate = hitRate(hits, misses);
   return [
     { label: text("Server"), value: verbatim(`Memcached ${shown(stats.get("version") ?? "?")}`) },
     ...figure("curr_items", text("Keys"), count),
-    ...figure("bytes", text("Memory"), (used) => (most ? text("{0} of {1}", size(used), size(most)) : size(used))),
+    ...figure("bytes", text("Memory"), (used) =>
+      maxBytes ? text("{0} of {1}", size(used), size(maxBytes)) : size(used),
+    ),
     ...(rate ? [{ label: text("Hit rate"), value: text("{0} of {1}", rate, count((hits ?? 0) + (misses ?? 0))) }] : []),
     ...figure("evictions", text("Evicted keys"), count),
     ...figure("curr_connections", text("Clients"), count),

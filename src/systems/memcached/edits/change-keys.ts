@@ -10,10 +10,10 @@ import { isPlain, writtenKey } from "../client/items";
 import { readStats } from "../client/stats";
 import {
   assertChangeable,
-  expiryOf,
+  encodeExpiry,
   keyAt,
   type MemcachedEditContext,
-  spaceOf,
+  resolveSpace,
   ttlLimit,
   unchangeable,
 } from "./context";
@@ -33,8 +33,8 @@ export const ttlChange = ttlSetting<MemcachedEditContext, EditedKey>({
   },
   async write({ client, signal, now }, { key }, ttl) {
     assertChangeable(key);
-    const line = `touch ${writtenKey(key)} ${expiryOf(ttl, now)}`;
-    const found = await client.ask([{ line }], signal, (answers) => answers.match(/^TOUCHED$/, "NOT_FOUND"));
+    const line = `touch ${writtenKey(key)} ${encodeExpiry(ttl, now)}`;
+    const found = await client.ask([{ line }], signal, (responses) => responses.match(/^TOUCHED$/, "NOT_FOUND"));
     if (!found) throw gone(key);
   },
 });
@@ -58,8 +58,8 @@ const removal: KeyRemoval<MemcachedEditContext, EditedKey> = {
     let lost: Failure | undefined;
     if (possible.length)
       await client
-        .ask(requests, signal, async (answers) => {
-          for (const key of possible) existed.set(key, (await answers.match(/^DELETED$/, "NOT_FOUND")) !== undefined);
+        .ask(requests, signal, async (responses) => {
+          for (const key of possible) existed.set(key, (await responses.match(/^DELETED$/, "NOT_FOUND")) !== undefined);
         })
         .catch((error: Failure) => {
           lost = error;
@@ -73,7 +73,7 @@ export const deletion = keyDeletion(removal);
 /** Deletes the keys that match when the edit is planned. They are listed first, and no other key is deleted. */
 export const deletionByPattern = patternDeletion({
   ...removal,
-  spaceOf,
+  resolveSpace,
   caveat: text("Memcached's list can miss keys that were used recently. Repeat this later, or use “Go to Key…”."),
   keyIn: ({ database }, key) => ({ database, key }),
   async scan({ client, signal }: MemcachedEditContext, _, pattern, found) {

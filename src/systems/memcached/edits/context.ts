@@ -4,7 +4,7 @@ import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { type EditKind, invalid, unsure } from "../../kit/edits";
 import { changedMeanwhile, type EditedKey, gone, type KeyEditContext, shownKey } from "../../kit/keys/edited-key";
-import { nameTargetOf } from "../../kit/names/name-address";
+import { parseNameTarget } from "../../kit/names/name-address";
 import type { Client } from "../client/client";
 import { type Items, isPlain, writtenKey } from "../client/items";
 
@@ -17,19 +17,19 @@ export interface MemcachedEditContext extends KeyEditContext {
 
 export type MemcachedEditKind = EditKind<MemcachedEditContext>;
 
-const databaseOf = ({ profile, connection }: Address): Address => root(profile, connection);
+const databaseAddress = ({ profile, connection }: Address): Address => root(profile, connection);
 
 export function keyAt(address: Address): EditedKey | undefined {
-  const target = nameTargetOf(address.path);
-  return target?.kind === "name" ? { database: databaseOf(address), key: target.name } : undefined;
+  const target = parseNameTarget(address.path);
+  return target?.kind === "name" ? { database: databaseAddress(address), key: target.name } : undefined;
 }
 
 /** The selected connection or namespace. */
-export function spaceOf(targets: readonly Address[]) {
+export function resolveSpace(targets: readonly Address[]) {
   const [address, other] = targets;
-  const target = address && !other ? nameTargetOf(address.path) : undefined;
+  const target = address && !other ? parseNameTarget(address.path) : undefined;
   if (!address || !target || target.kind === "name") throw invalid(text("Choose one connection or one namespace."));
-  const database = databaseOf(address);
+  const database = databaseAddress(address);
   return target.kind === "top" ? { database } : { database, prefix: target.prefix };
 }
 
@@ -56,7 +56,7 @@ export function ttlLimit({ now }: MemcachedEditContext, ttl: number): Text | und
 }
 
 /** How the protocol writes a time to live: seconds up to 30 days, and the point in time beyond that. */
-export function expiryOf(ttl: number | "none", now: () => number): number {
+export function encodeExpiry(ttl: number | "none", now: () => number): number {
   if (ttl === "none") return 0;
   const seconds = Math.max(1, Math.floor(ttl / 1_000));
   // Time passes between `ttlLimit` and the confirmation.
@@ -75,17 +75,17 @@ export interface NewValue {
 /** Stores a value. Rejects "changed" if somebody else has changed the key since it was read. */
 export async function store({ client, signal, now }: MemcachedEditContext, value: NewValue): Promise<void> {
   const { key, data, flags, ttl, cas } = value;
-  const numbers = `${flags} ${expiryOf(ttl, now)} ${data.length}`;
+  const numbers = `${flags} ${encodeExpiry(ttl, now)} ${data.length}`;
   const name = writtenKey(key);
   const line = cas === undefined ? `add ${name} ${numbers}` : `cas ${name} ${numbers} ${cas}`;
   try {
-    const answer = await client.ask([{ line, data }], signal, async (answers) => {
-      const said = await answers.line();
-      if (!/^(STORED|NOT_STORED|EXISTS|NOT_FOUND)$/.test(said)) throw answers.refusal(said);
-      return said;
+    const response = await client.ask([{ line, data }], signal, async (responses) => {
+      const status = await responses.line();
+      if (!/^(STORED|NOT_STORED|EXISTS|NOT_FOUND)$/.test(status)) throw responses.refusal(status);
+      return status;
     });
-    if (answer === "NOT_FOUND") throw gone(key);
-    if (answer !== "STORED") throw changedMeanwhile(key);
+    if (response === "NOT_FOUND") throw gone(key);
+    if (response !== "STORED") throw changedMeanwhile(key);
   } catch (error) {
     throw unsure(error, shownKey(key));
   }

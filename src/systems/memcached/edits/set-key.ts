@@ -5,7 +5,7 @@ import { duration, type Text, text } from "../../../core/text";
 import { assertUsable, type EditDraft, invalid, required, requiredContent, typed } from "../../kit/edits";
 import { changedMeanwhile, type EditedKey, gone, keyChanged, selectedKey, shownKey } from "../../kit/keys/edited-key";
 import { keyNameInput, ttlInput, VALUE_INPUT } from "../../kit/keys/inputs";
-import { ttlOf, ttlProblem, ttlText } from "../../kit/keys/ttl";
+import { requireTtl, ttlProblem, ttlText } from "../../kit/keys/ttl";
 import { keyValue } from "../../kit/names/name-address";
 import { isNearLimit, lineBreakChange, overwriteLoss, withEviction } from "../../kit/overwrite";
 import type { ItemValue } from "../client/items";
@@ -15,17 +15,17 @@ import {
   keyAt,
   type MemcachedEditContext,
   type MemcachedEditKind,
-  spaceOf,
+  resolveSpace,
   store,
   ttlLimit,
 } from "./context";
 
-const FLAGS_MOST = 2 ** 32 - 1;
+const MAX_FLAGS = 2 ** 32 - 1;
 
 const flagsProblem = (answer: string): Text | undefined =>
-  /^\d{1,10}$/.test(answer) && Number(answer) <= FLAGS_MOST
+  /^\d{1,10}$/.test(answer) && Number(answer) <= MAX_FLAGS
     ? undefined
-    : text("must be a number from 0 to {0}", `${FLAGS_MOST}`);
+    : text("must be a number from 0 to {0}", `${MAX_FLAGS}`);
 
 const valueInputs = (context: MemcachedEditContext): readonly EditInput[] => [
   VALUE_INPUT,
@@ -42,9 +42,9 @@ const valueInputs = (context: MemcachedEditContext): readonly EditInput[] => [
 
 /** Creates a key. If the name is taken, the plan says so and replaces its value. */
 export const keySetting: MemcachedEditKind = {
-  form: async (context, targets) => [keyNameInput(spaceOf(targets).prefix), ...valueInputs(context)],
+  form: async (context, targets) => [keyNameInput(resolveSpace(targets).prefix), ...valueInputs(context)],
   draft: async (context, targets, answers) =>
-    writePlan(context, { ...spaceOf(targets), key: Buffer.from(required(answers, "name")) }, answers),
+    writePlan(context, { ...resolveSpace(targets), key: Buffer.from(required(answers, "name")) }, answers),
 };
 
 /** Replaces the value of the selected key if nobody has changed it meanwhile. */
@@ -65,7 +65,7 @@ async function writePlan(
   if (flagsTyped) assertUsable(flagsTyped, flagsProblem(flagsTyped));
   const before = await context.items.read(key, 0, 0, context.signal).catch(orNothing);
   if (before) assertComparable(key, before);
-  const ttl = ttlTyped ? ttlOf(ttlTyped, (ms) => ttlLimit(context, ms)) : keptTtl(before);
+  const ttl = ttlTyped ? requireTtl(ttlTyped, (ms) => ttlLimit(context, ms)) : keptTtl(before);
   const flags = flagsTyped ? Number(flagsTyped) : (before?.flags ?? 0);
   return {
     question: before ? text("Replace the value of {0}?", name) : text("Create the key {0}?", name),

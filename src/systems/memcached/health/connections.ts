@@ -2,7 +2,7 @@ import type { Finding } from "../../../core/contract/health";
 import { isFailure } from "../../../core/failure";
 import { count, duration, text } from "../../../core/text";
 import { numberIn } from "../client/stats";
-import { growthOf, intervalOf, type Readings } from "./readings";
+import { computeGrowth, type Readings, sampleInterval } from "./readings";
 
 const NEAR_LIMIT = 0.9;
 
@@ -16,12 +16,12 @@ export function connectionFindings(readings: Readings): Finding[] {
     return [{ rule: "not-accepting", severity: "error", text: found, fix: RAISE_LIMIT, impact: REFUSES }];
   }
   const near = nearLimit(readings);
-  const rejected = growthOf(readings, "rejected_connections");
+  const rejected = computeGrowth(readings, "rejected_connections");
   if (!rejected) return near ? [near] : [];
   return [
     {
       rule: "connections-rejected",
-      text: text("Connections rejected in the last {0}: {1}.", duration(intervalOf(readings)), count(rejected)),
+      text: text("Connections rejected in the last {0}: {1}.", duration(sampleInterval(readings)), count(rejected)),
       fix: RAISE_LIMIT,
       // After a burst, there is room again.
       ...(near ? { severity: "error", impact: REFUSES } : { severity: "warning" }),

@@ -4,7 +4,7 @@ import { isFailure } from "../../../core/failure";
 import { count, duration, size, text } from "../../../core/text";
 import { numberIn, type Stats } from "../client/stats";
 import { slabsAt } from "../tree/target";
-import { growthOf, intervalOf, type Readings } from "./readings";
+import { computeGrowth, type Readings, sampleInterval } from "./readings";
 
 /** Memory is given to slab classes in pages of this size. */
 const PAGE_BYTES = 1 << 20;
@@ -64,14 +64,14 @@ const fullClasses = (slabs: Stats): string[] =>
   [...slabs].flatMap(([name, value]) => (value === "0" && /^(\d{1,3}):free_chunks$/.exec(name)?.[1]) || []);
 
 function refusedWrites(readings: Readings, address: Address): Finding | undefined {
-  const refused = growthOf(readings, "store_no_memory");
+  const refused = computeGrowth(readings, "store_no_memory");
   if (!refused) return undefined;
   return {
     rule: "writes-refused",
     severity: "warning",
     text: text(
       "Writes refused for lack of memory in the last {0}: {1}.",
-      duration(intervalOf(readings)),
+      duration(sampleInterval(readings)),
       count(refused),
     ),
     fix: text("Restart Memcached with more memory (-m), or store smaller values."),
@@ -81,12 +81,12 @@ function refusedWrites(readings: Readings, address: Address): Finding | undefine
 
 /** Only a note: evicting is how a full cache normally works. */
 function evictions(readings: Readings, address: Address): Finding | undefined {
-  const evicted = growthOf(readings, "evictions");
+  const evicted = computeGrowth(readings, "evictions");
   if (!evicted) return undefined;
   return {
     rule: "evictions",
     severity: "info",
-    text: text("Keys evicted in the last {0}: {1}.", duration(intervalOf(readings)), count(evicted)),
+    text: text("Keys evicted in the last {0}: {1}.", duration(sampleInterval(readings)), count(evicted)),
     fix: text("If the hit rate is too low, restart Memcached with more memory (-m) or shorten the TTLs."),
     address,
   };

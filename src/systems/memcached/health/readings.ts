@@ -20,12 +20,12 @@ function counterIn(stats: Stats, name: string): bigint | undefined {
 }
 
 /** How much a counter has grown since the previous sample. Undefined if it has not, or if that is unknown. */
-export function growthOf({ stats, previous }: Readings, name: string): bigint | undefined {
+export function computeGrowth({ stats, previous }: Readings, name: string): bigint | undefined {
   const [now, before] = [counterIn(stats, name), previous && counterIn(previous.stats, name)];
   return now !== undefined && before !== undefined && now > before ? now - before : undefined;
 }
 
 /** Milliseconds since the previous sample. */
-export const intervalOf = ({ takenAt, previous }: Readings): number => takenAt - (previous?.takenAt ?? takenAt);
+export const sampleInterval = ({ takenAt, previous }: Readings): number => takenAt - (previous?.takenAt ?? takenAt);
 
 export const evictsNothing = (settings: Stats): boolean => settings.get("evictions") === "off";

@@ -9,7 +9,7 @@ import type { Readings } from "./readings";
 const WHAT = text("all reads and writes");
 
 /** @param id the server's `host:port` */
-export function sampleOf(readings: Readings, id: string, top: Address): HealthSample {
+export function buildHealthSample(readings: Readings, id: string, top: Address): HealthSample {
   return {
     takenAt: readings.takenAt,
     nodes: [{ id, name: text("Memcached at {0}", id), status: "up" }],
@@ -17,11 +17,11 @@ export function sampleOf(readings: Readings, id: string, top: Address): HealthSa
     requirements: [{ what: WHAT, nodes: [id], needed: 1 }],
     findings: [...memoryFindings(readings, top), ...connectionFindings(readings)],
     balance: [],
-    missing: missingOf(readings),
+    missing: listMissingParts(readings),
   };
 }
 
-function missingOf({ stats, settings, slabs }: Readings): MissingHealth[] {
+function listMissingParts({ stats, settings, slabs }: Readings): MissingHealth[] {
   // Memcached's built-in proxy has the first counter; other proxies have no memory limit to report.
   if (stats.has("proxy_conn_requests") || !stats.has("limit_maxbytes")) {
     const why = text("A proxy reports only its own statistics. Add a connection for each server.");

@@ -7,7 +7,7 @@ import { probe } from "../../kit/health";
 import type { Client } from "../client/client";
 import { readStats } from "../client/stats";
 import { type Counters, evictsNothing } from "./readings";
-import { sampleOf } from "./sample";
+import { buildHealthSample } from "./sample";
 
 /** An older sample says nothing about what is happening now. */
 const MAX_INTERVAL_MS = 5 * 60_000;
@@ -34,6 +34,6 @@ export class MemcachedHealth implements HealthSource {
       last && takenAt - last.takenAt <= MAX_INTERVAL_MS && last.stats.get("pid") === stats.get("pid");
     this.last = { takenAt, stats };
     const previous = isComparable ? last : undefined;
-    return sampleOf({ takenAt, stats, settings, slabs, previous }, client.hostPort, this.top);
+    return buildHealthSample({ takenAt, stats, settings, slabs, previous }, client.hostPort, this.top);
   }
 }

@@ -16,7 +16,7 @@ import { numberIn, readStats, type Stats } from "../client/stats";
 const SCAN_LIMIT = 1_000_000;
 
 /** The names of all keys, scanned in steps. @param listed gets what the list tells about each item, where that is needed */
-export const namesOf = (client: Client, context: SessionContext, listed: ItemTable | undefined): Keyspaces =>
+export const createKeyspaces = (client: Client, context: SessionContext, listed: ItemTable | undefined): Keyspaces =>
   new Keyspaces(() => ({
     sources: async () => [new DumpSource(client, context.timeout, listed)],
     topology: async () => "",
@@ -79,7 +79,7 @@ export function keyNode(
     address: child(top, key),
     kind: "memcached.key",
     ...labelBelow(key, above),
-    detail: isGone ? [text("gone")] : isAskable ? detailOf(known) : [text("unknown")],
+    detail: isGone ? [text("gone")] : isAskable ? formatDetail(known) : [text("unknown")],
     icon: isReadable ? "symbol-key" : "circle-slash",
     ...(isReadable ? { hasBytes: true, copyable: true } : { tone: "muted" as const }),
     expandable: false,
@@ -88,7 +88,7 @@ export function keyNode(
   };
 }
 
-function detailOf(item: Item = {}): readonly Text[] {
+function formatDetail(item: Item = {}): readonly Text[] {
   const { memory, flags } = item;
   return [
     ttlText(item) ?? [],

@@ -2,7 +2,7 @@ import { type Address, child } from "../../../core/address";
 import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
 import { count, duration, size, type Text, text, verbatim } from "../../../core/text";
 import { countText } from "../../kit/names/name-tree";
-import { pageOf, pieceOf } from "../../kit/paging";
+import { buildPage, slicePage } from "../../kit/paging";
 import type { Client } from "../client/client";
 import { hitRate, numberIn, readStats, type Stats } from "../client/stats";
 import { slabsAt } from "./target";
@@ -10,7 +10,7 @@ import { slabsAt } from "./target";
 /** The row above all keys: how the server is doing at a glance. */
 export function slabsNode(top: Address, stats: Stats): Node {
   const number = (name: string) => numberIn(stats, name);
-  const [used, most, evicted] = ["bytes", "limit_maxbytes", "evictions"].map(number);
+  const [used, maxBytes, evicted] = ["bytes", "limit_maxbytes", "evictions"].map(number);
   const rate = hitRate(number("get_hits"), number("get_misses"));
   return {
     address: slabsAt(top),
@@ -18,7 +18,7 @@ export function slabsNode(top: Address, stats: Stats): Node {
     label: "Slab classes",
     title: text("Slab classes"),
     detail: [
-      ...(used === undefined || !most ? [] : [text("{0} of {1}", size(used), size(most))]),
+      ...(used === undefined || !maxBytes ? [] : [text("{0} of {1}", size(used), size(maxBytes))]),
       ...(rate ? [text("hit rate {0}", rate)] : []),
       ...(evicted ? [text("{0} evicted", count(evicted))] : []),
     ],
@@ -80,8 +80,8 @@ export async function listSlabs(
   signal: AbortSignal,
 ): Promise<Page> {
   const compare = (one: string, other: string) => Number(one) - Number(other);
-  const { items, ...piece } = pieceOf(await readSlabs(client, signal), request, ({ id }) => id, compare);
-  return pageOf(
+  const { items, ...piece } = slicePage(await readSlabs(client, signal), request, ({ id }) => id, compare);
+  return buildPage(
     items.map((slab) => slabNode(top, slab)),
     piece,
   );

@@ -1,6 +1,6 @@
 import { type Address, root } from "../../../core/address";
 import { nothingAt } from "../../../core/failure";
-import { type NameTarget, nameTargetOf } from "../../kit/names/name-address";
+import { type NameTarget, parseNameTarget } from "../../kit/names/name-address";
 
 /** What an address below a Memcached connection refers to. Without `id`, "slabs" is the list of all slab classes. */
 type MemcachedTarget = NameTarget | { readonly kind: "slabs"; readonly id?: string };
@@ -10,7 +10,7 @@ const SLABS = "~slabs";
 
 /** Undefined if nothing can have the address. */
 export function parseTarget({ path }: Address): MemcachedTarget | undefined {
-  return path[0] === SLABS && path.length <= 2 ? { kind: "slabs", id: path[1] } : nameTargetOf(path);
+  return path[0] === SLABS && path.length <= 2 ? { kind: "slabs", id: path[1] } : parseNameTarget(path);
 }
 
 /** Like `parseTarget`, but throws a failure "notFound". */

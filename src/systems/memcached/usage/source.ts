@@ -3,7 +3,7 @@ import type { UsageEntry, UsageSource, UsageStep } from "../../../core/contract/
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { nameTargetOf } from "../../kit/names/name-address";
+import { parseNameTarget } from "../../kit/names/name-address";
 import { RecentCache } from "../../kit/recent-cache";
 import { beginDump } from "../client/begin-dump";
 import type { Client } from "../client/client";
@@ -48,7 +48,7 @@ export class MemcachedUsage implements UsageSource {
   ) {}
 
   async measure(address: Address, cursor: string | undefined, signal: AbortSignal): Promise<UsageStep> {
-    const target = nameTargetOf(address.path);
+    const target = parseNameTarget(address.path);
     if (!target || target.kind === "name")
       throw new Failure({ code: "invalid", what: text("Only connections and prefixes can be analyzed.") });
     const prefix = target.kind === "namespace" ? target.prefix : Buffer.alloc(0);

@@ -1,9 +1,9 @@
 import { EXPONENT_ZERO, readDecimal128 } from "../../../decoders/values/decimal128";
 
-const EXPONENT_MOST = 6111;
-const DIGITS_MOST = 34;
+const MAX_EXPONENT = 6111;
+const MAX_DIGITS = 34;
 /** characters of a written number: the longest that fits has fewer */
-const LENGTH_MOST = 7_000;
+const MAX_LENGTH = 7_000;
 const INFINITY = 0x7800000000000000n;
 const NAN = 0x7c00000000000000n;
 
@@ -26,24 +26,24 @@ export function decimalText(bytes: Buffer): string {
 /** The 16 bytes of a number; undefined if it is none, or if it has more digits than fit. */
 export function parseDecimal(written: string): Buffer | undefined {
   const special = /^([+-]?)(?:(inf(?:inity)?)|nan)$/i.exec(written);
-  if (special) return bytesOf(special[2] ? INFINITY : NAN, 0n, special[1] === "-" && special[2] !== undefined);
+  if (special) return encodeWords(special[2] ? INFINITY : NAN, 0n, special[1] === "-" && special[2] !== undefined);
   const [, sign, whole = "", fraction = "", power = "0"] =
     /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d{1,9}))?$/i.exec(written) ?? [];
-  if (sign === undefined || written.length > LENGTH_MOST) return undefined;
+  if (sign === undefined || written.length > MAX_LENGTH) return undefined;
   let digits = (whole + fraction).replace(/^0+(?=\d)/, "");
   let exponent = Number(power) - fraction.length;
-  if (digits === "0") exponent = Math.min(Math.max(exponent, -EXPONENT_ZERO), EXPONENT_MOST);
-  for (; exponent > EXPONENT_MOST && digits.length < DIGITS_MOST; exponent--) digits += "0";
-  while ((digits.length > DIGITS_MOST || exponent < -EXPONENT_ZERO) && /\d0$/.test(digits)) {
+  if (digits === "0") exponent = Math.min(Math.max(exponent, -EXPONENT_ZERO), MAX_EXPONENT);
+  for (; exponent > MAX_EXPONENT && digits.length < MAX_DIGITS; exponent--) digits += "0";
+  while ((digits.length > MAX_DIGITS || exponent < -EXPONENT_ZERO) && /\d0$/.test(digits)) {
     digits = digits.slice(0, -1);
     exponent++;
   }
-  if (digits.length > DIGITS_MOST || exponent < -EXPONENT_ZERO || exponent > EXPONENT_MOST) return undefined;
+  if (digits.length > MAX_DIGITS || exponent < -EXPONENT_ZERO || exponent > MAX_EXPONENT) return undefined;
   const value = BigInt(digits);
-  return bytesOf((BigInt(exponent + EXPONENT_ZERO) << 49n) | (value >> 64n), value, sign === "-");
+  return encodeWords((BigInt(exponent + EXPONENT_ZERO) << 49n) | (value >> 64n), value, sign === "-");
 }
 
-function bytesOf(high: bigint, low: bigint, isNegative: boolean): Buffer {
+function encodeWords(high: bigint, low: bigint, isNegative: boolean): Buffer {
   const bytes = Buffer.alloc(16);
   bytes.writeBigUInt64LE(BigInt.asUintN(64, low));
   bytes.writeBigUInt64LE(high | (isNegative ? 1n << 63n : 0n), 8);

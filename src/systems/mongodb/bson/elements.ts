@@ -37,7 +37,7 @@ export interface BsonElement extends BsonValue {
   readonly name: Buffer;
 }
 
-/** Bytes of a value by its type; for the others, `sizeOf` reads a length. */
+/** Bytes of a value by its type; for the others, `measureValue` reads a length. */
 const FIXED: Readonly<Record<number, number>> = {
   [TYPE.double]: 8,
   [TYPE.undefined]: 0,
@@ -54,10 +54,10 @@ const FIXED: Readonly<Record<number, number>> = {
 };
 
 /** More do not fit into the 16 MB of a real document. A crafted one could use up the memory. */
-export const VALUES_MOST = 2_500_000;
+export const MAX_VALUES = 2_500_000;
 
 export const tooManyValues = (): Failure =>
-  new Failure({ code: "tooLarge", what: text("The document has more values than can be shown: {0}.", VALUES_MOST) });
+  new Failure({ code: "tooLarge", what: text("The document has more values than can be shown: {0}.", MAX_VALUES) });
 
 /** Calls `visit` for each element, until it returns true. Throws a failure "protocol" if the document is damaged. */
 export function eachElement(document: Buffer, visit: (element: BsonElement) => unknown): void {
@@ -77,20 +77,20 @@ export function eachOffset(bytes: Buffer, from: number, to: number, visit: Visit
   const last = to - 1;
   if (last - from < 4 || bytes.readInt32LE(from) !== to - from || bytes[last] !== 0) throw damaged();
   for (let at = from + 4, values = 0; at < last; values++) {
-    if (values > VALUES_MOST) throw tooManyValues();
+    if (values > MAX_VALUES) throw tooManyValues();
     const type = bytes[at] ?? 0;
     const name = at + 1;
     let nameEnd = name;
     while (nameEnd < last && bytes[nameEnd] !== 0) nameEnd++;
     const begin = nameEnd + 1;
-    const size = sizeOf(bytes, type, begin);
+    const size = measureValue(bytes, type, begin);
     if (size < 0 || begin + size > last) throw damaged();
     if (visit(type, name, begin, begin + size) === true) return;
     at = begin + size;
   }
 }
 
-function sizeOf(document: Buffer, type: number, at: number): number {
+function measureValue(document: Buffer, type: number, at: number): number {
   const fixed = FIXED[type];
   if (fixed !== undefined) return fixed;
   if (type === TYPE.regex) return document.indexOf(0, document.indexOf(0, at) + 1) + 1 - at;
@@ -117,7 +117,7 @@ function sizeOf(document: Buffer, type: number, at: number): number {
 export const damaged = (): Failure =>
   new Failure({ code: "protocol", what: text("The server sent a corrupt document.") });
 
-export function elementsOf(document: Buffer): readonly BsonElement[] {
+export function readElements(document: Buffer): readonly BsonElement[] {
   const elements: BsonElement[] = [];
   eachElement(document, (element) => void elements.push(element));
   return elements;

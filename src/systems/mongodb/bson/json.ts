@@ -1,16 +1,16 @@
 import { uuidText } from "../../../decoders/uuid";
 import { decimalText } from "./decimal";
-import { type BsonValue, damaged, eachOffset, TYPE, tooManyValues, VALUES_MOST } from "./elements";
+import { type BsonValue, damaged, eachOffset, MAX_VALUES, TYPE, tooManyValues } from "./elements";
 
 /** most levels of nesting; the server allows 180 */
-const DEPTH_MOST = 250;
+const MAX_DEPTH = 250;
 
 /**
  * A document as Extended JSON in one line. It is relaxed where that is exact, so that `parseJson` makes the same bytes
  * of it: `5` is a 32-bit integer, `5.0` a double, and a 64-bit integer is `{"$numberLong":…}` where its digits alone
  * would mean another type, or more than JavaScript can count.
  */
-export const jsonOf = (document: Buffer): string => jsonOfValue({ type: TYPE.document, bytes: document });
+export const formatJson = (document: Buffer): string => jsonOfValue({ type: TYPE.document, bytes: document });
 
 /** JSON that stands in place of values, by their offsets. */
 export type Replaced = ReadonlyMap<number, string>;
@@ -35,11 +35,11 @@ function write(
     out.push(replaced?.get(begin) ?? scalar(type, all, begin, end, depth));
     return;
   }
-  if (depth > DEPTH_MOST) throw damaged();
+  if (depth > MAX_DEPTH) throw damaged();
   const isDocument = type === TYPE.document;
   let before = isDocument ? "{" : "[";
   eachOffset(all, begin, end, (inner, name, from, to) => {
-    if (out.length > 4 * VALUES_MOST) throw tooManyValues();
+    if (out.length > 4 * MAX_VALUES) throw tooManyValues();
     out.push(before);
     if (isDocument) out.push(JSON.stringify(all.toString("utf8", name, from - 1)), ":");
     write(inner, all, from, to, out, depth + 1, replaced);

@@ -3,12 +3,12 @@ import { closingQuotes, halfWidth } from "../../../core/input/punctuation";
 import { type Message, text } from "../../../core/text";
 import { wrongValue } from "./accepted-forms";
 import { RELATIVE_TIME, relativeTime } from "./dates";
-import { type BsonValue, elementsOf, TYPE } from "./elements";
+import { type BsonValue, readElements, TYPE } from "./elements";
 import { type CallArgument, calls, constants, parseDouble, regexValue, wrapped } from "./types";
 import { integerValue, Output } from "./write";
 
 /** most levels of nesting, as the server allows */
-const DEPTH_MOST = 180;
+const MAX_DEPTH = 180;
 
 /**
  * Reads a document as people write it: Extended JSON, or what they type in MongoDB's shell, such as
@@ -68,7 +68,7 @@ class Parser {
   /** Reads a value and writes its bytes. Returns its type. */
   private value(depth: number): number {
     this.skipSpace();
-    if (depth > DEPTH_MOST) throw this.problem(text("it is nested too deeply"));
+    if (depth > MAX_DEPTH) throw this.problem(text("it is nested too deeply"));
     const start = this.at;
     const next = this.syntax[start];
     if (next === "{") return this.document(depth);
@@ -104,7 +104,7 @@ class Parser {
     this.end(begin);
     if (!isSpecial || names > 2) return TYPE.document;
     const document = out.takeFrom(begin);
-    const elements = elementsOf(document);
+    const elements = readElements(document);
     const value = wrapped(elements);
     if (value === "wrong") throw this.problem(wrongValue(`${elements[0]?.name}`), start);
     if (value) this.dropLiterals(begin);

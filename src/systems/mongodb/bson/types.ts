@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { isAmbiguousEpoch, parseIsoDate } from "./dates";
 import { parseDecimal } from "./decimal";
-import { type BsonElement, type BsonValue, elementsOf, numberIn, stringIn, TYPE } from "./elements";
+import { type BsonElement, type BsonValue, numberIn, readElements, stringIn, TYPE } from "./elements";
 import { binaryValue, doubleValue, int32, int64Value, stringValue } from "./write";
 
 /** The values that JSON lacks: as `{"$oid": "…"}` in Extended JSON, and as `ObjectId("…")` in MongoDB's shells. */
@@ -93,12 +93,12 @@ const WRAPPERS: ReadonlyMap<string, (...values: readonly BsonValue[]) => BsonVal
   ["$symbol", fromString((code) => stringValue(Buffer.from(code), TYPE.symbol))],
   ["$code", fromString((code) => stringValue(Buffer.from(code), TYPE.code))],
   ["$code $scope", (code, scope) => codeWithScope(written(code), scope)],
-  ["$date", (value) => dateOf(value, "utc")],
+  ["$date", (value) => parseDate(value, "utc")],
   ["$minKey", () => minKey],
   ["$maxKey", () => maxKey],
   ["$undefined", () => undefinedValue],
-  ["$binary", (value) => withFields(value, ["base64", "subType"], binaryOf)],
-  ["$timestamp", timestampOf],
+  ["$binary", (value) => withFields(value, ["base64", "subType"], parseBinary)],
+  ["$timestamp", parseTimestamp],
   [
     "$regularExpression",
     (value) =>
@@ -131,12 +131,12 @@ function withFields(
   names: readonly string[],
   read: (one: BsonValue, other: BsonValue) => BsonValue | undefined,
 ): BsonValue | undefined {
-  const fields = value?.type === TYPE.document ? elementsOf(value.bytes) : [];
+  const fields = value?.type === TYPE.document ? readElements(value.bytes) : [];
   const [one, other] = names.map((name) => fields.find((field) => field.name.toString() === name));
   return one && other && fields.length === 2 ? read(one, other) : undefined;
 }
 
-const binaryOf = (content: BsonValue, subtype: BsonValue): BsonValue | undefined =>
+const parseBinary = (content: BsonValue, subtype: BsonValue): BsonValue | undefined =>
   base64(written(content) ?? "?", Number(`0x${written(subtype) ?? ""}`));
 
 function dbPointer(collection: BsonValue, id: BsonValue): BsonValue | undefined {
@@ -151,11 +151,11 @@ function codeWithScope(code: string | undefined, scope: BsonValue | undefined): 
   return { type: TYPE.codeWithScope, bytes: Buffer.concat([int32(length), ...parts]) };
 }
 
-function timestampOf(value: BsonValue | undefined): BsonValue | undefined {
+function parseTimestamp(value: BsonValue | undefined): BsonValue | undefined {
   return withFields(value, ["t", "i"], (t, i) => timestamp(wholeNumber(t), wholeNumber(i)));
 }
 
-function dateOf(value: BsonValue | undefined, defaultZone: "utc" | "local"): BsonValue | undefined {
+function parseDate(value: BsonValue | undefined, defaultZone: "utc" | "local"): BsonValue | undefined {
   if (value?.type === TYPE.int64) return { type: TYPE.date, bytes: value.bytes };
   const time = value?.type === TYPE.int32 ? wholeNumber(value) : parseIsoDate(written(value) ?? "", defaultZone);
   return time === undefined ? undefined : int64Value(BigInt(time), TYPE.date);
@@ -185,7 +185,7 @@ const fromDigits = (read: FromText): Call =>
 
 const dateCall = (defaultZone: "utc" | "local"): Call =>
   upTo(1, ([value]) =>
-    isAmbiguousEpoch(value?.digits ?? "") ? undefined : dateOf(value ?? int64Value(BigInt(Date.now())), defaultZone),
+    isAmbiguousEpoch(value?.digits ?? "") ? undefined : parseDate(value ?? int64Value(BigInt(Date.now())), defaultZone),
   );
 
 /** What the shells call to make a value. */
@@ -210,7 +210,7 @@ export const calls: ReadonlyMap<string, Call> = new Map<string, Call>([
     "RegExp",
     upTo(2, ([pattern, flags]) => regexValue(written(pattern) ?? "\0", flags ? (written(flags) ?? "\0") : "")),
   ],
-  ["Timestamp", upTo(2, ([t, i]) => (i ? timestamp(wholeNumber(t), wholeNumber(i)) : timestampOf(t)))],
+  ["Timestamp", upTo(2, ([t, i]) => (i ? timestamp(wholeNumber(t), wholeNumber(i)) : parseTimestamp(t)))],
   ["MinKey", () => minKey],
   ["MaxKey", () => maxKey],
 ]);

@@ -11,21 +11,21 @@ export interface Fields {
 }
 
 /** Writes a document. Names of fields must not look like numbers, since JavaScript would reorder them. */
-export const documentOf = (fields: Fields): Buffer =>
+export const encodeDocument = (fields: Fields): Buffer =>
   joinElements(
     Object.entries(fields).flatMap(([name, value]) =>
-      value === undefined ? [] : [{ ...bsonOf(value), name: Buffer.from(name) }],
+      value === undefined ? [] : [{ ...encodeValue(value), name: Buffer.from(name) }],
     ),
   );
 
-export function bsonOf(value: Written): BsonValue {
+export function encodeValue(value: Written): BsonValue {
   if (typeof value === "string") return stringValue(Buffer.from(value));
   if (typeof value === "boolean") return { type: TYPE.boolean, bytes: Buffer.of(value ? 1 : 0) };
   if (typeof value === "bigint") return int64Value(value);
   if (typeof value === "number") return Number.isInteger(value) ? integerValue(BigInt(value)) : doubleValue(value);
   if (Buffer.isBuffer(value)) return { type: TYPE.document, bytes: value };
-  if (isList(value)) return arrayValue(value.map(bsonOf));
-  return isValue(value) ? value : { type: TYPE.document, bytes: documentOf(value) };
+  if (isList(value)) return arrayValue(value.map(encodeValue));
+  return isValue(value) ? value : { type: TYPE.document, bytes: encodeDocument(value) };
 }
 
 const isList = (value: Written): value is readonly Written[] => Array.isArray(value);

@@ -4,8 +4,8 @@ import { verbatim } from "../../../core/text";
 import { joined } from "../../kit/recent-cache";
 import { isTrue, valueAt } from "../bson/elements";
 import type { Fields } from "../bson/write";
-import { credentialsOf } from "./driver-options";
-import { failureOf } from "./failures";
+import { buildCredentials } from "./driver-options";
+import { toFailure } from "./failures";
 import { type SelectedServer, type SelectionOptions, selectServer } from "./select-server";
 
 const IDLE_TIMEOUT_MS = 30_000;
@@ -79,7 +79,7 @@ export class Client {
       const response = await driver.send(db, { ...fields, $readPreference: preference }, signal);
       lease.hasResponded = true;
       if (isTrue(valueAt(response, "ok"))) return response;
-      const failure = failureOf(response, credentialsOf(location, login) !== undefined);
+      const failure = toFailure(response, buildCredentials(location, login) !== undefined);
       if (failure.code === "unavailable") this.retire(lease);
       return failure;
     } catch (error) {

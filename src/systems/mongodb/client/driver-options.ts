@@ -16,7 +16,7 @@ export type Credentials = Pick<MongoClientOptions, "auth" | "authMechanism" | "a
 const PASSWORD_MECHANISMS = ["DEFAULT", "SCRAM-SHA-256", "SCRAM-SHA-1", "PLAIN"] as const;
 
 /** All that the driver learns from the options of the URL. Undefined if the connection has no login. */
-export function credentialsOf({ options, db = "admin" }: Location, login: Login): Credentials | undefined {
+export function buildCredentials({ options, db = "admin" }: Location, login: Login): Credentials | undefined {
   const mechanism = options.get("authmechanism") ?? "DEFAULT";
   if (mechanism === "MONGODB-X509") return { authMechanism: mechanism };
   if (login.user === undefined) return undefined;

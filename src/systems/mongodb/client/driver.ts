@@ -6,7 +6,7 @@ import { Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { SecretSource } from "../../kit/connection/secret-source";
 import { explainFault, requestFailure, systemWords } from "../../kit/network-failure";
-import { documentOf, type Fields, stringValue } from "../bson/write";
+import { encodeDocument, type Fields, stringValue } from "../bson/write";
 import { type Credentials, driverUrl, FIXED_OPTIONS } from "./driver-options";
 import { supplySockets } from "./driver-sockets";
 import { dialledServer, type Target, wrongProtocol } from "./failures";
@@ -71,7 +71,7 @@ export class Driver {
 
   /** Sends a command once and returns the response, even if it is an error. Aborting closes the command's socket. */
   send(db: Uint8Array, fields: Fields, signal: AbortSignal): Promise<Buffer> {
-    const call: RawCall = { command: documentOf({ ...fields, $db: stringValue(db) }) };
+    const call: RawCall = { command: encodeDocument({ ...fields, $db: stringValue(db) }) };
     return this.call(signal, async (until) => {
       this.calls.set(until, call);
       // The guarded connection replaces the empty command with the call's bytes.

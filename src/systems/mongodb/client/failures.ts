@@ -16,10 +16,12 @@ export const dialledServer = (server: Target) => ({
 });
 
 /** The name of the server's error; undefined if the command was executed. */
-export const codeName = (answer: Buffer): string | undefined =>
-  isTrue(valueAt(answer, "ok")) ? undefined : textIn(valueAt(answer, "codeName")) || `${codeOf(answer) ?? "unknown"}`;
+export const codeName = (response: Buffer): string | undefined =>
+  isTrue(valueAt(response, "ok"))
+    ? undefined
+    : textIn(valueAt(response, "codeName")) || `${readErrorCode(response) ?? "unknown"}`;
 
-const codeOf = (answer: Buffer): number | undefined => numberIn(valueAt(answer, "code"));
+const readErrorCode = (response: Buffer): number | undefined => numberIn(valueAt(response, "code"));
 
 interface Meaning {
   readonly code: FailureCode;
@@ -99,8 +101,8 @@ export class ServerFailure extends Failure {
 }
 
 /** What a server's error means. @param error an answer, or one of its `writeErrors` */
-export function failureOf(error: Buffer, hasLogin: boolean): Failure {
-  const code = codeOf(error) ?? 0;
+export function toFailure(error: Buffer, hasLogin: boolean): Failure {
+  const code = readErrorCode(error) ?? 0;
   const meaning = MEANINGS.get(code);
   const why = meaning?.quotes ? undefined : serverWords(textIn(valueAt(error, "errmsg")));
   if (code === 13 && !hasLogin) {

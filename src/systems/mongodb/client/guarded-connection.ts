@@ -4,8 +4,8 @@ import { Connection, type Request, type RequestOptions } from "mongodb/lib/cmap/
 import type { SentLog } from "../../../core/contract/sent";
 import { formatHostPort } from "../../kit/fields";
 import type { Permit } from "../allowed";
-import { documentOf } from "../bson/write";
-import { codeName, dialledServer, failureOf, type Target, unprovenServer, wrongProtocol } from "./failures";
+import { encodeDocument } from "../bson/write";
+import { codeName, dialledServer, type Target, toFailure, unprovenServer, wrongProtocol } from "./failures";
 import { ResponseCheck } from "./response-check";
 
 /** MongoDB's maxMessageSizeBytes */
@@ -14,7 +14,7 @@ const MAX_RESPONSE_BYTES = 48_000_000;
 const MAX_HANDSHAKE_BYTES = 1_000_000;
 /** Key derivation cannot be cancelled, and the driver has no upper limit. */
 const MAX_SCRAM_ITERATIONS = 1_000_000;
-const OK = documentOf({ ok: 1 });
+const OK = encodeDocument({ ok: 1 });
 
 /** One of our commands. It stays in BSON, because JavaScript objects lose field order, repeated names and invalid UTF-8. */
 export interface RawCall {
@@ -95,7 +95,7 @@ export function guardedConnection({ server, permit, log, calls, closed }: Guard)
 }
 
 function checkHandshake(response: Buffer): void {
-  if (codeName(response)) throw failureOf(response, true);
+  if (codeName(response)) throw toFailure(response, true);
   const { payload, speculativeAuthenticate } = BSON.deserialize(response);
   for (const [, iterations] of `,${payload},${speculativeAuthenticate?.payload}`.matchAll(/,i=([^,]*)/g))
     if (!(Number(iterations) <= MAX_SCRAM_ITERATIONS)) throw unprovenServer();

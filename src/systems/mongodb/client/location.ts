@@ -81,7 +81,7 @@ function decoded(name: string): string {
 
 export const isLocation = (parsed: Location | Text): parsed is Location => "hosts" in parsed;
 
-const locationOf = (values: Values): Location | undefined => {
+const parseLocation = (values: Values): Location | undefined => {
   const location = parseUrl(String(values.url ?? ""));
   return isLocation(location) ? location : undefined;
 };
@@ -98,9 +98,9 @@ export const urlField = {
     complete: urlCompleter(PORT, "mongodb"),
   } satisfies Field,
   localhost: { port: PORT, values: { url: EXAMPLE } },
-  of: (values: Values): readonly HostPort[] => locationOf(values)?.hosts ?? [],
+  of: (values: Values): readonly HostPort[] => parseLocation(values)?.hosts ?? [],
   endpoint(values: Values): string {
-    const location = locationOf(values);
+    const location = parseLocation(values);
     if (!location) return String(values.url ?? "");
     // A secret for servers with TLS is bound to this name, since they are not known yet.
     return location.srv

@@ -5,7 +5,7 @@ import { text } from "../../../core/text";
 import { joined, RecentCache } from "../../kit/recent-cache";
 import { PLAIN_STATISTICS, STATISTICS } from "../allowed";
 import { type BsonValue, documentIn, documentsIn, isTrue, numberIn, stringIn, textIn, valueAt } from "../bson/elements";
-import { documentOf, type Fields, stringValue } from "../bson/write";
+import { encodeDocument, type Fields, stringValue } from "../bson/write";
 import type { Client } from "./client";
 
 export const ADMIN = Buffer.from("admin");
@@ -13,7 +13,7 @@ export const ADMIN = Buffer.from("admin");
 /** Part of a call's time that the server may work on it, so that its own answer arrives before the deadline. */
 const WORK = 0.8;
 /** entries of a list at most, in one answer: further ones would need a cursor */
-const LIST_MOST = 1_000_000;
+const MAX_LIST_ITEMS = 1_000_000;
 
 export interface Listed {
   readonly name: Uint8Array;
@@ -45,7 +45,7 @@ export interface Storage {
 }
 
 /** milliseconds for which the storage of a collection is remembered, and of how many */
-const [REMEMBERED, REMEMBERED_MOST] = [60_000, 10_000];
+const [REMEMBERED, MAX_REMEMBERED] = [60_000, 10_000];
 
 export interface Query {
   readonly filter: Buffer;
@@ -53,7 +53,7 @@ export interface Query {
   readonly limit: number;
 }
 
-interface FirstAnswer {
+interface FirstResponse {
   readonly documents: readonly Buffer[];
   /** false if there are more than those */
   readonly isComplete: boolean;
@@ -68,7 +68,7 @@ export type CommandRunner = Pick<Client, "ask" | "askAll">;
 
 /** What the session asks. Each answer is complete in itself: no cursor stays open. */
 export class Queries {
-  private readonly storages = new RecentCache<Storage>(REMEMBERED, REMEMBERED_MOST);
+  private readonly storages = new RecentCache<Storage>(REMEMBERED, MAX_REMEMBERED);
   /** set by `serverFacts` when the session opens */
   isFerretDb1 = false;
 
@@ -82,8 +82,8 @@ export class Queries {
     try {
       // Only the sizes need a lock on each database.
       const sized = await this.askOptional(ADMIN, { listDatabases: 1 }, signal);
-      const answer = sized ?? (await this.ask(ADMIN, { listDatabases: 1, nameOnly: true }, signal));
-      const databases = documentsIn(valueAt(answer, "databases")).flatMap((database) => {
+      const response = sized ?? (await this.ask(ADMIN, { listDatabases: 1, nameOnly: true }, signal));
+      const databases = documentsIn(valueAt(response, "databases")).flatMap((database) => {
         const name = stringIn(valueAt(database, "name"));
         return name ? [{ name, size: numberIn(valueAt(database, "sizeOnDisk")) }] : [];
       });
@@ -124,21 +124,21 @@ export class Queries {
       cursor: {},
       maxTimeMS: this.time(),
     }));
-    const answers = await this.client.askAll(db, commands, signal);
-    return answers.map((answer, index) => {
-      const known = isFailure(answer) ? answer : statisticsIn(answer);
-      if (!isUnanswered(known)) this.storages.set(keyOf(db, collections[index]), storageOf(known));
+    const responses = await this.client.askAll(db, commands, signal);
+    return responses.map((response, index) => {
+      const known = isFailure(response) ? response : statisticsIn(response);
+      if (!isUnanswered(known)) this.storages.set(cacheKey(db, collections[index]), estimateStorage(known));
       return known;
     });
   }
 
   /** How to read the documents of a collection. Shown rows have asked for it before. */
   async storage({ db, collection }: CollectionName, signal: AbortSignal): Promise<Storage> {
-    const key = keyOf(db, collection);
+    const key = cacheKey(db, collection);
     const known = this.storages.get(key);
     if (known) return known;
     await this.statistics(db, [collection], signal);
-    return this.storages.get(key) ?? storageOf(undefined);
+    return this.storages.get(key) ?? estimateStorage(undefined);
   }
 
   /** Discards what is known about collections. */
@@ -151,7 +151,7 @@ export class Queries {
   }
 
   /** At most `limit` documents; fewer, and not complete, if they have more than 16 MB together. */
-  find(name: CollectionName, query: Query, signal: AbortSignal): Promise<FirstAnswer> {
+  find(name: CollectionName, query: Query, signal: AbortSignal): Promise<FirstResponse> {
     // The server closes the cursor at the limit. With `singleBatch`, it would not tell that it has cut off the answer.
     const batchSize = query.limit + 1;
     const find = { find: stringValue(name.collection), ...query, batchSize, maxTimeMS: this.time() };
@@ -159,13 +159,13 @@ export class Queries {
   }
 
   async findOne(name: CollectionName, id: BsonValue, signal: AbortSignal): Promise<Buffer | undefined> {
-    const filter = documentOf({ _id: { $eq: id } });
+    const filter = encodeDocument({ _id: { $eq: id } });
     return (await this.find(name, { filter, sort: undefined, limit: 1 }, signal)).documents[0];
   }
 
   /** The first values of `_id` that are texts with this beginning; the index has them at hand. */
   async beginningWith(name: CollectionName, begin: string, limit: number, signal: AbortSignal) {
-    const filter = documentOf({ _id: { $gte: begin, $lt: `${begin}\u{10ffff}` } });
+    const filter = encodeDocument({ _id: { $gte: begin, $lt: `${begin}\u{10ffff}` } });
     const { documents } = await this.find(name, { filter, sort: { _id: 1 }, limit }, signal);
     return documents.flatMap((document) => valueAt(document, "_id") ?? []);
   }
@@ -186,21 +186,21 @@ export class Queries {
   }
 
   private list(db: Uint8Array, command: Fields, signal: AbortSignal) {
-    return this.first(db, { ...command, cursor: { batchSize: LIST_MOST }, maxTimeMS: this.time() }, signal);
+    return this.first(db, { ...command, cursor: { batchSize: MAX_LIST_ITEMS }, maxTimeMS: this.time() }, signal);
   }
 
   /** The documents of the first answer. If there are more, their cursor is closed. */
-  private async first(db: Uint8Array, command: Fields, signal: AbortSignal): Promise<FirstAnswer> {
-    const answer = await this.ask(db, command, signal);
-    const id = valueAt(answer, "cursor", "id");
+  private async first(db: Uint8Array, command: Fields, signal: AbortSignal): Promise<FirstResponse> {
+    const response = await this.ask(db, command, signal);
+    const id = valueAt(response, "cursor", "id");
     const isComplete = !isTrue(id);
     if (!isComplete && id) {
-      const [, ...collection] = textIn(valueAt(answer, "cursor", "ns")).split(".");
+      const [, ...collection] = textIn(valueAt(response, "cursor", "ns")).split(".");
       // Also if the caller has given up.
       const until = AbortSignal.timeout(this.time());
       await joined(this.ask(db, { killCursors: collection.join("."), cursors: [id] }, until), signal);
     }
-    return { documents: documentsIn(valueAt(answer, "cursor", "firstBatch")), isComplete };
+    return { documents: documentsIn(valueAt(response, "cursor", "firstBatch")), isComplete };
   }
 }
 
@@ -210,19 +210,19 @@ function listedIn(document: Buffer): readonly Listed[] {
 }
 
 /** One text for several names of any bytes but 0. */
-export const keyOf = (...names: readonly (Uint8Array | undefined)[]): string =>
+export const cacheKey = (...names: readonly (Uint8Array | undefined)[]): string =>
   names.map((name = new Uint8Array()) => Buffer.from(name).toString("latin1")).join("\0");
 
 /** Of a view the server tells nothing. It is read like the collection below it. */
-function storageOf(known: Statistics | Failure | undefined): Storage {
+function estimateStorage(known: Statistics | Failure | undefined): Storage {
   if (!known || isFailure(known)) return { isOrdered: true, average: 1024 };
   const { count, size, indexes } = known;
   return { isOrdered: count !== undefined && indexes > 0, average: Math.max(1, size / Math.max(1, count ?? 1)) };
 }
 
 /** Adds up what the shards of a collection say. */
-function statisticsIn(answer: Buffer): Statistics {
-  const shards = documentsIn(valueAt(answer, "cursor", "firstBatch")).map((shard) =>
+function statisticsIn(response: Buffer): Statistics {
+  const shards = documentsIn(valueAt(response, "cursor", "firstBatch")).map((shard) =>
     documentIn(valueAt(shard, "storageStats")),
   );
   const sum = (field: string) => shards.reduce((all, shard) => all + (numberIn(valueAt(shard, field)) ?? 0), 0);

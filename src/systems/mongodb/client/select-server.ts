@@ -6,7 +6,7 @@ import { text, verbatim } from "../../../core/text";
 import { formatHostPort, type HostPort, parseHostPort } from "../../kit/fields";
 import { requestFailure } from "../../kit/network-failure";
 import { Driver, type DriverOptions } from "./driver";
-import { credentialsOf, type Login } from "./driver-options";
+import { buildCredentials, type Login } from "./driver-options";
 import { dialledServer } from "./failures";
 import type { Location } from "./location";
 import { parseReadPreference, type ReadPreference, rank } from "./read-preference";
@@ -42,12 +42,12 @@ export async function selectServer(options: SelectionOptions, signal: AbortSigna
   const location = await withDeadline(verbatim("DNS"), timeout, signal, () =>
     resolveLocation(options.location, timeout / 2, options.hasRoute),
   );
-  const credentials = credentialsOf(location, options.login);
+  const credentials = buildCredentials(location, options.login);
   const preference: ReadPreference = options.writes ? { mode: "primary" } : parseReadPreference(location);
   const drivers = new Map<string, Driver>();
   const responded = new Map<ServerDescription, Driver>();
   const failures: Failure[] = [];
-  const rankOf = (server: ServerDescription) =>
+  const rankServer = (server: ServerDescription) =>
     location.isDirect && !options.writes ? 0 : rank(server, preference, [...responded.keys()]);
 
   const done = new AbortController();
@@ -65,7 +65,7 @@ export async function selectServer(options: SelectionOptions, signal: AbortSigna
       if (setName && server.setName !== setName) throw wrongReplicaSet(host, setName);
       responded.set(server, driver);
       const mayBeStale = server.type === "RSSecondary" && preference.maxStalenessSeconds !== undefined;
-      if (rankOf(server) === 0 && !mayBeStale) return stop();
+      if (rankServer(server) === 0 && !mayBeStale) return stop();
       // Silent members must leave time for the command itself.
       timers.push(stopAfter(0.5));
       const members = location.isDirect ? [] : [...server.hosts, ...server.passives];
@@ -77,8 +77,8 @@ export async function selectServer(options: SelectionOptions, signal: AbortSigna
   await Promise.all(location.hosts.map((host) => contact(host, location.options.get("replicaset"))));
   for (const timer of timers) clearTimeout(timer);
 
-  const eligible = signal.aborted ? [] : [...responded].filter(([server]) => rankOf(server) < Infinity);
-  const [server, driver] = eligible.sort(([a], [b]) => rankOf(a) - rankOf(b))[0] ?? [];
+  const eligible = signal.aborted ? [] : [...responded].filter(([server]) => rankServer(server) < Infinity);
+  const [server, driver] = eligible.sort(([a], [b]) => rankServer(a) - rankServer(b))[0] ?? [];
   for (const other of drivers.values()) if (other !== driver) other.close();
   throwIfAborted(signal);
   const failure = mostTelling(failures);

@@ -22,23 +22,23 @@ export async function serverFacts(queries: Queries, timeout: number, signal: Abo
   if (build) queries.isFerretDb1 = valueAt(build, "ferretdbVersion") !== undefined;
   const unknown = text("unknown");
   return [
-    { label: text("Server"), value: build ? productOf(build) : unknown },
-    { label: text("Role"), value: hello ? roleOf(hello) : unknown },
+    { label: text("Server"), value: build ? describeProduct(build) : unknown },
+    { label: text("Role"), value: hello ? describeRole(hello) : unknown },
     { label: text("Databases"), value: names ? count(documentsIn(valueAt(names, "databases")).length) : unknown },
   ];
 }
 
-const said = (document: Buffer, ...path: string[]): string => shown(textIn(valueAt(document, ...path)));
+const textAt = (document: Buffer, ...path: string[]): string => shown(textIn(valueAt(document, ...path)));
 
 /** Others speak the protocol, too, and name the version of MongoDB that they resemble. */
-function productOf(build: Buffer): Text {
-  const other = said(build, "ferretdb", "version") || said(build, "ferretdbVersion");
-  return verbatim(other ? `FerretDB ${other}` : `MongoDB ${said(build, "version")}`);
+function describeProduct(build: Buffer): Text {
+  const other = textAt(build, "ferretdb", "version") || textAt(build, "ferretdbVersion");
+  return verbatim(other ? `FerretDB ${other}` : `MongoDB ${textAt(build, "version")}`);
 }
 
-function roleOf(hello: Buffer): Text {
-  if (said(hello, "msg") === "isdbgrid") return text("router of a sharded cluster");
-  const set = said(hello, "setName");
+function describeRole(hello: Buffer): Text {
+  if (textAt(hello, "msg") === "isdbgrid") return text("router of a sharded cluster");
+  const set = textAt(hello, "setName");
   if (set === "") return text("single server");
   return isTrue(valueAt(hello, "isWritablePrimary"))
     ? text("primary of the replica set {0}", set)
@@ -46,10 +46,10 @@ function roleOf(hello: Buffer): Text {
 }
 
 /** The user and its roles. */
-export async function rightsOf(queries: Queries, signal: AbortSignal): Promise<readonly Fact[]> {
-  const answer = await queries.ask(ADMIN, { connectionStatus: 1 }, signal);
+export async function readRights(queries: Queries, signal: AbortSignal): Promise<readonly Fact[]> {
+  const response = await queries.ask(ADMIN, { connectionStatus: 1 }, signal);
   const list = (field: string, name: string) =>
-    documentsIn(valueAt(answer, "authInfo", field)).map(
+    documentsIn(valueAt(response, "authInfo", field)).map(
       (entry) => `${shown(textIn(valueAt(entry, name)))} (${shown(textIn(valueAt(entry, "db")))})`,
     );
   const users = list("authenticatedUsers", "user");

@@ -3,8 +3,8 @@ import { type DocumentDecoder, decodedField } from "../../kit/decoded-value";
 import { eachOffset, TYPE } from "../bson/elements";
 
 /** fields of one document that are decoded, and levels in which they are looked for */
-const FIELDS_MOST = 1_000;
-const DEPTH_MOST = 100;
+const MAX_FIELDS = 1_000;
+const MAX_DEPTH = 100;
 
 /** The subtypes between these are MongoDB's own: UUIDs, digests, encrypted values. */
 const isProgramsOwn = (subtype = 0): boolean => subtype === 0 || subtype >= 0x80;
@@ -38,14 +38,14 @@ export function binaryFields(document: Buffer, collection: string): readonly Bin
   const found: BinaryField[] = [];
   const look = (from: number, to: number, above: string, isArray: boolean, depth: number): void =>
     eachOffset(document, from, to, (type, nameAt, at, end) => {
-      const isNested = (type === TYPE.document || type === TYPE.array) && depth < DEPTH_MOST;
+      const isNested = (type === TYPE.document || type === TYPE.array) && depth < MAX_DEPTH;
       // Four bytes of length and one of the subtype come first.
       const isBinary = type === TYPE.binary && isProgramsOwn(document[at + 4]) && end > at + 5;
       if (!isNested && !isBinary) return false;
       const name = isArray ? above : `${above}.${document.toString("utf8", nameAt, at - 1)}`;
       if (isNested) look(at, end, name, type === TYPE.array, depth + 1);
       else found.push({ name, at, bytes: document.subarray(at + 5, end) });
-      return found.length >= FIELDS_MOST;
+      return found.length >= MAX_FIELDS;
     });
   look(0, document.length, collection, false, 0);
   return found;

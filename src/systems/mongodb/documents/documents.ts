@@ -10,8 +10,8 @@ import { RecentCache } from "../../kit/recent-cache";
 import { type BsonValue, TYPE, textIn, valueAt } from "../bson/elements";
 import { jsonOfValue, type Replaced } from "../bson/json";
 import { parseDocument } from "../bson/parse";
-import { documentOf } from "../bson/write";
-import { type CollectionName, keyOf, type Queries } from "../client/queries";
+import { encodeDocument } from "../bson/write";
+import { type CollectionName, cacheKey, type Queries } from "../client/queries";
 import { type DocumentTarget, fullName, isCollection, isDocument, notADocument, type Target } from "../tree/target";
 import { decodeFields } from "./binary-fields";
 import { idText, parseId } from "./id";
@@ -25,7 +25,7 @@ interface Written {
 }
 
 /** bytes of a text that can be saved: it is compared and sent as a whole */
-const SAVED_MOST = 4 * 1024 * 1024;
+const MAX_SAVED_BYTES = 4 * 1024 * 1024;
 
 /** milliseconds for which listed documents are kept */
 const LISTED = 5_000;
@@ -53,16 +53,16 @@ export class Documents {
     signal: AbortSignal,
   ): Promise<Preview> {
     const { decoded = false } = range;
-    const key = `${decoded} ${keyOf(target?.db, target?.collection, target?.id)}`;
+    const key = `${decoded} ${cacheKey(target?.db, target?.collection, target?.id)}`;
     const known = part || range.offset > 0 ? this.written.get(key) : undefined;
     const document = known ?? (await this.write(target, decoded, signal));
-    const preview = partOfBytes(document.bytes, part, range);
-    const isWhole = preview.bytes.length === document.bytes.length;
+    const documentPart = partOfBytes(document.bytes, part, range);
+    const isWhole = documentPart.bytes.length === document.bytes.length;
     // Only documents with several parts are kept.
     if (isWhole) this.written.clear();
     else this.written.set(key, document);
     return {
-      ...preview,
+      ...documentPart,
       language: "json",
       ...(isWhole && document.isExact ? { writable: true } : {}),
       ...(document.decodable ? { decodable: true } : {}),
@@ -73,14 +73,14 @@ export class Documents {
   keep({ db, collection }: CollectionName, documents: readonly Buffer[]): void {
     const entries = documents.flatMap((document): [string, Buffer][] => {
       const id = valueAt(document, "_id");
-      return id ? [[keyOf(db, collection, Buffer.from(idText(id))), document]] : [];
+      return id ? [[cacheKey(db, collection, Buffer.from(idText(id))), document]] : [];
     });
     this.listed = { documents: new Map(entries), until: performance.now() + LISTED };
   }
 
   private takeListed({ db, collection, id }: DocumentTarget): Buffer | undefined {
     const { documents, until } = this.listed;
-    const key = keyOf(db, collection, id);
+    const key = cacheKey(db, collection, id);
     const found = documents.get(key);
     documents.delete(key);
     return performance.now() < until ? found : undefined;
@@ -96,7 +96,7 @@ export class Documents {
     return {
       bytes,
       decodable: fields.size > 0,
-      isExact: this.mayEdit && bytes.length <= SAVED_MOST && isExact(document, bytes),
+      isExact: this.mayEdit && bytes.length <= MAX_SAVED_BYTES && isExact(document, bytes),
     };
   }
 }
@@ -148,7 +148,7 @@ async function describe(queries: Queries, target: CollectionName, signal: AbortS
     isView ? [] : queries.indexes(target, signal).catch(orFailure(signal)),
     isView ? [] : queries.statistics(target.db, [target.collection], signal),
   ]);
-  return documentOf({
+  return encodeDocument({
     collection: fullName(target),
     type,
     options: valueAt(known, "options"),

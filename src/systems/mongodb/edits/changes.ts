@@ -4,7 +4,7 @@ import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { EditKind } from "../../kit/edits";
 import { TYPE, valueAt } from "../bson/elements";
-import { documentOf, type Fields } from "../bson/write";
+import { encodeDocument, type Fields } from "../bson/write";
 import type { Queries } from "../client/queries";
 import { requireId } from "../documents/documents";
 import { type DocumentTarget, fullName } from "../tree/target";
@@ -20,16 +20,16 @@ export interface MongodbEditContext {
 export type MongodbEditKind = EditKind<MongodbEditContext>;
 
 /** characters of an _id in a sentence */
-const NAME_MOST = 200;
+const MAX_NAME_LENGTH = 200;
 
-export const shownId = ({ id }: DocumentTarget): string => clip(shown(id), NAME_MOST);
+export const shownId = ({ id }: DocumentTarget): string => clip(shown(id), MAX_NAME_LENGTH);
 
 /** Rejects if the address matches several documents, since it does not say which of them the user selected. */
 export async function findUnique(
   { queries, signal }: MongodbEditContext,
   target: DocumentTarget,
 ): Promise<Buffer | undefined> {
-  const filter = documentOf({ _id: { $eq: requireId(target) } });
+  const filter = encodeDocument({ _id: { $eq: requireId(target) } });
   const { documents, isComplete } = await queries.find(target, { filter, sort: undefined, limit: 2 }, signal);
   // Two large documents do not fit into one response.
   if (documents.length < 2 && isComplete) return documents[0];
@@ -58,7 +58,7 @@ export function unchanged(document: Buffer): Fields {
   // A collection's collation may ignore case, but its index finds an _id with text only under that collation.
   const strings = id?.type === TYPE.string || id?.type === TYPE.document ? sameStrings(document) : undefined;
   return {
-    q: documentOf({ _id: { $eq: id }, $expr: strings ? { $cond: [isEqual, { $and: strings }, false] } : isEqual }),
+    q: encodeDocument({ _id: { $eq: id }, $expr: strings ? { $cond: [isEqual, { $and: strings }, false] } : isEqual }),
     collation: strings ? undefined : { locale: "simple" },
   };
 }

@@ -10,7 +10,7 @@ import { assertSame, findUnique, type MongodbEditKind, shownId, unchanged } from
 import { sendWrite } from "./send-write";
 
 /** documents at a time: each is read first, and only deleted if it is still the same */
-const MOST = 1_000;
+const MAX_DOCUMENTS = 1_000;
 
 /** Deletes the selected documents, one by one. */
 export const deletion: MongodbEditKind = {
@@ -19,7 +19,8 @@ export const deletion: MongodbEditKind = {
   },
 
   async draft(context, addresses) {
-    if (addresses.length > MOST) throw invalid(text("At most {0} documents can be deleted at a time.", count(MOST)));
+    if (addresses.length > MAX_DOCUMENTS)
+      throw invalid(text("At most {0} documents can be deleted at a time.", count(MAX_DOCUMENTS)));
     const documents: { address: Address; target: DocumentTarget; document: Buffer }[] = [];
     for (const chosen of addresses) {
       const address = { ...chosen, part: undefined };

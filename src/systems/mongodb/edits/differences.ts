@@ -1,7 +1,7 @@
 import type { Loss, ValuePreview } from "../../../core/contract/edit";
 import { knownLoss } from "../../../core/edit-plan";
 import { count, text } from "../../../core/text";
-import { type BsonValue, countElements, elementsOf, TYPE } from "../bson/elements";
+import { type BsonValue, countElements, readElements, TYPE } from "../bson/elements";
 import { jsonOfValue } from "../bson/json";
 import { childPath, nameList, unmatched, valueKey } from "./fields";
 
@@ -12,7 +12,7 @@ interface Leaf extends BsonValue {
 /** The fields of a document and its nested documents. Keys tell apart repeated names and names with dots. */
 function leaves(document: Buffer, parentKey = "", parentPath = "", found = new Map<string, Leaf>()): Map<string, Leaf> {
   const repeats = new Map<string, number>();
-  for (const { name, type, bytes } of elementsOf(document)) {
+  for (const { name, type, bytes } of readElements(document)) {
     const path = childPath(parentPath, name);
     repeats.set(path, (repeats.get(path) ?? 0) + 1);
     const key = `${parentKey}${name}\0${repeats.get(path)}\0`;
@@ -34,8 +34,8 @@ export function differences(before: Buffer, after: Buffer): { destroys: Loss; wr
     if (old && valueKey(old) === valueKey(value)) continue;
     written.push(`${value.path}: ${jsonOfValue(value)}`);
     if (old?.type === TYPE.array && value.type === TYPE.array) {
-      const items = elementsOf(old.bytes);
-      const lost = unmatched(items, elementsOf(value.bytes)).length;
+      const items = readElements(old.bytes);
+      const lost = unmatched(items, readElements(value.bytes)).length;
       if (!lost) continue;
       arrays.paths.push(old.path);
       arrays.lost += lost;

@@ -2,8 +2,8 @@ import { type Address, child } from "../../../core/address";
 import { Failure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import { allDone, invalid, missing, requiredContent } from "../../kit/edits";
-import { type BsonValue, elementsOf, textIn, valueAt } from "../bson/elements";
-import { jsonOf } from "../bson/json";
+import { type BsonValue, readElements, textIn, valueAt } from "../bson/elements";
+import { formatJson } from "../bson/json";
 import { newObjectId } from "../bson/types";
 import { joinElements, stringValue } from "../bson/write";
 import { idText } from "../documents/id";
@@ -15,7 +15,7 @@ import { checkDocument, parseContent } from "./typed-document";
 
 export const insertion: MongodbEditKind = {
   async form(_context, targets) {
-    collectionOf(targets);
+    requireCollection(targets);
     return [
       {
         name: "document",
@@ -27,7 +27,7 @@ export const insertion: MongodbEditKind = {
   },
 
   async draft(context, targets, answers) {
-    const { target, address } = collectionOf(targets);
+    const { target, address } = requireCollection(targets);
     const content = requiredContent(answers, "document");
     const typed = parseContent(content).document;
     const document = withId(typed);
@@ -47,8 +47,8 @@ export const insertion: MongodbEditKind = {
       question: text("Insert a document into {0}?", fullName(target)),
       destroys,
       sideEffects: [...(await expiryEffects(context, target, document)), ...checked.sideEffects],
-      writes: [{ label: text("Document"), text: jsonOf(document) }, ...checked.writes],
-      detail: [text("Its _id: {0}", verbatim(name)), text("Fields: {0}", elementsOf(document).length)],
+      writes: [{ label: text("Document"), text: formatJson(document) }, ...checked.writes],
+      detail: [text("Its _id: {0}", verbatim(name)), text("Fields: {0}", readElements(document).length)],
       button: text("Insert"),
       async run(context) {
         if ((await inspect(context)).kind !== "nothing" && destroys.kind === "nothing")
@@ -76,7 +76,7 @@ async function assertIdUnused(
     throw invalid(text("Another document has the same value in a unique index, such as _id."));
 }
 
-function collectionOf([address, other]: readonly Address[]): { target: CollectionTarget; address: Address } {
+function requireCollection([address, other]: readonly Address[]): { target: CollectionTarget; address: Address } {
   const target = address && !other ? parseTarget(address) : undefined;
   if (address && isCollection(target)) return { target, address: { ...address, part: undefined } };
   throw invalid(text("Choose one collection."));
@@ -85,5 +85,5 @@ function collectionOf([address, other]: readonly Address[]): { target: Collectio
 /** Adds a new ObjectId where the document has no `_id`, as every client does. */
 function withId(document: Buffer): Buffer {
   if (valueAt(document, "_id")) return document;
-  return joinElements([{ name: Buffer.from("_id"), ...newObjectId() }, ...elementsOf(document)]);
+  return joinElements([{ name: Buffer.from("_id"), ...newObjectId() }, ...readElements(document)]);
 }

@@ -2,7 +2,7 @@ import { groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { parseDecimal } from "../bson/decimal";
-import { type BsonValue, elementsOf, TYPE } from "../bson/elements";
+import { type BsonValue, readElements, TYPE } from "../bson/elements";
 import type { ParsedDocument } from "../bson/parse";
 import { doubleValue, int64Value, joinElements } from "../bson/write";
 import { childPath, nameList, unmatched, valueKey } from "./fields";
@@ -39,7 +39,7 @@ class Origins {
   }
 
   private children(parentType: number) {
-    return this.values.flatMap(({ type, bytes }) => (type === parentType ? elementsOf(bytes) : []));
+    return this.values.flatMap(({ type, bytes }) => (type === parentType ? readElements(bytes) : []));
   }
 }
 
@@ -53,7 +53,7 @@ export function keepTypes(
   const changes: string[] = [];
 
   const convertItems = (array: Buffer, origins: Origins, path: string): Buffer => {
-    const [items, stored] = [elementsOf(array), origins.items()];
+    const [items, stored] = [readElements(array), origins.items()];
     // Matching against the items of many arrays would take quadratic time.
     const comparable = origins.values.length === 1 ? stored.values : [];
     const edited = new Set(unmatched(items, comparable));
@@ -66,7 +66,7 @@ export function keepTypes(
 
   const convertFields = (fields: Buffer, origins: Origins, path: string): Buffer =>
     joinElements(
-      elementsOf(fields).map((field) => ({
+      readElements(fields).map((field) => ({
         ...field,
         ...convert(field, origins.field(field.name), childPath(path, field.name)),
       })),
@@ -92,7 +92,7 @@ export function keepTypes(
 
 /** `{ "$gzip > json": … }`, copied from the decoded document. */
 const isDecodedView = ({ type, bytes }: BsonValue): boolean =>
-  type === TYPE.document && elementsOf(bytes)[0]?.name[0] === 0x24;
+  type === TYPE.document && readElements(bytes)[0]?.name[0] === 0x24;
 
 /** Undefined if the digits stay as they were parsed. */
 function asType(digits: string, type: number | undefined): BsonValue | undefined {

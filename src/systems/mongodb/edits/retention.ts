@@ -2,7 +2,7 @@ import type { Loss } from "../../../core/contract/edit";
 import { knownLoss, NO_LOSS, unknownLoss } from "../../../core/edit-plan";
 import { hasCode, isFailure, orNothing } from "../../../core/failure";
 import { count, size, type Text, text } from "../../../core/text";
-import { documentIn, elementsOf, isTrue, numberIn, TYPE, textIn, valueAt } from "../bson/elements";
+import { documentIn, isTrue, numberIn, readElements, TYPE, textIn, valueAt } from "../bson/elements";
 import type { CollectionTarget } from "../tree/target";
 import type { MongodbEditContext } from "./changes";
 import { childPath, visitValues } from "./fields";
@@ -65,7 +65,7 @@ export async function expiryEffects(
     return [text("Your user is not authorized to check whether a TTL index deletes this document.")];
   const rules = (indexes ?? []).flatMap((options) => {
     const key = documentIn(valueAt(options, "key"));
-    const [field] = key ? elementsOf(key) : [];
+    const [field] = key ? readElements(key) : [];
     return field && !valueAt(options, "clustered") ? [{ options, path: childPath("", field.name) }] : [];
   });
   const info = await collectionInfo(context, target);

@@ -1,5 +1,5 @@
 import { utf8 } from "../../../core/bytes";
-import { type BsonValue, elementsOf, TYPE } from "../bson/elements";
+import { type BsonValue, readElements, TYPE } from "../bson/elements";
 import type { Fields, Written } from "../bson/write";
 
 /** These keep the command within the server's limits on size and nesting. */
@@ -23,17 +23,17 @@ export function sameStrings(document: Buffer): readonly Fields[] | undefined {
     if (type !== TYPE.document && type !== TYPE.array) return type !== TYPE.symbol;
     if (depth >= MAX_DEPTH) return false;
     const seen = new Set<string>();
-    return elementsOf(bytes).every((element, index) => {
+    return readElements(bytes).every((element, index) => {
       if (type === TYPE.array) return visit(element, { $arrayElemAt: [stored, index] }, depth + 1);
       const name = utf8(element.name) ?? "";
       if (!/^[^$.]{1,100}$/.test(name) || seen.has(name)) return false;
       seen.add(name);
-      return visit(element, fieldOf(stored, name), depth + 1);
+      return visit(element, fieldExpression(stored, name), depth + 1);
     });
   }
   const root = { type: TYPE.document, bytes: document };
   return document.length <= MAX_BYTES && visit(root, "$$ROOT", 0) ? conditions : undefined;
 }
 
-const fieldOf = (parent: Written, name: string): Written =>
+const fieldExpression = (parent: Written, name: string): Written =>
   typeof parent === "string" ? `${parent}.${name}` : { $let: { vars: { parent }, in: `$$parent.${name}` } };

@@ -4,7 +4,7 @@ import { unsure } from "../../kit/edits";
 import { serverWords } from "../../kit/network-failure";
 import { documentIn, documentsIn, numberIn, textIn, valueAt } from "../bson/elements";
 import type { Fields } from "../bson/write";
-import { failureOf, ServerFailure } from "../client/failures";
+import { ServerFailure, toFailure } from "../client/failures";
 import type { DocumentTarget } from "../tree/target";
 import { changedMeanwhile, type MongodbEditContext, shownId } from "./changes";
 
@@ -21,7 +21,7 @@ export async function sendWrite(context: MongodbEditContext, target: DocumentTar
       throw writeFailure(error, name);
     });
   const [rejected] = documentsIn(valueAt(response, "writeErrors"));
-  if (rejected) throw writeFailure(failureOf(rejected, true), name);
+  if (rejected) throw writeFailure(toFailure(rejected, true), name);
   if (!numberIn(valueAt(response, "n"))) throw changedMeanwhile(target);
   const concernError = documentIn(valueAt(response, "writeConcernError"));
   if (!concernError) return;

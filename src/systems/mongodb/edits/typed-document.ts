@@ -3,9 +3,9 @@ import type { ValuePreview } from "../../../core/contract/edit";
 import { size, type Text, text, verbatim } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { readBack } from "../../kit/read-back";
-import { type BsonValue, elementsOf, TYPE } from "../bson/elements";
+import { type BsonValue, readElements, TYPE } from "../bson/elements";
 import { type ParsedDocument, parseWithLiterals } from "../bson/parse";
-import { documentOf } from "../bson/write";
+import { encodeDocument } from "../bson/write";
 import { binaryFields } from "../documents/binary-fields";
 import { type CollectionTarget, fullName } from "../tree/target";
 import type { MongodbEditContext } from "./changes";
@@ -29,11 +29,11 @@ export async function checkDocument(
   context: MongodbEditContext,
   target: CollectionTarget,
   document: Buffer,
-  before: Buffer = documentOf({}),
+  before: Buffer = encodeDocument({}),
 ): Promise<{ sideEffects: readonly Text[]; writes: readonly ValuePreview[] }> {
   if (document.length > MAX_DOCUMENT_BYTES)
     throw invalid(text("The document exceeds MongoDB's limit of {0}.", size(MAX_DOCUMENT_BYTES)));
-  const fields = elementsOf(document).map((field) => ({ ...field, path: childPath("", field.name) }));
+  const fields = readElements(document).map((field) => ({ ...field, path: childPath("", field.name) }));
   // The server would take it for an update operator.
   const operator = fields.find(({ path }) => path.startsWith("$"));
   if (operator) throw invalid(text("A field must not begin with $: {0}", nameList([operator.path])));
@@ -61,7 +61,7 @@ function irregularPaths(document: Buffer) {
   const found = { repeated: new Set<string>(), malformed: new Set<string>(), dollar: new Set<string>() };
   const checkNames = (fields: Buffer, parent: string) => {
     const seen = new Set<string>();
-    for (const { name } of elementsOf(fields)) {
+    for (const { name } of readElements(fields)) {
       if (seen.has(`${name}`)) found.repeated.add(childPath(parent, name) || '""');
       if (name[0] === 0x24 && !DBREF_FIELDS.includes(`${name}`)) found.dollar.add(childPath(parent, name));
       seen.add(`${name}`);
@@ -88,12 +88,12 @@ async function readBackBinaries(
   document: Buffer,
   before: Buffer,
 ): Promise<readonly ValuePreview[]> {
-  const keyOf = (name: string, bytes: Buffer) => `${name}\0${bytes.toString("latin1")}`;
-  const stored = new Set(binaryFields(before, collection).map(({ name, bytes }) => keyOf(name, bytes)));
+  const elementKey = (name: string, bytes: Buffer) => `${name}\0${bytes.toString("latin1")}`;
+  const stored = new Set(binaryFields(before, collection).map(({ name, bytes }) => elementKey(name, bytes)));
   const previews: ValuePreview[] = [];
   for (const { name, bytes } of binaryFields(document, collection)) {
     const thing = { name, role: "value" } as const;
-    if (!decoder.hasRule(thing) || stored.has(keyOf(name, bytes))) continue;
+    if (!decoder.hasRule(thing) || stored.has(elementKey(name, bytes))) continue;
     previews.push(
       await readBack({ label: verbatim(name.slice(collection.length + 1)), bytes, thing }, decoder, signal),
     );

@@ -7,7 +7,7 @@ import { probe } from "../../kit/health";
 import { allowLooking } from "../allowed";
 import type { Fields } from "../bson/write";
 import { Client, type ClientOptions } from "../client/client";
-import { credentialsOf } from "../client/driver-options";
+import { buildCredentials } from "../client/driver-options";
 import { dialledServer } from "../client/failures";
 import type { Location } from "../client/location";
 import { ADMIN } from "../client/queries";
@@ -78,7 +78,7 @@ export class ServerClients {
   }
 
   private logsIn(location: Location | undefined): boolean {
-    return location !== undefined && credentialsOf(location, this.options.login) !== undefined;
+    return location !== undefined && buildCredentials(location, this.options.login) !== undefined;
   }
 
   private clientFor({ host, loginFrom }: Recipient): Client {

@@ -24,7 +24,7 @@ export interface SetMember extends Pick<NodeSample, "id" | "status" | "why"> {
 
 type Observed = Pick<SetMember, "id" | "status" | "why" | "state"> & { readonly lastWrite?: number };
 
-export function membersOf(reading: SetReading): readonly SetMember[] {
+export function buildMembers(reading: SetReading): readonly SetMember[] {
   const { status, config, reporter } = reading;
   const observed = isFailure(status) ? fromHellos(reading) : fromStatus(status, reporter.hello);
   const newest = observed.find(({ state }) => state === "primary")?.lastWrite;

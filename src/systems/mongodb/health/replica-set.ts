@@ -1,7 +1,7 @@
 import type { Finding, HealthSample, MissingHealth, QuorumMember } from "../../../core/contract/health";
 import { isFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
-import { majorityOf } from "../../kit/health";
+import { majoritySize } from "../../kit/health";
 import {
   isUnauthorized,
   majorityFindings,
@@ -11,7 +11,7 @@ import {
   noPrimaryFinding,
   serverFindings,
 } from "./findings";
-import { MAX_LAG_MS, membersOf, type SetMember } from "./members";
+import { buildMembers, MAX_LAG_MS, type SetMember } from "./members";
 import type { SetReading } from "./reading";
 import { configuredRequirements, electableRequirement, type SetRequirements, writesTo } from "./requirements";
 
@@ -24,10 +24,10 @@ export const memberName = (id: string): Text => text("member {0}", id);
 export function replicaSetSample(reading: SetReading): HealthSample {
   const { takenAt, status, reporter } = reading;
   const { setName, me = reporter.address } = reporter.hello;
-  const members = membersOf(reading);
+  const members = buildMembers(reading);
   const leader = members.find(({ state }) => state === "primary");
   const up = members.filter((member) => member.status === "up");
-  const { elections, majorityWrites } = leader ? requirementsOf(reading, members) : NO_REQUIREMENTS;
+  const { elections, majorityWrites } = leader ? buildRequirements(reading, members) : NO_REQUIREMENTS;
   return {
     takenAt,
     nodes: members.map(({ id, status, why }) => ({ id, name: memberName(id), status, why })),
@@ -66,7 +66,7 @@ function quorumMember({ id, state, isArbiter, lagMs, isBehind, config }: SetMemb
 const isConfigured = ({ status, config }: SetReading, members: readonly SetMember[]): boolean =>
   !isFailure(status) && !isFailure(config) && config.length === members.length && members.every((one) => one.config);
 
-function requirementsOf(reading: SetReading, members: readonly SetMember[]): SetRequirements {
+function buildRequirements(reading: SetReading, members: readonly SetMember[]): SetRequirements {
   const { status, config, reporter } = reading;
   const { setName, hosts } = reporter.hello;
   if (!isFailure(status) && isConfigured(reading, members))
@@ -91,7 +91,7 @@ function missingParts(reading: SetReading, members: readonly SetMember[]): reado
   const withData = members.filter(({ isArbiter }) => !isArbiter);
   const current = withData.filter((member) => member.status === "up" && !member.isBehind);
   const mayLackMajority =
-    withData.length < members.length && current.length < Math.min(majorityOf(members.length), withData.length);
+    withData.length < members.length && current.length < Math.min(majoritySize(members.length), withData.length);
   const hides = mayLackMajority ? "state" : "tolerance";
   const votes = text("The votes of the members");
   const missing = [

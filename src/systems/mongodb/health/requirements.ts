@@ -1,6 +1,6 @@
 import type { Requirement } from "../../../core/contract/health";
 import { type Text, text } from "../../../core/text";
-import { majorityOf } from "../../kit/health";
+import { majoritySize } from "../../kit/health";
 import { MAX_LAG_MS, type SetMember } from "./members";
 
 /** The states in which a member takes part in elections. */
@@ -50,7 +50,7 @@ export function configuredRequirements(
     .toReversed()
     .slice(0, Math.max(0, configured.length - (votersByStatus ?? configured.length)));
   const voters = configured.filter((member) => !joining.includes(member));
-  const majority = majorityOf(voters.length);
+  const majority = majoritySize(voters.length);
   const withData = voters.filter(({ isArbiter }) => !isArbiter);
   const prompt = withData.filter(({ config }) => (config?.delayMs ?? 0) < MAX_LAG_MS);
   const writes = writesTo(setName);

@@ -105,7 +105,7 @@ function dateIn(value: BsonValue | undefined): number | undefined {
 }
 
 /** `optimeDate` waits for the next heartbeat. Until then, an idle secondary seems 10 s behind. */
-function lastWriteOf(member: Buffer): number | undefined {
+function readLastWrite(member: Buffer): number | undefined {
   const dates = ["optimeDate", "lastAppliedWallTime"].map((name) => dateIn(valueAt(member, name)) ?? 0);
   return Math.max(...dates) || undefined;
 }
@@ -159,7 +159,7 @@ export function parseSetStatus(response: Buffer): SetStatus | undefined {
     id,
     state:
       numberIn(valueAt(member, "health")) === 0 ? "down" : (STATES.get(countIn(valueAt(member, "state"))) ?? "unknown"),
-    lastWrite: lastWriteOf(member),
+    lastWrite: readLastWrite(member),
     heartbeatError: textIn(valueAt(member, "lastHeartbeatMessage")),
   }));
   const voters = countIn(valueAt(response, "votingMembersCount"));

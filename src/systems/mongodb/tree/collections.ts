@@ -4,7 +4,7 @@ import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
 import { type Failure, isFailure } from "../../../core/failure";
 import { count, size, type Text, text } from "../../../core/text";
-import { compareNames, filtered, pageOf, pieceOf } from "../../kit/paging";
+import { buildPage, compareNames, filtered, slicePage } from "../../kit/paging";
 import type { Databases, Listed, Queries, Statistics } from "../client/queries";
 import { isQuery } from "./filter";
 
@@ -19,11 +19,11 @@ const isOwn = ({ name }: Database): boolean => OWN.has(shown(name));
 
 /** The server's own databases come last. */
 export function databasesPage(root: Address, { databases, skipped }: Databases, request: PageRequest): Page {
-  const keyOf = (database: Database) => `${Number(isOwn(database))}${Buffer.from(database.name).toString("latin1")}`;
-  const sorted = databases.toSorted((one, other) => compareNames(keyOf(one), keyOf(other)));
-  const piece = pieceOf(sorted, request, keyOf);
+  const sortKey = (database: Database) => `${Number(isOwn(database))}${Buffer.from(database.name).toString("latin1")}`;
+  const sorted = databases.toSorted((one, other) => compareNames(sortKey(one), sortKey(other)));
+  const piece = slicePage(sorted, request, sortKey);
   const nodes = piece.items.map((database) => databaseNode(root, database));
-  return { ...pageOf(nodes, piece), coverage: coverageOf(nodes.length, skipped) };
+  return { ...buildPage(nodes, piece), coverage: coverageOf(nodes.length, skipped) };
 }
 
 export function databaseNode(root: Address, database: Database): Node {
@@ -52,8 +52,8 @@ export async function collectionsPage(
   const filter = isQuery(request.filter) ? undefined : request.filter;
   const wanted = filtered(await queries.collections(db, signal), filter, ({ name }) => shown(name));
   const names = wanted.map((listed) => ({ ...listed, key: Buffer.from(listed.name).toString("latin1") }));
-  const piece = pieceOf(names, request, ({ key }) => key);
-  return pageOf(await collectionNodes(queries, parent, db, piece.items, signal), piece);
+  const piece = slicePage(names, request, ({ key }) => key);
+  return buildPage(await collectionNodes(queries, parent, db, piece.items, signal), piece);
 }
 
 export async function collectionNodes(
@@ -75,7 +75,7 @@ function collectionNode(parent: Address, { name, type }: Listed, known: Statisti
     address: child(parent, name),
     kind: type === "view" ? "mongodb.view" : "mongodb.collection",
     label,
-    detail: detailOf(type, known),
+    detail: formatDetail(type, known),
     icon: type === "view" ? "eye" : type === "timeseries" ? "graph-line" : "files",
     ...(label.startsWith("system.") ? { tone: "muted" } : {}),
     expandable: true,
@@ -84,7 +84,7 @@ function collectionNode(parent: Address, { name, type }: Listed, known: Statisti
   };
 }
 
-function detailOf(type: string, known: Statistics | Failure | undefined): readonly Text[] {
+function formatDetail(type: string, known: Statistics | Failure | undefined): readonly Text[] {
   if (type === "view") return [text("view")];
   const kind = type === "timeseries" ? [text("time series")] : [];
   if (!known || isFailure(known)) return [...kind, text("unknown")];

@@ -5,7 +5,7 @@ import { coverageOf, gap } from "../../../core/coverage";
 import { count, size, type Text, text } from "../../../core/text";
 import { type BsonValue, eachElement, TYPE, valueAt } from "../bson/elements";
 import { jsonOfValue } from "../bson/json";
-import { documentOf } from "../bson/write";
+import { encodeDocument } from "../bson/write";
 import type { CollectionName, Queries } from "../client/queries";
 import { idText } from "../documents/id";
 import { afterId } from "./after-id";
@@ -34,7 +34,7 @@ export async function documentsPage(
   const { documents, isComplete } = await queries.find(
     name,
     {
-      filter: documentOf(conditions.length ? { $and: conditions } : {}),
+      filter: encodeDocument(conditions.length ? { $and: conditions } : {}),
       sort: isOrdered ? { _id: 1 } : undefined,
       limit: limit + 1,
     },
@@ -51,7 +51,7 @@ export async function documentsPage(
   // In a view, _id can be an array. That sorts by its smallest item, but matches by any.
   const hasArray = rows.some((row) => valueAt(row, "_id")?.type === TYPE.array);
   if (isLast || (isOrdered && last && !hasArray)) {
-    const next = isLast || !last ? {} : { next: cursorOf(last) };
+    const next = isLast || !last ? {} : { next: encodeCursor(last) };
     if (distinct.size === all.length) return { nodes, ...next, coverage: coverageOf(nodes.length) };
     return { nodes, ...next, coverage: coverageOf(nodes.length, gap(REPEATED)) };
   }
@@ -66,7 +66,7 @@ export async function documentsPage(
 const REPEATED = text("Several documents here have the same _id: only one of each is shown.");
 
 /** The exact value of any type. */
-const cursorOf = ({ type, bytes }: BsonValue): string => Buffer.concat([Buffer.of(type), bytes]).toString("base64");
+const encodeCursor = ({ type, bytes }: BsonValue): string => Buffer.concat([Buffer.of(type), bytes]).toString("base64");
 
 function valueIn(cursor: string): BsonValue {
   const [type = 0, ...bytes] = Buffer.from(cursor, "base64");
@@ -83,7 +83,7 @@ export function documentNode(parent: Address, document: Buffer, index: number): 
     kind: "mongodb.document",
     label,
     ...(typeof name === "string" && name !== label ? { name } : {}),
-    detail: summaryOf(document),
+    detail: summarizeDocument(document),
     icon: "json",
     expandable: false,
     readable: id !== undefined,
@@ -99,7 +99,7 @@ const VALUE = 40;
 const FIELDS = 5;
 
 /** The first fields after `_id`. */
-function summaryOf(document: Buffer): readonly Text[] {
+function summarizeDocument(document: Buffer): readonly Text[] {
   const parts: Text[] = [];
   eachElement(document, ({ name, ...value }) => {
     const label = clip(shown(name.subarray(0, 4 * VALUE)), VALUE);

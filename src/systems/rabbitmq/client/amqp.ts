@@ -11,7 +11,7 @@ import { AMQP } from "../allowed";
 import { asString, FieldReader, findValue, long, short } from "./amqp-fields";
 
 /** largest frame in bytes that is accepted; RabbitMQ proposes 128 KB */
-const FRAME_MOST = 1024 * 1024;
+const MAX_FRAME_BYTES = 1024 * 1024;
 const FRAME_END = 0xce;
 const [METHOD, HEARTBEAT] = [1, 8];
 export const [HEADER, BODY] = [2, 3];
@@ -101,17 +101,17 @@ export class Amqp {
         inner.addEventListener("abort", () => line.destroy(), { once: true });
         const amqp = new Amqp(line, dialled, options, signal);
         line.write("AMQP\0\0\x09\x01", "latin1");
-        amqp.assertSameCluster(await amqp.answer(RECEIVED.start));
+        amqp.assertSameCluster(await amqp.receive(RECEIVED.start));
         const login = long(`\0${user}\0${password}`);
         amqp.send("connection.start-ok", PROPERTIES, short("PLAIN"), login, short("en_US"));
-        const { payload } = await amqp.answer(RECEIVED.tune);
-        amqp.send("connection.tune-ok", payload.subarray(4, 6), frameMost(payload.readUInt32BE(6)), NO_HEARTBEATS);
+        const { payload } = await amqp.receive(RECEIVED.tune);
+        amqp.send("connection.tune-ok", payload.subarray(4, 6), encodeFrameMax(payload.readUInt32BE(6)), NO_HEARTBEATS);
         amqp.send("connection.open", short(vhost), Buffer.alloc(2));
-        await amqp.answer(RECEIVED.open);
+        await amqp.receive(RECEIVED.open);
         amqp.send("channel.open", short(""));
-        await amqp.answer(RECEIVED.channelOpen);
+        await amqp.receive(RECEIVED.channelOpen);
         amqp.send("confirm.select", Buffer.alloc(1));
-        await amqp.answer(RECEIVED.selected);
+        await amqp.receive(RECEIVED.selected);
         ended?.({ outcome: "answered", sent: line.bytesWritten, received: line.bytesRead });
         return amqp;
       });
@@ -166,9 +166,9 @@ export class Amqp {
     const reason = [Buffer.from([0, 200]), short("done"), Buffer.alloc(4)];
     try {
       this.send("channel.close", ...reason);
-      await this.answer(RECEIVED.channelClosed);
+      await this.receive(RECEIVED.channelClosed);
       this.send("connection.close", ...reason);
-      await this.answer(RECEIVED.closed);
+      await this.receive(RECEIVED.closed);
     } catch {
       // The server also requeues them when the socket closes.
     } finally {
@@ -200,7 +200,7 @@ export class Amqp {
     return this.socket.write(Buffer.concat([head, payload, Buffer.from([FRAME_END])]));
   }
 
-  async answer(method: number): Promise<Frame> {
+  async receive(method: number): Promise<Frame> {
     const frame = await this.next();
     if (frame.method === method) return frame;
     throw this.unexpected(`method ${frame.method}`);
@@ -211,7 +211,7 @@ export class Amqp {
     for (;;) {
       const head = await this.bytes(7);
       const length = head.readUInt32BE(3);
-      if (length > FRAME_MOST || head.readUInt8(0) > HEARTBEAT) throw this.unexpected(head.toString("latin1"));
+      if (length > MAX_FRAME_BYTES || head.readUInt8(0) > HEARTBEAT) throw this.unexpected(head.toString("latin1"));
       const whole = await this.bytes(7 + length + 1);
       this.rest = this.rest.subarray(whole.length);
       const type = whole.readUInt8(0);
@@ -243,18 +243,18 @@ export class Amqp {
       : new Failure({ code: "unsupported", what: text("{0} does not support this operation.", server), why });
   }
 
-  unexpected(said: string): Failure {
+  unexpected(message: string): Failure {
     const what = text("{0} sent an unexpected response.", this.dialled.server);
     const fix = text("Check the address in the field “{0}”.", "amqp");
-    return new Failure({ code: "protocol", what, why: serverWords(said), fix });
+    return new Failure({ code: "protocol", what, why: serverWords(message), fix });
   }
 }
 
 /** The server's limit for frames in bytes, where 0 is none, or the one that is accepted here. */
-function frameMost(proposed: number): Buffer {
-  const most = Buffer.alloc(4);
-  most.writeUInt32BE(Math.min(proposed || FRAME_MOST, FRAME_MOST));
-  return most;
+function encodeFrameMax(proposed: number): Buffer {
+  const max = Buffer.alloc(4);
+  max.writeUInt32BE(Math.min(proposed || MAX_FRAME_BYTES, MAX_FRAME_BYTES));
+  return max;
 }
 
 const NO_HEARTBEATS = Buffer.alloc(2);

@@ -21,17 +21,17 @@ export class Api {
   }
 
   async object(request: RabbitRequest, names: readonly string[], signal: AbortSignal, options?: RequestOptions) {
-    const answer = await this.http.json(request, addressable(names), signal, options);
-    if (isFields(answer)) return answer;
-    throw this.http.unexpected(JSON.stringify(answer));
+    const response = await this.http.json(request, addressable(names), signal, options);
+    if (isFields(response)) return response;
+    throw this.http.unexpected(JSON.stringify(response));
   }
 
   /** @param columns the only fields that are wanted, which spares the server most of the work */
   async list(request: RabbitRequest, names: readonly string[], signal: AbortSignal, columns?: string) {
     const query: Readonly<Record<string, string>> = columns === undefined ? {} : { columns };
-    const answer = await this.http.json(request, addressable(names), signal, { query });
-    if (Array.isArray(answer)) return answer.filter(isFields);
-    throw this.http.unexpected(JSON.stringify(answer));
+    const response = await this.http.json(request, addressable(names), signal, { query });
+    if (Array.isArray(response)) return response.filter(isFields);
+    throw this.http.unexpected(JSON.stringify(response));
   }
 
   /** A list that may have megabytes. It is parsed in slices, and only what `parse` returns is kept. */
@@ -57,12 +57,12 @@ export class Api {
     signal: AbortSignal,
     options?: RequestOptions,
   ): Promise<Decoded> {
-    const answer = await this.http.send(request, addressable(names), signal, options);
+    const response = await this.http.send(request, addressable(names), signal, options);
     try {
-      return parseJson(answer.text);
+      return parseJson(response.text);
     } catch (error) {
       if (!isDecodeError(error)) throw error;
-      throw this.http.unexpected(answer.text);
+      throw this.http.unexpected(response.text);
     }
   }
 

@@ -36,7 +36,7 @@ export class Channel {
   countReady(queue: string): Promise<number> {
     return this.connection.request("queue.declare (passive)", async () => {
       this.connection.send("queue.declare", RESERVED, short(queue), PASSIVE, NO_ARGUMENTS);
-      const { payload } = await this.connection.answer(RECEIVED.declared);
+      const { payload } = await this.connection.receive(RECEIVED.declared);
       return payload.readUInt32BE(payload.length - 8);
     });
   }
@@ -59,7 +59,7 @@ export class Channel {
   /** An ack has no response. The response to a later request shows that the channel has processed it. */
   async flush(): Promise<void> {
     this.connection.send("basic.qos", Buffer.alloc(7));
-    await this.connection.answer(RECEIVED.qos);
+    await this.connection.receive(RECEIVED.qos);
   }
 
   /** Resolves to the sequence number that the confirm will have. */

@@ -1,7 +1,7 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { secretOf } from "../../../core/known-secrets";
 import { text } from "../../../core/text";
-import { formatHostPort, textOf } from "../../kit/fields";
+import { fieldText, formatHostPort } from "../../kit/fields";
 import { HttpClient } from "../../kit/http/client";
 import type { RabbitRequest } from "../allowed";
 import { amqpIn, amqpServer, management } from "../fields";
@@ -9,13 +9,13 @@ import { Amqp } from "./amqp";
 import { Api, type Fields, numberIn, textIn } from "./api";
 
 /** Largest answer in bytes: 100,000 queues with their figures. */
-const ANSWER_MOST = 32 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
 
 /** The user that every new server has, who is let in from the same machine only. */
 const GUEST = { user: "guest", password: "guest" };
 
-async function loginOf(values: Values, context: SessionContext) {
-  const [user, password] = [textOf(values.user), await secretOf(context, "password")];
+async function fetchLogin(values: Values, context: SessionContext) {
+  const [user, password] = [fieldText(values.user), await secretOf(context, "password")];
   // A token belongs to no user: RabbitMQ takes it as the password of any.
   return user === undefined && !password ? GUEST : { user: user ?? "", password: password ?? "" };
 }
@@ -34,7 +34,7 @@ export function createApi(requests: readonly RabbitRequest[], values: Values, co
         fields: { url: "url", user: "user", password: "password" },
         guest: GUEST,
         accept: "application/json, */*;q=0.5",
-        most: ANSWER_MOST,
+        maxBytes: MAX_RESPONSE_BYTES,
         keepAlive: true,
         // Two first requests at once race to start a cache of the management plugin, and one of them gets a 500.
         retries: { maxByStatus: { 500: 1 }, time: context.timeout },
@@ -59,7 +59,7 @@ export async function openAmqp(
       server: amqpServer(amqpAddress(overview, values), values),
       dial: context.dial,
       clusterName: textIn(overview, "cluster_name"),
-      ...(await loginOf(values, context)),
+      ...(await fetchLogin(values, context)),
       vhost,
       timeout: context.timeout(),
       log: context.sent,
@@ -80,32 +80,32 @@ function amqpAddress({ listeners }: Fields, values: Values) {
 }
 
 /** RabbitMQ answers 401 also to a known user without the permission. */
-function explained(status: number, said: string) {
-  if (status === 404 || /^page out of range/i.test(said))
+function explained(status: number, message: string) {
+  if (status === 404 || /^page out of range/i.test(message))
     return {
       code: "notFound",
       what: text("This no longer exists in RabbitMQ."),
       fix: text("Refresh the view."),
     } as const;
-  if (status === 401 && /not authori[sz]ed|access refused|no access|not management user/i.test(said))
+  if (status === 401 && /not authori[sz]ed|access refused|no access|not management user/i.test(message))
     return {
       code: "denied",
       what: text("RabbitMQ does not allow your user to do this."),
       fix: text("The user needs the tag “management” or “monitoring”, and permissions for the virtual host."),
     } as const;
-  if (status === 400 && /unable to publish message/i.test(said))
+  if (status === 400 && /unable to publish message/i.test(message))
     return {
       code: "tooLarge",
       what: text("A queue rejected the message."),
       fix: text("Check its length limit."),
     } as const;
-  if (status === 400 && /not empty$/.test(said))
+  if (status === 400 && /not empty$/.test(message))
     return {
       code: "changed",
       what: text("The queue was not deleted: it is no longer empty."),
       fix: text("Wait a few seconds for the new count, then try again."),
     } as const;
-  if (/^stats .*disabled/i.test(said))
+  if (/^stats .*disabled/i.test(message))
     return {
       what: text("RabbitMQ does not report this: its statistics are turned off."),
       fix: text("Turn them on with the server setting {0}.", "management.disable_stats = false"),

@@ -35,7 +35,7 @@ const USER_ID = 11;
 const PREFIX_BYTES = 12;
 const DELIVERY_COUNT = "x-delivery-count";
 
-const flagOf = (index: number): number => 0x8000 >> index;
+const flagBit = (index: number): number => 0x8000 >> index;
 
 /** The properties of a message. Whatever is not changed on purpose is written back byte for byte. */
 export class ContentHeader {
@@ -48,7 +48,7 @@ export class ContentHeader {
     this.prefix = reader.take(PREFIX_BYTES);
     const flags = reader.take(2).readUInt16BE();
     this.properties = ENCODINGS.map((encoding, index) => {
-      if (!(flags & flagOf(index))) return undefined;
+      if (!(flags & flagBit(index))) return undefined;
       if (encoding === "short") return short(reader.short());
       return encoding === "table" ? long(reader.long()) : reader.take(encoding);
     });
@@ -91,7 +91,7 @@ export class ContentHeader {
     }
     if (properties[HEADERS] || headers.length) properties[HEADERS] = encodeTable(headers);
     const flags = Buffer.alloc(2);
-    flags.writeUInt16BE(properties.reduce((all, value, index) => (value ? all | flagOf(index) : all), 0));
+    flags.writeUInt16BE(properties.reduce((all, value, index) => (value ? all | flagBit(index) : all), 0));
     return Buffer.concat([this.prefix, flags, ...properties.filter((value) => value !== undefined)]);
   }
 

@@ -33,7 +33,7 @@ const COLUMNS = [
 ].join(",");
 
 /** A larger time was most likely written in milliseconds, against AMQP's rules: it tells nothing. */
-const SECONDS_MOST = 1e11;
+const MAX_SECONDS = 1e11;
 
 export function queueIn(fields: Fields): Queue {
   const rates = OUT.flatMap((path) => numberIn(fields, path) ?? []);
@@ -48,7 +48,7 @@ export function queueIn(fields: Fields): Queue {
     consumers: countIn(fields, "consumers"),
     in: numberIn(fields, IN),
     out: rates.length ? rates.reduce((sum, rate) => sum + rate, 0) : undefined,
-    oldestAt: oldest !== undefined && oldest < SECONDS_MOST ? oldest * 1_000 : undefined,
+    oldestAt: oldest !== undefined && oldest < MAX_SECONDS ? oldest * 1_000 : undefined,
   };
 }
 
@@ -75,9 +75,9 @@ export async function needQueue(api: Api, vhost: string, name: string, signal: A
 }
 
 /** largest page of the management API */
-const PAGE_MOST = 500;
+const MAX_PAGE_SIZE = 500;
 /** pages by which the rows after a cursor may have moved meanwhile */
-const MOVED_MOST = 10;
+const MAX_MOVED_PAGES = 10;
 
 interface ApiPage {
   readonly items: readonly Fields[];
@@ -111,14 +111,14 @@ export async function pageAt(
     ...(namesOnly ? { columns: "vhost,name", disable_stats: "true" } : { columns: COLUMNS }),
     ...(regex === undefined ? {} : { name: regex, use_regex: "true" }),
   };
-  const answer =
+  const response =
     vhost === undefined
       ? await api.object(`GET /api/${list}`, [], signal, { query })
       : await api.object(`GET /api/${list}/{vhost}`, [vhost], signal, { query });
-  const items: readonly unknown[] = Array.isArray(answer.items) ? answer.items : [];
+  const items: readonly unknown[] = Array.isArray(response.items) ? response.items : [];
   return {
     items: items.filter((item): item is Fields => typeof item === "object" && item !== null),
-    total: countIn(answer, "filtered_count") ?? items.length,
+    total: countIn(response, "filtered_count") ?? items.length,
   };
 }
 
@@ -141,9 +141,9 @@ export async function queuePage(
   { limit, cursor, filter }: PageRequest,
   signal: AbortSignal,
 ): Promise<QueuePage> {
-  const size = Math.min(Math.max(1, limit), PAGE_MOST);
+  const size = Math.min(Math.max(1, limit), MAX_PAGE_SIZE);
   const [, at = "0", before = "0", last] = /^(\d{1,16}) (\d{1,16}) (.*)$/s.exec(cursor ?? "") ?? [];
-  const regex = filter?.trim() ? regexOf(filter) : undefined;
+  const regex = filter?.trim() ? filterToRegex(filter) : undefined;
   const read = async (page: number) => {
     const { items, total } = await pageAt(api, "queues", vhost, { page, size, regex }, signal);
     const queues = items.map(queueIn);
@@ -157,11 +157,11 @@ export async function queuePage(
     return read(Math.max(1, Math.ceil(total / size)));
   });
   const begin = found.page;
-  while (found.total < Number(before) && found.isFollowing && found.page > Math.max(1, begin - MOVED_MOST))
+  while (found.total < Number(before) && found.isFollowing && found.page > Math.max(1, begin - MAX_MOVED_PAGES))
     found = await read(found.page - 1);
   const isLost = found.total < Number(before) && found.isFollowing && found.page > 1;
-  const most = Math.min(begin + MOVED_MOST, Math.ceil(found.total / size));
-  while (!found.fresh.length && last !== undefined && found.page < most) found = await read(found.page + 1);
+  const lastPage = Math.min(begin + MAX_MOVED_PAGES, Math.ceil(found.total / size));
+  while (!found.fresh.length && last !== undefined && found.page < lastPage) found = await read(found.page + 1);
   const end = found.page * size;
   const name = found.fresh.at(-1)?.name ?? last;
   const page = { queues: found.fresh, ...(isLost && { skipped: gap(MOVED) }) };
@@ -183,7 +183,7 @@ const ANY = "(?:[\\x00-\\x7f]|[\\xc0-\\xff][\\x80-\\xbf]+)";
  * The filter of a view (see `matcher`) as an expression for the server. What is between two stars is matched once, at its
  * first occurrence: trying all of them would take so long that the server gives up, as if nothing matched.
  */
-export function regexOf(filter: string): string {
+export function filterToRegex(filter: string): string {
   const parts = filter
     .trim()
     .split("*")

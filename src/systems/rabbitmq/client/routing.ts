@@ -64,13 +64,13 @@ function matches(type: string, pattern: string, key: string | undefined): boolea
   return type === "topic" ? matchesTopic(pattern, key) : undefined;
 }
 
-const wordsOf = (key: string): readonly string[] => (key === "" ? [] : key.split("."));
+const splitWords = (key: string): readonly string[] => (key === "" ? [] : key.split("."));
 
 /** Tracks which prefixes of the key match so far: backtracking would take exponential time with many `#`. */
 export function matchesTopic(pattern: string, key: string): boolean {
-  const words = wordsOf(key);
+  const words = splitWords(key);
   let prefixes = [true, ...words.map(() => false)];
-  for (const part of wordsOf(pattern)) {
+  for (const part of splitWords(pattern)) {
     const shortest = prefixes.indexOf(true);
     if (shortest < 0) return false;
     prefixes = prefixes.map((_, length, before) =>

@@ -34,13 +34,13 @@ export async function readDocument(
   range: Range,
   signal: AbortSignal,
 ): Promise<Preview> {
-  const value = inOrder(await contentOf(api, target, signal));
-  const preview = partOfBytes(bytesOf(`${decodedJson(value)}\n`), part, range);
+  const value = inOrder(await readContent(api, target, signal));
+  const documentPart = partOfBytes(bytesOf(`${decodedJson(value)}\n`), part, range);
   const notice = target.is === "queue" ? (value.get("type") === "stream" ? NO_STREAM : NO_MESSAGES) : undefined;
-  return { ...preview, language: "json", ...(notice && !preview.notice ? { notice } : {}) };
+  return { ...documentPart, language: "json", ...(notice && !documentPart.notice ? { notice } : {}) };
 }
 
-async function contentOf(api: Api, target: RabbitTarget, signal: AbortSignal): Promise<Json> {
+async function readContent(api: Api, target: RabbitTarget, signal: AbortSignal): Promise<Json> {
   switch (target.is) {
     case "queue": {
       const { vhost, name } = target;
@@ -48,11 +48,11 @@ async function contentOf(api: Api, target: RabbitTarget, signal: AbortSignal): P
         api.exact("GET /api/queues/{vhost}/{queue}", [vhost, name], signal),
         api.exact("GET /api/queues/{vhost}/{queue}/bindings", [vhost, name], signal),
       ]);
-      return new Map([...mapOf(queue), ["bindings", without(bindings, "destination", "destination_type")]]);
+      return new Map([...asMap(queue), ["bindings", without(bindings, "destination", "destination_type")]]);
     }
     case "exchange": {
       const names = [target.vhost, target.name || DEFAULT_EXCHANGE];
-      const exchange = mapOf(await api.exact("GET /api/exchanges/{vhost}/{exchange}", names, signal));
+      const exchange = asMap(await api.exact("GET /api/exchanges/{vhost}/{exchange}", names, signal));
       if (target.name === "") return exchange;
       const bindings = await api.exact("GET /api/exchanges/{vhost}/{exchange}/bindings/source", names, signal);
       return new Map([...exchange, ["bindings", without(bindings, "source")]]);
@@ -62,10 +62,10 @@ async function contentOf(api: Api, target: RabbitTarget, signal: AbortSignal): P
         api.exact("GET /api/connections/{connection}", [target.name], signal),
         api.exact("GET /api/connections/{connection}/channels", [target.name], signal),
       ]);
-      return new Map([...mapOf(connection), ["channel_details", without(channels, "connection_details")]]);
+      return new Map([...asMap(connection), ["channel_details", without(channels, "connection_details")]]);
     }
     case "channel":
-      return mapOf(await api.exact("GET /api/channels/{channel}", [`${target.name} (${target.part})`], signal));
+      return asMap(await api.exact("GET /api/channels/{channel}", [`${target.name} (${target.part})`], signal));
     default:
       throw new Failure({
         code: "invalid",
@@ -77,7 +77,7 @@ async function contentOf(api: Api, target: RabbitTarget, signal: AbortSignal): P
 /** The name of the default exchange in the management API. */
 export const DEFAULT_EXCHANGE = "amq.default";
 
-const mapOf = (value: Decoded): Json => (value instanceof Map ? value : new Map<Decoded, Decoded>([["answer", value]]));
+const asMap = (value: Decoded): Json => (value instanceof Map ? value : new Map<Decoded, Decoded>([["answer", value]]));
 
 function inOrder(value: Json): Json {
   const first = FIRST.flatMap((name): [Decoded, Decoded][] => {

@@ -105,8 +105,8 @@ function plan(queue: QueueTarget, planned: Move): CheckedDraft<RabbitEditContext
       if (!isDeepStrictEqual([move.destroys, move.sideEffects], [destroys, sideEffects])) throw settingsChanged();
       const routes = new MoveRoutes(context, move, await api.object("GET /api/whoami", [], signal));
       const mover = new Mover(new Channel(await openAmqp(vhost)), move, routes);
-      const said = text("{0} to {1}", shownName, target);
-      const { moved, left = 0, failed } = await mover.run(signal, (fraction) => progress({ text: said, fraction }));
+      const message = text("{0} to {1}", shownName, target);
+      const { moved, left = 0, failed } = await mover.run(signal, (fraction) => progress({ text: message, fraction }));
       if (moved) await recounted(context, queue, left, progress);
       return {
         done: moved || !failed.length ? [text("Messages moved to {0}: {1}.", target, count(moved))] : [],

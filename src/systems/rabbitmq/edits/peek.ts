@@ -16,18 +16,18 @@ import {
 } from "./context";
 import { deadLetterQueues, mayDrop, readSource } from "./limits";
 
-const MOST = 1_000;
+const MAX_MESSAGES = 1_000;
 
 const COUNT: EditInput = {
   name: "count",
   type: "number",
   label: text("Messages"),
-  help: text("The number of messages to get from the head of the queue. At most {0}.", count(MOST)),
+  help: text("The number of messages to get from the head of the queue. At most {0}.", count(MAX_MESSAGES)),
   fallback: "10",
   check: (answer) =>
-    /^[1-9]\d{0,3}$/.test(answer) && Number(answer) <= MOST
+    /^[1-9]\d{0,3}$/.test(answer) && Number(answer) <= MAX_MESSAGES
       ? undefined
-      : text("is not a number from 1 to {0}", count(MOST)),
+      : text("is not a number from 1 to {0}", count(MAX_MESSAGES)),
 };
 
 /** Every quorum queue of RabbitMQ 4 has a delivery limit by default, so a refusal alone would make them unreadable. */
@@ -87,7 +87,7 @@ export const peeking: RabbitEditKind = {
         const list = Array.isArray(messages) ? messages : [];
         const ended = endedBy(deliveryLimit, list);
         const decoder = new DocumentDecoder(now.decoder ?? UNDECODED, now.signal);
-        const shown = await Promise.all(list.map((message: Decoded) => messageOf(message, name, decoder)));
+        const shown = await Promise.all(list.map((message: Decoded) => decodeMessage(message, name, decoder)));
         return {
           done: [
             text("Messages requeued in {0}: {1}.", shownName, count(list.length - ended)),
@@ -138,16 +138,16 @@ const tooLarge = (hasDeliveryLimit: boolean): Failure =>
 /** Messages that came back once too often: they are no longer in the queue. */
 function endedBy(limit: number | undefined, messages: readonly Decoded[]): number {
   if (limit === undefined) return 0;
-  const countOf = (message: Decoded) =>
+  const readDeliveryCount = (message: Decoded) =>
     ["properties", "headers", "x-delivery-count"].reduce<Decoded | undefined>(
       (value, name) => (value instanceof Map ? value.get(name) : undefined),
       message,
     );
-  return messages.filter((message) => Number(countOf(message) ?? 0) >= limit).length;
+  return messages.filter((message) => Number(readDeliveryCount(message) ?? 0) >= limit).length;
 }
 
 /** The message with its payload decoded, and without what only counts for the API. */
-async function messageOf(message: Decoded, queue: string, decoder: DocumentDecoder): Promise<Decoded> {
+async function decodeMessage(message: Decoded, queue: string, decoder: DocumentDecoder): Promise<Decoded> {
   if (!(message instanceof Map)) return message;
   const fields: ReadonlyMap<Decoded, Decoded> = message;
   const written = String(fields.get("payload") ?? "");

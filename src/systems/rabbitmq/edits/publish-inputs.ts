@@ -40,17 +40,17 @@ const MAX_TIMESTAMP_SECONDS = 99_999_999_999;
 /** ten years, RabbitMQ's own limit */
 const MAX_EXPIRATION_MS = 315_360_000_000;
 
-const isAtMost = (value: string, max: number): boolean => /^\d+$/.test(value) && Number(value) <= max;
+const isIntegerUpTo = (value: string, max: number): boolean => /^\d+$/.test(value) && Number(value) <= max;
 
 /** The management API does not check this limit of AMQP, which then applies on delivery. */
 export const lengthProblem = (name: string, value: string): Text | undefined =>
   Buffer.byteLength(value) > 255 ? text("“{0}” is longer than 255 bytes", name) : undefined;
 
-function checkPairs(answer: string, problemOf: (pair: Pair) => Text | undefined): Text | undefined {
+function checkPairs(answer: string, validatePair: (pair: Pair) => Text | undefined): Text | undefined {
   const pairs = parsePairs(answer, ":");
   if (!arePairs(pairs)) return pairs;
   const repeated = pairs.find((pair) => pairs.find(({ name }) => name === pair.name) !== pair);
-  return repeated ? text("“{0}” is given more than once", repeated.name) : pairs.map(problemOf).find(Boolean);
+  return repeated ? text("“{0}” is given more than once", repeated.name) : pairs.map(validatePair).find(Boolean);
 }
 
 function propertyProblem({ name, value }: Pair): Text | undefined {
@@ -58,10 +58,10 @@ function propertyProblem({ name, value }: Pair): Text | undefined {
     return text("“{0}” is not one of the properties: {1}", name, Object.keys(PROPERTIES).join(", "));
   if (name === "delivery_mode" && !/^[12]$/.test(value))
     return text("delivery_mode must be 1 (transient) or 2 (persistent)");
-  if (name === "priority" && !isAtMost(value, 255)) return text("priority must be a whole number from 0 to 255");
-  if (name === "timestamp" && !isAtMost(value, MAX_TIMESTAMP_SECONDS))
+  if (name === "priority" && !isIntegerUpTo(value, 255)) return text("priority must be a whole number from 0 to 255");
+  if (name === "timestamp" && !isIntegerUpTo(value, MAX_TIMESTAMP_SECONDS))
     return text("timestamp must be whole seconds since 1970, such as 1767225600");
-  if (name === "expiration" && !isAtMost(value, MAX_EXPIRATION_MS))
+  if (name === "expiration" && !isIntegerUpTo(value, MAX_EXPIRATION_MS))
     return text("expiration must be whole milliseconds up to ten years, such as 60000");
   return lengthProblem(name, value);
 }
@@ -71,7 +71,7 @@ const headerProblem = ({ name }: Pair): Text | undefined =>
     ? text("“{0}” must be an array, but headers are sent as strings", name)
     : lengthProblem(name, name);
 
-export function pairsOf(typedPairs: string): readonly Pair[] {
+export function parseValidPairs(typedPairs: string): readonly Pair[] {
   const parsed = parsePairs(typedPairs, ":");
   return arePairs(parsed) ? parsed : [];
 }

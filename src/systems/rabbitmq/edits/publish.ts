@@ -11,7 +11,7 @@ import { nameIn, requireTarget } from "../tree/target";
 import { changeFailure, type RabbitEditContext, type RabbitEditKind, settingsChanged } from "./context";
 import { expiryNotes } from "./limits";
 import { assertRoomNow, checkPublish } from "./publish-checks";
-import { HEADERS_INPUT, lengthProblem, PROPERTIES, PROPERTIES_INPUT, pairsOf } from "./publish-inputs";
+import { HEADERS_INPUT, lengthProblem, PROPERTIES, PROPERTIES_INPUT, parseValidPairs } from "./publish-inputs";
 
 const CONTENT: EditInput = { name: "content", type: "content", label: text("Message") };
 
@@ -25,7 +25,7 @@ const KEY: EditInput = {
 };
 
 /** A queue gets a message through the default exchange, with its name as the routing key. */
-function destinationOf(addresses: readonly Address[]) {
+function resolveDestination(addresses: readonly Address[]) {
   const [address, other] = addresses;
   const target = address && !other ? requireTarget(address) : undefined;
   if (target?.is !== "queue" && target?.is !== "exchange") throw invalid(text("Choose one queue or one exchange."));
@@ -33,7 +33,7 @@ function destinationOf(addresses: readonly Address[]) {
 }
 
 /** Decode rules belong to queues, so the message must be readable in each receiving queue that has one. */
-function writesOf(
+function listWrites(
   { decoder }: RabbitEditContext,
   bytes: Uint8Array,
   queues: readonly string[],
@@ -46,19 +46,19 @@ function writesOf(
 /** Publishes one message, at most once. */
 export const publishing: RabbitEditKind = {
   async form(_, addresses) {
-    const isExchange = destinationOf(addresses).is === "exchange";
+    const isExchange = resolveDestination(addresses).is === "exchange";
     return [CONTENT, ...(isExchange ? [KEY] : []), PROPERTIES_INPUT, HEADERS_INPUT];
   },
 
   async draft(context, addresses, answers) {
-    const { is, vhost, name } = destinationOf(addresses);
+    const { is, vhost, name } = resolveDestination(addresses);
     const content = requiredContent(answers, "content");
     const inputs = [PROPERTIES_INPUT, HEADERS_INPUT, KEY];
-    const properties = pairsOf(checked(answers, inputs, "properties")).map((pair): [string, unknown] => [
+    const properties = parseValidPairs(checked(answers, inputs, "properties")).map((pair): [string, unknown] => [
       pair.name,
       PROPERTIES[pair.name] === "number" ? Number(pair.value) : pair.value,
     ]);
-    const headers = pairsOf(checked(answers, inputs, "headers"));
+    const headers = parseValidPairs(checked(answers, inputs, "headers"));
     const exchange = is === "queue" ? "" : name;
     const key = is === "queue" ? name : checked(answers, inputs, "key");
     const isKept = properties.some(([property, value]) => property === "delivery_mode" && value === 2);
@@ -80,7 +80,7 @@ export const publishing: RabbitEditKind = {
       destroys,
       sideEffects: queues.flatMap(expiryNotes),
       writes: [
-        ...writesOf(
+        ...listWrites(
           context,
           content,
           queues.map((queue) => queue.name),
@@ -101,7 +101,7 @@ export const publishing: RabbitEditKind = {
         await assertRoomNow(now, current.queues);
         const request = "POST /api/exchanges/{vhost}/{exchange}/publish";
         const options = { body: JSON.stringify(body) };
-        const answer = await api
+        const response = await api
           .object(request, [vhost, exchange || DEFAULT_EXCHANGE], signal, options)
           .catch((error: unknown) => {
             const failure = changeFailure(error, shownName);
@@ -112,7 +112,7 @@ export const publishing: RabbitEditKind = {
             throw new Failure({ code, what, why, fix, unconfirmed: true });
           });
         // The row is not read again: the server only counts every 5 s.
-        if (answer.routed === true) return allDone(text("The message was published to {0}.", shownName), []);
+        if (response.routed === true) return allDone(text("The message was published to {0}.", shownName), []);
         const failure = new Failure({
           code: "notFound",
           what: text("The message was not routed to any queue, so it was dropped."),

@@ -25,12 +25,12 @@ interface Removal {
 }
 
 /** The sum of a figure of all queues; unknown if it is so for one of them. */
-function sum(queues: readonly QueueTarget[], figureOf: (queue: QueueTarget) => number | undefined): Text {
-  const figures = queues.map(figureOf).filter((value) => value !== undefined);
+function sum(queues: readonly QueueTarget[], getFigure: (queue: QueueTarget) => number | undefined): Text {
+  const figures = queues.map(getFigure).filter((value) => value !== undefined);
   return figure(figures.length < queues.length ? undefined : figures.reduce((total, value) => total + value, 0));
 }
 
-function lossOf(kind: Removal, queues: readonly QueueTarget[]): Loss {
+function describeLoss(kind: Removal, queues: readonly QueueTarget[]): Loss {
   const what = text("Messages to delete, as last counted: {0}.", sum(queues, kind.deletedMessages));
   return queues.some((queue) => kind.deletedMessages(queue) === undefined)
     ? unknownLoss(what, text("RabbitMQ has no statistics for at least one queue."))
@@ -52,7 +52,7 @@ const removal = (kind: Removal): RabbitEditKind => ({
     return {
       question:
         first && queues.length === 1 ? kind.question(first.shownName) : kind.questionOfMany(count(queues.length)),
-      destroys: lossOf(kind, queues),
+      destroys: describeLoss(kind, queues),
       sideEffects: [],
       writes: [],
       detail: kind.detail(queues),

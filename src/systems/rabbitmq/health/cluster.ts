@@ -1,6 +1,6 @@
 import type { NodeSample } from "../../../core/contract/health";
 import { text } from "../../../core/text";
-import { known, majorityOf } from "../../kit/health";
+import { known, majoritySize } from "../../kit/health";
 import { nodeIds } from "./node-ids";
 import type { NodeReading, Readings } from "./readings";
 
@@ -14,7 +14,7 @@ export interface Cluster {
   readonly drained: ReadonlySet<string>;
   /** of the cluster's own members: a queue may still name a node that was removed */
   readonly majority: number;
-  idOf(name: string): string;
+  nodeId(name: string): string;
 }
 
 export const listedNodes = ({ user }: Readings): readonly NodeReading[] | undefined => known(user)?.nodes;
@@ -23,7 +23,7 @@ export const listedNodes = ({ user }: Readings): readonly NodeReading[] | undefi
  * A user who may not list the nodes still sees the running ones in each virtual host, and others as members of queues.
  * @param ports the last known AMQP port of each node
  */
-export function* clusterOf(readings: Readings, ports: ReadonlyMap<string, number>): Generator<void, Cluster> {
+export function* buildCluster(readings: Readings, ports: ReadonlyMap<string, number>): Generator<void, Cluster> {
   const listed = listedNodes(readings);
   const [vhost] = known(readings.vhosts) ?? [];
   const running = new Set(
@@ -42,7 +42,7 @@ export function* clusterOf(readings: Readings, ports: ReadonlyMap<string, number
       ?.flatMap(({ name, partitions = [] }) => (partitions.length ? [name, ...partitions] : []))
       .filter((name) => !running.has(name)),
   );
-  const statusOf = (name: string): Pick<NodeSample, "status" | "why"> => {
+  const judgeStatus = (name: string): Pick<NodeSample, "status" | "why"> => {
     if (running.has(name)) return { status: "up" };
     if (cutOff.has(name)) return { status: "unknown", why: text("It is on the other side of a network partition.") };
     return { status: running.size ? "down" : "unknown" };
@@ -50,12 +50,12 @@ export function* clusterOf(readings: Readings, ports: ReadonlyMap<string, number
   const ids = nodeIds([...names].sort(), ports);
   return {
     nodes: new Map(
-      [...ids].map(([name, id]) => [name, { id, alias: name, name: text("node {0}", name), ...statusOf(name) }]),
+      [...ids].map(([name, id]) => [name, { id, alias: name, name: text("node {0}", name), ...judgeStatus(name) }]),
     ),
     running,
     cutOff,
     drained: new Set(listed?.flatMap(({ name, isDrained }) => (isDrained && running.has(name) ? name : []))),
-    majority: majorityOf(listed?.length ?? names.size),
-    idOf: (name) => ids.get(name) ?? name,
+    majority: majoritySize(listed?.length ?? names.size),
+    nodeId: (name) => ids.get(name) ?? name,
   };
 }

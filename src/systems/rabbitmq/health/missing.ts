@@ -17,7 +17,7 @@ export interface QueueTotals {
   readonly vhosts: ReadonlySet<string>;
 }
 
-export function missingOf(readings: Readings, cluster: Cluster, totals: QueueTotals): MissingHealth[] {
+export function listMissingParts(readings: Readings, cluster: Cluster, totals: QueueTotals): MissingHealth[] {
   const { queues, vhosts, overview, raft } = readings;
   // While all nodes run, a queue that cannot be seen is hardly ever down.
   const hides = cluster.running.size < cluster.nodes.size ? "state" : "tolerance";

@@ -1,7 +1,7 @@
 import { countBy } from "../../../core/group-by";
 import { formatHostPort } from "../../kit/fields";
 
-const hostOf = (name: string): string => name.slice(name.indexOf("@") + 1);
+const parseHost = (name: string): string => name.slice(name.indexOf("@") + 1);
 
 /**
  * Maps `rabbit@host` to `host:port`. A node without a known port gets the one that all others use, if it has a host of its
@@ -11,12 +11,14 @@ const hostOf = (name: string): string => name.slice(name.indexOf("@") + 1);
 export function nodeIds(names: readonly string[], ports: ReadonlyMap<string, number>): ReadonlyMap<string, string> {
   const known = new Set(names.flatMap((name) => ports.get(name) ?? []));
   const [commonPort] = known.size === 1 ? known : [];
-  const nodesPerHost = countBy(names, (name) => [hostOf(name)]);
-  const addressOf = (name: string): string => {
-    const host = hostOf(name);
+  const nodesPerHost = countBy(names, (name) => [parseHost(name)]);
+  const formatNodeAddress = (name: string): string => {
+    const host = parseHost(name);
     const port = ports.get(name) ?? (nodesPerHost.get(host) === 1 ? commonPort : undefined);
     return port === undefined ? name : formatHostPort({ host, port });
   };
-  const nodesPerAddress = countBy(names, (name) => [addressOf(name)]);
-  return new Map(names.map((name) => [name, nodesPerAddress.get(addressOf(name)) === 1 ? addressOf(name) : name]));
+  const nodesPerAddress = countBy(names, (name) => [formatNodeAddress(name)]);
+  return new Map(
+    names.map((name) => [name, nodesPerAddress.get(formatNodeAddress(name)) === 1 ? formatNodeAddress(name) : name]),
+  );
 }

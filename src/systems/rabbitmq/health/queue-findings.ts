@@ -3,12 +3,12 @@ import type { Finding } from "../../../core/contract/health";
 import { count, text } from "../../../core/text";
 import { BoundedFindings } from "./findings";
 import type { VhostReading } from "./readings";
-import { isComplete, type Replicas, spareOf } from "./replicas";
+import { countSpare, isComplete, type Replicas } from "./replicas";
 
 export function* queueFindings(all: readonly Replicas[], top: Address): Generator<void, Finding[]> {
   const findings = new BoundedFindings();
   for (const replicas of all) {
-    const finding = findingOf(replicas);
+    const finding = judgeQueue(replicas);
     const { vhost, name } = replicas.queue;
     if (finding) findings.add({ ...finding, address: child(top, vhost, "queues", name) });
     yield;
@@ -16,11 +16,11 @@ export function* queueFindings(all: readonly Replicas[], top: Address): Generato
   return findings.list();
 }
 
-function findingOf(replicas: Replicas): Finding | undefined {
+function judgeQueue(replicas: Replicas): Finding | undefined {
   const { queue, protocol, leader, members, online, needed, isIncomplete } = replicas;
   const { id } = queue;
   const figures = [count(online.length), count(members.length), count(needed)];
-  if (spareOf(replicas) < 0 && (protocol === "Raft" || protocol === "Stream") && !isIncomplete) {
+  if (countSpare(replicas) < 0 && (protocol === "Raft" || protocol === "Stream") && !isIncomplete) {
     return {
       rule: "queue-minority",
       severity: "error",
@@ -47,7 +47,7 @@ function findingOf(replicas: Replicas): Finding | undefined {
       impact: { state: "unavailable", clause: text("queue {0} has no leader", id) },
     };
   }
-  if (spareOf(replicas) > 0 || isComplete(replicas)) return undefined;
+  if (countSpare(replicas) > 0 || isComplete(replicas)) return undefined;
   return {
     rule: "queue-at-risk",
     severity: "warning",

@@ -1,5 +1,5 @@
 import type { QuorumMember, QuorumSample } from "../../../core/contract/health";
-import { known, majorityOf } from "../../kit/health";
+import { known, majoritySize } from "../../kit/health";
 import type { Cluster } from "./cluster";
 import type { QueueReading, RaftReading, Readings } from "./readings";
 
@@ -27,7 +27,11 @@ const STOPPED_STATES = ["down", "crashed", "stopped"];
 const ABSENT_STATES = ["noproc", "nodedown", "timeout"];
 
 /** A member counts only if its node runs: the queue's own fields can lag behind a failure. */
-export function replicasOf(queue: QueueReading, { running, cutOff, drained }: Cluster, readings: Readings): Replicas {
+export function assessReplicas(
+  queue: QueueReading,
+  { running, cutOff, drained }: Cluster,
+  readings: Readings,
+): Replicas {
   // Raft resumes when the network is back, while the partition lasts until a restart.
   const runs = (name: string) => running.has(name) || (queue.type === "quorum" && cutOff.has(name));
   const isServed = queue.leader !== undefined && runs(queue.leader) && !STOPPED_STATES.includes(queue.state);
@@ -43,17 +47,17 @@ export function replicasOf(queue: QueueReading, { running, cutOff, drained }: Cl
   const listed = queue.members ?? readings.streamMembers?.get(queue.id);
   const members = listed ?? home;
   const raft = known(readings.raft?.get(queue.id));
-  const rowOf = (name: string) => raft?.find(({ node }) => node === name);
-  const voters = members.filter((name) => rowOf(name)?.isVoter ?? true);
+  const findRaftRow = (name: string) => raft?.find(({ node }) => node === name);
+  const voters = members.filter((name) => findRaftRow(name)?.isVoter ?? true);
   const online = voters.filter(
     (name) =>
       runs(name) &&
       (queue.online?.includes(name) ?? true) &&
-      !ABSENT_STATES.includes(rowOf(name)?.state ?? "") &&
+      !ABSENT_STATES.includes(findRaftRow(name)?.state ?? "") &&
       // Maintenance mode stops the members of quorum queues, but 4.x still lists them as online.
       !(queue.type === "quorum" && drained.has(name)),
   );
-  const needed = majorityOf(voters.length);
+  const needed = majoritySize(voters.length);
   return {
     queue,
     protocol: queue.type === "quorum" ? "Raft" : "Stream",
@@ -66,7 +70,7 @@ export function replicasOf(queue: QueueReading, { running, cutOff, drained }: Cl
   };
 }
 
-export const spareOf = ({ online, needed }: Replicas): number => online.length - needed;
+export const countSpare = ({ online, needed }: Replicas): number => online.length - needed;
 
 export const isComplete = ({ online, members }: Replicas): boolean => online.length === members.length;
 
@@ -74,7 +78,7 @@ export const isComplete = ({ online, members }: Replicas): boolean => online.len
 export function* allReplicas(cluster: Cluster, readings: Readings): Generator<void, readonly Replicas[]> {
   const all: Replicas[] = [];
   for (const queue of (cluster.running.size && known(readings.queues)) || []) {
-    if (!queue.isTemporary) all.push(replicasOf(queue, cluster, readings));
+    if (!queue.isTemporary) all.push(assessReplicas(queue, cluster, readings));
     yield;
   }
   return all;
@@ -82,8 +86,9 @@ export function* allReplicas(cluster: Cluster, readings: Readings): Generator<vo
 
 /** The replicated queues to show: those without a leader, those that miss a member, then by spare members. */
 export function* worstReplicas(all: readonly Replicas[]): Generator<void, readonly Replicas[]> {
-  const stageOf = (one: Replicas) => (one.leader === undefined ? 0 : isComplete(one) ? 2 : 1);
-  const compare = (one: Replicas, other: Replicas) => stageOf(one) - stageOf(other) || spareOf(one) - spareOf(other);
+  const recoveryStage = (one: Replicas) => (one.leader === undefined ? 0 : isComplete(one) ? 2 : 1);
+  const compare = (one: Replicas, other: Replicas) =>
+    recoveryStage(one) - recoveryStage(other) || countSpare(one) - countSpare(other);
   const worst: Replicas[] = [];
   for (const one of all) {
     const last = worst[MAX_QUORUMS - 1];
@@ -96,10 +101,10 @@ export function* worstReplicas(all: readonly Replicas[]): Generator<void, readon
   return worst;
 }
 
-export function quorumOf(replicas: Replicas, { running, drained, idOf }: Cluster): QuorumSample {
+export function buildQuorum(replicas: Replicas, { running, drained, nodeId }: Cluster): QuorumSample {
   const { queue, protocol = "", leader, members, online, raft } = replicas;
   const leaderRow = raft?.find(({ node }) => node === leader);
-  const memberOf = (name: string): QuorumMember => {
+  const buildMember = (name: string): QuorumMember => {
     const row = raft?.find(({ node }) => node === name);
     const follower = protocol === "Raft" ? "follower" : protocol === "Stream" ? "replica" : "mirror";
     const behind =
@@ -107,7 +112,7 @@ export function quorumOf(replicas: Replicas, { running, drained, idOf }: Cluster
         ? undefined
         : leaderRow.lastIndex - row.lastIndex;
     return {
-      id: idOf(name),
+      id: nodeId(name),
       role: name === leader ? "leader" : row?.isVoter === false ? "non-voter" : follower,
       // The server asks one member after the other, so a follower can seem to be ahead.
       lag: behind === undefined || name === leader ? undefined : { value: behind > 0n ? behind : 0n, unit: "entries" },
@@ -118,8 +123,8 @@ export function quorumOf(replicas: Replicas, { running, drained, idOf }: Cluster
   return {
     name: queue.id,
     protocol,
-    leader: leader && idOf(leader),
+    leader: leader && nodeId(leader),
     term: leaderRow?.term,
-    members: members.toSorted().map(memberOf),
+    members: members.toSorted().map(buildMember),
   };
 }

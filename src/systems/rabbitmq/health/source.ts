@@ -8,7 +8,7 @@ import { known, probe } from "../../kit/health";
 import { RecentCache } from "../../kit/recent-cache";
 import { type Api, isDots } from "../client/api";
 import { canMonitor, tagsIn } from "../client/tags";
-import { clusterOf, listedNodes } from "./cluster";
+import { buildCluster, listedNodes } from "./cluster";
 import { type QueueReading, RAFT_STATUS_VERSION, type Readings, type UserReading } from "./readings";
 import { allReplicas, isComplete, worstReplicas } from "./replicas";
 import {
@@ -21,7 +21,7 @@ import {
   readUsesKhepri,
   readVhosts,
 } from "./requests";
-import { sampleOf } from "./sample";
+import { buildHealthSample } from "./sample";
 
 const API = text("RabbitMQ's management API");
 
@@ -55,7 +55,7 @@ export class RabbitHealth implements HealthSource {
       this.readStreamMembers(lists, signal),
       this.readRaftOfWorst(lists, signal),
     ]);
-    return inSlices(sampleOf({ ...lists, usesKhepri, streamMembers, raft }, this.ports, this.top), signal);
+    return inSlices(buildHealthSample({ ...lists, usesKhepri, streamMembers, raft }, this.ports, this.top), signal);
   }
 
   private probe<T>(signal: AbortSignal, read: (api: Api, signal: AbortSignal) => Promise<T>): Promise<T | Failure> {
@@ -122,7 +122,7 @@ export class RabbitHealth implements HealthSource {
   /** Skips queues with a member that is down: for those, the request hangs or fails with a crash report in the log. */
   private async readRaftOfWorst(lists: Readings, signal: AbortSignal): Promise<Readings["raft"]> {
     if ((known(lists.overview)?.version ?? 0) < RAFT_STATUS_VERSION) return undefined;
-    const cluster = await inSlices(clusterOf(lists, this.ports), signal);
+    const cluster = await inSlices(buildCluster(lists, this.ports), signal);
     const worst = await inSlices(worstReplicas(await inSlices(allReplicas(cluster, lists), signal)), signal);
     const queues = worst
       .filter((one) => one.protocol === "Raft" && isComplete(one) && ![one.queue.vhost, one.queue.name].some(isDots))

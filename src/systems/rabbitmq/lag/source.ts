@@ -24,7 +24,7 @@ export const rabbitLag = (api: Api, top: Address): LagSource => ({
     const samples = queues.map((queue) => {
       const id = nameIn(queue.vhost, queue.name);
       const isWanted = describe === "all" || describe.has(id);
-      return sampleOf(id, queue, isWanted ? known && (known.get(id) ?? []) : undefined);
+      return buildGroupSample(id, queue, isWanted ? known && (known.get(id) ?? []) : undefined);
     });
     const wanted = groups && new Set(groups);
     return { takenAt, groups: wanted ? samples.filter(({ id }) => wanted.has(id)) : samples, missing };
@@ -49,12 +49,12 @@ async function consumersByQueue(api: Api, signal: AbortSignal): Promise<Readonly
     const { vhost, name } = fieldsIn(queue);
     return nameIn(String(vhost), String(name));
   });
-  return new Map([...byQueue].map(([id, own]) => [id, own.map((fields) => memberOf(fields, programs))]));
+  return new Map([...byQueue].map(([id, own]) => [id, own.map((fields) => buildMember(fields, programs))]));
 }
 
-function sampleOf(id: string, queue: Queue, members: readonly MemberSample[] | undefined): GroupSample {
+function buildGroupSample(id: string, queue: Queue, members: readonly MemberSample[] | undefined): GroupSample {
   const { name, type, state, ready, unacknowledged, oldestAt } = queue;
-  const problem = problemOf(queue);
+  const problem = findProblem(queue);
   const figures = {
     ...(queue.in === undefined ? {} : { in: queue.in }),
     ...(queue.out === undefined ? {} : { out: queue.out }),
@@ -78,7 +78,7 @@ function sampleOf(id: string, queue: Queue, members: readonly MemberSample[] | u
   };
 }
 
-function problemOf({ type, state, ready }: Queue): GroupSample["problem"] {
+function findProblem({ type, state, ready }: Queue): GroupSample["problem"] {
   if (type === "stream") {
     const why = text("A stream keeps its messages after they are read; only its consumers know their offsets.");
     return { kind: "unsupported", why };
@@ -91,7 +91,7 @@ function problemOf({ type, state, ready }: Queue): GroupSample["problem"] {
 }
 
 /** @param programs the names that programs have given to their connections, by those of the server */
-function memberOf(fields: Fields, programs: ReadonlyMap<string, string>): MemberSample {
+function buildMember(fields: Fields, programs: ReadonlyMap<string, string>): MemberSample {
   const channel = fieldsIn(fields.channel_details);
   const tag = textIn(fields, "consumer_tag");
   return {

@@ -10,7 +10,7 @@ import { connectionLabel, exchangeLabel } from "./nodes";
 import type { RabbitTarget } from "./target";
 
 /** The facts of tooltips. A figure that the server does not tell is left out. */
-export async function factsOf(api: Api, target: RabbitTarget, signal: AbortSignal): Promise<readonly Fact[]> {
+export async function readFacts(api: Api, target: RabbitTarget, signal: AbortSignal): Promise<readonly Fact[]> {
   switch (target.is) {
     case "root":
       return serverFacts(api, signal);
@@ -75,7 +75,7 @@ async function queueFacts(api: Api, vhost: string, name: string, signal: AbortSi
   const fields = await needQueue(api, vhost, name, signal);
   const { type, state, ready, unacknowledged, consumers, in: written, out, oldestAt } = queueIn(fields);
   const bindings = await api.list("GET /api/queues/{vhost}/{queue}/bindings", [vhost, name], signal).catch(orUnknown);
-  const sources = (bindings ?? []).filter((binding) => textIn(binding, "source") !== "").map(sourceOf);
+  const sources = (bindings ?? []).filter((binding) => textIn(binding, "source") !== "").map(formatSource);
   const more = sources.length > BINDINGS ? [`… (${sources.length})`] : [];
   return [
     ...figure(text("Ready"), ready),
@@ -98,7 +98,7 @@ async function queueFacts(api: Api, vhost: string, name: string, signal: AbortSi
   ];
 }
 
-function sourceOf(binding: Fields): string {
+function formatSource(binding: Fields): string {
   const key = textIn(binding, "routing_key") || pairsIn(binding, "arguments") || "";
   return `${textIn(binding, "source")}${key && ` (${key})`}`;
 }
@@ -143,7 +143,7 @@ const channelFacts = (fields: Fields): readonly Fact[] => [
 ];
 
 /** What the user may do, as far as the server tells. */
-export async function rightsOf(api: Api, signal: AbortSignal): Promise<readonly Fact[]> {
+export async function readRights(api: Api, signal: AbortSignal): Promise<readonly Fact[]> {
   const fields = await api.object("GET /api/whoami", [], signal);
   const known = tagsIn(fields);
   const sees = canMonitor(known);

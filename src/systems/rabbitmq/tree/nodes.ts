@@ -63,7 +63,7 @@ const WORKING = /^(running|idle|flow)?$/;
 
 export function queueNode(list: Address, queue: Queue): Node {
   const { name, type, state, ready, unacknowledged, consumers } = queue;
-  const tone = toneOf(queue);
+  const tone = chooseTone(queue);
   return {
     address: child(list, name),
     kind: "rabbitmq.queue",
@@ -83,7 +83,7 @@ export function queueNode(list: Address, queue: Queue): Node {
 }
 
 /** A stream keeps its messages, whether or not somebody reads them. */
-function toneOf({ type, state, ready, unacknowledged, consumers }: Queue): Tone | undefined {
+function chooseTone({ type, state, ready, unacknowledged, consumers }: Queue): Tone | undefined {
   if (!WORKING.test(state)) return "error";
   if (ready && consumers === 0 && type !== "stream") return "warning";
   return ready === 0 && !unacknowledged ? "muted" : undefined;

@@ -67,7 +67,7 @@ export const parseTyped =
   };
 
 /** A queue stands for the consumers that read it. */
-export function lagTargetOf(address: Address): LagTarget {
+export function parseLagTarget(address: Address): LagTarget {
   const target = parseTarget(address);
   return target?.is === "queue" ? { group: nameIn(target.vhost, target.name) } : {};
 }

@@ -2,11 +2,11 @@ import { type Address, child } from "../../../core/address";
 import type { Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
 import { orNothing, orUnknown } from "../../../core/failure";
-import { compareNames, filtered, fixedPage, pageOf, pieceOf } from "../../kit/paging";
+import { buildPage, compareNames, filtered, fixedPage, slicePage } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";
 import type { RabbitRequest } from "../allowed";
 import { type Api, type Fields, numberIn, textIn } from "../client/api";
-import { findQueue, pageAt, queueIn, queuePage, regexOf } from "../client/queues";
+import { filterToRegex, findQueue, pageAt, queueIn, queuePage } from "../client/queues";
 import {
   bindingId,
   bindingNode,
@@ -28,7 +28,7 @@ interface WholeList {
   readonly columns: string;
   readonly parent: Address;
   node(parent: Address, fields: Fields): Node;
-  nameOf(fields: Fields): string;
+  getName(fields: Fields): string;
 }
 
 const EXCHANGE_COLUMNS = "name,type,internal,message_stats.publish_in_details.rate";
@@ -39,12 +39,12 @@ const CONNECTION_COLUMNS =
 
 /** milliseconds for which a whole list is cached, while its pages are read */
 const FRESH = 10_000;
-const LISTS_MOST = 20;
+const MAX_LISTS = 20;
 const SUGGESTIONS = 20;
 
 /** Lists and finds the rows of a connection. Only queues can be many, so only they are read page by page. */
 export class RabbitTree {
-  private readonly lists = new RecentCache<readonly Fields[]>(FRESH, LISTS_MOST);
+  private readonly lists = new RecentCache<readonly Fields[]>(FRESH, MAX_LISTS);
 
   constructor(
     private readonly api: Api,
@@ -60,14 +60,14 @@ export class RabbitTree {
       const list = this.at(target.vhost, "queues");
       const { queues, skipped, ...more } = await queuePage(this.api, target.vhost, request, signal);
       const nodes = queues.map((queue) => queueNode(list, queue));
-      return { ...pageOf(nodes, more), coverage: coverageOf(nodes.length, skipped) };
+      return { ...buildPage(nodes, more), coverage: coverageOf(nodes.length, skipped) };
     }
     const list = this.wholeList(target);
-    if (!list) return pageOf([]);
+    if (!list) return buildPage([]);
     const again = request.cursor === undefined || request.refresh === true;
-    const rows = filtered(await this.load(list, signal, again), request.filter, list.nameOf);
-    const piece = pieceOf(rows, request, list.nameOf);
-    return pageOf(
+    const rows = filtered(await this.load(list, signal, again), request.filter, list.getName);
+    const piece = slicePage(rows, request, list.getName);
+    return buildPage(
       piece.items.map((fields) => list.node(list.parent, fields)),
       piece,
     );
@@ -101,7 +101,7 @@ export class RabbitTree {
 
   /** Names that match what was typed, of all virtual hosts. */
   async suggest(way: string, typed: string, signal: AbortSignal): Promise<readonly Suggestion[]> {
-    const regex = typed.trim() ? { regex: regexOf(typed) } : {};
+    const regex = typed.trim() ? { regex: filterToRegex(typed) } : {};
     const page = { page: 1, size: SUGGESTIONS, namesOnly: true, ...regex };
     const list = way === "goToExchange" ? "exchanges" : "queues";
     const { items } = await pageAt(this.api, list, undefined, page, signal);
@@ -124,7 +124,7 @@ export class RabbitTree {
           columns: "name,messages_ready,messages_unacknowledged",
           parent: this.top,
           node: vhostNode,
-          nameOf: (fields) => textIn(fields, "name"),
+          getName: (fields) => textIn(fields, "name"),
         };
       case "exchanges":
         return {
@@ -133,7 +133,7 @@ export class RabbitTree {
           columns: EXCHANGE_COLUMNS,
           parent: this.at(target.vhost, "exchanges"),
           node: exchangeNode,
-          nameOf: (fields) => exchangeLabel(textIn(fields, "name")),
+          getName: (fields) => exchangeLabel(textIn(fields, "name")),
         };
       case "connections":
         return {
@@ -142,7 +142,7 @@ export class RabbitTree {
           columns: CONNECTION_COLUMNS,
           parent: this.at(target.vhost, "connections"),
           node: connectionNode,
-          nameOf: (fields) => `${connectionLabel(fields)} ${textIn(fields, "name")}`,
+          getName: (fields) => `${connectionLabel(fields)} ${textIn(fields, "name")}`,
         };
       case "exchange":
         return {
@@ -151,7 +151,7 @@ export class RabbitTree {
           columns: BINDING_COLUMNS,
           parent: this.at(target.vhost, "exchanges", target.name),
           node: bindingNode,
-          nameOf: bindingId,
+          getName: bindingId,
         };
       case "connection":
         return {
@@ -160,7 +160,7 @@ export class RabbitTree {
           columns: CHANNEL_COLUMNS,
           parent: this.at(target.vhost, "connections", target.name),
           node: channelNode,
-          nameOf: (fields) => `${numberIn(fields, "number") ?? 0}`.padStart(5, "0"),
+          getName: (fields) => `${numberIn(fields, "number") ?? 0}`.padStart(5, "0"),
         };
       default:
         return undefined;
@@ -168,10 +168,10 @@ export class RabbitTree {
   }
 
   private load(list: WholeList, signal: AbortSignal, again: boolean): Promise<readonly Fields[]> {
-    const { request, names, columns, nameOf } = list;
+    const { request, names, columns, getName } = list;
     const read = async () => {
       const rows = await this.api.list(request, names, signal, columns);
-      return [...rows].sort((one, other) => compareNames(nameOf(one), nameOf(other)));
+      return [...rows].sort((one, other) => compareNames(getName(one), getName(other)));
     };
     return this.lists.load(JSON.stringify([request, ...names]), signal, read, again);
   }
@@ -184,11 +184,11 @@ export class RabbitTree {
   }
 
   private async list({ is, vhost }: { readonly is: ListName; readonly vhost: string }, signal: AbortSignal) {
-    const length = await this.lengthOf(is, vhost, signal).catch(orUnknown);
+    const length = await this.countItems(is, vhost, signal).catch(orUnknown);
     return listNode(child(this.top, vhost), is, length);
   }
 
-  private async lengthOf(is: ListName, vhost: string, signal: AbortSignal): Promise<number> {
+  private async countItems(is: ListName, vhost: string, signal: AbortSignal): Promise<number> {
     if (is === "queues")
       return (await pageAt(this.api, is, vhost, { page: 1, size: 1, namesOnly: true }, signal)).total;
     const list = this.wholeList({ is, vhost });

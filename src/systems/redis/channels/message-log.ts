@@ -40,9 +40,9 @@ export class MessageLog {
     // Copied, because a slice would keep the whole chunk of the socket in memory.
     const message = { number: this.end++, time: at, channel: new Uint8Array(channel), value: new Uint8Array(value) };
     this.messages.set(message.number, message);
-    this.bytes += sizeOf(message);
+    this.bytes += messageSize(message);
     for (; this.messages.size > MAX_MESSAGES || this.bytes > MAX_BYTES; this.messages.delete(this.first++))
-      this.bytes -= sizeOf(this.messages.get(this.first));
+      this.bytes -= messageSize(this.messages.get(this.first));
   }
 
   at(number: number): Message | undefined {
@@ -74,4 +74,5 @@ export class MessageLog {
   }
 }
 
-const sizeOf = (message: Message | undefined): number => (message ? message.channel.length + message.value.length : 0);
+const messageSize = (message: Message | undefined): number =>
+  message ? message.channel.length + message.value.length : 0;

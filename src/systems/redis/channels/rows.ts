@@ -5,7 +5,7 @@ import type { Fact, Node, Page, PageRequest } from "../../../core/contract/syste
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, hasCode, isFailure, orFailure } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
-import { compareNames, filtered, pageOf, pieceOf } from "../../kit/paging";
+import { buildPage, compareNames, filtered, slicePage } from "../../kit/paging";
 import { type Command, fullName } from "../allowed";
 import type { Opened } from "../client/connect";
 import { isRefusal, refusalText } from "../client/refusals";
@@ -67,14 +67,14 @@ export async function channelRows(
   const sorted = filtered([...keyed], request.filter, ([, { name }]) => shown(name)).sort(([one], [other]) =>
     compareNames(one, other),
   );
-  const piece = pieceOf(sorted, request, ([key]) => key);
+  const piece = slicePage(sorted, request, ([key]) => key);
   const nodes = await channelNodes(
     opened,
     parent,
     piece.items.map(([, channel]) => channel),
     signal,
   );
-  return { ...pageOf(nodes, piece), coverage: coverageOf(nodes.length, ...gaps) };
+  return { ...buildPage(nodes, piece), coverage: coverageOf(nodes.length, ...gaps) };
 }
 
 export async function channelNodes(

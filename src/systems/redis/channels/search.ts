@@ -106,7 +106,7 @@ export class ChannelSearch implements SearchSource {
       }
       if (!isInRange(message, request)) continue;
       read.bytes += message.value.length;
-      const item = this.itemOf(message);
+      const item = this.createItem(message);
       const found = await filter.matches(item);
       if (typeof found === "string")
         hits.push({
@@ -134,7 +134,7 @@ export class ChannelSearch implements SearchSource {
     return { hits, searched: [], progress, read, ...searchStatus(coverage, cursor, follow) };
   }
 
-  private itemOf(message: Message): SearchedItem {
+  private createItem(message: Message): SearchedItem {
     const { channel, value } = message;
     const thing = keyValue(channel);
     const plain = plainText(value, thing, this.decoder);

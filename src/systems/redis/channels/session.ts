@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { Connection, Session, SessionContext } from "../../../core/contract/system";
-import { pageOf } from "../../kit/paging";
+import { buildPage } from "../../kit/paging";
 import type { Opened } from "../client/connect";
 import { messageNode, readMessage } from "./message-documents";
 import { CHANNELS_FACTS, channelFacts, channelNodes, channelRows, channelsNode } from "./rows";
@@ -22,7 +22,7 @@ export function withChannels<S extends Session & Required<Pick<Session, "search"
     },
     async children(parent, request, signal) {
       if (!isInChannels(parent)) return session.children(parent, request, signal);
-      return isList(parent) ? channelRows(opened, parent, request, signal) : pageOf([]);
+      return isList(parent) ? channelRows(opened, parent, request, signal) : buildPage([]);
     },
     async find(address, signal) {
       if (!isInChannels(address)) return session.find(address, signal);

@@ -7,7 +7,7 @@ import type { Command } from "../allowed";
 import type { Outcome } from "../client/client";
 import { type Opened, openDeployment } from "../client/connect";
 import { isRefusal, refusalText } from "../client/refusals";
-import { redirection, wordsOf } from "../client/replies";
+import { redirection, serverMessage } from "../client/replies";
 import { allowSubscription } from "../edits/permit";
 import type { MessageLog } from "./message-log";
 import { type Channel, SUBSCRIBE_COMMANDS } from "./target";
@@ -126,7 +126,7 @@ const isFinal = (failure: Failure): boolean =>
 function cannotSubscribe({ kind, name }: Channel, failure: Failure): Failure {
   if (!isRefusal(failure)) return failure;
   const { code, why, fix } = failure;
-  if (code !== "denied" || !/permissions to access .*channel/i.test(wordsOf(failure))) {
+  if (code !== "denied" || !/permissions to access .*channel/i.test(serverMessage(failure))) {
     const what = text("Listening is not possible: {0}.", refusalText(SUBSCRIBE_COMMANDS[kind], failure));
     return new Failure({ code, what, why, fix });
   }

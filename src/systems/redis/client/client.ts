@@ -6,13 +6,13 @@ import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { count, type Message, size, text } from "../../../core/text";
 import type { SecretSource } from "../../kit/connection/secret-source";
 import { allowLooking, type Command, fullName, type Permit } from "../allowed";
-import { failureOf, portFix } from "./failures";
+import { portFix, toFailure } from "./failures";
 import { connectorFor, GuardedRedis, RequestLog } from "./guarded";
 import { type HangUps, Suspects } from "./hang-ups";
 import type { KeyPipeline } from "./key-pipeline";
 import { isConnectionRejected } from "./refusals";
-import { isReply, isReplyError, LINES_MOST, type Reply, type Scanned, scanIn } from "./replies";
-import { ScanAnswer } from "./scan-answer";
+import { isReply, isReplyError, MAX_LINES, type Reply, type Scanned, scanIn } from "./replies";
+import { ScanReply } from "./scan-answer";
 
 export interface ClientOptions {
   /** the server's name in messages: "Redis at localhost:6379" */
@@ -47,7 +47,7 @@ export interface ClientOptions {
 export type Outcome = Reply | Failure;
 
 /** Largest answer in bytes, so that it cannot fill the memory of the editor. */
-export const REPLY_MOST = 64 * 1024 * 1024;
+export const MAX_REPLY_BYTES = 64 * 1024 * 1024;
 const LINE_END = 0x0a;
 
 const asksForLogin = ({ message }: Error): boolean => /^(NOAUTH|NEEDAUTH)/.test(message);
@@ -162,8 +162,8 @@ export class Client {
       const refusal = this.options.hangUps?.refusal(command);
       if (refusal) return refusal;
       if (!this.underWay && !this.options.onMessage) return this.scanAlone(command);
-      const [answer = null] = await this.send([command]);
-      return isFailure(answer) ? answer : scanIn(answer);
+      const [reply = null] = await this.send([command]);
+      return isFailure(reply) ? reply : scanIn(reply);
     });
     if (isFailure(outcome)) throw outcome;
     return outcome;
@@ -176,7 +176,7 @@ export class Client {
       (this.options.permit ?? allowLooking)([pipeline.command]);
       const send = async () => {
         await this.redis.sendAlone(pipeline.request(), (chunk) => pipeline.push(chunk)).catch(this.refuse);
-        this.startAnswer();
+        this.startReply();
         return [pipeline.error];
       };
       const commands = new Array<Command>(pipeline.keys.length).fill(pipeline.command);
@@ -228,22 +228,22 @@ export class Client {
 
   private openingFailure(error: unknown, secure: boolean): Failure {
     if (isFailure(error) && error.code !== "closed") return error;
-    const failure = failureOf(this.cause ?? error, this.options.server);
+    const failure = toFailure(this.cause ?? error, this.options.server);
     // A port that expects TLS or another protocol closes the connection.
     const { code, what } = failure;
     return code === "closed" && !secure && !this.heard ? new Failure({ code, what, fix: portFix() }) : failure;
   }
 
   private async scanAlone(command: Command): Promise<Scanned | Failure> {
-    const answer = new ScanAnswer();
+    const reply = new ScanReply();
     const take = (scanned: Scanned): Scanned | Failure => {
-      this.startAnswer();
+      this.startReply();
       return scanned;
     };
     const read = (chunk: Buffer) => {
-      const scanned = answer.push(chunk);
-      if (answer.announcedBytes <= REPLY_MOST) return scanned;
-      this.closeAsTooLarge(answer.announcedBytes);
+      const scanned = reply.push(chunk);
+      if (reply.announcedBytes <= MAX_REPLY_BYTES) return scanned;
+      this.closeAsTooLarge(reply.announcedBytes);
       return undefined;
     };
     const write = () => [this.redis.sendAlone(command, read).then(take, this.refuse)];
@@ -272,7 +272,7 @@ export class Client {
     return this.exchange(commands, () => {
       stream.cork();
       process.nextTick(() => stream.uncork());
-      return this.redis.sendTogether(commands).map((answer) => answer.then(this.take, this.refuse));
+      return this.redis.sendTogether(commands).map((reply) => reply.then(this.take, this.refuse));
     });
   }
 
@@ -292,12 +292,12 @@ export class Client {
     const all = () => Promise.all(write());
     this.suspects?.sent(commands);
     const outcomes = await (this.sending ? this.sending.run(commands, this.redis.stream, all) : all());
-    this.suspects?.answered(commands, outcomes);
+    this.suspects?.recordReplies(commands, outcomes);
     return outcomes;
   }
 
   private readonly take = (reply: unknown): Outcome => {
-    this.startAnswer();
+    this.startReply();
     if (isReply(reply)) return reply;
     // The answer of EXEC contains the errors of single commands, while the others were executed.
     const refused = Array.isArray(reply) && reply.find(isReplyError);
@@ -310,7 +310,7 @@ export class Client {
 
   /** An error of the server is an outcome. Any other error means that there is no answer. */
   private readonly refuse = (error: unknown): Failure => {
-    this.startAnswer();
+    this.startReply();
     if (isReplyError(error)) {
       const { message } = error;
       this.isLoggedOut ||= asksForLogin(error);
@@ -323,10 +323,10 @@ export class Client {
   };
 
   private failure(error: unknown): Failure {
-    return failureOf(error ?? this.cause ?? new Error("Connection is closed."), this.options.server);
+    return toFailure(error ?? this.cause ?? new Error("Connection is closed."), this.options.server);
   }
 
-  private startAnswer(): void {
+  private startReply(): void {
     this.received = 0;
     this.lines = 0;
   }
@@ -339,7 +339,7 @@ export class Client {
       this.received += chunk.length;
       if (!this.redis.isReadingAlone)
         for (let at = chunk.indexOf(LINE_END); at >= 0; at = chunk.indexOf(LINE_END, at + 1)) this.lines++;
-      if (this.received > REPLY_MOST || this.lines > LINES_MOST) this.closeAsTooLarge(this.received);
+      if (this.received > MAX_REPLY_BYTES || this.lines > MAX_LINES) this.closeAsTooLarge(this.received);
     });
   }
 
@@ -348,9 +348,9 @@ export class Client {
     this.cause ??= new Failure({
       code: "tooLarge",
       what:
-        bytes > REPLY_MOST
-          ? text("A response from {0} is larger than {1}; it was not read.", server, size(REPLY_MOST))
-          : text("A response from {0} has more than {1} lines; it was not read.", server, count(LINES_MOST)),
+        bytes > MAX_REPLY_BYTES
+          ? text("A response from {0} is larger than {1}; it was not read.", server, size(MAX_REPLY_BYTES))
+          : text("A response from {0} has more than {1} lines; it was not read.", server, count(MAX_LINES)),
       fix: text("Read this value with redis-cli, which can write it to a file."),
     });
     // No call is waiting for a message, so a subscriber has to learn of it as a lost connection.
@@ -365,7 +365,7 @@ export class Client {
   }
 
   private onMessage(channel: Buffer, message: Buffer): void {
-    this.startAnswer();
+    this.startReply();
     this.options.onMessage?.(channel, message);
   }
 

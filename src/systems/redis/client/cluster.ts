@@ -72,7 +72,7 @@ export class ClusterDeployment implements Deployment {
 
   async locate(signal: AbortSignal): Promise<(key: Buffer) => ServerNode> {
     const slots = await this.ranges(signal);
-    return (key) => this.owner(slots, slotOf(key));
+    return (key) => this.owner(slots, computeSlot(key));
   }
 
   async batch(db: number, commands: readonly KeyCommand[], signal: AbortSignal): Promise<readonly Outcome[]> {
@@ -80,7 +80,7 @@ export class ClusterDeployment implements Deployment {
     const slots = await this.ranges(signal);
     await this.send(
       db,
-      commands.map(({ key, command }, index) => ({ index, command, node: this.owner(slots, slotOf(key)) })),
+      commands.map(({ key, command }, index) => ({ index, command, node: this.owner(slots, computeSlot(key)) })),
       outcomes,
       signal,
     );
@@ -141,14 +141,14 @@ export class ClusterDeployment implements Deployment {
         const commands = group.flatMap(({ command, asking }): Command[] =>
           asking ? [["ASKING"], command] : [command],
         );
-        const answers = await node.batch(db, commands, signal).catch((error: unknown) => {
+        const replies = await node.batch(db, commands, signal).catch((error: unknown) => {
           const failure = orFailure(signal)(error);
           return commands.map(() => failure);
         });
         let at = 0;
         for (const { index, asking } of group) {
           if (asking) at++;
-          outcomes[index] = answers[at++] ?? null;
+          outcomes[index] = replies[at++] ?? null;
         }
       }),
     );
@@ -247,7 +247,7 @@ function endpointsInNodes(reply: Reply): readonly Reply[] {
 const SLOTS = 16384;
 
 /** The slot of a key: CRC16 (XMODEM) of the key, or of its hash tag `{…}` if that is not empty. */
-export function slotOf(key: Uint8Array): number {
+export function computeSlot(key: Uint8Array): number {
   const open = key.indexOf(0x7b);
   const close = open < 0 ? -1 : key.indexOf(0x7d, open + 1);
   return crc16(close > open + 1 ? key.subarray(open + 1, close) : key) % SLOTS;

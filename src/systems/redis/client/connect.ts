@@ -2,13 +2,13 @@ import type { SessionContext, Values } from "../../../core/contract/system";
 import { Failure, isFailure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import { secretSource } from "../../kit/connection/secret-source";
-import { formatHostPort, type HostPort, hostMapOf, mapHostPort, textOf } from "../../kit/fields";
+import { fieldText, formatHostPort, type HostPort, mapHostPort, toHostMap } from "../../kit/fields";
 import type { Permit } from "../allowed";
 import { Client, type ClientOptions } from "./client";
 import { ClusterDeployment } from "./cluster";
 import { type Deployment, type KeyAccess, ServerNode, Standalone } from "./deployment";
 import { dialRedis } from "./dial";
-import { failureOf } from "./failures";
+import { toFailure } from "./failures";
 import { HangUps } from "./hang-ups";
 import { type Identity, identify, knowsNamesOnly, mayNoTouch, readRole } from "./identity";
 import { arrayIn, infoIn, textIn } from "./replies";
@@ -24,7 +24,7 @@ const SERVER_LOGIN: LoginFields = { user: "user", password: "password" };
 const SENTINEL_LOGIN: LoginFields = { user: "sentinelUser", password: "sentinelPassword" };
 
 /** Number of unused connections to databases of one server that stay open. */
-const IDLE_MOST = 4;
+const MAX_IDLE_CONNECTIONS = 4;
 
 /** Creates nodes that connect to a server with the settings of the profile. */
 class Connector {
@@ -46,7 +46,7 @@ class Connector {
 
   /** The node for an announced address, mapped if the profile says so. */
   node(server: HostPort): ServerNode {
-    const reached = mapHostPort(server, hostMapOf(this.values.natMap));
+    const reached = mapHostPort(server, toHostMap(this.values.natMap));
     return this.serverAt({ ...this.location, socket: undefined, ...reached });
   }
 
@@ -64,7 +64,7 @@ class Connector {
     const server = text("Redis at {0}", hostPort);
     const access = {
       openSocket: (signal: AbortSignal) => dialRedis(target, this.context, signal),
-      user: textOf(this.values[login.user]),
+      user: fieldText(this.values[login.user]),
       password: secretSource(this.context, login.password),
     };
     const timeout = () => this.context.timeout();
@@ -83,7 +83,7 @@ class Connector {
           signal,
         );
       } catch (error) {
-        throw failureOf(error, server);
+        throw toFailure(error, server);
       }
     };
     const hangUps: HangUps = new HangUps(server, (db, signal) =>
@@ -94,7 +94,7 @@ class Connector {
     const open = (db: number, signal: AbortSignal) => connect(db, signal, { hangUps, onLost });
     // Connections of edits and subscriptions have a state (WATCH, SUBSCRIBE), so they are never closed for being
     // unused.
-    const idle = this.permits || this.hear ? undefined : IDLE_MOST;
+    const idle = this.permits || this.hear ? undefined : MAX_IDLE_CONNECTIONS;
     return new ServerNode(formatHostPort(location), open, hangUps, timeout, idle);
   }
 }
@@ -163,7 +163,7 @@ export async function openDeployment(
   hear?: ClientOptions["onMessage"],
 ): Promise<Opened> {
   const location = requireLocation(values);
-  const master = textOf(values.master);
+  const master = fieldText(values.master);
   const connector = new Connector(values, location, context, (failure) => context.lost(failure), permits, hear);
   const node = master
     ? connector.node(await findMaster(connector, master, [location, ...otherSentinels(values, location)], signal))
@@ -180,7 +180,7 @@ export async function openDeployment(
       identity,
       home: location.db,
       noTouch: touched !== undefined && !isFailure(touched),
-      countsUses: identity.tells && (await policyOf(node, location.db, signal)).includes("lfu"),
+      countsUses: identity.tells && (await readEvictionPolicy(node, location.db, signal)).includes("lfu"),
       namesOnly: knowsNamesOnly(identity),
     };
   } catch (error) {
@@ -214,7 +214,7 @@ export async function withMaster<T>(
   }
 }
 
-async function policyOf(node: ServerNode, db: number, signal: AbortSignal): Promise<string> {
+async function readEvictionPolicy(node: ServerNode, db: number, signal: AbortSignal): Promise<string> {
   const [memory] = await node.batch(db, [["INFO", "memory"]], signal);
   return memory === undefined || isFailure(memory) ? "" : (infoIn(memory).get("maxmemory_policy") ?? "");
 }

@@ -46,7 +46,7 @@ export class ServerNode {
   }
 
   async call(db: number, command: Command, signal: AbortSignal): Promise<Reply> {
-    return answerIn((await this.batch(db, [command], signal))[0]);
+    return requireReply((await this.batch(db, [command], signal))[0]);
   }
 
   /** @param servers number of servers that are scanned; see `callAmong` */
@@ -89,15 +89,15 @@ export class ServerNode {
   }
 
   private briefly<T>(signal: AbortSignal, ask: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const most = this.timeout() * (this.away ? SHARE_AWAY : SHARE);
-    return withDeadline(text("Redis at {0}", this.hostPort), most, signal, ask);
+    const timeoutMs = this.timeout() * (this.away ? SHARE_AWAY : SHARE);
+    return withDeadline(text("Redis at {0}", this.hostPort), timeoutMs, signal, ask);
   }
 
   private async noting<T>(signal: AbortSignal, ask: () => Promise<T>): Promise<T> {
     try {
-      const answer = await ask();
+      const reply = await ask();
       this.unanswered = false;
-      return answer;
+      return reply;
     } catch (error) {
       if (isUnanswered(error) || hasCode(signal.reason, "timeout")) this.unanswered = true;
       throw error;
@@ -196,10 +196,10 @@ export async function ask(
   command: Command,
   signal: AbortSignal,
 ): Promise<Reply> {
-  return answerIn((await deployment.batch(db, [{ key, command }], signal))[0]);
+  return requireReply((await deployment.batch(db, [{ key, command }], signal))[0]);
 }
 
-export function answerIn(outcome: Outcome | undefined): Reply {
+export function requireReply(outcome: Outcome | undefined): Reply {
   if (outcome === undefined || isFailure(outcome)) throw outcome ?? new Error("no outcome");
   return outcome;
 }

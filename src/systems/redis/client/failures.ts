@@ -8,7 +8,7 @@ import { FIELDS } from "./servers";
  * Explains an error of the client library, of a socket or of the server.
  * @param server such as "Redis at localhost:6379"
  */
-export function failureOf(error: unknown, server: Message): Failure {
+export function toFailure(error: unknown, server: Message): Failure {
   if (isFailure(error)) return error;
   if (isReplyError(error)) return replyFailure(error.message, server);
   return connectionFailure(error, server);

@@ -52,10 +52,10 @@ export class GuardedRedis extends Redis {
       };
       const take = (chunk: Buffer) => {
         try {
-          const answer = read(chunk);
-          if (answer === undefined) return;
+          const reply = read(chunk);
+          if (reply === undefined) return;
           end();
-          resolve(answer);
+          resolve(reply);
         } catch (error) {
           end();
           reject(error);
@@ -79,12 +79,12 @@ export class GuardedRedis extends Redis {
       return command.promise;
     }
     const ended = this.log?.begin(this.hostPort, name);
-    const answer = super.sendCommand(command, stream);
+    const reply = super.sendCommand(command, stream);
     command.promise.then(
       () => ended?.({ outcome: "answered" }),
-      (error) => ended?.({ outcome: codeOf(error) ? "refused" : "unanswered", code: codeOf(error) }),
+      (error) => ended?.({ outcome: parseErrorCode(error) ? "refused" : "unanswered", code: parseErrorCode(error) }),
     );
-    return answer;
+    return reply;
   }
 }
 
@@ -137,7 +137,7 @@ export class RequestLog {
     socket: Traffic,
     send: () => Promise<readonly T[]>,
   ): Promise<readonly T[]> {
-    const ended = this.log.begin(this.hostPort, operationOf(commands));
+    const ended = this.log.begin(this.hostPort, formatOperation(commands));
     const { bytesWritten, bytesRead } = socket;
     // The traffic can only be attributed to this call if no other one was running.
     const alone = this.underWay === 0;
@@ -147,12 +147,12 @@ export class RequestLog {
       const received = alone && this.begun === number ? socket.bytesRead - bytesRead : undefined;
       ended({ sent, received, ...rest });
     };
-    const answers = send();
+    const replies = send();
     const sent = socket.bytesWritten - bytesWritten;
     try {
-      const all = await answers;
-      const error = all.find((answer) => codeOf(answer) !== undefined);
-      end(error === undefined ? { outcome: "answered" } : { outcome: "refused", code: codeOf(error) });
+      const all = await replies;
+      const error = all.find((reply) => parseErrorCode(reply) !== undefined);
+      end(error === undefined ? { outcome: "answered" } : { outcome: "refused", code: parseErrorCode(error) });
       return all;
     } catch (error) {
       end({ outcome: "unanswered" });
@@ -164,14 +164,14 @@ export class RequestLog {
 }
 
 /** The code of a server's error, such as `NOPERM`; `ERR` if it has none. Undefined for other errors. */
-function codeOf(answer: unknown): string | undefined {
-  if (isFailure(answer)) return codeIn(answer.why && "verbatim" in answer.why ? answer.why.verbatim : "");
-  return isReplyError(answer) ? codeIn(answer.message) : undefined;
+function parseErrorCode(reply: unknown): string | undefined {
+  if (isFailure(reply)) return codeIn(reply.why && "verbatim" in reply.why ? reply.why.verbatim : "");
+  return isReplyError(reply) ? codeIn(reply.message) : undefined;
 }
 
 const codeIn = (words: string): string => /^[A-Z]{2,16}(?= )/.exec(words)?.[0] ?? "ERR";
 
-function operationOf(commands: readonly Command[]): string {
+function formatOperation(commands: readonly Command[]): string {
   const [only] = commands;
   if (commands.length === 1 && only) return fullName(only);
   const counts = new Map<string, number>();

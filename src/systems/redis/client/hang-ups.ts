@@ -142,7 +142,7 @@ export class Suspects {
     }
   }
 
-  answered(commands: readonly Command[], outcomes: readonly unknown[]): void {
+  recordReplies(commands: readonly Command[], outcomes: readonly unknown[]): void {
     if (!this.commands.size) return;
     for (const [index, command] of commands.entries()) {
       // A hang-up may still follow such a reply.

@@ -23,7 +23,7 @@ export async function identify(node: ServerNode, db: number, signal: AbortSignal
   const [hello] = await node.batch(db, [["HELLO"]], signal);
   const facts = hello === undefined || isFailure(hello) ? new Map<string, string>() : factsIn(hello);
   return {
-    product: productOf(facts.get("server")),
+    product: formatProduct(facts.get("server")),
     version: facts.get("version"),
     cluster: facts.has("mode") ? facts.get("mode") === "cluster" : await hasSlots(node, db, signal),
     tells: false,
@@ -40,14 +40,14 @@ function fromInfo(facts: ReadonlyMap<string, string>): Identity {
   const valkey = facts.get("valkey_version");
   const mode = facts.get("redis_mode") ?? facts.get("server_mode");
   return {
-    product: valkey === undefined ? productOf(facts.get("server_name")) : "Valkey",
+    product: valkey === undefined ? formatProduct(facts.get("server_name")) : "Valkey",
     version: valkey ?? facts.get("redis_version"),
     cluster: mode === undefined ? undefined : mode === "cluster",
     tells: true,
   };
 }
 
-const productOf = (name: string | undefined): string =>
+const formatProduct = (name: string | undefined): string =>
   name === undefined || name === "redis" ? "Redis" : shown(name.charAt(0).toUpperCase() + name.slice(1));
 
 /** Names and texts in turn, as in the answer of HELLO. Other values are skipped. */

@@ -1,6 +1,6 @@
 import { Failure, type FailureCode, isFailure, isOutcomeUnknown, isUnanswered } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
-import { isCommandDenied, type Reply, redirection, wordsOf } from "./replies";
+import { isCommandDenied, type Reply, redirection, serverMessage } from "./replies";
 
 /** "unknown" is included because every proxy has its own wording. */
 const REFUSALS: ReadonlySet<FailureCode> = new Set(["denied", "unsupported", "unknown"]);
@@ -14,11 +14,11 @@ export const isCommandRefused = (failure: Failure): boolean =>
 
 /** Whether the key is outside the user's ACL patterns. */
 export const isKeyDenied = (outcome: unknown): boolean =>
-  isFailure(outcome) && outcome.code === "denied" && /permissions to access .*key/i.test(wordsOf(outcome));
+  isFailure(outcome) && outcome.code === "denied" && /permissions to access .*key/i.test(serverMessage(outcome));
 
 /** Whether the server rejects the connection itself, whatever the first command is. */
 export const isConnectionRejected = (outcome: unknown): boolean =>
-  isFailure(outcome) && /^DENIED|max number of clients/i.test(wordsOf(outcome));
+  isFailure(outcome) && /^DENIED|max number of clients/i.test(serverMessage(outcome));
 
 export const isLost = (outcome: unknown): boolean => isUnanswered(outcome) || isOutcomeUnknown(outcome);
 

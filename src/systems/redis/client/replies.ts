@@ -3,7 +3,7 @@ import { Failure, type FailureCode, hasCode, isFailure } from "../../../core/fai
 import { type Message, type Text, text, verbatim } from "../../../core/text";
 
 /** Largest number of lines in an answer: many small values need ten times their size, and block the event loop. */
-export const LINES_MOST = 2_000_000;
+export const MAX_LINES = 2_000_000;
 
 /** An answer of a server. Whole numbers are text, so that all 64 bits are kept. */
 export type Reply = Buffer | string | null | readonly Reply[];
@@ -88,8 +88,8 @@ export function infoIn(reply: Reply): ReadonlyMap<string, string> {
  * server's message is used, without the parts of the command that it repeats: they may be a password, a key or a
  * value.
  */
-export function replyFailure(said: string, server: Message): Failure {
-  const words = said.replace(/,? with args beginning with:.*/s, "");
+export function replyFailure(message: string, server: Message): Failure {
+  const words = message.replace(/,? with args beginning with:.*/s, "");
   const why = verbatim(clip(shown(words), 300));
   const reason = words.replace(/^EXECABORT Transaction discarded because of: /, "");
   for (const [code, meanings] of Object.entries(meaningsAt(server)) as [FailureCode, readonly Meaning[]][])
@@ -176,16 +176,16 @@ const meaningsAt = (server: Message): Partial<Record<FailureCode, readonly Meani
 
 /** Whether the user may not run a command at all, in contrast to a command that is denied for some keys. */
 export const isCommandDenied = (failure: Failure): boolean =>
-  failure.code === "denied" && /no permissions to run/i.test(wordsOf(failure));
+  failure.code === "denied" && /no permissions to run/i.test(serverMessage(failure));
 
 /** The target of a redirection in a cluster (`host:port`), and whether it is only for this command. */
 export function redirection(outcome: unknown): { readonly hostPort: string; readonly asking: boolean } | undefined {
   if (!isFailure(outcome)) return undefined;
-  const [, kind, hostPort] = /^(MOVED|ASK) \d+ (\S*)/.exec(wordsOf(outcome)) ?? [];
+  const [, kind, hostPort] = /^(MOVED|ASK) \d+ (\S*)/.exec(serverMessage(outcome)) ?? [];
   return hostPort ? { hostPort, asking: kind === "ASK" } : undefined;
 }
 
-export const wordsOf = (failure: Failure): string =>
+export const serverMessage = (failure: Failure): string =>
   failure.why && "verbatim" in failure.why ? failure.why.verbatim : "";
 
 /** For `catch`: a command that is denied or disabled leaves its result unknown, but does not fail the call. */

@@ -35,7 +35,7 @@ const DENIED = text("Commands that are denied");
 const ABSENT = text("Commands that are absent");
 const FAILED = text("Commands that failed");
 
-function verdictOf(outcome: Outcome | undefined): Text {
+function judgePermission(outcome: Outcome | undefined): Text {
   // These errors are about the key, so the command itself was accepted.
   if (!isFailure(outcome) || isKeyDenied(outcome) || redirection(outcome) || hasCode(outcome, "notFound"))
     return ALLOWED;
@@ -52,16 +52,16 @@ export async function tryCommands(node: ServerNode, db: number, signal: AbortSig
   if (isFailure(scan)) facts.push({ label: text("Key listing"), value: text("not available; use “Go to Key…”") });
   if (outcomes.some(isKeyDenied))
     facts.push({ label: text("Key access"), value: text("limited to your user's key patterns") });
-  const groups = groupBy(TRIED, (command) => verdictOf(outcomes[TRIED.indexOf(command)]));
+  const groups = groupBy(TRIED, (command) => judgePermission(outcomes[TRIED.indexOf(command)]));
   for (const label of [ALLOWED, DENIED, ABSENT, FAILED]) {
     const commands = groups.get(label);
     if (commands) facts.push({ label, value: verbatim(commands.map(fullName).join(", ")) });
   }
-  const failure = outcomes.find((outcome) => verdictOf(outcome) === FAILED);
+  const failure = outcomes.find((outcome) => judgePermission(outcome) === FAILED);
   if (isFailure(failure)) facts.push({ label: text("First error"), value: failure.why ?? failure.what });
   return facts;
 }
 
 export async function mayBrowse(node: ServerNode, db: number, signal: AbortSignal): Promise<boolean> {
-  return (await node.batch(db, TRIED, signal)).some((outcome) => verdictOf(outcome) === ALLOWED);
+  return (await node.batch(db, TRIED, signal)).some((outcome) => judgePermission(outcome) === ALLOWED);
 }

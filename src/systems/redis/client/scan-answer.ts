@@ -1,7 +1,7 @@
 import { Failure } from "../../../core/failure";
 import { count, text } from "../../../core/text";
 import { ByteList } from "../../kit/names/byte-list";
-import { LINES_MOST, type Scanned, unexpected } from "./replies";
+import { MAX_LINES, type Scanned, unexpected } from "./replies";
 
 const [LINE_END, RETURN, MINUS, ZERO, NINE, DOLLAR, STAR] = [0x0a, 0x0d, 0x2d, 0x30, 0x39, 0x24, 0x2a];
 /** digits of a length; longer ones are not of this protocol */
@@ -27,7 +27,7 @@ export class PackedScan implements Scanned {
  * Reads an answer of SCAN while it arrives: `*2 $<length> <cursor> *<names>`, and `$<length> <name>` for each. The client
  * library can read it too, but takes a second for a million names.
  */
-export class ScanAnswer {
+export class ScanReply {
   /** the size that the response has at least, by the lengths that it has announced */
   announcedBytes = 0;
   private bytes: Buffer = NOTHING;
@@ -84,8 +84,8 @@ export class ScanAnswer {
     const names = this.length(end + 2, STAR);
     if (names < 0) return false;
     // Each name has two lines.
-    if (this.value * 2 > LINES_MOST) {
-      const what = text("A response from {0} has more than {1} lines; it was not read.", "SCAN", count(LINES_MOST));
+    if (this.value * 2 > MAX_LINES) {
+      const what = text("A response from {0} has more than {1} lines; it was not read.", "SCAN", count(MAX_LINES));
       throw new Failure({ code: "tooLarge", what, fix: text("“redis-cli --scan” shows such names.") });
     }
     this.cursor = cursor;

@@ -3,15 +3,15 @@ import type { Field, Values } from "../../../core/contract/system";
 import { LOCK_MASTERS, readLockSettings } from "../../../core/lock-settings";
 import { type Text, text } from "../../../core/text";
 import { mapServer } from "../../kit/connection/host-map";
-import { tlsOf } from "../../kit/connection/tls-fields";
+import { readTlsSettings } from "../../kit/connection/tls-fields";
 import {
   type FieldProblem,
+  fieldList,
+  fieldText,
   formatHostPort,
   type HostPort,
   isPort,
-  listOf,
   parseHostPort,
-  textOf,
 } from "../../kit/fields";
 import { urlCompleter } from "../../kit/web-address";
 
@@ -55,15 +55,15 @@ export const sentinelFields: readonly Field[] = [
 ];
 
 export function checkSentinels(values: Values): FieldProblem {
-  const sentinels = listOf(values.sentinels);
+  const sentinels = fieldList(values.sentinels);
   const wrong = sentinels.findIndex((sentinel) => !parseHostPort(sentinel, SENTINEL_PORT));
   if (wrong >= 0) return { field: `sentinels[${wrong}]`, why: text("must look like {0}", "sentinel2:26379") };
-  if (!sentinels.length || textOf(values.master)) return undefined;
+  if (!sentinels.length || fieldText(values.master)) return undefined;
   return { field: "master", why: text("is missing: Sentinel requires a master name") };
 }
 
 /** The server of the URL, or the Sentinels, and the masters of locks. */
-export function serversOf(values: Values): readonly Server[] {
+export function listServers(values: Values): readonly Server[] {
   const location = parseUrl(String(values.url ?? ""));
   if (!isLocation(location)) return [];
   const masters = readLockSettings(values)
@@ -71,7 +71,7 @@ export function serversOf(values: Values): readonly Server[] {
     .filter(isLocation)
     .filter((master) => formatHostPort(master) !== formatHostPort(location) || master.tls !== location.tls)
     .map((master) => serverAt(values, master, text("The lock master"), { ...FIELDS, host: LOCK_MASTERS }));
-  if (!textOf(values.master)) return [serverAt(values, location), ...masters];
+  if (!fieldText(values.master)) return [serverAt(values, location), ...masters];
   const role = text("The Sentinel");
   const fields = { ...FIELDS, host: "sentinels" };
   const others = otherSentinels(values, location).map((other) => serverAt(values, other, role, fields));
@@ -80,7 +80,7 @@ export function serversOf(values: Values): readonly Server[] {
 
 /** They use TLS if the Sentinel of the URL does. */
 export const otherSentinels = (values: Values, { tls, db }: Location): readonly Location[] =>
-  listOf(values.sentinels)
+  fieldList(values.sentinels)
     .flatMap((sentinel) => parseHostPort(sentinel, SENTINEL_PORT) ?? [])
     .map((address) => ({ ...address, tls, db }));
 
@@ -92,7 +92,7 @@ export function serverAt(
   fields: Server["fields"] = FIELDS,
 ): Server {
   if (socket) return { role, host, port, socket, fields };
-  const security = tls ? { tls: { ...tlsOf(values), trustsOnlyCa: true } } : {};
+  const security = tls ? { tls: { ...readTlsSettings(values), trustsOnlyCa: true } } : {};
   return mapServer({ role, host, port, ...security, fields }, values);
 }
 

@@ -6,7 +6,7 @@ import { withFallback } from "../client/refusals";
 import { arrayIn, bytesIn, bytesListIn, pairsIn, scanIn, textIn } from "../client/replies";
 import { readFields } from "./hash-fields";
 import { clippedJson, listJson, numberJson, type Pair } from "./json-text";
-import { ELEMENTS_MOST, elementsAtOnce, type KeyReader, PIECE_MOST, PieceBuilder } from "./key-reader";
+import { elementsAtOnce, type KeyReader, MAX_ELEMENTS, MAX_PIECE_LENGTH, PieceBuilder } from "./key-reader";
 
 /** Elements of a list, by index. */
 export const readList = (reader: KeyReader, part: string): Promise<Piece> =>
@@ -42,7 +42,7 @@ async function readIndexed(
   const end = begin + filling.items.length;
   if (total !== undefined) return { json, ...positionAndLinks(begin, end, total) };
   if (!filling.full && (end > begin || begin === 0)) return { json, ...positionAndLinks(begin, end, end) };
-  const previous = begin > 0 ? { previous: previousOf(begin) } : {};
+  const previous = begin > 0 ? { previous: previousPart(begin) } : {};
   if (end === begin) return { json, ...previous, notice: text("No entries") };
   const notice = text("Elements {0} to {1} of {2}", count(begin + 1), count(end), totalText(total));
   return { json, ...previous, next: `${end}`, notice };
@@ -54,9 +54,9 @@ export const totalText = (total: number | undefined): Text => (total === undefin
 /** The position of a piece, and the links to the others. */
 export function positionAndLinks(begin: number, end: number, total: number): Omit<Piece, "json"> {
   if (begin === 0 && end >= total) return {};
-  const last = Math.max(0, Math.floor((total - 1) / ELEMENTS_MOST) * ELEMENTS_MOST);
+  const last = Math.max(0, Math.floor((total - 1) / MAX_ELEMENTS) * MAX_ELEMENTS);
   return {
-    ...(begin > 0 ? { previous: previousOf(Math.min(begin, total)) } : {}),
+    ...(begin > 0 ? { previous: previousPart(Math.min(begin, total)) } : {}),
     ...(end < total ? { next: `${end}` } : {}),
     ...(end < total && last > end ? { last: `${last}` } : {}),
     notice:
@@ -66,7 +66,7 @@ export function positionAndLinks(begin: number, end: number, total: number): Omi
   };
 }
 
-const previousOf = (begin: number): string => (begin > ELEMENTS_MOST ? `${begin - ELEMENTS_MOST}` : "");
+const previousPart = (begin: number): string => (begin > MAX_ELEMENTS ? `${begin - MAX_ELEMENTS}` : "");
 
 export function indexIn(part: string): number {
   if (/^\d{0,15}$/.test(part)) return Number(part);
@@ -110,7 +110,7 @@ export async function readScanned(
       pairs.set(name.toString("latin1"), [name, value]);
       length += name.length + value.length;
     }
-  } while (cursor !== "0" && pairs.size + step / 2 < ELEMENTS_MOST && length < PIECE_MOST / 2);
+  } while (cursor !== "0" && pairs.size + step / 2 < MAX_ELEMENTS && length < MAX_PIECE_LENGTH / 2);
   const sorted = [...pairs.values()].sort(([a], [b]) => compareBytes(a, b));
   if (begin === "0" && cursor === "0") return { pairs: sorted, links: {} };
   const end = Number(before) + sorted.length;
@@ -132,9 +132,9 @@ export async function readSet(reader: KeyReader, part: string): Promise<Piece> {
 }
 
 /** Up to this number of fields, all names are read, so that they can be sorted and paged in both directions. */
-const NAMES_MOST = 20_000;
+const MAX_NAMES = 20_000;
 /** Largest hash in bytes whose names are all read. */
-const NAMED_MOST = 64 * 1024 * 1024;
+const MAX_NAMED_HASH_BYTES = 64 * 1024 * 1024;
 /** Number of fields up to which a hash of unknown size counts as small. */
 const FEW = 1_000;
 
@@ -146,7 +146,7 @@ export async function readHash(reader: KeyReader, part: string, namesOnly: boole
   const total = await reader.length("HLEN");
   const memory = await reader.memory();
   const small =
-    total !== undefined && total <= NAMES_MOST && (memory === undefined ? total <= FEW : memory <= NAMED_MOST);
+    total !== undefined && total <= MAX_NAMES && (memory === undefined ? total <= FEW : memory <= MAX_NAMED_HASH_BYTES);
   // HSCAN with values needs no other command.
   const scanWithValues = () => scanHash(reader, part, total, false);
   if (small && !part.includes("@")) return withFallback(readSorted(reader, indexIn(part), total), scanWithValues);
@@ -169,7 +169,7 @@ async function readSorted(reader: KeyReader, begin: number, total: number): Prom
   const names = [...bytesListIn(await reader.ask("HKEYS"))].sort(compareBytes);
   const filling = new PieceBuilder<Pair>();
   let end = begin;
-  for await (const pair of readPairs(reader, names.slice(begin, begin + ELEMENTS_MOST))) {
+  for await (const pair of readPairs(reader, names.slice(begin, begin + MAX_ELEMENTS))) {
     if (pair[1] !== undefined && !filling.take([pair[0], pair[1]], pair[0].length + pair[1].length)) break;
     end++;
   }

@@ -12,7 +12,7 @@ import { readModuleType } from "./module-types";
 import { readStream } from "./stream";
 
 /** Largest JSON document in bytes, since it cannot be read in parts. */
-const JSON_MOST = 4 * 1024 * 1024;
+const MAX_JSON_BYTES = 4 * 1024 * 1024;
 
 /**
  * The document of a key.
@@ -26,9 +26,9 @@ export async function readKey(
 ): Promise<Preview> {
   const type = await readType(reader);
   if (type === "string") return markWritable(type, await readString(reader, part ?? "", range));
-  const preview = await readPiece(part, range, (piece) => pieceOf(reader, type, piece, namesOnly));
+  const documentPart = await readPiece(part, range, (piece) => readCollectionPiece(reader, type, piece, namesOnly));
   return {
-    ...markWritable(type, preview),
+    ...markWritable(type, documentPart),
     ...(reader.hasEncodedMembers ? { decodable: true } : {}),
     ...(isCollection(type) ? { hasEntries: true } : {}),
   };
@@ -62,7 +62,7 @@ async function inferType(reader: KeyReader): Promise<string | undefined> {
   return isRejected ? empty : undefined;
 }
 
-function pieceOf(reader: KeyReader, type: string, part: string, namesOnly: boolean): Promise<Piece> {
+function readCollectionPiece(reader: KeyReader, type: string, part: string, namesOnly: boolean): Promise<Piece> {
   switch (type) {
     case "none":
       throw keyNotFound(reader.key);
@@ -86,10 +86,10 @@ function pieceOf(reader: KeyReader, type: string, part: string, namesOnly: boole
 /** A document of the JSON module, formatted by the server. */
 async function readJson(reader: KeyReader): Promise<Piece> {
   const memory = await reader.memory();
-  if (memory !== undefined && memory > JSON_MOST) {
+  if (memory !== undefined && memory > MAX_JSON_BYTES) {
     throw new Failure({
       code: "tooLarge",
-      what: text("This JSON document uses {0}; at most {1} can be shown.", size(memory), size(JSON_MOST)),
+      what: text("This JSON document uses {0}; at most {1} can be shown.", size(memory), size(MAX_JSON_BYTES)),
       fix: text("Read part of it with {0}.", "redis-cli JSON.GET <key> <path>"),
     });
   }
@@ -97,11 +97,11 @@ async function readJson(reader: KeyReader): Promise<Piece> {
 }
 
 /** Largest number of bytes per read. */
-const READ_MOST = 16 * 1024 * 1024;
+const MAX_READ_BYTES = 16 * 1024 * 1024;
 
 /** A part of a string, as its exact bytes. */
 const readString = (reader: KeyReader, part: string, range: Range): Promise<Preview> =>
-  readPart(part, { ...range, length: Math.min(READ_MOST, range.length) }, (offset, length) =>
+  readPart(part, { ...range, length: Math.min(MAX_READ_BYTES, range.length) }, (offset, length) =>
     withFallback(readRange(reader, offset, length), async () => {
       const whole = await readWhole(reader);
       return whole && { bytes: new Uint8Array(whole.subarray(offset, offset + length)), total: whole.length };
@@ -119,11 +119,11 @@ async function readRange(reader: KeyReader, offset: number, length: number) {
 async function readWhole(reader: KeyReader): Promise<Buffer | undefined> {
   const total = await reader.length("STRLEN");
   if (total === undefined) {
-    const bytes = bytesIn(await reader.ask("GETRANGE", "0", `${READ_MOST}`));
-    if (bytes.length > READ_MOST) throw tooLargeWithout("STRLEN");
+    const bytes = bytesIn(await reader.ask("GETRANGE", "0", `${MAX_READ_BYTES}`));
+    if (bytes.length > MAX_READ_BYTES) throw tooLargeWithout("STRLEN");
     return bytes;
   }
-  if (total > READ_MOST) throw tooLargeWithout("GETRANGE");
+  if (total > MAX_READ_BYTES) throw tooLargeWithout("GETRANGE");
   const [value] = arrayIn(await reader.ask("MGET"));
   return value === null ? undefined : bytesIn(value);
 }
@@ -133,7 +133,7 @@ const tooLargeWithout = (command: string): Failure =>
     code: "tooLarge",
     what: text(
       "A string larger than {0} cannot be read without {1}, which the server refuses.",
-      size(READ_MOST),
+      size(MAX_READ_BYTES),
       command,
     ),
     fix: text("Read this value with redis-cli, which can write it to a file."),
@@ -146,10 +146,10 @@ export type WritableType = (typeof WRITABLE)[number];
 export const isWritable = (type: string): type is WritableType => WRITABLE.some((known) => known === type);
 
 /** Marks the document as writable if it contains the complete value. */
-function markWritable(type: string, preview: Preview): Preview {
-  const { bytes, previous, next, notice, total } = preview;
+function markWritable(type: string, documentPart: Preview): Preview {
+  const { bytes, previous, next, notice, total } = documentPart;
   const part = previous !== undefined || next !== undefined || notice !== undefined;
-  if (!isWritable(type) || part || (total !== undefined && total !== bytes.length)) return preview;
+  if (!isWritable(type) || part || (total !== undefined && total !== bytes.length)) return documentPart;
   const clipped = type !== "string" && Buffer.from(bytes).includes('{ "clipped": ');
-  return clipped ? preview : { ...preview, writable: true };
+  return clipped ? documentPart : { ...documentPart, writable: true };
 }

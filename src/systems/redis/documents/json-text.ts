@@ -5,15 +5,15 @@ import { decodedJson } from "../../../core/decoded-json";
 import { fieldTag } from "../../kit/decoded-value";
 
 /** Largest number of bytes that are shown of one member. */
-export const MEMBER_MOST = 128 * 1024;
+export const MAX_MEMBER_BYTES = 128 * 1024;
 
 /**
  * A member as JSON without loss: UTF-8 as a string, anything else as `{"base64": "…"}`. Long members are truncated:
  * `{"clipped": <the beginning>, "bytes": <the whole length>}`.
  */
 export function memberJson(bytes: Uint8Array): string {
-  if (bytes.length <= MEMBER_MOST) return plainJson(bytes);
-  return clippedJson(beginningOf(bytes), bytes.length);
+  if (bytes.length <= MAX_MEMBER_BYTES) return plainJson(bytes);
+  return clippedJson(takeBeginning(bytes), bytes.length);
 }
 
 /**
@@ -23,7 +23,7 @@ export function memberJson(bytes: Uint8Array): string {
 export function decodedMemberJson(bytes: Uint8Array, decoding: Decoding): string {
   const { format, value } = decoding;
   if (format.at(-1) === "bytes" || (format.length === 1 && format[0] === "text")) return memberJson(bytes);
-  return decodedJson(new Tagged(fieldTag(decoding), value), { indent: "  ", most: MEMBER_MOST });
+  return decodedJson(new Tagged(fieldTag(decoding), value), { indent: "  ", most: MAX_MEMBER_BYTES });
 }
 
 export function clippedJson(beginning: Uint8Array, length: number): string {
@@ -36,12 +36,12 @@ function plainJson(bytes: Uint8Array): string {
 }
 
 /** The beginning of a member, without an incomplete last character. */
-function beginningOf(bytes: Uint8Array): Uint8Array {
+function takeBeginning(bytes: Uint8Array): Uint8Array {
   for (let cut = 0; cut < 4; cut++) {
-    const beginning = bytes.subarray(0, MEMBER_MOST - cut);
+    const beginning = bytes.subarray(0, MAX_MEMBER_BYTES - cut);
     if (utf8(beginning) !== undefined) return beginning;
   }
-  return bytes.subarray(0, MEMBER_MOST);
+  return bytes.subarray(0, MAX_MEMBER_BYTES);
 }
 
 /** A score as the server writes it; a string only if JSON has no such number. */
@@ -61,7 +61,7 @@ export type Pair = readonly [name: Uint8Array, value: string];
  * @param decoded the JSON of the names that were decoded
  */
 export function pairsJson(pairs: readonly Pair[], indent = "", decoded?: ReadonlyMap<Uint8Array, string>): string {
-  const names = pairs.map(([name]) => (name.length <= MEMBER_MOST ? utf8(name) : undefined));
+  const names = pairs.map(([name]) => (name.length <= MAX_MEMBER_BYTES ? utf8(name) : undefined));
   const plain = names.every((name) => name !== undefined) && new Set(names).size === names.length;
   if (plain && !decoded?.size)
     return block(

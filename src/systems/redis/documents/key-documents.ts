@@ -34,9 +34,9 @@ export class KeyDocuments {
     const { position: part, pin } = unpinnedPart(address.part);
     const name = formatAddress({ ...address, part: undefined });
     const readVia = async (route: Route) => {
-      const preview = await this.readVia(route, { ...address, part }, range, signal);
+      const documentPart = await this.readVia(route, { ...address, part }, range, signal);
       if (route.pin) this.pins.set(name, route.pin);
-      return preview;
+      return documentPart;
     };
     return this.reads.key("document", readVia, pin ?? (part || range.offset ? this.pins.get(name) : undefined));
   }
@@ -48,8 +48,8 @@ export class KeyDocuments {
   }
 
   private async readVia(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
-    const { writable, ...preview } = await this.readContent(route, address, range, signal);
-    const allowed = writable && this.access === "edit" ? { ...preview, writable } : preview;
+    const { writable, ...documentPart } = await this.readContent(route, address, range, signal);
+    const allowed = writable && this.access === "edit" ? { ...documentPart, writable } : documentPart;
     return withOrigin(pinParts(allowed, route.pin), route.origin);
   }
 

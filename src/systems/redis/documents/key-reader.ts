@@ -5,10 +5,10 @@ import { mayBeKryoNumber } from "../../../decoders/frameworks/place";
 import { DocumentDecoder, isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { aboutKey, type Command } from "../allowed";
-import { answerIn, ask, type KeyAccess } from "../client/deployment";
+import { ask, type KeyAccess, requireReply } from "../client/deployment";
 import { ifRefused } from "../client/refusals";
 import { bigIn, numberIn, type Reply } from "../client/replies";
-import { decodedMemberJson, MEMBER_MOST, memberJson, type Pair, pairsJson } from "./json-text";
+import { decodedMemberJson, MAX_MEMBER_BYTES, memberJson, type Pair, pairsJson } from "./json-text";
 
 /** Runs the commands for one key. */
 export class KeyReader {
@@ -61,7 +61,7 @@ export class KeyReader {
   async askAll(commands: readonly Command[]): Promise<readonly Reply[]> {
     const keyed = commands.map((command) => ({ key: this.key, command: aboutKey(this.key, command) }));
     const outcomes = await this.deployment.batch(this.db, keyed, this.signal);
-    return outcomes.map(answerIn);
+    return outcomes.map(requireReply);
   }
 
   /** The result of a command such as LLEN; undefined if it is refused. */
@@ -77,21 +77,21 @@ export class KeyReader {
 }
 
 const isJson = (bytes: Uint8Array): boolean =>
-  (bytes[0] === 0x7b || bytes[0] === 0x5b) && bytes.length <= MEMBER_MOST && isJsonText(utf8(bytes) ?? "");
+  (bytes[0] === 0x7b || bytes[0] === 0x5b) && bytes.length <= MAX_MEMBER_BYTES && isJsonText(utf8(bytes) ?? "");
 
 /** Elements of one piece of a document at most. */
-export const ELEMENTS_MOST = 1_000;
+export const MAX_ELEMENTS = 1_000;
 /** Approximate size of the JSON in one piece, so that editors show it without delay. */
-export const PIECE_MOST = 1_000_000;
+export const MAX_PIECE_LENGTH = 1_000_000;
 /** Target size of one answer in bytes. */
-const ANSWER = 256 * 1024;
+const REPLY_BYTES = 256 * 1024;
 
 /** How many elements to ask for at a time, so that an answer stays small. */
 export async function elementsAtOnce(reader: KeyReader, total: number | undefined): Promise<number> {
   const memory = await reader.memory();
   // Without a known size, read a few elements first to learn their size.
-  if (memory === undefined || !total) return Math.min(100, ELEMENTS_MOST);
-  return Math.max(1, Math.min(ELEMENTS_MOST, Math.floor(ANSWER / (memory / total))));
+  if (memory === undefined || !total) return Math.min(100, MAX_ELEMENTS);
+  return Math.max(1, Math.min(MAX_ELEMENTS, Math.floor(REPLY_BYTES / (memory / total))));
 }
 
 /**
@@ -104,18 +104,18 @@ export class PieceBuilder<T> {
   private over = false;
 
   get full(): boolean {
-    return this.over || this.items.length >= ELEMENTS_MOST;
+    return this.over || this.items.length >= MAX_ELEMENTS;
   }
 
   /** estimated number of elements that still fit */
   get room(): number {
-    return ELEMENTS_MOST - this.items.length;
+    return MAX_ELEMENTS - this.items.length;
   }
 
   /** Returns false if the element belongs to the next piece. */
   take(item: T, length: number): boolean {
     if (this.full) return false;
-    if (this.items.length > 0 && this.length + length > PIECE_MOST) {
+    if (this.items.length > 0 && this.length + length > MAX_PIECE_LENGTH) {
       this.over = true;
       return false;
     }

@@ -7,16 +7,16 @@ import { invalid, required, unsure } from "../../kit/edits";
 import { changedBy, gone, keyChanged, shownKey } from "../../kit/keys/edited-key";
 import { ttlSetting } from "../../kit/keys/ttl-setting";
 import type { Command } from "../allowed";
-import { slotOf } from "../client/cluster";
+import { computeSlot } from "../client/cluster";
 import { ask } from "../client/deployment";
 import { numberIn, textIn } from "../client/replies";
 import type { KeyTarget } from "../tree/target";
-import { keyAt, keyOf, type RedisEditContext, type RedisEditKind, readerOf } from "./context";
+import { createReader, keyAt, type RedisEditContext, type RedisEditKind, requireKey } from "./context";
 
 /** Sets the time to live of one or more keys; "none" removes it. */
 export const ttlChange: RedisEditKind = ttlSetting<RedisEditContext, KeyTarget>({
   keyAt,
-  read: (context, keys) => Promise.all(keys.map(async (key) => numberIn(await readerOf(context, key).ask("PTTL")))),
+  read: (context, keys) => Promise.all(keys.map(async (key) => numberIn(await createReader(context, key).ask("PTTL")))),
   async write({ opened: { deployment }, signal }, { db, key }, ttl) {
     const command: Command = ttl === "none" ? ["PERSIST", key] : ["PEXPIRE", key, `${ttl}`];
     const changed = numberIn(await ask(deployment, db, key, command, signal));
@@ -28,7 +28,7 @@ export const ttlChange: RedisEditKind = ttlSetting<RedisEditContext, KeyTarget>(
 /** Renames a key within its database. RENAMENX guarantees that no existing key is replaced. */
 export const renaming: RedisEditKind = {
   async form(_, targets) {
-    const { key } = keyOf(targets);
+    const { key } = requireKey(targets);
     return [
       {
         name: "name",
@@ -41,20 +41,20 @@ export const renaming: RedisEditKind = {
   },
 
   async draft(context, targets, answers) {
-    const { db, database, key } = keyOf(targets);
+    const { db, database, key } = requireKey(targets);
     const name = required(answers, "name");
     const to = Buffer.from(name);
     const [was, will] = [shownKey(key), shownKey(to)];
     if (to.equals(key)) throw invalid(text("{0} already has this name.", was));
-    if (context.opened.deployment.mode === "cluster" && slotOf(key) !== slotOf(to)) {
+    if (context.opened.deployment.mode === "cluster" && computeSlot(key) !== computeSlot(to)) {
       throw new Failure({
         code: "unsupported",
         what: text("{0} and {1} belong to different slots of the cluster.", was, will),
         fix: text("In a cluster, a key can only be renamed within its slot: names with the same {…} are in one slot."),
       });
     }
-    if (textIn(await readerOf(context, { db, key }).ask("TYPE")) === "none") throw gone(key);
-    if (textIn(await readerOf(context, { db, key: to }).ask("TYPE")) !== "none") throw taken(will);
+    if (textIn(await createReader(context, { db, key }).ask("TYPE")) === "none") throw gone(key);
+    if (textIn(await createReader(context, { db, key: to }).ask("TYPE")) !== "none") throw taken(will);
     return {
       question: text("Rename {0} to {1}?", was, will),
       destroys: NO_LOSS,

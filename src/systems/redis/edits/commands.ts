@@ -26,7 +26,7 @@ export function creation(key: Buffer, value: Value): readonly Command[] {
     case "ReJSON-RL":
       return [["JSON.SET", key, "$", value.json]];
     default:
-      return inParts(MEMBERS[value.type].set, key, [...membersOf(value).values()]);
+      return inParts(MEMBERS[value.type].set, key, [...indexMembers(value).values()]);
   }
 }
 
@@ -49,7 +49,7 @@ export function changes(key: Buffer, before: Value, after: Value, ttl: number | 
   if (before.type !== after.type || !hasMembers(before) || !hasMembers(after)) {
     return [["DEL", key], ...creation(key, after), ...expiry];
   }
-  const [old, now] = [membersOf(before), membersOf(after)];
+  const [old, now] = [indexMembers(before), indexMembers(after)];
   const isOld = (name: string, args: Arguments) => old.get(name)?.every((arg, index) => isSame(arg, args[index]));
   const set = [...now].flatMap(([name, args]) => (isOld(name, args) ? [] : [args]));
   const gone = [...old.keys()].flatMap((name) => (now.has(name) ? [] : [[Buffer.from(name, "latin1")]]));
@@ -67,7 +67,7 @@ type WithMembers = Extract<Value, { type: keyof typeof MEMBERS }>;
 
 const hasMembers = (value: Value): value is WithMembers => Object.hasOwn(MEMBERS, value.type);
 
-function membersOf(value: WithMembers): ReadonlyMap<string, Arguments> {
+function indexMembers(value: WithMembers): ReadonlyMap<string, Arguments> {
   switch (value.type) {
     case "hash":
       return new Map(value.fields.map((pair) => [latin1(pair[0]), pair]));

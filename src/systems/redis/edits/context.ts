@@ -20,10 +20,10 @@ export function keyAt(address: Address): KeyTarget | undefined {
   return found?.kind === "key" ? found : undefined;
 }
 
-export const keyOf = (targets: readonly Address[]): KeyTarget => selectedKey(targets, keyAt);
+export const requireKey = (targets: readonly Address[]): KeyTarget => selectedKey(targets, keyAt);
 
 /** The selected database or namespace; for a connection, the database of its URL. */
-export function spaceOf(targets: readonly Address[], { opened }: RedisEditContext) {
+export function resolveSpace(targets: readonly Address[], { opened }: RedisEditContext) {
   const [target, other] = targets;
   const found = target && !other ? parseTarget({ ...target, part: undefined }) : undefined;
   if (!target || !found || found.kind === "key") throw invalid(text("Choose one database or one namespace."));
@@ -32,11 +32,13 @@ export function spaceOf(targets: readonly Address[], { opened }: RedisEditContex
   return { db, database, prefix: found.kind === "namespace" ? found.prefix : undefined };
 }
 
-export const readerOf = ({ opened, signal }: RedisEditContext, { db, key }: Pick<KeyTarget, "db" | "key">): KeyReader =>
-  new KeyReader(opened.deployment, db, key, signal);
+export const createReader = (
+  { opened, signal }: RedisEditContext,
+  { db, key }: Pick<KeyTarget, "db" | "key">,
+): KeyReader => new KeyReader(opened.deployment, db, key, signal);
 
 /** Largest value in bytes that can be edited, since it is read, compared and written as a whole. */
-const WHOLE_MOST = 4 * 1024 * 1024;
+const MAX_EDITABLE_BYTES = 4 * 1024 * 1024;
 
 export interface WholeValue {
   readonly type: WritableType;
@@ -53,8 +55,8 @@ export async function readWhole(reader: KeyReader, namesOnly: boolean): Promise<
     const type = textIn(await reader.ask("TYPE"));
     if (type === "none") throw gone(reader.key, FROM_THE_EDITOR);
     if (!isWritable(type)) return undefined;
-    const preview = await readKey(reader, undefined, { offset: 0, length: WHOLE_MOST }, namesOnly);
-    return preview.writable ? { type, bytes: preview.bytes } : undefined;
+    const documentPart = await readKey(reader, undefined, { offset: 0, length: MAX_EDITABLE_BYTES }, namesOnly);
+    return documentPart.writable ? { type, bytes: documentPart.bytes } : undefined;
   } catch (error) {
     throw hasCode(error, "notFound") ? gone(reader.key, FROM_THE_EDITOR) : error;
   }

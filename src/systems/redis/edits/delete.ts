@@ -5,7 +5,7 @@ import type { Outcome } from "../client/client";
 import { ifUnavailable, numberIn } from "../client/replies";
 import { Scan } from "../tree/scanner";
 import type { KeyTarget } from "../tree/target";
-import { keyAt, type RedisEditContext, readerOf, spaceOf } from "./context";
+import { createReader, keyAt, type RedisEditContext, resolveSpace } from "./context";
 import { readStored, storedText } from "./stored";
 
 type RedisKey = Pick<KeyTarget, "db" | "database" | "key">;
@@ -15,7 +15,7 @@ const removal: KeyRemoval<RedisEditContext, RedisKey> = {
   contents: (context, keys) =>
     Promise.all(
       keys.map((key) =>
-        readStored(readerOf(context, key)).then(
+        readStored(createReader(context, key)).then(
           (stored) => stored && storedText(stored),
           (error: unknown) => ifUnavailable(error) ?? text("size unknown"),
         ),
@@ -30,8 +30,8 @@ export const deletion = keyDeletion(removal);
 /** Deletes the keys that match when the edit is planned. They are listed first, and no other key is deleted. */
 export const deletionByPattern = patternDeletion({
   ...removal,
-  spaceOf(targets, context: RedisEditContext) {
-    const space = spaceOf(targets, context);
+  resolveSpace(targets, context: RedisEditContext) {
+    const space = resolveSpace(targets, context);
     return { ...space, about: text("Database {0}.", `${space.db}`) };
   },
   keyIn: ({ db, database }, key) => ({ db, database, key }),

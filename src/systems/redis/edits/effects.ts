@@ -20,7 +20,7 @@ const isCollection = (value: Value): value is Collection => value.type !== "stri
 /** A field with its value, a member with its score, or an element alone. */
 type Entry = readonly [name: Buffer, content?: Buffer | number];
 
-function entriesOf(value: Collection): readonly Entry[] {
+function listEntries(value: Collection): readonly Entry[] {
   if (value.type === "hash") return value.fields;
   return value.type === "zset" ? value.members : value.items.map((item) => [item]);
 }
@@ -48,7 +48,7 @@ export function writtenParts(key: Buffer, after: Value, before?: Value): readonl
   if (after.type === "ReJSON-RL") return [{ label, text: after.json.replace(/\r?\n\s*/g, " ") }];
   if (after.type === "string")
     return [{ label, thing, bytes: after.bytes, replaces: before?.type === "string" ? before.bytes : undefined }];
-  const { written } = difference(before && isCollection(before) ? entriesOf(before) : [], entriesOf(after));
+  const { written } = difference(before && isCollection(before) ? listEntries(before) : [], listEntries(after));
   return written.map(({ entry: [name, content], old }): WrittenBytes => {
     if (content === undefined) return { label, thing, bytes: name };
     if (typeof content === "number")
@@ -62,8 +62,8 @@ export function writtenParts(key: Buffer, after: Value, before?: Value): readonl
 export function saveLoss(before: Value, after: Value): Loss {
   if (!isCollection(before))
     return overwriteLoss(Buffer.byteLength(before.type === "string" ? before.bytes : before.json));
-  const entries = entriesOf(before);
-  const { deleted, written } = difference(entries, isCollection(after) ? entriesOf(after) : []);
+  const entries = listEntries(before);
+  const { deleted, written } = difference(entries, isCollection(after) ? listEntries(after) : []);
   return entryLoss(before.type, entries.length, deleted, written.filter(({ old }) => old).length);
 }
 
@@ -74,7 +74,7 @@ export async function replacementLoss(reader: KeyReader, stored: Stored, after: 
   if (length === undefined) return unknownLoss(everything, text("The server does not report its length to this user."));
   if (type === "string") return overwriteLoss(length);
   if (type !== after.type || !isCollection(after) || after.type === "list") return knownLoss(everything);
-  const kept = await countExisting(reader, LOOKUP[after.type], entriesOf(after)).catch(ifUnavailable);
+  const kept = await countExisting(reader, LOOKUP[after.type], listEntries(after)).catch(ifUnavailable);
   if (kept === undefined) return knownLoss(everything);
   return entryLoss(after.type, length, length - kept, after.type === "set" ? 0 : kept);
 }

@@ -3,7 +3,7 @@ import { isFailure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import type { Command } from "../allowed";
 import { ifRefused } from "../client/refusals";
-import { bytesListIn, numberIn, wordsOf } from "../client/replies";
+import { bytesListIn, numberIn, serverMessage } from "../client/replies";
 import type { KeyReader } from "../documents/key-reader";
 
 /** undefined if the user may not read them */
@@ -17,7 +17,7 @@ export async function readFieldTtls(reader: KeyReader, fields: readonly Buffer[]
     return fields.flatMap((name, index) => ((ttls[index] ?? -1) >= 0 ? [[name, ttls[index] ?? 0] as const] : []));
   } catch (error) {
     // A server that does not know the command has no field TTLs. After any other refusal, it may have some.
-    return isFailure(error) && /unknown command/i.test(wordsOf(error)) ? [] : ifRefused(error);
+    return isFailure(error) && /unknown command/i.test(serverMessage(error)) ? [] : ifRefused(error);
   }
 }
 

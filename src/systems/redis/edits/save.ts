@@ -10,7 +10,7 @@ import type { Command } from "../allowed";
 import { numberIn } from "../client/replies";
 import { parseTarget } from "../tree/target";
 import { changes, inTransaction } from "./commands";
-import { type RedisEditContext, readerOf, readWhole, type WholeValue } from "./context";
+import { createReader, type RedisEditContext, readWhole, type WholeValue } from "./context";
 import { saveLoss, writtenParts } from "./effects";
 import { fieldTtlEffects, readFieldTtls, restoreFieldTtls } from "./field-ttls";
 import { mayEvict, remainingTtl } from "./stored";
@@ -31,7 +31,7 @@ export async function savePlan(
   const { db, key } = found;
   const name = shownKey(key);
   const { namesOnly } = context.opened;
-  const reader = readerOf(context, found);
+  const reader = createReader(context, found);
   const now = await readWhole(reader, namesOnly);
   if (!now) {
     throw new Failure({
@@ -63,7 +63,7 @@ export async function savePlan(
     ],
     button: text("Save"),
     async run(context) {
-      const again = readerOf(context, { db, key });
+      const again = createReader(context, { db, key });
       const changed = await inTransaction(context, db, key, async () => {
         const latest = await readWhole(again, namesOnly);
         if (!latest || latest.type !== now.type || !isSame(latest, loaded)) throw changedMeanwhile(key);

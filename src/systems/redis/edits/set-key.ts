@@ -7,7 +7,7 @@ import { duration, size, type Text, text, verbatim } from "../../../core/text";
 import { type EditDraft, invalid, missing, required } from "../../kit/edits";
 import { changedMeanwhile, gone, keyChanged, shownKey } from "../../kit/keys/edited-key";
 import { keyNameInput, ttlInput, VALUE_INPUT } from "../../kit/keys/inputs";
-import { ttlOf, ttlProblem } from "../../kit/keys/ttl";
+import { requireTtl, ttlProblem } from "../../kit/keys/ttl";
 import { withEviction } from "../../kit/overwrite";
 import type { Command } from "../allowed";
 import { bytesIn, ifUnavailable } from "../client/replies";
@@ -15,13 +15,13 @@ import { isWritable, type WritableType } from "../documents/document";
 import type { KeyReader } from "../documents/key-reader";
 import type { KeyTarget } from "../tree/target";
 import { creation, inTransaction } from "./commands";
-import { keyOf, type RedisEditContext, type RedisEditKind, readerOf, spaceOf } from "./context";
+import { createReader, type RedisEditContext, type RedisEditKind, requireKey, resolveSpace } from "./context";
 import { replacementLoss, writtenParts } from "./effects";
 import { mayEvict, readStored, remainingTtl, type Stored, storedText } from "./stored";
 import { parseValue, type Value } from "./value";
 
 /** largest number of bytes in one transaction */
-const CONTENT_MOST = 64 * 1024 * 1024;
+const MAX_CONTENT_BYTES = 64 * 1024 * 1024;
 
 const TYPES: readonly { readonly value: WritableType; readonly detail: Text }[] = [
   { value: "string", detail: text("The content as is.") },
@@ -49,19 +49,28 @@ function typeInput(current: string): EditInput {
 /** Creates a key. If the name is taken, the plan says so and replaces its value. */
 export const keySetting: RedisEditKind = {
   async form(context, targets) {
-    return [keyNameInput(spaceOf(targets, context).prefix), typeInput("string"), VALUE_INPUT, ttlInput(ttlProblem)];
+    return [
+      keyNameInput(resolveSpace(targets, context).prefix),
+      typeInput("string"),
+      VALUE_INPUT,
+      ttlInput(ttlProblem),
+    ];
   },
 
   async draft(context, targets, answers) {
-    return writePlan(context, { ...spaceOf(targets, context), key: Buffer.from(required(answers, "name")) }, answers);
+    return writePlan(
+      context,
+      { ...resolveSpace(targets, context), key: Buffer.from(required(answers, "name")) },
+      answers,
+    );
   },
 };
 
 /** Replaces the whole value of the selected key. */
 export const valueReplacement: RedisEditKind = {
   async form(context, targets) {
-    const target = keyOf(targets);
-    const stored = await readStored(readerOf(context, target));
+    const target = requireKey(targets);
+    const stored = await readStored(createReader(context, target));
     if (!stored) throw gone(target.key);
     return [
       typeInput(stored.type),
@@ -69,7 +78,7 @@ export const valueReplacement: RedisEditKind = {
     ];
   },
 
-  draft: async (context, targets, answers) => writePlan(context, keyOf(targets), answers),
+  draft: async (context, targets, answers) => writePlan(context, requireKey(targets), answers),
 };
 
 async function writePlan(
@@ -83,13 +92,13 @@ async function writePlan(
   if (!isWritable(type)) throw invalid(text("Redis has no type {0}.", type));
   const content = answers.value;
   if (!(content instanceof Uint8Array)) throw missing("value");
-  if (content.length > CONTENT_MOST) throw tooLarge(content.length);
+  if (content.length > MAX_CONTENT_BYTES) throw tooLarge(content.length);
   const value = parseValue(type, content);
-  const ttl = answers.ttl ? ttlOf(required(answers, "ttl")) : undefined;
-  const before = await readReplaced(readerOf(context, target), value);
+  const ttl = answers.ttl ? requireTtl(required(answers, "ttl")) : undefined;
+  const before = await readReplaced(createReader(context, target), value);
   // Redis does not roll a transaction back: JSON.SET could reject the document after DEL has run.
   if (before && type === "ReJSON-RL" && before.type !== type) throw changedMeanwhile(key);
-  const expires = before && (await remainingTtl(readerOf(context, target))) !== undefined;
+  const expires = before && (await remainingTtl(createReader(context, target))) !== undefined;
   // Servers with HSCAN NOVALUES include all that have a time to live per field.
   const mayHaveFieldTtls = before?.type === "hash" && type === "hash" && context.opened.namesOnly;
   return {
@@ -106,7 +115,7 @@ async function writePlan(
     ],
     button: before ? text("Replace") : text("Create Key"),
     async run(context) {
-      const reader = readerOf(context, target);
+      const reader = createReader(context, target);
       await inTransaction(context, db, key, async () => {
         if (!isDeepStrictEqual(await readReplaced(reader, value), before)) throw changedMeanwhile(key);
         const left = ttl ?? (before && (await remainingTtl(reader))) ?? "none";
@@ -143,6 +152,6 @@ const lifeWords = (ttl: number | "none"): Text =>
 const tooLarge = (length: number): Failure =>
   new Failure({
     code: "tooLarge",
-    what: text("The value is {0}; at most {1} can be written at once.", size(length), size(CONTENT_MOST)),
+    what: text("The value is {0}; at most {1} can be written at once.", size(length), size(MAX_CONTENT_BYTES)),
     fix: text("Write it with redis-cli: {0}", "redis-cli -x SET <key> < <file>"),
   });

@@ -129,10 +129,10 @@ function full<T>(items: readonly T[]): readonly T[] {
   throw wrong(text("is empty: Redis does not store keys without members. To remove the key, delete it"));
 }
 
-function distinct<T>(items: readonly T[], nameOf: (item: T) => Buffer): readonly T[] {
+function distinct<T>(items: readonly T[], getName: (item: T) => Buffer): readonly T[] {
   const known = new Set<string>();
   for (const item of full(items)) {
-    const name = nameOf(item);
+    const name = getName(item);
     const key = name.toString("latin1");
     if (known.has(key)) throw wrong(text("contains a member twice: see entry {0}", count(known.size + 1)));
     known.add(key);

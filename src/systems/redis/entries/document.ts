@@ -44,9 +44,9 @@ export async function readEntry(
   const value = await readValue(reader, name);
   const bytes = typeof value === "number" ? await readLongField(reader, name, value) : value;
   if (!bytes) throw nothingAt(address);
-  const preview = partOfBytes(bytes, address.part, range);
-  const writable = typeof value !== "number" && preview.bytes.length === bytes.length;
-  return { ...preview, thing: keyValue(reader.key), ...(writable && { writable }) };
+  const documentPart = partOfBytes(bytes, address.part, range);
+  const writable = typeof value !== "number" && documentPart.bytes.length === bytes.length;
+  return { ...documentPart, thing: keyValue(reader.key), ...(writable && { writable }) };
 }
 
 async function readLongField(reader: KeyReader, name: Buffer, length: number): Promise<Buffer | undefined> {

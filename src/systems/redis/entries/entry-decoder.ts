@@ -9,7 +9,7 @@ import { pairsIn } from "../client/replies";
 import { type FieldValue, MAX_FIELD_BYTES } from "../documents/hash-fields";
 import type { KeyTarget } from "../tree/target";
 import type { StoredEntry } from "./stored-entry";
-import { digest, entryAddress, versionOf } from "./target";
+import { computeVersion, digest, entryAddress } from "./target";
 
 /** Turns the stored entries of one step into what a user sees. */
 export class EntryDecoder {
@@ -37,7 +37,10 @@ export class EntryDecoder {
   async entry(stored: StoredEntry): Promise<Entry> {
     const { type } = this;
     const { name, content, position } = stored;
-    const common = { target: targetOf(this.collection, Buffer.from(name), versionOf(content, type)), position };
+    const common = {
+      target: createTarget(this.collection, Buffer.from(name), computeVersion(content, type)),
+      position,
+    };
     if (type === "list") return { ...common, id: name.toString(), value: await this.content(content) };
     if (type === "stream") return { ...common, id: name.toString(), fields: await this.fields(stored) };
     const named = { ...common, id: digest(name), name: await this.content(name, this.nameThing) };
@@ -67,7 +70,7 @@ export class EntryDecoder {
 }
 
 /** A function of its own, so that the closure keeps no response buffer alive. */
-const targetOf =
+const createTarget =
   (collection: KeyTarget, name: Buffer, version: string): Entry["target"] =>
   () => ({ ...entryAddress(collection, name), part: version });
 

@@ -21,7 +21,7 @@ export const entryAddress = ({ database, key }: KeyTarget, name: Buffer): Addres
 export const digest = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("base64url");
 
 /** Identifies the content of an entry. A value that is too long to be read with others is compared by its length. */
-export function versionOf(value: FieldValue, type?: CollectionType): string {
+export function computeVersion(value: FieldValue, type?: CollectionType): string {
   if (typeof value === "number") return `${value}`;
   if (type === "zset") return shortestScore(value);
   return value.length > MAX_FIELD_BYTES ? `${value.length}` : digest(value);

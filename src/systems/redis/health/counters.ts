@@ -15,7 +15,7 @@ interface Recorded extends Counts {
   readonly at: number;
 }
 
-const roomOf = ({ memory }: Counts): number => (memory ? memory.max - memory.used : 0);
+const freeMemory = ({ memory }: Counts): number => (memory ? memory.max - memory.used : 0);
 
 /** Samples in quick succession are compared with an older one, so that a finding does not flicker. */
 const WINDOW_MS = 10_000;
@@ -38,7 +38,7 @@ export class Counters {
     this.earlier.set(server, [...kept, now]);
     const [base] = kept;
     if (!base) return undefined;
-    const freed = kept.reduce((max, old) => Math.max(max, roomOf(now) - roomOf(old)), 0);
+    const freed = kept.reduce((max, old) => Math.max(max, freeMemory(now) - freeMemory(old)), 0);
     return {
       ms: at - base.at,
       evictedKeys: evictedKeys - base.evictedKeys,

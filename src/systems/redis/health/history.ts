@@ -13,5 +13,5 @@ export interface History {
 /** Not part of a session, since a failing node ends the session. Editing a profile replaces its `Connection`. */
 const histories = new WeakMap<Connection, History>();
 
-export const historyOf = (connection: Connection): History =>
+export const getHistory = (connection: Connection): History =>
   getOrCreate(histories, connection, () => ({ counters: new Counters(), fallbacks: [] }));

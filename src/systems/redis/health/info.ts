@@ -1,6 +1,6 @@
 import { formatHostPort } from "../../kit/fields";
 import { infoIn, type Reply } from "../client/replies";
-import { addressOf, bigintOf, boundedText, numberOf } from "./parsing";
+import { boundedText, parseBigint, parseCount, parseNodeAddress } from "./parsing";
 
 /** What INFO says about the health of a server. Old versions, proxies and managed services leave parts out. */
 export interface ServerInfo {
@@ -59,33 +59,33 @@ const MAX_SILENCE_SECONDS = 10;
 export function parseInfo(reply: Reply): ServerInfo {
   const info = boundedText(reply);
   const facts = infoIn(info);
-  const role = roleOf(facts.get("role"));
+  const role = parseRole(facts.get("role"));
   return {
     isSentinel: (facts.get("redis_mode") ?? facts.get("server_mode")) === "sentinel",
     role,
-    offset: bigintOf(facts.get("master_repl_offset")),
-    replicas: replicasOf(facts),
-    goodReplicas: numberOf(facts.get("min_slaves_good_slaves")),
-    link: role === "replica" ? linkOf(facts) : undefined,
-    memory: memoryOf(facts),
-    keys: /^# Keyspace/im.test(info) ? keysOf(facts) : undefined,
-    clients: clientsOf(facts),
+    offset: parseBigint(facts.get("master_repl_offset")),
+    replicas: parseReplicas(facts),
+    goodReplicas: parseCount(facts.get("min_slaves_good_slaves")),
+    link: role === "replica" ? parseMasterLink(facts) : undefined,
+    memory: parseMemory(facts),
+    keys: /^# Keyspace/im.test(info) ? countKeys(facts) : undefined,
+    clients: parseClients(facts),
     isLoading: facts.get("loading") === "1",
     hasSaveFailed: facts.get("rdb_last_bgsave_status") === "err",
     hasAofWriteFailed: facts.get("aof_enabled") === "1" && facts.get("aof_last_write_status") === "err",
     hasAofRewriteFailed: facts.get("aof_enabled") === "1" && facts.get("aof_last_bgrewrite_status") === "err",
-    evictedKeys: bigintOf(facts.get("evicted_keys")) ?? 0n,
-    oomErrors: bigintOf(partsOf(facts.get("errorstat_OOM")).get("count")) ?? 0n,
+    evictedKeys: parseBigint(facts.get("evicted_keys")) ?? 0n,
+    oomErrors: parseBigint(parseParts(facts.get("errorstat_OOM")).get("count")) ?? 0n,
   };
 }
 
-function roleOf(role: string | undefined): ServerInfo["role"] {
+function parseRole(role: string | undefined): ServerInfo["role"] {
   if (role === "master") return role;
   return role === "slave" || role === "replica" ? "replica" : undefined;
 }
 
 /** Reads `keys=3,expires=1`. */
-const partsOf = (value = ""): Facts =>
+const parseParts = (value = ""): Facts =>
   new Map(
     value.split(",").map((part) => {
       const [name = "", content = ""] = part.split("=");
@@ -94,50 +94,50 @@ const partsOf = (value = ""): Facts =>
   );
 
 const partsOfEach = (facts: Facts, name: RegExp): readonly Facts[] =>
-  [...facts].filter(([key]) => name.test(key)).map(([, value]) => partsOf(value));
+  [...facts].filter(([key]) => name.test(key)).map(([, value]) => parseParts(value));
 
-function replicasOf(facts: Facts): readonly ConnectedReplica[] {
+function parseReplicas(facts: Facts): readonly ConnectedReplica[] {
   const replicas = new Map<string, ConnectedReplica>();
   for (const parts of partsOfEach(facts, /^slave\d+$/)) {
     // Backup tools such as `redis-cli --rdb` replicate too, but announce no port.
-    const address = addressOf(parts.get("ip"), parts.get("port"));
+    const address = parseNodeAddress(parts.get("ip"), parts.get("port"));
     if (!address) continue;
     const id = formatHostPort(address);
     const isOnline = parts.get("state") === "online";
-    const isInSync = isOnline && (numberOf(parts.get("lag")) ?? 0) <= MAX_SILENCE_SECONDS;
-    replicas.set(id, { id, isInSync, offset: isOnline ? bigintOf(parts.get("offset")) : undefined });
+    const isInSync = isOnline && (parseCount(parts.get("lag")) ?? 0) <= MAX_SILENCE_SECONDS;
+    replicas.set(id, { id, isInSync, offset: isOnline ? parseBigint(parts.get("offset")) : undefined });
   }
   return [...replicas.values()];
 }
 
-function linkOf(facts: Facts): MasterLink | undefined {
-  const address = addressOf(facts.get("master_host"), facts.get("master_port"));
+function parseMasterLink(facts: Facts): MasterLink | undefined {
+  const address = parseNodeAddress(facts.get("master_host"), facts.get("master_port"));
   const status = facts.get("master_link_status");
   if (!address || status === undefined) return undefined;
   const isSyncing = facts.get("master_sync_in_progress") === "1";
   return { id: formatHostPort(address), isUp: status === "up", isSyncing };
 }
 
-function memoryOf(facts: Facts): Memory | undefined {
-  const used = numberOf(facts.get("used_memory"));
-  const max = numberOf(facts.get("maxmemory"));
+function parseMemory(facts: Facts): Memory | undefined {
+  const used = parseCount(facts.get("used_memory"));
+  const max = parseCount(facts.get("maxmemory"));
   if (used === undefined || max === undefined) return undefined;
-  const notCounted = numberOf(facts.get("mem_not_counted_for_evict")) ?? 0;
-  const exceededMs = numberOf(facts.get("current_eviction_exceeded_time")) ?? 0;
+  const notCounted = parseCount(facts.get("mem_not_counted_for_evict")) ?? 0;
+  const exceededMs = parseCount(facts.get("current_eviction_exceeded_time")) ?? 0;
   return { used: Math.max(0, used - notCounted), max, policy: facts.get("maxmemory_policy") ?? "?", exceededMs };
 }
 
-function keysOf(facts: Facts): ServerInfo["keys"] {
+function countKeys(facts: Facts): ServerInfo["keys"] {
   const databases = partsOfEach(facts, /^db\d+$/);
-  const sum = (name: string): number => databases.reduce((all, parts) => all + (numberOf(parts.get(name)) ?? 0), 0);
+  const sum = (name: string): number => databases.reduce((all, parts) => all + (parseCount(parts.get(name)) ?? 0), 0);
   return { total: sum("keys"), expiring: sum("expires") };
 }
 
-function clientsOf(facts: Facts): ServerInfo["clients"] {
-  const clients = numberOf(facts.get("connected_clients"));
-  const max = numberOf(facts.get("maxclients"));
+function parseClients(facts: Facts): ServerInfo["clients"] {
+  const clients = parseCount(facts.get("connected_clients"));
+  const max = parseCount(facts.get("maxclients"));
   if (clients === undefined || !max) return undefined;
   // Replicas and the cluster bus count against the same limit.
-  const others = ["connected_slaves", "cluster_connections"].map((name) => numberOf(facts.get(name)) ?? 0);
+  const others = ["connected_slaves", "cluster_connections"].map((name) => parseCount(facts.get(name)) ?? 0);
   return { used: others.reduce((all, one) => all + one, clients), max };
 }

@@ -33,7 +33,7 @@ export function memoryFindings(subject: Subject, info: ServerInfo, growth: Growt
     memory.policy,
   );
   const fix = text("Delete keys, raise “maxmemory”, or choose a “maxmemory-policy” that can evict your keys.");
-  const refusal = refusalOf(memory, info, growth);
+  const refusal = describeRefusal(memory, info, growth);
   if (refusal) {
     const clause = text("{0} is out of memory and refuses writes", name);
     return [{ rule: "out-of-memory", ...outage(clause), text: joinSentences(usage, refusal), fix, address }];
@@ -66,7 +66,7 @@ export function memoryFindings(subject: Subject, info: ServerInfo, growth: Growt
 }
 
 /** The evidence that the server refuses commands that need memory. */
-function refusalOf(memory: Memory, { keys, oomErrors }: ServerInfo, growth?: Growth): Text | undefined {
+function describeRefusal(memory: Memory, { keys, oomErrors }: ServerInfo, growth?: Growth): Text | undefined {
   const { used, max, policy, exceededMs } = memory;
   const isRelieved = growth && growth.freed > Math.max(MIN_ROOM_BYTES, max / 100);
   if (growth?.oomErrors && !isRelieved && used >= max * NEAR_AFTER_REFUSALS)

@@ -1,12 +1,12 @@
 import type { Connection, SessionContext } from "../../../core/contract/system";
 import { Failure, isFailure, isUnanswered, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { formatHostPort, textOf } from "../../kit/fields";
+import { fieldText, formatHostPort } from "../../kit/fields";
 import { probe } from "../../kit/health";
 import { type Opened, openDeployment } from "../client/connect";
 import { isLocation, parseUrl } from "../client/servers";
-import { historyOf } from "./history";
-import { locationOf, urlOf } from "./peers";
+import { getHistory } from "./history";
+import { formatUrl, resolveLocation } from "./peers";
 import { redisHealth } from "./source";
 
 /**
@@ -21,7 +21,7 @@ export async function openDuringOutage(
   const opened = await openDeployment(connection.values, context, signal).catch(orFailure(signal));
   if (!isFailure(opened)) return opened;
   if (!isUnanswered(opened)) throw opened;
-  if (textOf(connection.values.master)) throw (await masterDown(connection, context, signal)) ?? opened;
+  if (fieldText(connection.values.master)) throw (await masterDown(connection, context, signal)) ?? opened;
   const other = await openAtFallback(connection, context, signal);
   if (!other) throw opened;
   return other;
@@ -50,9 +50,9 @@ async function openAtFallback(
   const { values } = connection;
   const origin = parseUrl(String(values.url ?? ""));
   if (!isLocation(origin)) return undefined;
-  for (const address of historyOf(connection).fallbacks) {
-    const location = locationOf(address, origin, values);
-    const open = (inner: AbortSignal) => openDeployment({ ...values, url: urlOf(location) }, context, inner);
+  for (const address of getHistory(connection).fallbacks) {
+    const location = resolveLocation(address, origin, values);
+    const open = (inner: AbortSignal) => openDeployment({ ...values, url: formatUrl(location) }, context, inner);
     const opened = await probe(text("Redis at {0}", formatHostPort(location)), context, signal, open);
     if (isFailure(opened)) continue;
     if (opened.identity.cluster) return opened;

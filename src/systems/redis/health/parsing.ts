@@ -10,13 +10,13 @@ export function boundedText(reply: Reply): string {
   return bytes.toString();
 }
 
-export const bigintOf = (digits: string | undefined): bigint | undefined =>
+export const parseBigint = (digits: string | undefined): bigint | undefined =>
   digits !== undefined && /^\d{1,20}$/.test(digits) ? BigInt(digits) : undefined;
 
 /** For counts and sizes that stay far below 2^53. */
-export const numberOf = (digits: string | undefined): number | undefined =>
+export const parseCount = (digits: string | undefined): number | undefined =>
   digits !== undefined && /^\d{1,20}$/.test(digits) ? Number(digits) : undefined;
 
 /** Undefined for what cannot be dialed, such as port 0. Redis writes IPv6 addresses without brackets. */
-export const addressOf = (host: string | undefined, port: string | undefined): HostPort | undefined =>
-  host ? parseHostPort(formatHostPort({ host, port: numberOf(port) ?? 0 })) : undefined;
+export const parseNodeAddress = (host: string | undefined, port: string | undefined): HostPort | undefined =>
+  host ? parseHostPort(formatHostPort({ host, port: parseCount(port) ?? 0 })) : undefined;

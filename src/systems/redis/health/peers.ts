@@ -3,7 +3,7 @@ import { cancelled } from "../../../core/deadline";
 import { isFailure } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
-import { formatHostPort, type HostPort, hostMapOf, mapHostPort } from "../../kit/fields";
+import { formatHostPort, type HostPort, mapHostPort, toHostMap } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
 import { type Command, fullName } from "../allowed";
 import type { Outcome } from "../client/client";
@@ -78,7 +78,7 @@ export class Peers {
   }
 
   announced(address: HostPort): Peer {
-    return this.peer(locationOf(address, this.origin, this.values), this.values, this.context);
+    return this.peer(resolveLocation(address, this.origin, this.values), this.values, this.context);
   }
 
   /** Only for Sentinels in the profile: no others get their password. */
@@ -109,7 +109,7 @@ export class Peers {
     const hostPort = formatHostPort(location);
     const key = `${login} ${hostPort}`;
     this.used.add(key);
-    const direct = { ...values, url: urlOf(location), master: "", readFrom: "primary" };
+    const direct = { ...values, url: formatUrl(location), master: "", readFrom: "primary" };
     // A lost node is part of a sample, and must not end the session.
     const connect = (signal: AbortSignal) => openDeployment(direct, { ...context, lost: () => {} }, signal);
     return getOrCreate(this.peers, key, () => new Peer(hostPort, connect));
@@ -117,11 +117,11 @@ export class Peers {
 }
 
 /** Where an announced address is reached, with the TLS and the database of the connection's URL. */
-export const locationOf = (address: HostPort, { tls, db }: Location, values: Values): Location => ({
-  ...mapHostPort(address, hostMapOf(values.natMap)),
+export const resolveLocation = (address: HostPort, { tls, db }: Location, values: Values): Location => ({
+  ...mapHostPort(address, toHostMap(values.natMap)),
   tls,
   db,
 });
 
-export const urlOf = ({ host, port, socket, tls, db }: Location): string =>
+export const formatUrl = ({ host, port, socket, tls, db }: Location): string =>
   socket ? `unix://${socket}?db=${db}` : `${tls ? "rediss" : "redis"}://${formatHostPort({ host, port })}/${db}`;

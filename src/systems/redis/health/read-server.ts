@@ -8,7 +8,7 @@ import { parseClusterNodes, parseClusterState, withEndpoints } from "./cluster/n
 import type { History } from "./history";
 import { parseInfo } from "./info";
 import type { Peer, Peers } from "./peers";
-import { type Reading, symptomOf } from "./reading";
+import { detectSymptom, type Reading } from "./reading";
 
 /** What the reads of one sample share. */
 export interface Sampling {
@@ -54,7 +54,7 @@ async function ask(peer: Peer, topology: "own" | "all" | undefined, signal: Abor
   }
   return {
     info,
-    error: [read, ping, info].filter(isFailure).find(symptomOf) ?? (isFailure(ping) ? ping : undefined),
+    error: [read, ping, info].filter(isFailure).find(detectSymptom) ?? (isFailure(ping) ? ping : undefined),
     minReplicas: setting === undefined ? undefined : parsed(setting, (reply) => numberIn(arrayIn(reply)[1])),
     clusterState: state === undefined ? undefined : parsed(state, parseClusterState),
     clusterNodes,

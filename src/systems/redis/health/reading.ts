@@ -1,7 +1,7 @@
 import { type Failure, isFailure, reasonOf } from "../../../core/failure";
 import type { Text } from "../../../core/text";
 import { isCommandRefused, isLost, refusalText } from "../client/refusals";
-import { wordsOf } from "../client/replies";
+import { serverMessage } from "../client/replies";
 import type { ClusterNode, ClusterState } from "./cluster/nodes";
 import type { Growth } from "./counters";
 import type { ServerInfo } from "./info";
@@ -22,7 +22,7 @@ export interface Reading {
 /** An error reply also proves that a server is running. */
 export function isResponse(outcome: unknown): boolean {
   if (!isFailure(outcome)) return outcome !== undefined;
-  return isCommandRefused(outcome) || (!isLost(outcome) && wordsOf(outcome) !== "");
+  return isCommandRefused(outcome) || (!isLost(outcome) && serverMessage(outcome) !== "");
 }
 
 export type Symptom = "BUSY" | "LOADING" | "MASTERDOWN" | "MISCONF" | "MAXCLIENTS";
@@ -35,8 +35,8 @@ const SYMPTOMS: readonly (readonly [Symptom, RegExp])[] = [
   ["MAXCLIENTS", /max number of clients/i],
 ];
 
-export const symptomOf = (outcome: unknown): Symptom | undefined =>
-  isFailure(outcome) ? SYMPTOMS.find(([, pattern]) => pattern.test(wordsOf(outcome)))?.[0] : undefined;
+export const detectSymptom = (outcome: unknown): Symptom | undefined =>
+  isFailure(outcome) ? SYMPTOMS.find(([, pattern]) => pattern.test(serverMessage(outcome)))?.[0] : undefined;
 
 /** Why a command gave no result; names the permission if one is missing. */
 export const whyUnread = (command: string, failure: Failure): Text =>

@@ -4,7 +4,7 @@ import { known } from "../../kit/health";
 import type { Reading } from "./reading";
 
 /** The two offsets are read at different moments, so that of the replica may be ahead. */
-export function lagOf(master: bigint | undefined, replica: bigint | undefined): QuorumMember["lag"] {
+export function computeLag(master: bigint | undefined, replica: bigint | undefined): QuorumMember["lag"] {
   if (master === undefined || replica === undefined) return undefined;
   return { value: master > replica ? master - replica : 0n, unit: "bytes" };
 }

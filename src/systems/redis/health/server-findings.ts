@@ -4,7 +4,7 @@ import { isFailure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { known } from "../../kit/health";
 import { memoryFindings } from "./memory-findings";
-import { type Reading, symptomOf, whyUnread } from "./reading";
+import { detectSymptom, type Reading, whyUnread } from "./reading";
 import { infoAddress, outage, type Subject } from "./subject";
 
 /** Share of `maxclients` from which the limit is near. */
@@ -23,7 +23,7 @@ const outageIf = (isNeeded: boolean, clause: Text): Pick<Finding, "severity" | "
   isNeeded ? outage(clause) : { severity: "warning" };
 
 function stalled({ id, name, duty, top }: Subject, { info, error }: Reading): Finding | undefined {
-  const symptom = symptomOf(error);
+  const symptom = detectSymptom(error);
   if (symptom === "BUSY") {
     return {
       rule: "busy-script",
@@ -48,7 +48,7 @@ function stalled({ id, name, duty, top }: Subject, { info, error }: Reading): Fi
  */
 function persistence({ id, name, duty, top }: Subject, { info, error }: Reading): Finding | undefined {
   const { hasAofWriteFailed, hasSaveFailed, hasAofRewriteFailed } = known(info) ?? {};
-  const refusesWrites = symptomOf(error) === "MISCONF" || hasAofWriteFailed === true;
+  const refusesWrites = detectSymptom(error) === "MISCONF" || hasAofWriteFailed === true;
   const found =
     (hasAofWriteFailed && text("Redis at {0} cannot write its append-only file.", id)) ||
     (hasSaveFailed && text("Redis at {0} could not save its last snapshot.", id)) ||
@@ -81,7 +81,7 @@ function tooFewReplicas({ id, name, duty, top }: Subject, reading: Reading): Fin
 
 function clients({ id, name, duty, top }: Subject, { info, error }: Reading): Finding | undefined {
   const { used = 0, max = Number.POSITIVE_INFINITY } = known(info)?.clients ?? {};
-  const isRejected = symptomOf(error) === "MAXCLIENTS";
+  const isRejected = detectSymptom(error) === "MAXCLIENTS";
   if (!isRejected && used < max * NEAR) return undefined;
   const common = {
     text: isRejected
@@ -102,7 +102,7 @@ export function serverMissing({ id, duty }: Subject, { info, error, minReplicas 
   if (duty !== "writes") return [];
   const missing: MissingHealth[] = [];
   if (!info.memory) missing.push({ what: text("The memory limit of {0}", id), why: notInInfo("maxmemory"), hides });
-  if (info.hasSaveFailed && error && !symptomOf(error))
+  if (info.hasSaveFailed && error && !detectSymptom(error))
     missing.push({ what: text("Whether {0} accepts writes", id), why: whyUnread("PING", error), hides });
   if (isFailure(minReplicas)) {
     const what = text("The setting “min-replicas-to-write” of {0}", id);

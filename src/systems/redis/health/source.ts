@@ -2,17 +2,17 @@ import { root } from "../../../core/address";
 import type { HealthSample, HealthSource } from "../../../core/contract/health";
 import type { Connection, SessionContext } from "../../../core/contract/system";
 import { isFailure } from "../../../core/failure";
-import { type HostPort, parseHostPort, textOf } from "../../kit/fields";
+import { fieldText, type HostPort, parseHostPort } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
 import { type Opened, requireLocation } from "../client/connect";
 import { isRefusal } from "../client/refusals";
 import { otherSentinels } from "../client/servers";
 import { readCluster } from "./cluster/read";
 import { clusterParts, loneNodeParts } from "./cluster/sample";
-import { historyOf } from "./history";
+import { getHistory } from "./history";
 import { Peers } from "./peers";
 import { readServer, type Sampling } from "./read-server";
-import { isResponse, symptomOf } from "./reading";
+import { detectSymptom, isResponse } from "./reading";
 import { assemble, type SampleParts } from "./sample-parts";
 import { readSentinels } from "./sentinel/read";
 import { sentinelParts } from "./sentinel/sample";
@@ -28,9 +28,9 @@ export function redisHealth(opened: Opened | undefined, connection: Connection, 
   const { values } = connection;
   const origin = requireLocation(values);
   const top = root(connection.profile.id, connection.name);
-  const masterName = textOf(values.master);
+  const masterName = fieldText(values.master);
   const peers = new Peers(values, origin, context);
-  const history = historyOf(connection);
+  const history = getHistory(connection);
   const running = new SharedTask<HealthSample>();
   let lastMaster: HostPort | undefined = opened && parseHostPort(opened.node.hostPort);
 
@@ -52,7 +52,7 @@ export function redisHealth(opened: Opened | undefined, connection: Connection, 
     const isStandalone = !isFailure(info) && !clusterNodes;
     const members = isStandalone ? undefined : await readCluster(reading, sampling);
     if (members) return clusterParts(members, top);
-    if (isFailure(info) && !symptomOf(error) && !(isRefusal(info) && isResponse(info))) throw info;
+    if (isFailure(info) && !detectSymptom(error) && !(isRefusal(info) && isResponse(info))) throw info;
     if (isFailure(clusterNodes)) return loneNodeParts(seed.hostPort, reading, clusterNodes, top);
     return standaloneParts(seed.hostPort, reading, top);
   }

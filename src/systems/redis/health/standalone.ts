@@ -3,8 +3,8 @@ import type { Finding, NodeSample } from "../../../core/contract/health";
 import { count, text, verbatim } from "../../../core/text";
 import { known } from "../../kit/health";
 import type { MasterLink, ServerInfo } from "./info";
-import { type Reading, symptomOf } from "./reading";
-import { lagOf, minReplicasRequirement } from "./replicas";
+import { detectSymptom, type Reading } from "./reading";
+import { computeLag, minReplicasRequirement } from "./replicas";
 import type { SampleParts } from "./sample-parts";
 import { notInInfo, serverFindings, serverMissing } from "./server-findings";
 import { infoAddress, nodeName, outage, type Subject } from "./subject";
@@ -36,7 +36,7 @@ function masterParts({ id, top }: Subject, info: ServerInfo, reading: Reading): 
   const members = replicas.map(({ id, isInSync, offset }) => ({
     id,
     role: "replica",
-    lag: lagOf(info.offset, offset),
+    lag: computeLag(info.offset, offset),
     isBehind: !isInSync,
   }));
   const noFailover: Finding = {
@@ -90,7 +90,7 @@ function replicaParts(subject: Subject, link: MasterLink, reading: Reading): Sam
       { what: text("reads from {0}", id), nodes: [id], needed: 1 },
       ...(isConnected ? [{ what: text("writes to {0}", link.id), nodes: [master], needed: 1 }] : []),
     ],
-    findings: replicaFindings(subject, link, symptomOf(reading.error) === "MASTERDOWN"),
+    findings: replicaFindings(subject, link, detectSymptom(reading.error) === "MASTERDOWN"),
   };
 }
 

@@ -13,7 +13,7 @@ export interface Undelivered {
  * The `lag` of XINFO GROUPS is missing before Redis 7 and nil after XDEL. It is too high once a group has skipped deleted
  * or trimmed entries (redis/redis#13337, #13957, valkey-io/valkey#1951).
  */
-export function undeliveredOf(stream: StreamInfo, { lastDelivered, lag }: GroupInfo): Undelivered {
+export function countUndelivered(stream: StreamInfo, { lastDelivered, lag }: GroupInfo): Undelivered {
   const { length, added, first, lastGenerated, maxDeleted = 0n } = stream;
   if (first === undefined || lastDelivered >= lastGenerated) return { entries: 0n, isExact: true };
   if (lastDelivered < first) return { entries: length, isExact: true };
@@ -22,7 +22,7 @@ export function undeliveredOf(stream: StreamInfo, { lastDelivered, lag }: GroupI
 }
 
 /** Entries that left the start of the stream before they were delivered; undefined if there are none. */
-export function lostOf(stream: StreamInfo, { lastDelivered, read }: GroupInfo): StreamFigures["lost"] {
+export function countLost(stream: StreamInfo, { lastDelivered, read }: GroupInfo): StreamFigures["lost"] {
   const { length, added, first, lastGenerated, maxDeleted = 0n } = stream;
   if (lastDelivered >= (first ?? lastGenerated) || added === length) return undefined;
   const position = lastDelivered === 0n ? 0n : read;

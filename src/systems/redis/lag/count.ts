@@ -5,7 +5,7 @@ import { refusalText } from "../client/refusals";
 import { arrayIn } from "../client/replies";
 import type { Undelivered } from "./backlog";
 import type { StreamKey } from "./names";
-import { type EntryId, entryIdIn, formatEntryId, type GroupInfo, type StreamInfo, sizeOf } from "./xinfo";
+import { type EntryId, entryIdIn, formatEntryId, type GroupInfo, measureReply, type StreamInfo } from "./xinfo";
 
 /** Redis cannot count a range without sending it, so one refresh reads about this many bytes at most. */
 const BUDGET_BYTES = 4 * 1024 * 1024;
@@ -59,7 +59,7 @@ export class EntryCounter {
           return false;
         }
         const entries = arrayIn(outcome);
-        this.budget -= Math.max(sizeOf(entries), entries.length * MIN_ENTRY_BYTES);
+        this.budget -= Math.max(measureReply(entries), entries.length * MIN_ENTRY_BYTES);
         one.counted += entries.length;
         if (entries.length) one.after = entryIdIn(arrayIn(entries.at(-1))[0]);
         if (entries.length >= one.limit && one.after < one.backlog.info.lastGenerated) return true;

@@ -5,7 +5,7 @@ import { LONG_NAME } from "../../kit/names/name-tree";
 import type { Opened } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
 import { isRefusal, refusalText } from "../client/refusals";
-import { textIn, wordsOf } from "../client/replies";
+import { serverMessage, textIn } from "../client/replies";
 import { readDatabases } from "../tree/databases";
 import { Scan } from "../tree/scanner";
 import { type StreamKey, streamKey } from "./names";
@@ -94,7 +94,7 @@ export class StreamDiscovery {
     const scan = new Scan((command, inner) => node.scan(round.nodes, db, [...command, ...filter], inner));
     const step = await scan.scan(cursor, signal).catch(orFailure(signal));
     if (isFailure(step)) {
-      if (!this.hasScanType || !/syntax error/i.test(wordsOf(step))) throw step;
+      if (!this.hasScanType || !/syntax error/i.test(serverMessage(step))) throw step;
       this.hasScanType = false;
       return this.scan(round, part, signal);
     }

@@ -8,8 +8,8 @@ import { count, text } from "../../../core/text";
 import type { Opened } from "../client/connect";
 import type { KeyCommand } from "../client/deployment";
 import { isCommandRefused, isKeyDenied, refusalText } from "../client/refusals";
-import { arrayIn, wordsOf } from "../client/replies";
-import { lostOf, undeliveredOf } from "./backlog";
+import { arrayIn, serverMessage } from "../client/replies";
+import { countLost, countUndelivered } from "./backlog";
 import { type Backlog, EntryCounter, rangeAfter } from "./count";
 import { RESCAN_MS, StreamDiscovery } from "./discovery";
 import { groupId, parseStream, type StreamKey } from "./names";
@@ -65,7 +65,7 @@ export class StreamLag implements LagSource {
       const described = backlogs.filter((backlog) => describe === "all" || describe.has(backlog.id));
       const details = new Map<Backlog, Details>();
       await inBatches(described, (batch) => this.readDetails(db, batch, details, missing, signal));
-      for (const backlog of backlogs) samples.push(sampleOf(backlog, details.get(backlog)));
+      for (const backlog of backlogs) samples.push(buildGroupSample(backlog, details.get(backlog)));
     }
     this.lastNames = names;
     samples.sort((one, other) => (one.id < other.id ? -1 : 1));
@@ -124,7 +124,7 @@ export class StreamLag implements LagSource {
         stream,
         info,
         group,
-        undelivered: undeliveredOf(info, group),
+        undelivered: countUndelivered(info, group),
       }));
     });
   }
@@ -163,7 +163,7 @@ export class StreamLag implements LagSource {
       const [oldest] = entries === undefined || isFailure(entries) ? [] : arrayIn(entries);
       details.set(backlog, {
         members: isFailure(consumers) ? undefined : consumersIn(consumers),
-        oldestAt: oldest === undefined ? undefined : timeOf(entryIdIn(arrayIn(oldest)[0])),
+        oldestAt: oldest === undefined ? undefined : parseIdTime(entryIdIn(arrayIn(oldest)[0])),
       });
     }
   }
@@ -180,7 +180,7 @@ async function inBatches<T>(items: readonly T[], read: (batch: readonly T[]) => 
 }
 
 const isGone = (failure: Failure): boolean =>
-  hasCode(failure, "notFound") || /no such key|^NOGROUP/i.test(wordsOf(failure));
+  hasCode(failure, "notFound") || /no such key|^NOGROUP/i.test(serverMessage(failure));
 
 /** Both commands return a list whose first item begins with the id. */
 function oldestEntry(backlog: Backlog): readonly KeyCommand[] {
@@ -193,12 +193,12 @@ const YEAR_2001 = 1e12;
 const DAY_MS = 86_400_000;
 
 /** Producers may choose ids that are no times, such as a counter. */
-function timeOf(id: EntryId): number | undefined {
+function parseIdTime(id: EntryId): number | undefined {
   const milliseconds = Number(id >> 64n);
   return milliseconds >= YEAR_2001 && milliseconds <= Date.now() + DAY_MS ? milliseconds : undefined;
 }
 
-function sampleOf(backlog: Backlog, { members, oldestAt }: Details = {}): GroupSample {
+function buildGroupSample(backlog: Backlog, { members, oldestAt }: Details = {}): GroupSample {
   const { stream, info, group, undelivered, why = "" } = backlog;
   const { entries, isExact } = undelivered;
   const figures = {
@@ -209,7 +209,7 @@ function sampleOf(backlog: Backlog, { members, oldestAt }: Details = {}): GroupS
     isExact,
     pending: group.pending,
     consumers: group.consumers,
-    lost: lostOf(info, group),
+    lost: countLost(info, group),
   };
   const [topic, queue] = [stream.id, { oldestAt, stream: figures }];
   return {

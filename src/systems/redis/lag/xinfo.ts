@@ -47,7 +47,7 @@ export function streamIn(reply: Reply): StreamInfo {
     first: optional(first, (entry) => entryIdIn(arrayIn(entry)[0])),
     lastGenerated: entryIdIn(field(reply, "last-generated-id")),
     maxDeleted: optional(field(reply, "max-deleted-entry-id"), entryIdIn),
-    entryBytes: Math.max(sizeOf(first), sizeOf(last)),
+    entryBytes: Math.max(measureReply(first), measureReply(last)),
   };
 }
 
@@ -71,9 +71,9 @@ export const consumersIn = (reply: Reply): readonly MemberSample[] =>
     return { id: segment(name), clientId: shown(name), host: "", pending, idle };
   });
 
-export function sizeOf(reply: Reply | undefined): number {
+export function measureReply(reply: Reply | undefined): number {
   if (typeof reply === "string" || Buffer.isBuffer(reply)) return reply.length;
-  return reply?.reduce<number>((sum, item) => sum + sizeOf(item), 0) ?? 0;
+  return reply?.reduce<number>((sum, item) => sum + measureReply(item), 0) ?? 0;
 }
 
 const optional = <T>(reply: Reply | undefined, read: (reply: Reply) => T): T | undefined =>

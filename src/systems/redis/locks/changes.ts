@@ -3,7 +3,7 @@ import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Command } from "../allowed";
 import type { Opened } from "../client/connect";
-import { answerIn, type KeyCommand } from "../client/deployment";
+import { type KeyCommand, requireReply } from "../client/deployment";
 import { deleteIfEqual, knowsShardedChannels } from "../client/identity";
 import { arrayIn, bytesIn, ifUnavailable, numberIn, type Reply, textIn } from "../client/replies";
 
@@ -35,7 +35,7 @@ class GuardedKey {
   async ask(...commands: readonly Command[]): Promise<readonly Reply[]> {
     const { deployment, home } = this.opened;
     const about = commands.map((command): KeyCommand => ({ key: this.key, command }));
-    return (await deployment.batch(home, about, this.signal)).map(answerIn);
+    return (await deployment.batch(home, about, this.signal)).map(requireReply);
   }
 
   /**

@@ -10,7 +10,7 @@ import { arrayIn, bytesIn, bytesListIn, numberIn, pairsIn, type Reply, scanIn, t
 /** Default number of elements that are read of a hash, a list or a sorted set. */
 const ELEMENTS = 100;
 /** Largest hash in bytes that is read, since HSCAN returns whole values. */
-const HASH_MOST = 256 * 1024;
+const MAX_HASH_BYTES = 256 * 1024;
 
 /** By the type names that TYPE returns. */
 export const ENTRY_TYPES: Readonly<Record<string, EntryType>> = {
@@ -30,7 +30,7 @@ export type Known =
   | { readonly is: "other"; readonly type: string };
 
 /** `known`: what to remember; without an `entry`, ask again with it. If both are absent, ask again from the start. */
-export interface Answer {
+export interface EntryResult {
   readonly entry?: Entry;
   readonly known?: Known;
 }
@@ -57,18 +57,18 @@ export interface Question {
   readonly commands: readonly Command[];
   /** for each command whether it is optional, and what to mark as refused if it is denied */
   readonly without?: readonly (keyof Refused | undefined)[];
-  learn(answers: readonly Reply[]): Answer;
+  learn(replies: readonly Reply[]): EntryResult;
 }
 
 // One shared object, since thousands of keys are remembered.
 const SHORT: Known = { is: "shortString" };
 const LONG: Known = { is: "string", large: true };
-const NONE: Answer = { entry: { type: "none" } };
-const AGAIN: Answer = {};
+const NONE: EntryResult = { entry: { type: "none" } };
+const AGAIN: EntryResult = {};
 
 /** The commands to read an entry, depending on what is known about its key. */
 export function questionFor(
-  { as, most = ELEMENTS }: EntryRead,
+  { as, most: max = ELEMENTS }: EntryRead,
   known: Known | undefined,
   refused: Refused = {},
 ): Question {
@@ -83,27 +83,27 @@ export function questionFor(
       if (refused.range) return known.is === "shortString" ? SHORT_STRING : STRING_LENGTH;
       return askString(large);
     case "hash":
-      return "unweighed" in known && known.unweighed ? FIELD_COUNT : askHash(most, large);
+      return "unweighed" in known && known.unweighed ? FIELD_COUNT : askHash(max, large);
     case "list":
-      return askList(most);
+      return askList(max);
     case "set":
-      return askSet(most);
+      return askSet(max);
     default:
-      return askSortedSet(most);
+      return askSortedSet(max);
   }
 }
 
 /** Adds PTTL, which also shows whether the key exists. */
 const living = (
   commands: readonly Command[],
-  learn: (answers: readonly Reply[], ttl: number | null) => Answer,
+  learn: (replies: readonly Reply[], ttl: number | null) => EntryResult,
   without?: Question["without"],
 ): Question => ({
   commands: [...commands, ["PTTL"]],
   without,
-  learn(answers) {
-    const ttl = ttlIn(answers.at(-1));
-    return ttl === undefined ? NONE : learn(answers, ttl);
+  learn(replies) {
+    const ttl = ttlIn(replies.at(-1));
+    return ttl === undefined ? NONE : learn(replies, ttl);
   },
 });
 
@@ -121,7 +121,7 @@ function askType(as: EntryRead["as"], { memory, type: refused }: Refused): Quest
       const is = ENTRY_TYPES[name];
       if (!is) return { known: { is: "other", type: name } };
       if (is === "hash" && memory === undefined) return { known: { is, unweighed: true } };
-      const large = is === "hash" && typeof memory === "string" && numberIn(memory) > HASH_MOST;
+      const large = is === "hash" && typeof memory === "string" && numberIn(memory) > MAX_HASH_BYTES;
       return { known: { is, large } };
     },
   };
@@ -166,11 +166,11 @@ const STRING_LENGTH: Question = living([["STRLEN"]], ([told], ttl) => {
 const SHORT_STRING: Question = {
   commands: [["MGET"], ["PTTL"]],
   without: ["value"],
-  learn: ([values, pttl]) => (values === undefined ? { known: SHORT } : answerForShortString(arrayIn(values)[0], pttl)),
+  learn: ([values, pttl]) => (values === undefined ? { known: SHORT } : resultForShortString(arrayIn(values)[0], pttl)),
 };
 
 /** Reads the answers for a short string, from MGET and PTTL. */
-export function answerForShortString(value: Reply | undefined, pttl: Reply | undefined): Answer {
+export function resultForShortString(value: Reply | undefined, pttl: Reply | undefined): EntryResult {
   const ttl = ttlIn(pttl);
   if (ttl === undefined) return NONE;
   // The key was created between the two commands, or is no longer a string.
@@ -191,35 +191,35 @@ const FIELD_COUNT: Question = {
   learn: ([count]) => ({ known: { is: "hash", large: numberIn(count) > ELEMENTS } }),
 };
 
-const askHash = (most: number, large: boolean): Question =>
-  living([["HLEN"], ...(large ? [] : [["HSCAN", "0", "COUNT", `${most}`] as const])], ([count, scanned], ttl) => {
+const askHash = (max: number, large: boolean): Question =>
+  living([["HLEN"], ...(large ? [] : [["HSCAN", "0", "COUNT", `${max}`] as const])], ([count, scanned], ttl) => {
     const length = numberIn(count);
     if (length === 0) return NONE;
-    const fields = large ? [] : distinct(scanIn(scanned ?? null).items).slice(0, most);
+    const fields = large ? [] : distinct(scanIn(scanned ?? null).items).slice(0, max);
     return { entry: { type: "hash", fields, length, ttl }, known: { is: "hash", large } };
   });
 
-const askList = (most: number): Question =>
-  living([["LRANGE", "0", `${most - 1}`], ["LLEN"]], ([items, length], ttl) => ({
+const askList = (max: number): Question =>
+  living([["LRANGE", "0", `${max - 1}`], ["LLEN"]], ([items, length], ttl) => ({
     entry: { type: "list", items: bytesListIn(items), length: numberIn(length), ttl },
     known: { is: "list" },
   }));
 
-const askSet = (most: number): Question =>
-  living([["SSCAN", "0", "COUNT", `${most}`], ["SCARD"]], ([scanned, length], ttl) => {
-    const members = scanIn(scanned ?? null).items.slice(0, most);
+const askSet = (max: number): Question =>
+  living([["SSCAN", "0", "COUNT", `${max}`], ["SCARD"]], ([scanned, length], ttl) => {
+    const members = scanIn(scanned ?? null).items.slice(0, max);
     return { entry: { type: "set", members, length: numberIn(length), ttl }, known: { is: "set" } };
   });
 
-const askSortedSet = (most: number): Question =>
-  living([["ZRANGE", "0", `${most - 1}`, "WITHSCORES"], ["ZCARD"]], ([items, length], ttl) => {
+const askSortedSet = (max: number): Question =>
+  living([["ZRANGE", "0", `${max - 1}`, "WITHSCORES"], ["ZCARD"]], ([items, length], ttl) => {
     const pairs = distinct(arrayIn(items).flat().map(bytesIn));
     const members = pairs.map(([member, score]) => [member, scoreIn(score)] as const);
     return { entry: { type: "sortedSet", members, length: numberIn(length), ttl }, known: { is: "sortedSet" } };
   });
 
 /** Reads the answers, or the failure of one of them. Commands that are denied are marked in `refused`. */
-export function answerFrom(question: Question, outcomes: readonly Outcome[], refused: Refused = {}): Answer {
+export function toEntryResult(question: Question, outcomes: readonly Outcome[], refused: Refused = {}): EntryResult {
   const needed = outcomes.map((outcome, index) => {
     const what = question.without?.[index];
     if (!what || !isFailure(outcome)) return outcome;
@@ -238,14 +238,14 @@ export function answerFrom(question: Question, outcomes: readonly Outcome[], ref
   return failed(commandProblem(question.commands[needed.indexOf(failure)], failure));
 }
 
-/** Like `problemOf`, but names the command if it was refused. */
+/** Like `toProblem`, but names the command if it was refused. */
 export function commandProblem(command: Command | undefined, failure: Failure): Problem {
-  const problem = problemOf(failure);
+  const problem = toProblem(failure);
   if (!command || !isRefusal(failure)) return problem;
   return { ...problem, why: text("The key cannot be read: {0}.", refusalText(fullName(command), failure)) };
 }
 
-export const failed = (problem: Problem, ttl?: number | null): Answer => ({
+export const failed = (problem: Problem, ttl?: number | null): EntryResult => ({
   entry: { type: "failed", problem, ...(ttl === undefined ? {} : { ttl }) },
 });
 
@@ -256,7 +256,7 @@ const KINDS: Partial<Record<FailureCode, Problem["kind"]>> = {
 };
 
 /** A failure as part of a sample, in one sentence. */
-export function problemOf(failure: Failure): Problem {
+export function toProblem(failure: Failure): Problem {
   const loading = failure.why !== undefined && "verbatim" in failure.why && failure.why.verbatim.startsWith("LOADING");
   return {
     kind: loading ? "loading" : (KINDS[failure.code] ?? (isUnanswered(failure) ? "unreachable" : "failed")),

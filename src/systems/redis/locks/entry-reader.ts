@@ -7,14 +7,14 @@ import type { KeyCommand } from "../client/deployment";
 import { isCommandRefused } from "../client/refusals";
 import { arrayIn } from "../client/replies";
 import {
-  type Answer,
-  answerForShortString,
-  answerFrom,
   commandProblem,
+  type EntryResult,
   failed,
   type Known,
   questionFor,
   type Refused,
+  resultForShortString,
+  toEntryResult,
 } from "./entry-questions";
 
 /** Number of commands per batch, so that other clients of the server and the event loop get their turn. */
@@ -128,7 +128,7 @@ export class EntryReader {
         const question = questionFor(want.read, known, this.refused);
         yield {
           commands: question.commands.map((command) => ({ key: want.key, command: aboutKey(want.key, command) })),
-          hear: (outcomes) => this.learn(reading, index, answerFrom(question, outcomes, this.refused)),
+          hear: (outcomes) => this.learn(reading, index, toEntryResult(question, outcomes, this.refused)),
         };
       }
     }
@@ -156,13 +156,13 @@ export class EntryReader {
           const ttl = outcomes[at + 1];
           // PTTL is denied for the key. Read alone, the answer says so.
           if (isFailure(ttl)) this.together = false;
-          else this.learn(reading, index, answerForShortString(read[at], ttl));
+          else this.learn(reading, index, resultForShortString(read[at], ttl));
         }
       },
     };
   }
 
-  private learn({ wants, entries }: EntriesRead, index: number, { entry, known }: Answer): void {
+  private learn({ wants, entries }: EntriesRead, index: number, { entry, known }: EntryResult): void {
     const name = wants[index]?.name ?? "";
     const before = this.known.get(name);
     if (known === undefined) this.known.delete(name);

@@ -17,7 +17,7 @@ type What = Notice["what"];
 
 /** Milliseconds until a lost subscription is tried again: the first time, and the maximum. */
 const AGAIN = 1_000;
-const AGAIN_MOST = 30_000;
+const MAX_RETRY_MS = 30_000;
 
 interface ListenRequest {
   readonly names: readonly Uint8Array[];
@@ -63,7 +63,7 @@ async function keep(
   const again = (wait: number): void => {
     if (signal.aborted) return;
     const timer = setTimeout(() => {
-      if (!signal.aborted) keep(target, context, wanted, signal, Math.min(wait * 2, AGAIN_MOST)).catch(() => {});
+      if (!signal.aborted) keep(target, context, wanted, signal, Math.min(wait * 2, MAX_RETRY_MS)).catch(() => {});
     }, wait);
     timer.unref();
   };

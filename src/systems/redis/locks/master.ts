@@ -8,14 +8,14 @@ import type { Opened } from "../client/connect";
 import { type Role, readRole } from "../client/identity";
 import { Permissions } from "../client/refusals";
 import type { Scanned, ScanRefusals } from "./candidates";
-import { problemOf } from "./entry-questions";
+import { toProblem } from "./entry-questions";
 import { EntryReader, type WantedEntry } from "./entry-reader";
 import { countClients, type OpenServers, readServerStates } from "./server-state";
 
 /** After a timeout, a master is not asked for this many times as long as the timeout, … */
 const REST_TIMES = 4;
 /** … but at most for this many milliseconds. */
-const REST_MOST = 30_000;
+const MAX_REST_MS = 30_000;
 
 /** A connected master, with what is remembered about it. */
 interface Open extends OpenServers {
@@ -27,7 +27,7 @@ interface Open extends OpenServers {
 }
 
 /** The result of one master, and what is missing. */
-export interface MasterAnswer {
+export interface MasterResponse {
   readonly sample: MasterSample;
   readonly missing: readonly Missing[];
   readonly failure?: Failure;
@@ -53,13 +53,13 @@ export class LockMaster {
    * Takes one sample. If the master does not answer, the sample has a problem instead.
    * @param wants all entries of the requested locks, one lock after the other
    */
-  async sample(request: LockRequest, wants: readonly WantedEntry[], signal: AbortSignal): Promise<MasterAnswer> {
+  async sample(request: LockRequest, wants: readonly WantedEntry[], signal: AbortSignal): Promise<MasterResponse> {
     const sentAt = Date.now();
     try {
       return await this.use(signal, (open) => this.read(open, request, wants, signal));
     } catch (error) {
       const failure = orFailure(signal)(error);
-      const sample = { id: this.id, problem: problemOf(failure), sentAt, answeredAt: Date.now(), locks: [] };
+      const sample = { id: this.id, problem: toProblem(failure), sentAt, answeredAt: Date.now(), locks: [] };
       return { sample, missing: [], failure };
     }
   }
@@ -87,7 +87,7 @@ export class LockMaster {
       return done;
     } catch (error) {
       if (hasCode(error, "timeout") && !signal.aborted) {
-        const rest = Math.min((performance.now() - begin) * REST_TIMES, REST_MOST);
+        const rest = Math.min((performance.now() - begin) * REST_TIMES, MAX_REST_MS);
         this.resting = { until: Date.now() + rest, failure: orFailure(signal)(error) };
       }
       throw error;
@@ -130,14 +130,14 @@ export class LockMaster {
     request: LockRequest,
     wants: readonly WantedEntry[],
     signal: AbortSignal,
-  ): Promise<MasterAnswer> {
+  ): Promise<MasterResponse> {
     const channels = uniqueChannels(request);
     const sentAt = Date.now();
     const [around, entries] = await Promise.all([
       readServerStates(open, { clients: request.clients === true, channels }, signal),
       readEntries(open, wants, signal),
     ]);
-    const answeredAt = Date.now();
+    const receivedAt = Date.now();
     if (around.replica) {
       // The master has become a replica, so the Sentinels are asked again next time.
       this.forget();
@@ -153,7 +153,7 @@ export class LockMaster {
       };
     });
     const { clock, clients } = around;
-    const sample = { id: this.id, sentAt, answeredAt, locks, ...clock, ...(clients ? { clients } : {}) };
+    const sample = { id: this.id, sentAt, answeredAt: receivedAt, locks, ...clock, ...(clients ? { clients } : {}) };
     const unsure = open.role.why ? [{ what: text("Whether {0} is a master", this.id), why: open.role.why }] : [];
     return { sample, missing: [...around.missing, ...unsure] };
   }

@@ -12,7 +12,7 @@ import { type Permissions, refusalText } from "../client/refusals";
 import { arrayIn, bytesIn, infoIn, numberIn, pairsIn, type Reply, textIn } from "../client/replies";
 
 /** CLIENT LIST blocks the server while it runs, so it is not used if there are more clients than this. */
-const CLIENTS_MOST = 2_000;
+const MAX_CLIENTS = 2_000;
 /** number of channels per command */
 const CHANNELS = 200;
 
@@ -24,8 +24,8 @@ export interface ServerStateRequest {
 /** Information from one node apart from the locks themselves. */
 interface ServerState {
   readonly role?: Role;
-  /** the server's clock in milliseconds since 1970, read between `sent` and `answered` of our own clock */
-  readonly clock?: { readonly at: number; readonly sent: number; readonly answered: number };
+  /** the server's clock in milliseconds since 1970, read between `sent` and `received` of our own clock */
+  readonly clock?: { readonly at: number; readonly sent: number; readonly received: number };
   readonly clients?: readonly LockClient[];
   /** number of subscribers by channel */
   readonly subscribers: ReadonlyMap<string, number>;
@@ -40,7 +40,7 @@ async function readServerState(
   asked: ServerStateRequest,
   signal: AbortSignal,
 ): Promise<ServerState> {
-  const few = connected !== undefined && connected <= CLIENTS_MOST;
+  const few = connected !== undefined && connected <= MAX_CLIENTS;
   const questions: Readonly<Record<string, readonly Command[]>> = {
     role: [["ROLE"]],
     time: [["TIME"]],
@@ -57,9 +57,9 @@ async function readServerState(
     sending.map(({ command }) => command),
     signal,
   );
-  const answered = Date.now();
-  const answersOf = (name: string) => outcomes.filter((_, index) => sending[index]?.name === name);
-  const learn = <T>(name: string, read: (reply: Reply) => T) => permissions.learn(name, answersOf(name)[0], read);
+  const received = Date.now();
+  const findOutcomes = (name: string) => outcomes.filter((_, index) => sending[index]?.name === name);
+  const learn = <T>(name: string, read: (reply: Reply) => T) => permissions.learn(name, findOutcomes(name)[0], read);
   const at = learn("time", clockIn);
   const clients = learn("clients", clientsIn);
   const connectedNow = learn("info", connectedIn);
@@ -70,9 +70,9 @@ async function readServerState(
     missing.push({ what: text("The waiters on {0}", node.hostPort), why: refusalText("PUBSUB NUMSUB", refusal) });
   return {
     role: learn("role", roleIn),
-    clock: at === undefined ? undefined : { at, sent, answered },
+    clock: at === undefined ? undefined : { at, sent, received },
     clients,
-    subscribers: subscribersIn(answersOf("channels")),
+    subscribers: subscribersIn(findOutcomes("channels")),
     missing,
     connected: connectedNow ?? connected,
   };
@@ -183,7 +183,7 @@ export async function readServerStates(open: OpenServers, asked: ServerStateRequ
   const [first] = known;
   return {
     replica: !cluster && first?.role?.replica === true,
-    clock: cluster || !first?.clock ? undefined : clockOf(first.clock),
+    clock: cluster || !first?.clock ? undefined : toClockSample(first.clock),
     clients: known.some(({ clients }) => clients) ? known.flatMap(({ clients = [] }) => clients) : undefined,
     missing: known.flatMap(({ missing }) => missing),
     // Clients may also be subscribed at a replica, or at a node that did not answer. So if none is found, the number is
@@ -197,6 +197,6 @@ export async function readServerStates(open: OpenServers, asked: ServerStateRequ
   };
 }
 
-function clockOf({ at, sent, answered }: NonNullable<ServerState["clock"]>): Partial<MasterSample> {
-  return { clock: at, clockBetween: [sent, answered] };
+function toClockSample({ at, sent, received }: NonNullable<ServerState["clock"]>): Partial<MasterSample> {
+  return { clock: at, clockBetween: [sent, received] };
 }

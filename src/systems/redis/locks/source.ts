@@ -43,7 +43,7 @@ export class RedisLocks implements LockSource {
     home: number,
   ) {
     this.settings = readLockSettings(connection.values);
-    const targets = targetsOf(connection.values, this.settings.masters);
+    const targets = listLockServers(connection.values, this.settings.masters);
     this.lockMasters = targets.map(
       ({ id, values }) =>
         new LockMaster(id, (lost, signal) => openDeployment(values, ownContext(context, lost), signal)),
@@ -101,15 +101,15 @@ export class RedisLocks implements LockSource {
 }
 
 /** The servers with the locks: the masters that the profile names, or the connection's own server. */
-function targetsOf(values: Values, masters: readonly string[]): readonly LockServer[] {
-  if (!masters.length) return [{ id: idOf(String(values.url ?? "")), values }];
+function listLockServers(values: Values, masters: readonly string[]): readonly LockServer[] {
+  if (!masters.length) return [{ id: formatServerId(String(values.url ?? "")), values }];
   // Each master has its own URL, so Sentinels are not used.
   const { master: _, sentinels: __, ...own } = values;
-  return masters.map((url) => ({ id: idOf(url), values: { ...own, url } }));
+  return masters.map((url) => ({ id: formatServerId(url), values: { ...own, url } }));
 }
 
 /** The server's address, with the database unless it is 0. */
-function idOf(url: string): string {
+function formatServerId(url: string): string {
   const location = parseUrl(url);
   return isLocation(location) && location.db > 0 ? `${serverIn(url)}/${location.db}` : serverIn(url);
 }

@@ -1,5 +1,5 @@
 import type { Values } from "../../../core/contract/system";
-import { formatHostPort, type HostPort, hostMapOf, mapHostPort, parseHostPort } from "../../kit/fields";
+import { formatHostPort, type HostPort, mapHostPort, parseHostPort, toHostMap } from "../../kit/fields";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Deployment, ServerNode } from "../client/deployment";
 import { CHECK_INTERVAL_MS } from "./recheck";
@@ -16,7 +16,10 @@ export class ReplicaDiscovery {
   ) {}
 
   /** Undefined if they are unknown. @param reported by the primary */
-  async replicasOf(primary: ServerNode, reported: Replication | undefined): Promise<readonly HostPort[] | undefined> {
+  async discoverReplicas(
+    primary: ServerNode,
+    reported: Replication | undefined,
+  ): Promise<readonly HostPort[] | undefined> {
     const { deployment, cluster, closing, values } = this;
     const read = deployment.replicaAddresses?.bind(deployment, closing);
     if (!read) {
@@ -29,9 +32,9 @@ export class ReplicaDiscovery {
   }
 
   /** The addresses by which `weights` may name a replica: as announced, after `natMap`, and after `hostMap`. */
-  aliasesOf(announced: HostPort): readonly string[] {
-    const translated = mapHostPort(announced, hostMapOf(this.values.natMap));
-    return [announced, translated, mapHostPort(translated, hostMapOf(this.values.hostMap))].map(formatHostPort);
+  listAliases(announced: HostPort): readonly string[] {
+    const translated = mapHostPort(announced, toHostMap(this.values.natMap));
+    return [announced, translated, mapHostPort(translated, toHostMap(this.values.hostMap))].map(formatHostPort);
   }
 }
 
@@ -43,6 +46,6 @@ const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.
  */
 export function besidePrimary(announced: HostPort, primary: string, values: Values): HostPort {
   const host = parseHostPort(primary)?.host;
-  const isMapped = [values.natMap, values.hostMap].some((map) => mapHostPort(announced, hostMapOf(map)) !== announced);
+  const isMapped = [values.natMap, values.hostMap].some((map) => mapHostPort(announced, toHostMap(map)) !== announced);
   return host && !isLoopback(host) && isLoopback(announced.host) && !isMapped ? { ...announced, host } : announced;
 }

@@ -19,11 +19,11 @@ export function unpinnedPart(part: string | undefined): ReturnType<typeof unpinn
 }
 
 /** Keeps the other parts of a collection on the node of this one. The byte offsets of a string are the same on all. */
-export function pinParts(preview: Preview, pin: string | undefined): Preview {
-  if (!pin || preview.language === undefined) return preview;
-  const { previous, next, last } = preview;
+export function pinParts(documentPart: Preview, pin: string | undefined): Preview {
+  if (!pin || documentPart.language === undefined) return documentPart;
+  const { previous, next, last } = documentPart;
   return {
-    ...preview,
+    ...documentPart,
     ...(previous && { previous: pinned(previous, pin) }),
     ...(next && { next: pinned(next, pin) }),
     ...(last && { last: pinned(last, pin) }),

@@ -1,6 +1,6 @@
 import type { Field, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { BALANCE_FIELDS, checkBalance, strategyOf } from "../../kit/connection/balance-fields";
+import { BALANCE_FIELDS, checkBalance, readStrategy } from "../../kit/connection/balance-fields";
 import type { FieldProblem } from "../../kit/fields";
 
 export const READ_FIELDS: readonly Field[] = [
@@ -20,6 +20,6 @@ export const READ_FIELDS: readonly Field[] = [
 export const readsFromReplicas = (values: Values): boolean => values.readFrom === "replica";
 
 export function checkReads(values: Values): FieldProblem {
-  if (!strategyOf(values) || readsFromReplicas(values)) return checkBalance(values);
+  if (!readStrategy(values) || readsFromReplicas(values)) return checkBalance(values);
   return { field: "balance", why: text("requires “readFrom” to be “replica”, since each key has only one primary") };
 }

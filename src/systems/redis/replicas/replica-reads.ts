@@ -4,7 +4,7 @@ import { hasCode } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
 import { type Text, text, verbatim } from "../../../core/text";
 import { Balancer } from "../../kit/balancer";
-import { weightsOf } from "../../kit/connection/balance-fields";
+import { readWeights } from "../../kit/connection/balance-fields";
 import { formatHostPort, type HostPort } from "../../kit/fields";
 import { connectReplica, type Opened } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
@@ -32,7 +32,7 @@ export class ReplicaReads implements Reads {
   ) {
     // All shards of a large cluster are checked at once; that is no leak.
     setMaxListeners(0, this.closing.signal);
-    this.weights = weightsOf(values);
+    this.weights = readWeights(values);
     this.discovery = new ReplicaDiscovery(deployment, values, this.closing.signal);
     this.context = {
       deployment,
@@ -40,8 +40,8 @@ export class ReplicaReads implements Reads {
       closing: this.closing.signal,
       timeout: () => session.timeout(),
       log: (line) => session.log(line),
-      shardOf: (primary) => getOrCreate(this.shards, primary, () => new Shard(primary, this.context)),
-      discover: (...request) => this.discovery.replicasOf(...request),
+      getShard: (primary) => getOrCreate(this.shards, primary, () => new Shard(primary, this.context)),
+      discover: (...request) => this.discovery.discoverReplicas(...request),
       createReplica: (address) => this.createReplica(address),
       createBalancer: () => Balancer.of(values) ?? new Balancer("round-robin", this.weights),
       isExcluded: ({ name }) => this.weights.get(name) === 0,
@@ -73,7 +73,7 @@ export class ReplicaReads implements Reads {
   }
 
   async facts(signal: AbortSignal): Promise<readonly Fact[]> {
-    const shards = (await this.context.deployment.nodes(signal)).map((primary) => this.context.shardOf(primary));
+    const shards = (await this.context.deployment.nodes(signal)).map((primary) => this.context.getShard(primary));
     await Promise.all(shards.map((shard) => shard.update(signal).then(() => shard.awaitComeback(signal))));
     const names = new Set(shards.flatMap(({ replicas }) => replicas.map(({ name }) => name)));
     // No error: a primary also stops reporting a replica that is merely down.
@@ -95,13 +95,14 @@ export class ReplicaReads implements Reads {
     if (shard.isReplicaItself && this.context.deployment.mode !== "cluster") return [fact(primary.hostPort, SERVES)];
     if (!replicas.length) return problems.map((value) => ({ label: text("Replicas of {0}", primary.hostPort), value }));
     return replicas.map((replica) => {
-      const problem = shard.problemOf(replica);
+      const problem = shard.findProblem(replica);
       return fact(replica.name, problem ? text("skipped: {0}", problem) : SERVES);
     });
   }
 
   private createReplica(address: HostPort): Replica {
-    const name = this.discovery.aliasesOf(address).find((alias) => this.weights.has(alias)) ?? formatHostPort(address);
+    const name =
+      this.discovery.listAliases(address).find((alias) => this.weights.has(alias)) ?? formatHostPort(address);
     const inCluster = this.context.deployment.mode === "cluster";
     const connect = (lost: () => void) => connectReplica(this.values, { ...this.session, lost }, address, inCluster);
     return new Replica(name, connect, this.context);

@@ -3,17 +3,17 @@ import { type Failure, hasCode, isFailure, isUnanswered, orFailure } from "../..
 import { groupBy } from "../../../core/group-by";
 import type { Text } from "../../../core/text";
 import type { Outcome } from "../client/client";
-import { answerIn, type Deployment, type KeyCommand, type ReadNode, type ServerNode } from "../client/deployment";
+import { type Deployment, type KeyCommand, type ReadNode, requireReply, type ServerNode } from "../client/deployment";
 import { redirection } from "../client/replies";
 import { NoReplica, ScanInterrupted, slotMoved } from "./failures";
 import { FROM_PRIMARY, replicaOrigin } from "./origin";
 import type { ReadKind, Route } from "./reads";
-import { type CheckContext, pinOf, type Replica, withinShare } from "./replica";
+import { type CheckContext, computePin, type Replica, withinShare } from "./replica";
 import type { Shard } from "./shard";
 
 export interface RouteContext extends CheckContext {
   readonly deployment: Deployment;
-  shardOf(primary: ServerNode): Shard;
+  getShard(primary: ServerNode): Shard;
 }
 
 /** What a route shares with its forks. */
@@ -131,7 +131,7 @@ export class ReplicaRoute implements Route {
       // The deployment follows redirections, which a cursor must not.
       if (!replica && !usesCursor) return this.context.deployment.batch(db, commands, inner);
       const outcomes = await (replica ?? primary).batch(db, plain, inner);
-      if (replica) answerIn(outcomes.find(isNodeFailure) ?? null);
+      if (replica) requireReply(outcomes.find(isNodeFailure) ?? null);
       return outcomes;
     });
   }
@@ -144,7 +144,7 @@ export class ReplicaRoute implements Route {
     request: (replica: ServerNode | undefined, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const { context, itinerary } = this;
-    const shard = context.shardOf(primary);
+    const shard = context.getShard(primary);
     const failed = new Set<Replica>();
     for (;;) {
       const { replica, pin, fromPrimary } = await this.choose(shard, failed, signal);
@@ -169,7 +169,7 @@ export class ReplicaRoute implements Route {
   /** @param failed during this request; a check may already have cleared them again */
   private async choose(shard: Shard, failed: ReadonlySet<Replica>, signal: AbortSignal): Promise<Target> {
     const { kind, chosen, onlyPrimary } = this.itinerary;
-    const primary = { pin: pinOf(shard.primary.hostPort) };
+    const primary = { pin: computePin(shard.primary.hostPort) };
     if (onlyPrimary) return { ...primary, fromPrimary: onlyPrimary };
     await shard.update(signal);
     if (shard.isReplicaItself && this.mode !== "cluster") return primary;

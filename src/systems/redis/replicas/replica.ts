@@ -31,7 +31,7 @@ export const withinShare = <T>(
 ): Promise<T> => withDeadline(text("Redis at {0}", hostPort), context.timeout() * TIMEOUT_SHARE, signal, call);
 
 /** Short, since it is part of cursors and addresses. */
-export const pinOf = (name: string): string => createHash("sha256").update(name).digest("hex").slice(0, 8);
+export const computePin = (name: string): string => createHash("sha256").update(name).digest("hex").slice(0, 8);
 
 export const asFailure = (error: unknown): Failure => (isFailure(error) ? error : unexpected(error));
 
@@ -114,7 +114,7 @@ export class Replica {
     if (!this.isIdentified) await this.connection.prepare(db, signal);
     this.runId = (await this.node.call(db, ["INFO", "server"], signal).then(infoIn, ifRefused))?.get("run_id");
     // Without INFO, each lost connection counts as a restart.
-    this.pin = pinOf(this.runId ?? randomUUID());
+    this.pin = computePin(this.runId ?? randomUUID());
     this.isIdentified = true;
   }
 }

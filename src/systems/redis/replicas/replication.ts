@@ -38,7 +38,7 @@ export function replicationInInfo(reply: Reply): Replication {
   const replicas = [...facts].flatMap(([name, line]) => {
     // slave0:ip=10.0.0.2,port=6379,state=online,offset=1442,lag=0
     const [, host, port] = (/^slave\d+$/.test(name) && /^ip=([^,]+),port=(\d+)/.exec(line)) || [];
-    return addressOf(host, port) ?? [];
+    return parseNodeAddress(host, port) ?? [];
   });
   return {
     isReplica: role !== "master",
@@ -55,11 +55,11 @@ export function replicationInRole(reply: Reply): Replication {
     return { isReplica: true, isLinked: textIn(fields[3]) === "connected", offset: bigIn(fields[4]), replicas: [] };
   const replicas = arrayIn(fields[2]).flatMap((replica) => {
     const [host, port] = arrayIn(replica);
-    return addressOf(textIn(host), textIn(port)) ?? [];
+    return parseNodeAddress(textIn(host), textIn(port)) ?? [];
   });
   return { isReplica: false, isLinked: false, offset: bigIn(fields[1]), replicas };
 }
 
 /** Undefined for what cannot be dialed: tools that copy data, such as `redis-cli --rdb`, announce the port 0. */
-export const addressOf = (host: string | undefined, port: string | undefined): HostPort | undefined =>
+export const parseNodeAddress = (host: string | undefined, port: string | undefined): HostPort | undefined =>
   host && port ? parseHostPort(formatHostPort({ host, port: Number(port) })) : undefined;

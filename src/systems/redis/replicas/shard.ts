@@ -56,7 +56,7 @@ export class Shard {
   }
 
   get usable(): readonly Replica[] {
-    return this.replicas.filter((replica) => !this.problemOf(replica));
+    return this.replicas.filter((replica) => !this.findProblem(replica));
   }
 
   /** the usable replicas that have received the last edit */
@@ -73,10 +73,10 @@ export class Shard {
   /** why no replica is usable */
   get problems(): readonly Text[] {
     if (!this.known.size) return [this.discoveryProblem ?? text("It reports no replicas.")];
-    return this.replicas.flatMap((replica) => this.problemOf(replica) ?? []);
+    return this.replicas.flatMap((replica) => this.findProblem(replica) ?? []);
   }
 
-  problemOf(replica: Replica): Text | undefined {
+  findProblem(replica: Replica): Text | undefined {
     return this.context.isExcluded(replica)
       ? text("{0} has the weight 0.", replica.name)
       : replica.problem(this.reported);

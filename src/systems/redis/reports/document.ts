@@ -6,7 +6,7 @@ import { count, joinSentences, type Text, text, verbatim } from "../../../core/t
 import type { Piece } from "../../kit/document-part";
 import { type Command, fullName } from "../allowed";
 import type { Opened } from "../client/connect";
-import { answerIn, type ServerNode } from "../client/deployment";
+import { requireReply, type ServerNode } from "../client/deployment";
 import { isRefusal, refusalText } from "../client/refusals";
 import { numberIn, type Reply } from "../client/replies";
 import { clientsContent, infoContent, slowLogContent } from "./contents";
@@ -65,7 +65,10 @@ export async function readReport({ deployment, home }: Opened, id: ReportId, sig
       : node.batch(home, commands, signal));
     const [first, ...others] = outcomes;
     if (isFailure(first) && isRefusal(first)) throw refused(fullName(commands[0]), first);
-    return REPORTS[id].read([answerIn(first), ...others.map((other) => (isFailure(other) ? undefined : other))], max);
+    return REPORTS[id].read(
+      [requireReply(first), ...others.map((other) => (isFailure(other) ? undefined : other))],
+      max,
+    );
   };
   const results = await Promise.all(nodes.map((node) => readNode(node).catch(orFailure(signal))));
   if (results.every(isFailure)) throw results[0];

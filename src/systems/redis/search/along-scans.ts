@@ -17,18 +17,18 @@ export function searchAlongScans(
   options: WalkOptions,
 ): SearchSource {
   const read: SearchedSession["read"] = (address, range, signal) => {
-    const db = databaseOf(address);
+    const db = parseDatabase(address);
     if (db === undefined) return session.read(address, range, signal);
     return documents.readAlong(tree.scanRoute(db), address, range, signal);
   };
   const search = new WalkSearch({ ...session, read }, options);
   return {
     search: async (address, request, signal) =>
-      withOrigin(await search.search(address, request, signal), tree.scanOrigin(databaseOf(address))),
+      withOrigin(await search.search(address, request, signal), tree.scanOrigin(parseDatabase(address))),
   };
 }
 
-function databaseOf(address: Address): number | undefined {
+function parseDatabase(address: Address): number | undefined {
   const target = parseEntry(address) ?? parseTarget(address);
   return target && "db" in target ? target.db : undefined;
 }

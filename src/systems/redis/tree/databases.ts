@@ -83,7 +83,7 @@ export const unlessRefused = (databases: Databases | Failure): Databases | undef
 export async function findDatabase(opened: Routed, root: Address, db: number, signal: AbortSignal): Promise<Node> {
   const known = unlessRefused(await readDatabases(opened, signal));
   const keys = known?.facts.get(db)?.keys ?? (await countKeys(opened, db, signal));
-  return databaseNode(root, db, { keys, atLeast: (known?.missing ?? 0) > 0 });
+  return databaseNode(root, db, { keys, isLowerBound: (known?.missing ?? 0) > 0 });
 }
 
 function databaseNode(root: Address, db: number, keys: KeyCount): Node {
@@ -122,16 +122,16 @@ export async function listDatabases(
   const nodes: Node[] = [];
   for (const db of page) {
     const keys = known ? (known.facts.get(db)?.keys ?? 0) : await countKeys(opened, db, signal);
-    nodes.push(databaseNode(root, db, { keys, atLeast: (known?.missing ?? 0) > 0 }));
+    nodes.push(databaseNode(root, db, { keys, isLowerBound: (known?.missing ?? 0) > 0 }));
   }
   return {
     nodes,
     ...(rows.length > page.length ? { next: `${page.at(-1)}`, left: rows.length - page.length } : {}),
-    coverage: coverageOf(nodes.length, partialOf(databases)),
+    coverage: coverageOf(nodes.length, describeGap(databases)),
   };
 }
 
-function partialOf(known: Databases | Failure): Gap | undefined {
+function describeGap(known: Databases | Failure): Gap | undefined {
   if (isFailure(known)) return gap(text("Other databases may hold keys, too: {0}.", refusalText("INFO", known)));
   if (!known.missing) return undefined;
   return {

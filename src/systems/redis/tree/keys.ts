@@ -69,15 +69,15 @@ export class KeySummaries {
     );
     const outcomes = await access.batch(db, commands, signal);
     return keys.map((_, row) => {
-      const answers = outcomes.slice(row * asked.length, (row + 1) * asked.length);
-      const errors = answers.filter(isFailure);
+      const replies = outcomes.slice(row * asked.length, (row + 1) * asked.length);
+      const errors = replies.filter(isFailure);
       const unanswered = errors.find(isLost);
       if (unanswered) return unanswered;
-      if (errors.length === answers.length && errors.some(isKeyDenied)) return { denied: true };
+      if (errors.length === replies.length && errors.some(isKeyDenied)) return { denied: true };
       let failures: Map<KeyProperty, Failure> | undefined;
       const learn = <T>(name: KeyProperty, read: (reply: Reply) => T) => {
         if (!wanted.includes(name)) return undefined;
-        const outcome = asked.includes(name) ? answers[asked.indexOf(name)] : permissions.refusal(name);
+        const outcome = asked.includes(name) ? replies[asked.indexOf(name)] : permissions.refusal(name);
         if (isFailure(outcome)) failures = (failures ?? new Map()).set(name, outcome);
         return permissions.learn(name, outcome, read);
       };
@@ -110,7 +110,7 @@ export function keyNode(database: Address, key: Uint8Array, above: number, look:
     address: child(database, key),
     kind: "redis.key",
     ...labelBelow(key, above),
-    detail: [...(gone ? [text("gone")] : detailOf(look)), ...(isJavaName ? [text("Java name")] : [])],
+    detail: [...(gone ? [text("gone")] : formatDetail(look)), ...(isJavaName ? [text("Java name")] : [])],
     icon: gone ? "circle-slash" : (TYPES[look.type ?? ""]?.icon ?? "symbol-key"),
     ...(gone || look.denied ? { tone: "muted" as const } : {}),
     expandable: false,
@@ -162,7 +162,7 @@ export function longNamesNode(
 export const longNamesText = (): Text =>
   text("Names of {0} or more are truncated, and their keys cannot be opened here.", size(LONG_NAME));
 
-function detailOf({ type, ttl, memory, denied }: KeySummary): readonly Text[] {
+function formatDetail({ type, ttl, memory, denied }: KeySummary): readonly Text[] {
   if (denied) return [text("access denied")];
   const parts: Text[] = [];
   if (ttl !== undefined) parts.push(ttlText(ttl));

@@ -325,7 +325,7 @@ async function describeServer({ deployment, home }: Opened, signal: AbortSignal)
     const failure = outcomes.find(isFailure);
     return [
       fact(text("Address"), verbatim(only.hostPort)),
-      ...aboutServer(infoOf(outcomes)),
+      ...aboutServer(parseInfo(outcomes)),
       ...notShown(failure ? [refusalText("INFO", failure)] : []),
     ];
   }
@@ -333,7 +333,7 @@ async function describeServer({ deployment, home }: Opened, signal: AbortSignal)
     nodes.map(async (node) => {
       const label = text("Node {0}", node.hostPort);
       try {
-        const info = infoOf(await node.batchBriefly(home, ABOUT_SERVER, signal));
+        const info = parseInfo(await node.batchBriefly(home, ABOUT_SERVER, signal));
         return [fact(label, verbatim(info.get("redis_version") ?? "?")), ...aboutServer(info)];
       } catch (error) {
         if (signal.aborted || !isFailure(error)) throw error;
@@ -350,7 +350,7 @@ const ABOUT_SERVER: readonly Command[] = [
   ["INFO", "clients"],
 ];
 
-const infoOf = (outcomes: readonly Outcome[]): ReadonlyMap<string, string> =>
+const parseInfo = (outcomes: readonly Outcome[]): ReadonlyMap<string, string> =>
   new Map(outcomes.flatMap((outcome) => (isFailure(outcome) ? [] : [...infoIn(outcome)])));
 
 function aboutServer(info: ReadonlyMap<string, string>): readonly Fact[] {

@@ -2,7 +2,7 @@ import { Failure, hasCode } from "../../../core/failure";
 import { size, text } from "../../../core/text";
 import { ByteList } from "../../kit/names/byte-list";
 import type { Command } from "../allowed";
-import { REPLY_MOST } from "../client/client";
+import { MAX_REPLY_BYTES } from "../client/client";
 import type { Scanned } from "../client/replies";
 import { PackedScan } from "../client/scan-answer";
 
@@ -65,7 +65,7 @@ const nameTooLong = (): Failure =>
     code: "tooLarge",
     what: text(
       "A key name is larger than {0} and was not read; keys stored next to it may be missing, too.",
-      size(REPLY_MOST),
+      size(MAX_REPLY_BYTES),
     ),
     fix: text("“redis-cli --scan” shows such names."),
   });

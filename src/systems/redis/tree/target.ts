@@ -1,7 +1,7 @@
 import { type Address, child, root, segmentText } from "../../../core/address";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
-import { nameTargetOf, parseName } from "../../kit/names/name-address";
+import { parseName, parseNameTarget } from "../../kit/names/name-address";
 
 /** What an address of a Redis connection refers to. */
 export type RedisTarget =
@@ -20,7 +20,7 @@ export function parseTarget({ profile, connection, path }: Address): RedisTarget
   if (!/^(0|[1-9]\d{0,8})$/.test(digits)) return undefined;
   const db = Number(digits);
   const database = child(root(profile, connection), digits);
-  const inside = nameTargetOf(names);
+  const inside = parseNameTarget(names);
   switch (inside?.kind) {
     case "top":
       return { kind: "database", db, database };

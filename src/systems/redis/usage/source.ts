@@ -45,7 +45,7 @@ export class RedisUsage implements UsageSource {
   async measure(address: Address, cursor: string | undefined, signal: AbortSignal): Promise<UsageStep> {
     const { deployment, home } = this.opened;
     const target = requireTarget(address);
-    const { db, database, prefix } = placeOf(target, address, home);
+    const { db, database, prefix } = resolveScope(target, address, home);
     const position = cursor === undefined ? await this.start(signal) : parseCursor(cursor);
     const nodes = await deployment.nodes(signal);
     const entries: UsageEntry[] = [];
@@ -127,7 +127,7 @@ function parseCursor(cursor: string): Position {
   return { done: Number(done), at, topology, pin };
 }
 
-function placeOf(target: RedisTarget, address: Address, home: number) {
+function resolveScope(target: RedisTarget, address: Address, home: number) {
   switch (target.kind) {
     case "root":
       return { db: home, database: child(address, `${home}`), prefix: undefined };

@@ -4,9 +4,9 @@ import { cancelled, throwIfAborted, withDeadline } from "../../../core/deadline"
 import { Failure, hasCode, isFailure, orUnknown } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { type SecretSource, secretSource } from "../../kit/connection/secret-source";
-import { formatHostPort, textOf } from "../../kit/fields";
+import { fieldText, formatHostPort } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
-import { chrootOf, serversOf } from "../fields";
+import { declaredServers, readChroot } from "../fields";
 import { askStatus, Connection, type ConnectionOptions, type Login } from "./connection";
 import { noQuorum } from "./failures";
 import { hasQuorum, parseSrvr } from "./four-letter-words";
@@ -40,11 +40,11 @@ export class Client {
 
   static of(values: Values, context: SessionContext): Client {
     const { dial, sent, timeout } = context;
-    const user = textOf(values.user);
-    const account = user === undefined ? undefined : { user, sasl: textOf(values.sasl) !== undefined };
+    const user = fieldText(values.user);
+    const account = user === undefined ? undefined : { user, sasl: fieldText(values.sasl) !== undefined };
     const password = secretSource(context, "password");
-    const options = { dial, sent, account, password, chroot: chrootOf(values), access: "observe" } as const;
-    return new Client(serversOf(values), options, timeout);
+    const options = { dial, sent, account, password, chroot: readChroot(values), access: "observe" } as const;
+    return new Client(declaredServers(values), options, timeout);
   }
 
   get chroot(): string {
@@ -111,9 +111,9 @@ export class Client {
 
   /** The answer to a single request. Rejects if it is refused. */
   async one<T>(request: Request<T>, signal: AbortSignal): Promise<T> {
-    const [answer] = await this.ask([request], signal);
-    if (isFailure(answer)) throw answer;
-    return answer as T;
+    const [response] = await this.ask([request], signal);
+    if (isFailure(response)) throw response;
+    return response as T;
   }
 
   async close(): Promise<void> {
@@ -168,8 +168,8 @@ export class Client {
         const server = this.server(index);
         const open = (inner: AbortSignal) => Connection.open({ ...this.options, server, login, readOnly }, inner);
         try {
-          const patience = this.timeout() / this.servers.length;
-          return await withDeadline(this.name, patience, signal, open);
+          const serverTimeout = this.timeout() / this.servers.length;
+          return await withDeadline(this.name, serverTimeout, signal, open);
         } catch (error) {
           throwIfAborted(signal);
           if (!isFailure(error) || hasCode(error, "authentication") || hasCode(error, "cancelled")) throw error;

@@ -7,10 +7,10 @@ import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, protocolIn, requestFailure } from "../../kit/network-failure";
-import { type FourLetterWord, type Operation, typeOf } from "../allowed";
+import { type FourLetterWord, type Operation, requireAllowedType } from "../allowed";
 import { refusal } from "./failures";
 import { buffer, Frames, flag, int, JuteReader, long } from "./jute";
-import { digestAnswer } from "./login";
+import { digestResponse } from "./login";
 import { hex, type Request } from "./requests";
 
 export interface ConnectionOptions {
@@ -43,11 +43,11 @@ const [GREETING, PING, AUTH] = [0, -2, -4];
 const NEVER = new AbortController().signal;
 
 interface Waiting {
-  resolve(answer: Answer): void;
+  resolve(response: ResponseFrame): void;
   reject(error: unknown): void;
 }
 
-interface Answer {
+interface ResponseFrame {
   /** 0: done */
   readonly code: number;
   readonly body: JuteReader;
@@ -110,10 +110,10 @@ export class Connection {
     const { chroot } = this.options;
     const frames = requests.map(({ operation, body }) => this.frame(++this.number, operation, body(chroot)));
     const operation = requests.length > 1 ? `${first?.operation} ×${requests.length}` : `${first?.operation}`;
-    const answers = await this.exchange(operation, frames, signal);
+    const responses = await this.exchange(operation, frames, signal);
     try {
       return requests.map((request, index) => {
-        const { code = 0, body } = answers[index] ?? {};
+        const { code = 0, body } = responses[index] ?? {};
         return code === 0 && body ? request.read(body, chroot) : refusal(code, request.path, this.dialled.server);
       });
     } catch (error) {
@@ -159,9 +159,9 @@ export class Connection {
     if (!login) return;
     const { user, password } = login;
     const send = async (operation: Operation, number: number, body: Buffer): Promise<JuteReader> => {
-      const [answer] = await this.exchange(operation, [this.frame(number, operation, body)], signal);
-      if (answer?.code === 0) return answer.body;
-      throw refusal(answer?.code ?? 0, "", this.dialled.server);
+      const [response] = await this.exchange(operation, [this.frame(number, operation, body)], signal);
+      if (response?.code === 0) return response.body;
+      throw refusal(response?.code ?? 0, "", this.dialled.server);
     };
     if (!login.sasl) {
       await send("auth", AUTH, Buffer.concat([int(0), buffer("digest"), buffer(`${user}:${password}`)]));
@@ -169,8 +169,8 @@ export class Connection {
     }
     const challenge = await send("sasl", ++this.number, buffer(""));
     try {
-      const answer = digestAnswer(challenge.text(), { user, password });
-      await send("sasl", ++this.number, buffer(answer));
+      const response = digestResponse(challenge.text(), { user, password });
+      await send("sasl", ++this.number, buffer(response));
     } catch (error) {
       throw isFailure(error) ? error : this.end(error);
     }
@@ -178,7 +178,7 @@ export class Connection {
 
   /** Everything that is sent in a session gets its type here, where only allowed requests have one. */
   private frame(number: number, operation: Operation, body: Buffer): Numbered {
-    const type = typeOf(operation, body, this.options.access);
+    const type = requireAllowedType(operation, body, this.options.access);
     return { number, bytes: buffer(Buffer.concat([int(number), int(type), body])) };
   }
 
@@ -186,23 +186,23 @@ export class Connection {
     operation: string,
     frames: readonly Numbered[],
     signal: AbortSignal,
-  ): Promise<readonly Answer[]> {
+  ): Promise<readonly ResponseFrame[]> {
     throwIfAborted(signal);
     if (this.failure) throw this.failure;
     const bytes = Buffer.concat(frames.map((frame) => frame.bytes));
     const ended = this.options.sent?.begin(this.hostPort, operation);
-    const answer = ({ number }: Numbered) =>
-      new Promise<Answer>((resolve, reject) => this.waiting.set(number, { resolve, reject }));
+    const awaitResponse = ({ number }: Numbered) =>
+      new Promise<ResponseFrame>((resolve, reject) => this.waiting.set(number, { resolve, reject }));
     try {
       const name = text("ZooKeeper at {0}", this.hostPort);
-      const answers = endable(
+      const responses = endable(
         name,
         signal,
-        () => Promise.all(frames.map(answer)),
+        () => Promise.all(frames.map(awaitResponse)),
         () => () => {},
       );
       this.socket.write(bytes);
-      const found = await answers;
+      const found = await responses;
       const received = found.reduce((sum, { length }) => sum + length, 0);
       const code = found.length === 1 ? found[0]?.code : 0;
       ended?.({
@@ -302,21 +302,21 @@ export async function askStatus(
   let socket: Socket | undefined;
   const end = () => socket?.destroy();
   signal.addEventListener("abort", end, { once: true });
-  let said = "";
+  let response = "";
   try {
     socket = await dial(server, signal);
     socket.setEncoding("utf8").write(word);
     for await (const chunk of socket) {
-      said += chunk;
-      if (said.length > MAX_STATUS_BYTES) break;
+      response += chunk;
+      if (response.length > MAX_STATUS_BYTES) break;
     }
-    return said;
+    return response;
   } catch (error) {
     throwIfAborted(signal);
     throw requestFailure(error, dialledServer(server));
   } finally {
     signal.removeEventListener("abort", end);
-    ended?.({ outcome: said ? "answered" : "unanswered", sent: socket?.bytesWritten, received: socket?.bytesRead });
+    ended?.({ outcome: response ? "answered" : "unanswered", sent: socket?.bytesWritten, received: socket?.bytesRead });
     end();
   }
 }

@@ -67,7 +67,7 @@ export class JuteReader {
 }
 
 /** larger than the answer to `getChildren2` for a million znodes */
-const FRAME_MOST = 128 * 1024 * 1024;
+const MAX_FRAME_BYTES = 128 * 1024 * 1024;
 
 /** Splits what arrives into frames, which begin with their length. */
 export class Frames {
@@ -84,7 +84,7 @@ export class Frames {
       const all = others.length ? Buffer.concat(this.chunks) : first;
       this.chunks = [all];
       const size = all.readInt32BE();
-      if (size < 0 || size > FRAME_MOST) throw new RangeError(`an answer has an impossible length (${size})`);
+      if (size < 0 || size > MAX_FRAME_BYTES) throw new RangeError(`an answer has an impossible length (${size})`);
       this.needed = 4 + size;
       if (all.length < this.needed) return;
       const rest = all.subarray(this.needed);

@@ -13,7 +13,7 @@ const md5 = (...parts: readonly (string | Buffer)[]): Buffer => {
  * The answer to a server's challenge (RFC 2831, DIGEST-MD5). Throws a RangeError if it is none.
  * @param nonce ours, which tests choose
  */
-export function digestAnswer(
+export function digestResponse(
   challenge: string,
   { user, password }: { readonly user: string; readonly password: string },
   nonce = randomBytes(16).toString("hex"),

@@ -7,7 +7,7 @@ export interface Request<T> {
   body(chroot: string): Buffer;
   /** relative to the chroot, for failures; empty if it is about no znode */
   readonly path: string;
-  read(answer: JuteReader, chroot: string): T;
+  read(response: JuteReader, chroot: string): T;
 }
 
 export interface Stat {
@@ -29,12 +29,12 @@ export interface Stat {
   readonly children: number;
 }
 
-function readStat(answer: JuteReader): Stat {
-  const [created, changed] = [answer.long(), answer.long()];
-  const [createdAt, changedAt] = [Number(answer.long()), Number(answer.long())];
-  const [version, childrenVersion, aclVersion] = [answer.int(), answer.int(), answer.int()];
-  const session = sessionId(answer.long());
-  const [size, children, childrenChanged] = [answer.int(), answer.int(), answer.long()];
+function readStat(response: JuteReader): Stat {
+  const [created, changed] = [response.long(), response.long()];
+  const [createdAt, changedAt] = [Number(response.long()), Number(response.long())];
+  const [version, childrenVersion, aclVersion] = [response.int(), response.int(), response.int()];
+  const session = sessionId(response.long());
+  const [size, children, childrenChanged] = [response.int(), response.int(), response.long()];
   return {
     created,
     changed,
@@ -74,7 +74,7 @@ export interface Znode {
 }
 
 export const getData = (path: string): Request<Znode> =>
-  about("getData", path, [NO_WATCH], (answer) => ({ data: answer.buffer(), stat: readStat(answer) }));
+  about("getData", path, [NO_WATCH], (response) => ({ data: response.buffer(), stat: readStat(response) }));
 
 /** The list of the ensemble's servers, which is outside of any chroot. */
 export function getConfig(): Request<Znode> {
@@ -89,9 +89,9 @@ export interface Children {
 }
 
 export const getChildren = (path: string): Request<Children> =>
-  about("getChildren2", path, [NO_WATCH], (answer) => ({
-    names: answer.list(() => answer.text()),
-    stat: readStat(answer),
+  about("getChildren2", path, [NO_WATCH], (response) => ({
+    names: response.list(() => response.text()),
+    stat: readStat(response),
   }));
 
 export interface AclEntry {
@@ -101,8 +101,8 @@ export interface AclEntry {
   readonly id: string;
 }
 
-const readAcl = (answer: JuteReader): readonly AclEntry[] =>
-  answer.list(() => ({ permissions: answer.int(), scheme: answer.text(), id: answer.text() }));
+const readAcl = (response: JuteReader): readonly AclEntry[] =>
+  response.list(() => ({ permissions: response.int(), scheme: response.text(), id: response.text() }));
 
 export const getAcl = (path: string): Request<readonly AclEntry[]> => about("getACL", path, [], readAcl);
 
@@ -111,7 +111,7 @@ export const whoAmI: Request<readonly string[]> = {
   operation: "whoAmI",
   path: "",
   body: () => Buffer.alloc(0),
-  read: (answer) => answer.list(() => `${answer.text()}:${answer.text()}`),
+  read: (response) => response.list(() => `${response.text()}:${response.text()}`),
 };
 
 /** What a new znode ends with; `sequential` adds a number to its name. */
@@ -122,7 +122,7 @@ export function create(path: string, data: Uint8Array, acl: readonly AclEntry[],
     Buffer.concat([int(permissions), buffer(scheme), buffer(id)]),
   );
   const common = [buffer(data), int(acl.length), ...entries];
-  const read = (answer: JuteReader, chroot: string) => answer.text().slice(chroot.length);
+  const read = (response: JuteReader, chroot: string) => response.text().slice(chroot.length);
   if (typeof life === "object") return about("createTTL", path, [...common, int(5), long(BigInt(life.ttl))], read);
   if (life === "container") return about("createContainer", path, [...common, int(4)], read);
   return about("create", path, [...common, int(life === "sequential" ? 2 : 0)], read);

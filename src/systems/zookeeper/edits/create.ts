@@ -3,7 +3,7 @@ import type { Answers, EditInput } from "../../../core/contract/edit";
 import { NO_LOSS } from "../../../core/edit-plan";
 import { Failure, hasCode, orNothing } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
-import { allDone, checked, contentOf, invalid, unsure } from "../../kit/edits";
+import { allDone, checked, invalid, readContentAnswer, unsure } from "../../kit/edits";
 import { create, exists, getAcl, type Lifetime } from "../client/requests";
 import { addressAt, nameProblem, namesIn, pathBelow, type ZnodePath } from "../tree/target";
 import { selectedZnode, shownZnode, type ZnodeEditKind } from "./context";
@@ -62,7 +62,7 @@ export const creation: ZnodeEditKind = {
     const { address, path: top } = selectedZnode(targets);
     const names = namesIn(checked(answers, INPUTS, "name"));
     const life = lifetimeIn(answers);
-    const data = contentOf(answers, "data") ?? new Uint8Array();
+    const data = readContentAnswer(answers, "data") ?? new Uint8Array();
     const paths = names.map((_, index) => names.slice(0, index + 1).reduce(pathBelow, top));
     const path = paths.at(-1);
     if (path === undefined) throw invalid(text("“{0}” is missing.", "name"));

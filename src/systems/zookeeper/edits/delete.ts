@@ -17,7 +17,7 @@ import {
 } from "./context";
 
 /** znodes that are deleted by one edit, and by one request */
-const MOST = 100_000;
+const MAX_ZNODES = 100_000;
 const TOGETHER = 500;
 
 interface Found extends Stat {
@@ -79,15 +79,15 @@ async function below(client: Client, targets: readonly Target[], signal: AbortSi
   const found: Found[] = [];
   for (let done = 0, next = paths; done < paths.length; done += next.length) {
     next = paths.slice(done, done + TOGETHER);
-    for (const [index, answer] of (await client.ask(next.map(getChildren), signal)).entries()) {
+    for (const [index, response] of (await client.ask(next.map(getChildren), signal)).entries()) {
       const path = next[index] ?? "";
-      if (hasCode(answer, "notFound") && done + index >= targets.length) continue;
-      if (isFailure(answer)) throw answer;
-      found.push({ path, ...answer.stat });
-      for (const name of answer.names) paths.push(pathBelow(path, name));
+      if (hasCode(response, "notFound") && done + index >= targets.length) continue;
+      if (isFailure(response)) throw response;
+      found.push({ path, ...response.stat });
+      for (const name of response.names) paths.push(pathBelow(path, name));
     }
-    if (paths.length > MOST)
-      throw invalid(text("There are more than {0} znodes in the subtree: delete them in batches.", count(MOST)));
+    if (paths.length > MAX_ZNODES)
+      throw invalid(text("There are more than {0} znodes in the subtree: delete them in batches.", count(MAX_ZNODES)));
   }
   return found;
 }
@@ -129,9 +129,9 @@ async function deleteAll(
         sent.map(({ path, version }) => remove(path, version)),
         never,
       );
-      for (const [index, answer] of responses.entries()) {
-        if (hasCode(answer, "notFound")) gone++;
-        else if (isFailure(answer)) tally.fail(deleteFailure(answer, sent[index]?.path ?? ""));
+      for (const [index, response] of responses.entries()) {
+        if (hasCode(response, "notFound")) gone++;
+        else if (isFailure(response)) tally.fail(deleteFailure(response, sent[index]?.path ?? ""));
         else tally.succeeded++;
       }
     } catch (error) {

@@ -21,7 +21,7 @@ export interface Attendance {
 
 export const isServing = ({ status }: Peer): boolean => status !== undefined && hasQuorum(status);
 
-export function peerOf({ id, isObserver }: Pick<Member, "id" | "isObserver">, all: readonly ServerReading[]): Peer {
+export function buildPeer({ id, isObserver }: Pick<Member, "id" | "isObserver">, all: readonly ServerReading[]): Peer {
   let failure: Failure | undefined;
   for (const { status, counts } of all.filter((server) => server.id === id)) {
     if (isFailure(status)) failure ??= status;
@@ -31,7 +31,7 @@ export function peerOf({ id, isObserver }: Pick<Member, "id" | "isObserver">, al
 }
 
 /** A deposed leader keeps its role until it notices, so the newest epoch decides. */
-export function leaderOf(peers: readonly Peer[]): Peer | undefined {
+export function findLeader(peers: readonly Peer[]): Peer | undefined {
   const zxid = ({ status }: Peer): bigint => status?.zxid ?? 0n;
   const [leader] = peers
     .filter(({ status }) => status?.mode === "leader")
@@ -42,7 +42,7 @@ export function leaderOf(peers: readonly Peer[]): Peer | undefined {
   return !other && only?.status?.mode === "looking" ? only : undefined;
 }
 
-const countsOf = (peer: Peer | undefined): LearnerCounts | undefined =>
+const knownCounts = (peer: Peer | undefined): LearnerCounts | undefined =>
   isFailure(peer?.counts) ? undefined : peer?.counts;
 
 /** @param canBeAbsent whether a member that is not counted is certainly not connected */
@@ -53,11 +53,11 @@ function attendance(silent: readonly Peer[], unaccounted: number | undefined, ca
   return { silent, synced, verdict: synced === 0 && canBeAbsent ? "down" : undefined };
 }
 
-export function attendanceOf(
+export function computeAttendance(
   peers: readonly Peer[],
   leader: Peer | undefined,
 ): Record<"voters" | "observers", Attendance> {
-  const { learners, followers, observers: ownObservers } = countsOf(leader) ?? {};
+  const { learners, followers, observers: ownObservers } = knownCounts(leader) ?? {};
   const others = peers.filter((peer) => peer !== leader);
   const [voters, observers] = [others.filter((peer) => !peer.isObserver), others.filter((peer) => peer.isObserver)];
   const silent = (group: readonly Peer[]): readonly Peer[] => group.filter(({ status }) => !status);
@@ -72,9 +72,9 @@ export function attendanceOf(
   );
 
   // With observerMasterPort, observers connect to followers, which count them instead of the leader.
-  const viaFollowers = voters.reduce((sum, peer) => sum + (countsOf(peer)?.observers ?? 0), 0);
+  const viaFollowers = voters.reduce((sum, peer) => sum + (knownCounts(peer)?.observers ?? 0), 0);
   const allCounted = voters.every((peer) =>
-    isServing(peer) ? countsOf(peer) : peer.status || ofVoters.verdict === "down",
+    isServing(peer) ? knownCounts(peer) : peer.status || ofVoters.verdict === "down",
   );
   const ofObservers = attendance(
     silent(observers),

@@ -49,7 +49,7 @@ export function unsyncedFindings({ silent, synced, verdict }: Attendance): reado
   ];
 }
 
-export function outstandingFindings(peers: readonly Peer[], nameOf = serverName): readonly Finding[] {
+export function outstandingFindings(peers: readonly Peer[], formatName = serverName): readonly Finding[] {
   const outstanding = ({ status }: Peer): number => status?.outstanding ?? 0;
   const busy = peers.filter((peer) => outstanding(peer) >= MAX_OUTSTANDING);
   const finding = (found: Text): Finding => ({
@@ -62,7 +62,7 @@ export function outstandingFindings(peers: readonly Peer[], nameOf = serverName)
   return [
     ...busy
       .slice(0, MAX_FINDINGS)
-      .map((peer) => finding(text("{0} requests are queued at {1}.", count(outstanding(peer)), nameOf(peer.id)))),
+      .map((peer) => finding(text("{0} requests are queued at {1}.", count(outstanding(peer)), formatName(peer.id)))),
     ...(rest > 0 ? [finding(text("Further servers with queued requests: {0}.", count(rest)))] : []),
   ];
 }

@@ -48,7 +48,7 @@ export const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|[0
  * Where clients reach a member; undefined if the configuration does not tell.
  * @param listed the port and the TLS setting of the profile. Servers on separate hosts almost always share the port.
  */
-export function clientAddressOf(
+export function findClientAddress(
   member: Member,
   { members }: Membership,
   listed: { readonly port: number; readonly tls: boolean },

@@ -12,7 +12,7 @@ import { type Member, type Membership, parseMembership, serverIdOfSession } from
 
 export type RequestContext = Pick<SessionContext, "dial" | "sent" | "timeout">;
 
-const nameOf = (server: Server): Text => text("ZooKeeper at {0}", formatHostPort(server));
+const formatServerName = (server: Server): Text => text("ZooKeeper at {0}", formatHostPort(server));
 
 /** Sends a four-letter word. @param parse returns undefined for an unexpected response */
 export function askWord<T>(
@@ -22,7 +22,7 @@ export function askWord<T>(
   parse: (response: string) => T | undefined,
   signal: AbortSignal,
 ): Promise<T | Failure> {
-  const name = nameOf(server);
+  const name = formatServerName(server);
   return probe(name, context, signal, async (inner) => {
     const response = await askStatus({ dial: context.dial, sent: context.sent, server }, word, inner);
     if (isNotWhitelisted(response)) {
@@ -44,7 +44,7 @@ export function identify(
   signal: AbortSignal,
 ): Promise<string | undefined | Failure> {
   const { dial, sent } = context;
-  return probe(nameOf(server), context, signal, async (inner) => {
+  return probe(formatServerName(server), context, signal, async (inner) => {
     const id = await askStatus({ dial, sent, server }, "conf", inner).then(parseServerId, orFailure(inner));
     if (typeof id === "string") return id;
     return inSession(context, server, inner, async ({ session }) => serverIdOfSession(session, members));
@@ -57,7 +57,7 @@ export function readMembership(
   server: Server,
   signal: AbortSignal,
 ): Promise<Membership | Failure> {
-  return probe(nameOf(server), context, signal, (inner) =>
+  return probe(formatServerName(server), context, signal, (inner) =>
     inSession(context, server, inner, async (connection) => {
       const [config] = await connection.ask([getConfig()], inner);
       return isFailure(config) ? config : parseMembership(config?.data.toString() ?? "");

@@ -1,9 +1,9 @@
 import type { HealthSample, MissingHealth, NodeSample, QuorumMember, Requirement } from "../../../core/contract/health";
 import { isFailure, reasonOf } from "../../../core/failure";
 import { joinSentences, type Text, text } from "../../../core/text";
-import { majorityOf } from "../../kit/health";
+import { majoritySize } from "../../kit/health";
 import { hasQuorum, type ServerStatus } from "../client/four-letter-words";
-import { type Attendance, attendanceOf, isServing, leaderOf, type Peer, peerOf } from "./attendance";
+import { type Attendance, buildPeer, computeAttendance, findLeader, isServing, type Peer } from "./attendance";
 import { connectionBalance, noQuorumFinding, outstandingFindings, serverName, unsyncedFindings } from "./findings";
 import type { EnsembleReading, ServerReading } from "./reading";
 
@@ -11,7 +11,7 @@ const EVERYTHING = text("all reads and writes");
 /** What a standalone server reports as its `serverId`. */
 const STANDALONE_ID = "0";
 
-export function sampleOf(reading: EnsembleReading): HealthSample {
+export function buildHealthSample(reading: EnsembleReading): HealthSample {
   const { takenAt, membership, servers } = reading;
   const isEnsemble = !isFailure(membership) && membership.members.length > 0;
   for (const { address, status } of isEnsemble ? [] : servers) {
@@ -37,14 +37,14 @@ function standaloneSample(takenAt: number, address: string, status: ServerStatus
 
 function ensembleSample(reading: EnsembleReading): HealthSample {
   const { takenAt, membership, servers } = reading;
-  const all = peersOf(reading);
-  const leader = leaderOf(all);
+  const all = buildPeers(reading);
+  const leader = findLeader(all);
   // A deposed leader can commit nothing, and is about to look for the new one.
   const peers = all.map(
     (peer): Peer =>
       peer !== leader && peer.status?.mode === "leader" ? { ...peer, status: { mode: "looking" } } : peer,
   );
-  const { voters, observers } = attendanceOf(peers, leader);
+  const { voters, observers } = computeAttendance(peers, leader);
   // A server that could not be identified still proves that there is a quorum.
   const isWorking = servers.some(({ status }) => !isFailure(status) && hasQuorum(status));
   const unidentified = servers.filter(({ id }) => id === undefined);
@@ -52,14 +52,14 @@ function ensembleSample(reading: EnsembleReading): HealthSample {
   const zxid = leader?.status?.zxid;
   return {
     takenAt,
-    nodes: peers.map((peer) => nodeOf(peer, peer.isObserver ? observers : voters, unidentified)),
+    nodes: peers.map((peer) => buildNodeSample(peer, peer.isObserver ? observers : voters, unidentified)),
     quorums: [
       {
         name: "ensemble",
         protocol: "ZAB",
         leader: leader?.id,
         term: zxid === undefined ? undefined : zxid >> 32n,
-        members: peers.map((peer) => memberOf(peer, leader, isWorking)),
+        members: peers.map((peer) => buildMember(peer, leader, isWorking)),
       },
     ],
     requirements: isWorking && isCountable ? [majority(peers, leader, voters)] : [],
@@ -77,16 +77,16 @@ function ensembleSample(reading: EnsembleReading): HealthSample {
 }
 
 /** Without the configuration, the listed servers stand in for the members; those without a known id under their address. */
-function peersOf({ membership, servers }: EnsembleReading): readonly Peer[] {
+function buildPeers({ membership, servers }: EnsembleReading): readonly Peer[] {
   if (!isFailure(membership) && membership.members.length)
-    return membership.members.map((member) => peerOf(member, servers));
+    return membership.members.map((member) => buildPeer(member, servers));
   const named = servers.map((server) => ({ ...server, id: server.id ?? server.address }));
   return [...new Set(named.map(({ id }) => id))]
-    .map((id) => peerOf({ id, isObserver: false }, named))
+    .map((id) => buildPeer({ id, isObserver: false }, named))
     .map((peer) => ({ ...peer, isObserver: peer.status?.mode === "observer" }));
 }
 
-function nodeOf(
+function buildNodeSample(
   { id, status, failure }: Peer,
   { verdict }: Attendance,
   unidentified: readonly ServerReading[],
@@ -110,18 +110,18 @@ function nodeOf(
   return { ...node, status: unidentified.every(({ status }) => isFailure(status)) ? "unreachable" : "unknown", why };
 }
 
-function memberOf(peer: Peer, leader: Peer | undefined, isWorking: boolean): QuorumMember {
+function buildMember(peer: Peer, leader: Peer | undefined, isWorking: boolean): QuorumMember {
   const { id, status, isObserver } = peer;
   if (peer === leader) return { id, role: "leader" };
   if (!status || status.mode === "serving")
     return { id, role: isObserver ? "observer" : leader ? "follower" : "participant" };
   if (!isServing(peer)) return { id, role: status.mode, isBehind: isWorking, isInactive: !isWorking };
-  const value = lagOf(status.zxid, leader?.status?.zxid);
+  const value = computeLag(status.zxid, leader?.status?.zxid);
   return { id, role: status.mode, lag: value === undefined ? undefined : { value, unit: "entries" } };
 }
 
 /** A zxid is an epoch and a counter. A member that serves has everything from earlier epochs. */
-function lagOf(zxid: bigint | undefined, leaderZxid: bigint | undefined): bigint | undefined {
+function computeLag(zxid: bigint | undefined, leaderZxid: bigint | undefined): bigint | undefined {
   if (zxid === undefined || leaderZxid === undefined) return undefined;
   const epochStart = (leaderZxid >> 32n) << 32n;
   return zxid > leaderZxid ? 0n : leaderZxid - (zxid > epochStart ? zxid : epochStart);
@@ -134,7 +134,7 @@ function majority(
   { silent, synced, verdict }: Attendance,
 ): Requirement {
   const voters = peers.filter(({ isObserver }) => !isObserver);
-  const needed = majorityOf(voters.length);
+  const needed = majoritySize(voters.length);
   const known = [...voters.filter((peer) => peer === leader || isServing(peer)), ...(verdict === "up" ? silent : [])];
   const unnamed = verdict ? 0 : (synced ?? Math.max(0, needed - known.length));
   // Voters that are counted but not identified get ids that no node has, so that none is wrongly called critical.

@@ -9,11 +9,11 @@ import { probe } from "../../kit/health";
 import type { Client } from "../client/client";
 import { hasQuorum, parseMntr, parseSrvr } from "../client/four-letter-words";
 import { getConfig } from "../client/requests";
-import { listedServersOf, serversOf } from "../fields";
-import { clientAddressOf, isLoopback, type Membership, parseMembership, serverIdOfSession } from "./membership";
+import { declaredServers, listedServers } from "../fields";
+import { findClientAddress, isLoopback, type Membership, parseMembership, serverIdOfSession } from "./membership";
 import type { ServerReading } from "./reading";
 import { askWord, identify, type RequestContext, readMembership } from "./requests";
-import { sampleOf } from "./sample";
+import { buildHealthSample } from "./sample";
 
 /** An address to ask. */
 interface Target extends Pick<ServerReading, "address" | "id"> {
@@ -40,7 +40,7 @@ export class ZooKeeperHealth implements HealthSource {
     private readonly values: Values,
     private readonly context: RequestContext,
   ) {
-    this.listed = serversOf(values);
+    this.listed = declaredServers(values);
   }
 
   async sample(signal: AbortSignal): Promise<HealthSample> {
@@ -59,7 +59,11 @@ export class ZooKeeperHealth implements HealthSource {
     let contacts = this.withIds(all.map((contact) => this.withoutStranger(withSession(contact, session))));
     if (!contacts.some(responds)) throw isFailure(session) ? session : contacts[0]?.status;
     if (this.hasSilentMembers(contacts)) contacts = await this.investigate(contacts, signal);
-    return sampleOf({ takenAt, membership: this.membership ?? this.whyNoMembership(session), servers: contacts });
+    return buildHealthSample({
+      takenAt,
+      membership: this.membership ?? this.whyNoMembership(session),
+      servers: contacts,
+    });
   }
 
   /** Updates the members, and the id of the server that has the session. */
@@ -95,12 +99,12 @@ export class ZooKeeperHealth implements HealthSource {
       const address = formatHostPort(server);
       targets.set(address, { server, address, id: this.ids.get(address) });
     }
-    const [first] = listedServersOf(values);
+    const [first] = listedServers(values);
     if (!membership || !first) return [...targets.values()];
     const identified = new Set(this.ids.values());
     const isLocal = this.listed.some(({ host }) => isLoopback(host));
     for (const member of membership.members.filter(({ id }) => !identified.has(id))) {
-      const announced = clientAddressOf(member, membership, { port: first.port, tls: values.tls === true });
+      const announced = findClientAddress(member, membership, { port: first.port, tls: values.tls === true });
       const server = announced && serverAt("ZooKeeper", "servers", announced, values);
       // The loopback address of a remote server would lead to this machine.
       if (!server || (isLoopback(server.host) && !isLocal)) continue;

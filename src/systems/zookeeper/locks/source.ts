@@ -80,7 +80,7 @@ async function readEntries(
     const begin = next;
     next += wanted[index]?.length ?? 0;
     const [own, ...children] = nodes.slice(begin, next);
-    return entryOf(list, own, children, (wanted[index] ?? []).slice(1));
+    return buildEntry(list, own, children, (wanted[index] ?? []).slice(1));
   });
 }
 
@@ -96,13 +96,13 @@ async function askAll<T>(
 }
 
 /** The number that the server adds to the name of a sequential znode. A dash before it belongs to the name. */
-const numberOf = (name: string): number => Number(/\d{10}$/.exec(name)?.[0] ?? 0);
+const parseSequence = (name: string): number => Number(/\d{10}$/.exec(name)?.[0] ?? 0);
 
 /** In the order in which they were made, as far as their names tell it. */
 const inOrder = (names: readonly string[]): readonly string[] =>
-  [...names].sort((one, other) => numberOf(one) - numberOf(other) || (one < other ? -1 : 1));
+  [...names].sort((one, other) => parseSequence(one) - parseSequence(other) || (one < other ? -1 : 1));
 
-function entryOf(
+function buildEntry(
   list: Children | Failure,
   own: Znode | Failure | undefined,
   nodes: readonly (Znode | Failure)[],

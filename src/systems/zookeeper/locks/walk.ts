@@ -14,7 +14,7 @@ const STEP = 500;
 /** Znodes with more children are looked through last: queues are short. */
 const MANY = 1_000;
 /** znodes that wait to be looked at */
-const WAITING_MOST = 500_000;
+const MAX_WAITING_ZNODES = 500_000;
 
 /** Looks through an ensemble, level by level, for znodes whose children end with a session. */
 export class LockWalk {
@@ -35,10 +35,10 @@ export class LockWalk {
     const skipped = isWhole ? undefined : gap(text("The children of some znodes were not scanned."));
     const coverage = coverageOf(scanned, isOver ? undefined : IN_PROGRESS, skipped);
     const complete = isComplete(coverage);
-    const said = complete
+    const message = complete
       ? text("Scanned all {0} znodes.", count(scanned))
       : text("Znodes scanned: {0}.", count(scanned));
-    return { ...coverage, text: said, ...(complete ? { of: scanned } : {}) };
+    return { ...coverage, text: message, ...(complete ? { of: scanned } : {}) };
   }
 
   get missing(): readonly Missing[] {
@@ -54,7 +54,7 @@ export class LockWalk {
     const globs = patterns.map((pattern) => globber(bytesOf(pattern)));
     const from = this.next.length ? this.next : this.later;
     const paths = from.slice(0, Math.min(STEP, budget));
-    const answers = await client.ask(paths.map(getChildren), signal);
+    const responses = await client.ask(paths.map(getChildren), signal);
     from.splice(0, paths.length);
     this.looked += paths.length;
     const found = new Map<ZnodePath, Uint8Array>();
@@ -65,13 +65,13 @@ export class LockWalk {
       const isQueue = length !== undefined && filter.shape({ name, type: "children", length, ttl: null });
       if (verdict === "lock" || (verdict === "look" && isQueue)) found.set(path, name);
     };
-    for (const [index, answer] of answers.entries()) {
+    for (const [index, response] of responses.entries()) {
       const path = paths[index] ?? "/";
-      if (isFailure(answer)) {
-        if (!hasCode(answer, "notFound")) this.deny(path, answer);
+      if (isFailure(response)) {
+        if (!hasCode(response, "notFound")) this.deny(path, response);
         continue;
       }
-      const { names, stat } = answer;
+      const { names, stat } = response;
       if (stat.session === undefined) {
         consider(path);
         const hasInternals = path === "/" && !client.chroot;
@@ -94,7 +94,7 @@ export class LockWalk {
 
   private wait(path: ZnodePath, names: readonly string[]): void {
     const waiting = names.length > MANY ? this.later : this.next;
-    if (this.next.length + this.later.length + names.length > WAITING_MOST) this.isWhole = false;
+    if (this.next.length + this.later.length + names.length > MAX_WAITING_ZNODES) this.isWhole = false;
     else for (const name of names) waiting.push(pathBelow(path, name));
   }
 }

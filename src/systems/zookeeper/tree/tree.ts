@@ -2,7 +2,7 @@ import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Session } from "../../../core/contract/system";
 import { hasCode, orNothing } from "../../../core/failure";
-import { filtered, pageOf, pieceOf } from "../../kit/paging";
+import { buildPage, filtered, slicePage } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Client } from "../client/client";
 import { exists, getAcl, getChildren } from "../client/requests";
@@ -34,7 +34,7 @@ export function znodeTree(client: Client, top: Address): Pick<Session, "children
       const all = await childNames(path, signal, request.cursor === undefined || request.refresh);
       // There may be 100,000 names, and this is called for each page.
       const names = request.filter?.trim() ? filtered(all, request.filter, shown) : all;
-      const { items: page, ...more } = pieceOf(names, request, (name) => name);
+      const { items: page, ...more } = slicePage(names, request, (name) => name);
       const paths = page.map((name) => pathBelow(path, name));
       const stats = await client.ask(paths.map(exists), signal);
       const nodes = stats.flatMap((stat, index) => {
@@ -43,7 +43,7 @@ export function znodeTree(client: Client, top: Address): Pick<Session, "children
         if (name === undefined || hasCode(stat, "notFound")) return [];
         return [znodeRow(child(parent, name), paths[index] ?? path, stat)];
       });
-      return pageOf(nodes, more);
+      return buildPage(nodes, more);
     },
 
     async find(address, signal) {

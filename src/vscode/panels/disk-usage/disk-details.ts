@@ -1,7 +1,7 @@
 import { child } from "../../../core/address";
 import { gap } from "../../../core/coverage";
 import { count, english, render, size, type Text, text } from "../../../core/text";
-import { pathOf, TOTALS } from "../../../features/disk-usage/measurement";
+import { formatPath, TOTALS } from "../../../features/disk-usage/measurement";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Details, RowView } from "../kind";
 import { TableWriter } from "../table-writer";
@@ -24,7 +24,7 @@ export function diskDetails({ measurement }: DiskSnapshot, name: string, { reade
     [LABELS.directories, isDirectory ? rowFigure(row, count(totals.directories)) : undefined],
     [text("Note"), note],
   ]);
-  return { title: pathOf(child(measurement.directory, name)), sections: [facts], actions: rowActions(row) };
+  return { title: formatPath(child(measurement.directory, name)), sections: [facts], actions: rowActions(row) };
 }
 
 const UNFINISHED = gap(text("The analysis has not finished."));

@@ -2,7 +2,7 @@ import { type Address, parentOf } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { isComplete, warningLines } from "../../../core/coverage";
 import { count, type LocaleContext, size, type Text, text } from "../../../core/text";
-import { type DiskRow, type Measurement, pathOf, TOTALS } from "../../../features/disk-usage/measurement";
+import { type DiskRow, formatPath, type Measurement, TOTALS } from "../../../features/disk-usage/measurement";
 import { selectRows } from "../../../features/disk-usage/select-rows";
 import type { Row, Sentence } from "../../../webview/panel/protocol";
 import type { FrameParts, RowView, Table } from "../kind";
@@ -63,7 +63,7 @@ export async function diskTable({ measurement, takenAt }: DiskSnapshot, { reader
   const bound = (figure: Text): Text => (isComplete(coverage) ? figure : text("≥ {0}", figure));
   const summary = text(
     "{0}: {1} · With replicas: {2} · Files: {3}",
-    pathOf(directory),
+    formatPath(directory),
     bound(size(totals.bytes)),
     bound(size(totals.consumed)),
     bound(count(totals.files)),

@@ -2,7 +2,7 @@ import { clip } from "../../../core/bytes";
 import type { Entry, EntryContent } from "../../../core/contract/entries";
 import type { Origin } from "../../../core/contract/origin";
 import { count, size, type Text, text, timestamp, verbatim } from "../../../core/text";
-import { coordinatesOf } from "../../../decoders/values/geohash";
+import { decodeGeohash } from "../../../decoders/values/geohash";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
 import type { Cell, Row } from "../../../webview/panel/protocol";
 import type { RowView, Table } from "../kind";
@@ -73,7 +73,7 @@ function rowOf(entry: Entry, snapshot: EntriesSnapshot, write: TableWriter): Row
     cells.value = clip(pairs.join(" · "), MAX_CELL_LENGTH);
   }
   if (score !== undefined) {
-    const coordinates = coordinatesOf(Number(score));
+    const coordinates = decodeGeohash(Number(score));
     cells.score = score;
     cells.longitude = coordinates?.longitude.toFixed(6) ?? write.muted();
     cells.latitude = coordinates?.latitude.toFixed(6) ?? write.muted();

@@ -1,7 +1,7 @@
 import type { QuorumMember, QuorumSample } from "../../../core/contract/health";
 import { count, joinSentences, type Text, text, verbatim } from "../../../core/text";
 import { lagText } from "../../../features/health/findings";
-import { type Health, labelOf, type NodeHealth } from "../../../features/health/snapshot";
+import { type Health, type NodeHealth, nodeLabel } from "../../../features/health/snapshot";
 import type { DiagramGroup, DiagramNode, Section, Tone } from "../../../webview/panel/protocol";
 import type { TableWriter } from "../table-writer";
 import { isCritical, listText } from "./health-rows";
@@ -95,7 +95,7 @@ function diagramNode(box: Box, health: Health, write: TableWriter): DiagramNode 
   return {
     id: node.id,
     // The name of a member would repeat its role, but a number alone says too little.
-    label: write.say(member && !/^\d+$/.test(node.id) ? verbatim(labelOf(node)) : node.name),
+    label: write.say(member && !/^\d+$/.test(node.id) ? verbatim(nodeLabel(node)) : node.name),
     lines: lines.flatMap((line) => (line ? write.say(line) : [])),
     tone: node.status === "up" && isInTrouble(box) ? "warning" : tone,
     ...(isLeader && { isLeader }),

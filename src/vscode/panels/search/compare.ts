@@ -2,7 +2,7 @@ import { commands, l10n, type QuickPickItem, window } from "vscode";
 import { type Address, shownPath } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { SearchHit } from "../../../core/contract/search";
-import { filterOf } from "../../../features/search/filter";
+import { compileFilter } from "../../../features/search/filter";
 import type { Sessions } from "../../../observer/sessions";
 import { uriOf } from "../../documents/uris";
 import { escapeMarkup } from "../../escape-markup";
@@ -44,7 +44,7 @@ const nameOf = ({ path }: Address): string => shownPath(path.slice(1));
 
 async function previousValue(sessions: Sessions, { address, item }: SearchHit): Promise<SearchHit | undefined> {
   const partition = { ...address, path: address.path.slice(0, -1) };
-  const filter = filterOf({ key: item.key ?? undefined });
+  const filter = compileFilter({ key: item.key ?? undefined });
   const to = { offset: BigInt(String(item.facts.get("offset"))) };
   return withProgress(l10n.t("Looking for the previous value…"), async (signal) => {
     for (let cursor: string | undefined; ; ) {

@@ -5,7 +5,7 @@ import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
 import { count, type LocaleContext, type Text, text, timestamp } from "../../../core/text";
-import { fieldOf } from "../../../features/search/fields";
+import { parseField } from "../../../features/search/fields";
 import { hitId } from "../../../features/search/running-search";
 import { type Cell, FIELD, type Row } from "../../../webview/panel/protocol";
 import type { FrameParts, RowView, Table } from "../kind";
@@ -96,7 +96,7 @@ export async function searchTable(snapshot: PlacesSnapshot, { reader, choices }:
           : withMatch(shownValue, matchedLine(hit, wanted)),
     };
     for (const field of fields) {
-      const { values: all } = await fieldOf(field).read(item);
+      const { values: all } = await parseField(field).read(item);
       // A list is followed by its items.
       const values = all.filter((one, at) => !(Array.isArray(one) && one.length > 0 && all[at + 1] === one[0]));
       cells[FIELD + field] = values.length ? clip(values.map(cellOf).join(", "), CELL_MOST) : write.muted();

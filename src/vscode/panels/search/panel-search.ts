@@ -7,7 +7,7 @@ import { halfWidth } from "../../../core/input/punctuation";
 import { parseTime, type TimeZone } from "../../../core/input/time";
 import { text } from "../../../core/text";
 import { parseExpression } from "../../../features/search/expression";
-import { filterOf } from "../../../features/search/filter";
+import { compileFilter } from "../../../features/search/filter";
 import { hiding } from "../../../features/search/hidden";
 import { inOrder, RunningSearch, type SearchPlan, type SearchSnapshot } from "../../../features/search/running-search";
 import type { MonitorState, SubscribeOptions } from "../../../features/subscription";
@@ -71,7 +71,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       this.query = query;
       // Each is checked alone, so that an error names its position in what the user typed.
       for (const condition of query.conditions) parseExpression(condition, query.timeZone);
-      const { filter, hidden } = hiding(filterOf(conditionsOf(query)), this.rules());
+      const { filter, hidden } = hiding(compileFilter(conditionsOf(query)), this.rules());
       this.hidden = hidden;
       this.readAt = Date.now();
       const plan = { filter, ...planOf(query) };

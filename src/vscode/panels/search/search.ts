@@ -7,7 +7,7 @@ import { text } from "../../../core/text";
 import { search as feature } from "../../../features/features";
 import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/running-search";
-import { offering, systemOf } from "../../../systems/index";
+import { findSystem, offering } from "../../../systems/index";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Command, pickProfile, type Target } from "../../commands/command";
 import { copyValueAt } from "../../commands/copy-value";
@@ -137,7 +137,7 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
   };
 
   function controlsFor(places: readonly Address[]): Pick<FrameParts, "withoutRange" | "withoutLive"> {
-    const offerAt = (place: Address) => systemOf(services.observer.connection(place)?.system ?? "")?.offers?.search;
+    const offerAt = (place: Address) => findSystem(services.observer.connection(place)?.system ?? "")?.offers?.search;
     return {
       withoutRange: !places.some((place) => offerAt(place)?.hasTimes),
       withoutLive: !places.some((place) => offerAt(place)?.follows?.(place)),

@@ -4,7 +4,7 @@ import type { SearchHit } from "../../../core/contract/search";
 import { hasCode, isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { sentRecord } from "../../../observer/edits/sent-record";
-import { systemOf } from "../../../systems/index";
+import { findSystem } from "../../../systems/index";
 import { pickConnection } from "../../commands/command";
 import type { FeatureContext } from "../context";
 
@@ -40,7 +40,7 @@ export async function sendAgain(
 
 /** Opens a record as a draft for its own topic. */
 export async function editAndResend({ services, editor }: FeatureContext, { address }: SearchHit): Promise<void> {
-  const edits = systemOf(services.observer.connection(address)?.system ?? "")?.edits;
+  const edits = findSystem(services.observer.connection(address)?.system ?? "")?.edits;
   const edit = edits?.find(({ id }) => id === "editAndResend");
   if (edit) await editor.run(edit, [address]);
 }

@@ -37,7 +37,7 @@ export function usageDetails(
     [text("Expires In"), ttl === undefined ? undefined : ttl < 0 ? text("never") : duration(ttl)],
     [text("Idle For"), idle === undefined ? undefined : duration(idle)],
   ]);
-  return { title: shown(table.nameOf(index)), sections: [facts], actions: keyActions(edits) };
+  return { title: shown(table.nameAt(index)), sections: [facts], actions: keyActions(edits) };
 }
 
 const UNFINISHED = gap(text("The analysis has not finished."));
@@ -55,7 +55,7 @@ export function exportedUsage({ table, coverage, origin }: UsageSnapshot, ids: r
     const index = keyAt(table, id);
     if (index === undefined) return [];
     const measures = MEASURES.map((measure) => table.at(measure, index));
-    return [[shown(table.nameOf(index)), table.typeAt(index), 1, ...measures]];
+    return [[shown(table.nameAt(index)), table.typeAt(index), 1, ...measures]];
   });
   // The panel goes on reading, but the exported rows stay as they are.
   const gaps = coverage.gaps.map((one) => (one.state === "scanning" ? UNFINISHED : one));

@@ -16,7 +16,7 @@ import {
 import { select } from "../../../features/usage/select";
 import {
   EXPIRY,
-  expiryOf,
+  findExpiryBucket,
   LONGEST_TTL,
   MEASURES,
   OTHER_PATTERNS,
@@ -183,7 +183,7 @@ const named = (sums: ReadonlyMap<string, UsageSum>) =>
   [...sums].map(([name, sum]) => [name, verbatim(shown(name) || "–"), sum] as const);
 
 function keyRow(table: UsageTable, index: number, write: TableWriter): Row {
-  const name = table.nameOf(index);
+  const name = table.nameAt(index);
   const type = table.typeAt(index);
   const [bytes, length, ttl, idle] = MEASURES.map((measure) => table.at(measure, index));
   const figure = (value: number | undefined, said: (value: number) => Text) =>
@@ -198,7 +198,7 @@ function keyRow(table: UsageTable, index: number, write: TableWriter): Row {
       ttl: ttl === -1 ? write.cell(text("never"), { tone: "muted", sort: LONGEST_TTL }) : figure(ttl, duration),
       idle: figure(idle, duration),
     },
-    facets: { type: [type], ttl: ttl === undefined ? [] : [`${expiryOf(ttl)}`] },
+    facets: { type: [type], ttl: ttl === undefined ? [] : [`${findExpiryBucket(ttl)}`] },
   };
 }
 
@@ -246,7 +246,7 @@ const rowId = (name: Uint8Array, index: number): string => `key ${index} ${segme
 export function keyAt(table: UsageTable, id: string): number | undefined {
   const [, digits, name] = /^key (\d+) (.*)$/s.exec(id) ?? [];
   const index = Number(digits);
-  return digits !== undefined && index < table.size && segment(table.nameOf(index)) === name ? index : undefined;
+  return digits !== undefined && index < table.size && segment(table.nameAt(index)) === name ? index : undefined;
 }
 
 /** The sum that a row shows, with its name. */

@@ -2,7 +2,7 @@ import { type Address, child } from "../../../core/address";
 import type { Edit } from "../../../core/contract/edit";
 import { text } from "../../../core/text";
 import { usage as feature } from "../../../features/features";
-import { systemOf } from "../../../systems/index";
+import { findSystem } from "../../../systems/index";
 import { openDocument, uriOf } from "../../documents/uris";
 import { localize } from "../../localize";
 import { copy } from "../../notifications";
@@ -28,12 +28,12 @@ function usagePanel(
 ): PanelKind<UsageSnapshot> {
   const keyOf = ({ table, top }: UsageSnapshot, id: string): Address | undefined => {
     const index = keyAt(table, id);
-    return index === undefined ? undefined : child(top, table.nameOf(index));
+    return index === undefined ? undefined : child(top, table.nameAt(index));
   };
   /** what the profile allows to do with a key */
   const editsAt = (address: Address): readonly Edit[] => {
     const { profile, system = "" } = observer.connection(address) ?? {};
-    const { edits = [], offers } = systemOf(system) ?? {};
+    const { edits = [], offers } = findSystem(system) ?? {};
     const kind = offers?.usage?.keyKind;
     return profile?.access === "edit" && kind ? edits.filter(({ on }) => on.includes(kind)) : [];
   };

@@ -2,7 +2,7 @@ import { l10n } from "vscode";
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import type { System } from "../../../core/contract/system";
 import { parseConnectionString } from "../../../systems/connection-strings";
-import { systemOf, systems } from "../../../systems/index";
+import { findSystem, systems } from "../../../systems/index";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { formatValue } from "./answer";
@@ -42,7 +42,7 @@ function itemsFor(typed: string): readonly Item[] {
 
 /** @param reference the `${env:…}` to save in place of what it holds */
 function itemOf(parsed: FoundConnection, reference: string | undefined): Item | undefined {
-  const system = systemOf(parsed.system);
+  const system = findSystem(parsed.system);
   const address = system?.fields.find(({ required }) => required);
   if (!system || !address) return undefined;
   const found = reference

@@ -7,7 +7,7 @@ import type { FoundConnection } from "../../../core/contract/found-connection";
 import type { Connection, System, Value, Values } from "../../../core/contract/system";
 import { isRecord } from "../../../core/is-record";
 import { type Text, text } from "../../../core/text";
-import { systemOf, systems } from "../../../systems/index";
+import { findSystem, systems } from "../../../systems/index";
 import { ROUTE_FIELDS } from "../../../systems/kit/connection/route-fields";
 import type { RawProfile } from "../profile-settings";
 
@@ -50,7 +50,7 @@ export const emptyDraft = (): Draft => ({
 const EDITED = ["name", ...ASKED_FIELDS, "connections"];
 
 const systemIn = (entry: unknown): System | undefined =>
-  isRecord(entry) && typeof entry.system === "string" ? systemOf(entry.system) : undefined;
+  isRecord(entry) && typeof entry.system === "string" ? findSystem(entry.system) : undefined;
 
 /** Reads a settings entry as far as possible: the user can correct invalid fields in the wizard. */
 export function draftOf(raw: RawProfile, profile: Profile): Draft {
@@ -192,7 +192,7 @@ export const notesOf = ({ ignored, notes }: FoundConnection): readonly Text[] =>
 
 /** A further connection of a draft. The caller adds it to `draft.connections`. */
 export function connectionFrom(draft: Draft, found: FoundConnection): DraftConnection {
-  const system = systemOf(found.system);
+  const system = findSystem(found.system);
   if (!system) throw new Error(`Unknown system: ${found.system}`);
   const { values, secrets } = found;
   return { ...newConnection(draft, system), values: { ...values }, secrets: { ...secrets }, notes: notesOf(found) };

@@ -18,13 +18,13 @@ export const EVERYTHING: SearchChoices = {
 };
 
 /** What to search for now. @param utc whether times are those of UTC, and not the reader's own */
-export function queryOf({ fields: _, from, to, ...rest }: SearchChoices, utc: boolean, now = Date.now()): Query {
-  const [first, last] = [from, to].map((bound) => positionOf(bound, utc, now));
+export function buildQuery({ fields: _, from, to, ...rest }: SearchChoices, utc: boolean, now = Date.now()): Query {
+  const [first, last] = [from, to].map((bound) => resolvePosition(bound, utc, now));
   return { ...rest, ...(first ? { from: first } : {}), ...(last ? { to: last } : {}) };
 }
 
 /** undefined where the search is not bounded */
-function positionOf(bound: Bound, utc: boolean, now: number): Position | undefined {
+function resolvePosition(bound: Bound, utc: boolean, now: number): Position | undefined {
   switch (bound.kind) {
     case "open":
       return undefined;

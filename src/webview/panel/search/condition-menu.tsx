@@ -49,7 +49,7 @@ function ConditionForm({
   const [sign, setSign] = useState<Sign>("=");
   const [value, setValue] = useState("");
   const [expression, setExpression] = useState("");
-  const said: Readonly<Record<string, string>> = { contains: words.contains, exists: words.exists };
+  const labels: Readonly<Record<string, string>> = { contains: words.contains, exists: words.exists };
   const add = () => {
     const name = field.trim();
     if (expression.trim()) onAdd({ expression: expression.trim() });
@@ -82,7 +82,7 @@ function ConditionForm({
         >
           {SIGNS.map((one) => (
             <option key={one} value={one}>
-              {said[one] ?? one}
+              {labels[one] ?? one}
             </option>
           ))}
         </select>

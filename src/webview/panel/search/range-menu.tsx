@@ -70,7 +70,7 @@ interface BoundProps {
 
 function BoundField({ label, open, bound, onChange }: BoundProps) {
   const { words } = usePanel();
-  const options = boundsOf(words, open);
+  const options = listBounds(words, open);
   return (
     <label>
       {label}
@@ -152,7 +152,7 @@ function DraftInput({ value, onCommit, ...attributes }: DraftProps) {
   );
 }
 
-function boundsOf(words: Words, open: string): readonly { readonly text: string; readonly bound: Bound }[] {
+function listBounds(words: Words, open: string): readonly { readonly text: string; readonly bound: Bound }[] {
   const bounds: readonly Bound[] = [
     { kind: "open" },
     ...AGO.map((ms) => ({ kind: "ago", ms }) as const),

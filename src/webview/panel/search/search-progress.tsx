@@ -90,8 +90,8 @@ function Histogram({ model, times: { from, step, counts } }: HistogramProps) {
   const { words, locale } = panel;
   const [drag, setDrag] = useState<readonly [number, number]>();
   const box = useRef<SVGSVGElement>(null);
-  const most = Math.max(1, ...counts);
-  const timeOf = (bar: number) => from + bar * step;
+  const max = Math.max(1, ...counts);
+  const barTime = (bar: number) => from + bar * step;
   const barAt = ({ clientX }: PointerEvent): number => {
     const { left = 0, width = 1 } = box.current?.getBoundingClientRect() ?? {};
     return Math.max(0, Math.min(counts.length - 1, Math.floor(((clientX - left) / width) * counts.length)));
@@ -102,7 +102,7 @@ function Histogram({ model, times: { from, step, counts } }: HistogramProps) {
     const [first, last] = [Math.min(...drag), Math.max(...drag)];
     const { choices } = model.state;
     const at = (time: number) => ({ kind: "time", at: wallTime(time, choices.utc) }) as const;
-    model.search({ ...(choices.search ?? EVERYTHING), from: at(timeOf(first)), to: at(timeOf(last + 1)) });
+    model.search({ ...(choices.search ?? EVERYTHING), from: at(barTime(first)), to: at(barTime(last + 1)) });
   };
   return (
     <figure class="histogram">
@@ -121,15 +121,15 @@ function Histogram({ model, times: { from, step, counts } }: HistogramProps) {
       >
         {drag ? <rect class="brush" x={Math.min(...drag)} width={Math.abs(drag[1] - drag[0]) + 1} height="1" /> : null}
         {counts.map((count, bar) => (
-          <rect key={timeOf(bar)} x={bar + 0.1} y={1 - count / most} width="0.8" height={count / most}>
-            <title>{`${tick(timeOf(bar), panel, step)}: ${figure(count, locale)}`}</title>
+          <rect key={barTime(bar)} x={bar + 0.1} y={1 - count / max} width="0.8" height={count / max}>
+            <title>{`${tick(barTime(bar), panel, step)}: ${figure(count, locale)}`}</title>
           </rect>
         ))}
       </svg>
       <figcaption class="muted">
         <span>{moment(from, panel, Date.now())}</span>
         {/* Relative to the beginning, so that it has its date if that is another day. */}
-        <span>{moment(timeOf(counts.length), panel, from)}</span>
+        <span>{moment(barTime(counts.length), panel, from)}</span>
       </figcaption>
     </figure>
   );

@@ -3,11 +3,11 @@ import fc from "fast-check";
 import type { Endpoint } from "../../../../src/systems/hdfs/client/endpoint";
 import { encodePath } from "../../../../src/systems/hdfs/client/path";
 import { readRedirect, withRange } from "../../../../src/systems/hdfs/client/redirect";
-import { formatHostPort, hostMapOf } from "../../../../src/systems/kit/fields";
+import { formatHostPort, toHostMap } from "../../../../src/systems/kit/fields";
 
 const base: Endpoint = { protocol: "http:", host: "nn", port: 9870, prefix: "" };
 const read = (location: string, path: readonly string[], map = {}, from = base, operation = "OPEN") => {
-  const redirect = readRedirect(location, { from, operation, path }, hostMapOf(map));
+  const redirect = readRedirect(location, { from, operation, path }, toHostMap(map));
   return [formatHostPort(redirect.origin), redirect.target];
 };
 

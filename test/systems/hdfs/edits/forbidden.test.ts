@@ -5,7 +5,7 @@ import { startCall } from "../../../../src/systems/hdfs/client/call";
 import { Client } from "../../../../src/systems/hdfs/client/client";
 import { NameNodes } from "../../../../src/systems/hdfs/client/namenodes";
 import { Transport } from "../../../../src/systems/hdfs/client/transport";
-import { bodyOf } from "../../../../src/systems/hdfs/client/upload-body";
+import { buildBody } from "../../../../src/systems/hdfs/client/upload-body";
 import { EDITS_OF_HDFS } from "../../../../src/systems/hdfs/edits/list";
 import { withEditContext } from "../../../../src/systems/hdfs/edits/source";
 import { hdfs } from "../../../../src/systems/hdfs/system";
@@ -61,7 +61,7 @@ describe("what an edit of HDFS may send", () => {
           const call = startCall(2_000, NEVER);
           const asked = context.client.ask({ method, operation, path: ["x"] }, call, async () => true);
           await assert.rejects(asked, { code: "forbidden" }, operation);
-          const body = bodyOf(
+          const body = buildBody(
             1,
             async function* () {
               yield Buffer.from("x");

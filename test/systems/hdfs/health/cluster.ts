@@ -7,7 +7,7 @@ import {
   type NameNodeReading,
   type Readings,
 } from "../../../../src/systems/hdfs/health/readings";
-import { sampleOf } from "../../../../src/systems/hdfs/health/rules/sample";
+import { buildHealthSample } from "../../../../src/systems/hdfs/health/rules/sample";
 import { verdictOn } from "../../../support/health";
 
 export const dataNode = (index: number, more: Partial<DataNode> = {}): DataNode => ({
@@ -46,7 +46,9 @@ export function nameNode(index: number, state: string, more: Partial<NameNodeInf
 
 export function judged(nameNodes: readonly NameNodeReading[], more: Partial<Readings> = {}) {
   const settings = { ...DEFAULT_SETTINGS, replication: 3 };
-  return verdictOn(sampleOf({ nameNodes, strays: [], settings, contacts: new Map(), ...more }, root("p", "hdfs"), 0));
+  return verdictOn(
+    buildHealthSample({ nameNodes, strays: [], settings, contacts: new Map(), ...more }, root("p", "hdfs"), 0),
+  );
 }
 
 /** With so many NameNodes that the DataNodes decide. */

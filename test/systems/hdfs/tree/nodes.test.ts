@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type FileStatus, parseStatus } from "../../../../src/systems/hdfs/client/path";
 import { partName } from "../../../../src/systems/hdfs/edits/transfer/local-files";
-import { childNode, nodeOf } from "../../../../src/systems/hdfs/tree/nodes";
+import { buildNode, childNode } from "../../../../src/systems/hdfs/tree/nodes";
 import { say } from "../../../support/session";
 import { at, detail } from "../opened";
 
@@ -66,8 +66,8 @@ describe("a row of HDFS", () => {
 
   it("is the same by its own address, without the part of a document", () => {
     const json = { length: 3, modificationTime: fiveMinutesAgo() };
-    const own = nodeOf({ ...at("d", "x"), part: "5" }, ["d", "x"], status({ ...json, pathSuffix: "" }));
+    const own = buildNode({ ...at("d", "x"), part: "5" }, ["d", "x"], status({ ...json, pathSuffix: "" }));
     assert.deepEqual(own, childNode(at("d"), status(json)));
-    assert.equal(nodeOf(at(), [], status({ type: "DIRECTORY", pathSuffix: "" })).label, "/");
+    assert.equal(buildNode(at(), [], status({ type: "DIRECTORY", pathSuffix: "" })).label, "/");
   });
 });

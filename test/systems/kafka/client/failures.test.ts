@@ -3,7 +3,7 @@ import { Socket } from "node:net";
 import fc from "fast-check";
 import { Failure } from "../../../../src/core/failure";
 import { text } from "../../../../src/core/text";
-import { brokerAt, firstAnswer } from "../../../../src/systems/kafka/client/cluster";
+import { brokerAt, firstResponse } from "../../../../src/systems/kafka/client/cluster";
 import { connectionFailure } from "../../../../src/systems/kafka/client/failures";
 import {
   FrameError,
@@ -91,13 +91,13 @@ describe("asking several brokers", () => {
           reject(new Error("aborted"));
         });
       });
-    assert.equal(await firstAnswer([hangs, fails("refused"), async () => "third"], 20, NEVER), "third");
+    assert.equal(await firstResponse([hangs, fails("refused"), async () => "third"], 20, NEVER), "third");
     assert.equal(abandoned, true);
   });
 
   it("fails with the first failure when nobody answers", async () => {
-    await assert.rejects(firstAnswer([fails("refused"), fails("refused")], 20, NEVER), { code: "refused" });
-    await assert.rejects(firstAnswer([], 20, NEVER), { code: "unavailable" });
+    await assert.rejects(firstResponse([fails("refused"), fails("refused")], 20, NEVER), { code: "refused" });
+    await assert.rejects(firstResponse([], 20, NEVER), { code: "unavailable" });
   });
 
   it("does not try a login that was refused at the next one", async () => {
@@ -106,7 +106,7 @@ describe("asking several brokers", () => {
       tried = true;
       return "answer";
     };
-    await assert.rejects(firstAnswer([fails("authentication"), next], 20, NEVER), { code: "authentication" });
+    await assert.rejects(firstResponse([fails("authentication"), next], 20, NEVER), { code: "authentication" });
     assert.equal(tried, false);
   });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { AppliedEdit, EditPlan, RecordOrigin, SendTarget, SentRecord } from "../../../../src/core/contract/edit";
 import type { Values } from "../../../../src/core/contract/system";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { sentRecord } from "../../../../src/observer/edits/sent-record";
 import { SessionEditor } from "../../../support/editor";
 import { NEVER } from "../../../support/session";
@@ -20,7 +20,10 @@ export class Editor extends SessionEditor {
 
   /** All records of a topic as the Search panel passes them on: newest first. */
   async records(topic: string): Promise<readonly SentRecord[]> {
-    const { steps } = await searchAll(this.session.search, ["topics", topic], { filter: filterOf({}), limit: 5_000 });
+    const { steps } = await searchAll(this.session.search, ["topics", topic], {
+      filter: compileFilter({}),
+      limit: 5_000,
+    });
     return steps.flatMap(({ hits }) => hits.map((hit) => sentRecord(hit, this.origin)));
   }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Values } from "../../../../src/core/contract/system";
-import { awsRegionOf, tokenServer } from "../../../../src/systems/kafka/login/fields";
+import { findAwsRegion, tokenServer } from "../../../../src/systems/kafka/login/fields";
 import { kafka } from "../../../../src/systems/kafka/system";
 
 const brokers = ["kafka.test:9092"];
@@ -46,7 +46,7 @@ describe("Kafka's login fields", () => {
       "b-1.shop.x.c2.kafka.cn-north-1.amazonaws.com.cn",
     ];
     assert.deepEqual(
-      hosts.map((host) => awsRegionOf({ brokers: [...brokers, `${host}:9098`] })),
+      hosts.map((host) => findAwsRegion({ brokers: [...brokers, `${host}:9098`] })),
       ["eu-west-1", "us-east-2", "cn-north-1"],
     );
   });

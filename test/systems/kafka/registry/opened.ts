@@ -1,7 +1,7 @@
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { SessionContext, Values } from "../../../../src/core/contract/system";
-import { type Registry, registryOf } from "../../../../src/systems/kafka/registry/registry";
+import { createRegistry, type Registry } from "../../../../src/systems/kafka/registry/registry";
 import { sessionContext } from "../../../support/session";
 
 interface Options extends Pick<SessionContext, "sent"> {
@@ -11,7 +11,7 @@ interface Options extends Pick<SessionContext, "sent"> {
 
 /** The registry of a connection with these fields. The caller closes it. */
 export function openedRegistry(values: Values, { sent, password, timeout = 10_000 }: Options = {}): Registry {
-  const registry = registryOf(
+  const registry = createRegistry(
     values,
     sessionContext(values, { timeout, sent, secrets: password === undefined ? {} : { "registry.password": password } }),
   );

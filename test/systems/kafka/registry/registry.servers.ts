@@ -16,7 +16,7 @@ import { Budget } from "../../../../src/decoders/budget";
 import { decodeRegistered, schemaText } from "../../../../src/decoders/schemas/registered";
 import { namedSchema } from "../../../../src/decoders/schemas/wire-format";
 import { parseJson } from "../../../../src/decoders/values/json";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { canonical } from "../../../decoders/canonical";
 import { eventually } from "../../../support/eventually";
 import { pagedLabels } from "../../../support/pages";
@@ -185,7 +185,7 @@ describe("a real schema registry", () => {
     const page = (session: Session, ...path: string[]) => session.children(at(...path), { limit: 10 }, NEVER);
     await withSession({ brokers, "registry.url": fixed.url }, { sent }, async (session) => {
       assert.equal((await page(session)).nodes.at(-1)?.label, "Schemas");
-      const searching = searchAll(session.search, ["schemas"], { filter: filterOf({}), limit: 1 });
+      const searching = searchAll(session.search, ["schemas"], { filter: compileFilter({}), limit: 1 });
       await assert.rejects(searching, { code: "unsupported" });
       assert.ok(sent.after(0).every(({ operation }) => !operation.startsWith("GET")));
       assert.deepEqual((await page(session, "topics", "any", "schemas")).nodes, []);

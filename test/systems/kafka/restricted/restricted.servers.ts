@@ -9,7 +9,7 @@ import { compileJava } from "../../../../dev/servers/java";
 import { kafkaJars, kafkaTool, startKafka, stopKafka } from "../../../../dev/servers/kafka";
 import { freePort } from "../../../../dev/servers/process";
 import type { Session } from "../../../../src/core/contract/system";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { eventually } from "../../../support/eventually";
 import { pagedLabels } from "../../../support/pages";
 import { NEVER, say } from "../../../support/session";
@@ -19,7 +19,7 @@ import { Tools } from "../tools";
 
 const RECORDS = 3_000;
 const HITS = 30;
-const request = { filter: filterOf({ text: "needle" }), limit: 100 };
+const request = { filter: compileFilter({ text: "needle" }), limit: 100 };
 
 describe("a Kafka broker that withholds records", () => {
   const dir = mkdtempSync(join(tmpdir(), "kafka-restricted-"));

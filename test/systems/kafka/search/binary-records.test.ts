@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { SearchQuery } from "../../../../src/core/contract/search";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { keyLabel } from "../../../../src/systems/kafka/tree/record-texts";
 import { batchOf } from "../client/records/written";
 import { MemoryCluster, searchOf } from "./memory-cluster";
@@ -11,7 +11,7 @@ async function search(content: Uint8Array, query: SearchQuery) {
   const bytes = batchOf([{ offset: 0n, timestamp: 1n, key: content, value: content }]);
   const log = { batches: [{ first: 0n, last: 0n, bytes, times: [] }], start: 0n, end: 1n, leader: 1 };
   const source = searchOf(new MemoryCluster({ t: [log] }));
-  const { hits, last } = await searchAll(source, ["topics", "t"], { filter: filterOf(query), limit: 10 });
+  const { hits, last } = await searchAll(source, ["topics", "t"], { filter: compileFilter(query), limit: 10 });
   return [hits.length, last.state];
 }
 

@@ -3,9 +3,9 @@ import fc from "fast-check";
 import { bytesOf } from "../../../../src/core/bytes";
 import type { SearchQuery } from "../../../../src/core/contract/search";
 import { createDecoder } from "../../../../src/decoders/decode";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { MalformedError } from "../../../../src/systems/kafka/client/protocol/schema";
-import { decompressedRecords, readBatches, recordsOf } from "../../../../src/systems/kafka/client/records/batch";
+import { decompressedRecords, readBatches, readRecords } from "../../../../src/systems/kafka/client/records/batch";
 import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
 import { Candidates } from "../../../../src/systems/kafka/search/candidates";
 import { RecordReader } from "../../../../src/systems/kafka/search/item";
@@ -46,7 +46,7 @@ const query: fc.Arbitrary<SearchQuery> = fc.oneof(
 );
 
 function candidatesOf(unpacked: Uint8Array, count: number, wanted: SearchQuery): number[] {
-  const candidates = new Candidates(unpacked, count, filterOf(wanted).literal, () => false);
+  const candidates = new Candidates(unpacked, count, compileFilter(wanted).literal, () => false);
   const found: number[] = [];
   while (!candidates.isDone) if (candidates.next()) found.push(candidates.walked - 1);
   return found;
@@ -60,8 +60,8 @@ describe("the records that a search stops at", () => {
       const [batch] = readBatches(batchOf(list.map((one, index) => ({ ...one, offset: BigInt(index) }))));
       assert.ok(batch);
       const found = candidatesOf(await decompressedRecords(batch, {}), list.length, wanted);
-      for (const [index, each] of (await recordsOf(batch)).entries()) {
-        const matches = await filterOf(wanted).matches(reader.itemOf({ topic: "t", partition: 0 }, each));
+      for (const [index, each] of (await readRecords(batch)).entries()) {
+        const matches = await compileFilter(wanted).matches(reader.createItem({ topic: "t", partition: 0 }, each));
         if (typeof matches === "string") assert.ok(found.includes(index), `${index}: ${matches}`);
       }
     });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { JsonProjection } from "../../../../src/systems/kafka/search/json-projection";
 import { itemOf } from "../../../features/search/items";
 
@@ -40,7 +40,7 @@ describe("the projection of a JSON record", () => {
     let excluded = 0;
     const expressions = fc.tuple(comparison, fc.constantFrom("and", "or"), comparison);
     const property = fc.asyncProperty(object, expressions, fc.nat(), async (json, parts, cut) => {
-      const filter = filterOf({ expression: parts.join(" ") });
+      const filter = compileFilter({ expression: parts.join(" ") });
       if (!filter.projection) return;
       const projection = new JsonProjection(filter.projection);
       const value = Buffer.from(json);

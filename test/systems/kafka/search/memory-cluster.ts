@@ -57,28 +57,28 @@ export class MemoryCluster {
   /** absent: DescribeConfigs is denied */
   cleanupPolicy?: string;
   private readonly throttle = new Throttle();
-  throttleOf = (): Throttle => this.throttle;
+  getThrottle = (): Throttle => this.throttle;
 
   constructor(readonly topics: Readonly<Record<string, readonly MemoryPartition[]>>) {}
 
   async each<T>(ids: Iterable<number>, call: (id: number, cluster: Cluster) => Promise<T>) {
-    const answers = new Map<number, T>();
+    const responses = new Map<number, T>();
     const failures = new Map<number, Failure>();
     for (const id of ids) {
       if (this.down.has(id))
         failures.set(id, new Failure({ code: "timeout", what: text("Broker {0} is silent.", id) }));
       else
         try {
-          answers.set(id, await call(id, this as unknown as Cluster));
+          responses.set(id, await call(id, this as unknown as Cluster));
         } catch (error) {
           if (!isFailure(error)) throw error;
           failures.set(id, error);
         }
     }
-    return { answers, failures };
+    return { responses, failures };
   }
 
-  addressOf = (id: number): string => `localhost:${id}`;
+  announcedAddress = (id: number): string => `localhost:${id}`;
   announce(): void {}
 
   /** Metadata and DescribeConfigs */

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { servers } from "../../../../dev/servers/shared";
 import type { SearchQuery, SearchRequest } from "../../../../src/core/contract/search";
 import type { Session } from "../../../../src/core/contract/system";
-import { filterOf } from "../../../../src/features/search/filter";
-import { partitionOf } from "../../../../src/systems/kafka/client/partitioner";
+import { compileFilter } from "../../../../src/features/search/filter";
+import { choosePartition } from "../../../../src/systems/kafka/client/partitioner";
 import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { at, opened } from "../opened";
@@ -54,7 +54,7 @@ describe("one record in a real cluster", () => {
   });
 
   async function find(topic: string, query: SearchQuery, more: Partial<SearchRequest> = {}) {
-    const request = { filter: filterOf(query), limit: 100, ...more };
+    const request = { filter: compileFilter(query), limit: 100, ...more };
     const { hits, last } = await searchAll(session.search, ["topics", topic], request);
     return { hits: hits.map((hit) => hit.slice(topic.length + 1)), state: last.state, searched: last.searched };
   }
@@ -96,7 +96,7 @@ describe("one record in a real cluster", () => {
     await producer.disconnect();
     await tools.produce(ABORTED, [{ value: NEEDLE }]);
     await bothWays(ABORTED, { text: NEEDLE }, ["0/52", "0/0"]);
-    const request = { filter: filterOf({ text: NEEDLE }), limit: 10 };
+    const request = { filter: compileFilter({ text: NEEDLE }), limit: 10 };
     const step = await session.search?.search(at("topics", ABORTED), request, NEVER);
     assert.deepEqual(
       step?.hits.map(({ outcome }) => outcome),
@@ -124,7 +124,7 @@ describe("one record in a real cluster", () => {
   });
 
   it("is found by its key, in its partition alone or where another partitioner has put it", async () => {
-    const [own, other] = ["own", "other"].map((key) => partitionOf(Buffer.from(key), 5)) as [number, number];
+    const [own, other] = ["own", "other"].map((key) => choosePartition(Buffer.from(key), 5)) as [number, number];
     await tools.produce(KEYS, hay(100));
     await tools.produce(KEYS, [{ key: "own", value: "1" }], own);
     await tools.produce(KEYS, [{ key: "other", value: "2" }], (other + 1) % 5);
@@ -179,7 +179,7 @@ describe("one record in a real cluster", () => {
   it("is followed into a partition that is added meanwhile", async () => {
     const topic = await tools.topicFactory("search.servers")("added");
     const source = session.search ?? assert.fail();
-    const request = { filter: filterOf({}), limit: 100, follow: true };
+    const request = { filter: compileFilter({}), limit: 100, follow: true };
     let { cursor } = await source.search(at("topics", topic), request, NEVER);
     await tools.tool("TopicCommand", ["--alter", "--topic", topic, "--partitions", "2"]);
     await eventually(() => tools.produce(topic, [{ value: NEEDLE }], 1));

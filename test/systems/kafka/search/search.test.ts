@@ -5,9 +5,9 @@ import type { SchemaRegistry } from "../../../../src/core/contract/decoding";
 import type { SearchQuery, SearchRequest } from "../../../../src/core/contract/search";
 import { Failure } from "../../../../src/core/failure";
 import { text } from "../../../../src/core/text";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { greater } from "../../../../src/systems/kafka/client/offsets";
-import { partitionOf } from "../../../../src/systems/kafka/client/partitioner";
+import { choosePartition } from "../../../../src/systems/kafka/client/partitioner";
 import { NEVER, say } from "../../../support/session";
 import { batchOf, markOf, type Written } from "../client/records/written";
 import { at } from "../opened";
@@ -87,7 +87,7 @@ const model: fc.Arbitrary<Model> = fc.record({
 });
 
 const request = (query: SearchQuery, more: Partial<SearchRequest> = {}): SearchRequest => ({
-  filter: filterOf(query),
+  filter: compileFilter(query),
   limit: 100,
   ...more,
 });
@@ -151,7 +151,7 @@ describe("a search through the records of Kafka", () => {
 
   it("looks for a key where Java puts it, and elsewhere when it is not there or when asked to go on", async () => {
     const key = "O-1042";
-    const own = partitionOf(bytesOf(key), 3);
+    const own = choosePartition(bytesOf(key), 3);
     const other = (own + 1) % 3;
     const topicWith = (...wanted: readonly number[]) => {
       const topic = [0, 1, 2].map((partition) => plain(["a"], { key: wanted.includes(partition) ? key : "else" }));

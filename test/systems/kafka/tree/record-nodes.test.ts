@@ -8,7 +8,7 @@ import { createDecoder } from "../../../../src/decoders/decode";
 import type { CallContext } from "../../../../src/systems/kafka/call-context";
 import type { Entry } from "../../../../src/systems/kafka/client/records/log";
 import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
-import { meaningsOf, recordPage } from "../../../../src/systems/kafka/tree/record-nodes";
+import { decodeEntries, recordPage } from "../../../../src/systems/kafka/tree/record-nodes";
 import { batchOf } from "../client/records/written";
 import { MemoryCluster } from "../search/memory-cluster";
 
@@ -66,7 +66,7 @@ describe("the meanings of rows", () => {
     const others = process.listeners("unhandledRejection");
     process.removeAllListeners("unhandledRejection").on("unhandledRejection", (reason) => unhandled.push(reason));
     try {
-      await assert.rejects(meaningsOf(call, { topic: "t", partition: 0 }, entries), { code: "cancelled" });
+      await assert.rejects(decodeEntries(call, { topic: "t", partition: 0 }, entries), { code: "cancelled" });
       await nextTurn();
     } finally {
       process.removeAllListeners("unhandledRejection");

@@ -121,7 +121,7 @@ describe("Keyspace", () => {
   });
 
   it("stops where no more names can be kept", async () => {
-    const keyspace = keyspaceOf({ sources: async () => [sourceOf(many(1_000), 10)], most: 500 });
+    const keyspace = keyspaceOf({ sources: async () => [sourceOf(many(1_000), 10)], maxBytes: 500 });
     await scanned(keyspace);
     assert.equal(keyspace.progress.state, "full");
     assert.ok(keyspace.size < 1_000);

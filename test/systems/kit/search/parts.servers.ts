@@ -1,7 +1,7 @@
 // @needs own:redis
 
 import assert from "node:assert/strict";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { NEVER, using } from "../../../support/session";
 import { database, opened } from "../../redis/opened";
 import { ownServer, writer } from "../../redis/own-server";
@@ -15,7 +15,7 @@ describe("a hit in a large value", () => {
       await client.rpush("list", ...filler, "needle");
       await client.set("string", `${"x".repeat(3_000_000)}needle`);
       await using(opened({ url: server.url }), async (session) => {
-        const request = { filter: filterOf({ text: "needle" }), limit: 10 };
+        const request = { filter: compileFilter({ text: "needle" }), limit: 10 };
         const hits = [];
         let cursor: string | undefined;
         do {

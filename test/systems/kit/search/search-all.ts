@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type Address, segmentBytes } from "../../../../src/core/address";
 import type { SearchQuery, SearchSource, SearchStep } from "../../../../src/core/contract/search";
 import { isUnanswered } from "../../../../src/core/failure";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { NEVER, say } from "../../../support/session";
 
 /** Searches to the end. @param retries how often a step may be repeated because the server did not respond */
@@ -13,7 +13,7 @@ export async function searchAll(
   { limit = 50, retries = 0 } = {},
 ) {
   assert.ok(source);
-  const filter = filterOf(query);
+  const filter = compileFilter(query);
   const names: string[] = [];
   // A step without room for hits only returns the cursor, with which a failed first step can be repeated.
   let step: SearchStep = await source.search(address, { filter, limit: 0 }, NEVER);

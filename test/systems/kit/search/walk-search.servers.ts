@@ -7,7 +7,7 @@ import { valkeyProgram } from "../../../../dev/servers/valkey";
 import type { Address } from "../../../../src/core/address";
 import type { SearchHit, SearchQuery, SearchStep } from "../../../../src/core/contract/search";
 import type { Session } from "../../../../src/core/contract/system";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { NEVER, say } from "../../../support/session";
 import { Files } from "../../hdfs/files";
 import { at, opened as openedHdfs } from "../../hdfs/opened";
@@ -21,7 +21,7 @@ const { hdfs } = servers();
 /** Searches to the end, also where it asks first. */
 async function findAll(session: Session, address: Address, query: SearchQuery) {
   const hits: SearchHit[] = [];
-  const filter = filterOf(query);
+  const filter = compileFilter(query);
   let step: SearchStep | undefined;
   do {
     step = await session.search?.search(address, { filter, limit: 50, cursor: step?.cursor }, NEVER);
@@ -96,7 +96,7 @@ describe("a search through names and contents", () => {
         [redis, /^Searched key names only. Searching 3,00\d values resets their idle time/],
         [quiet, /^Contents to read: 60,000$/],
       ] as const) {
-        const request = { filter: filterOf({ text: "straw 7" }), limit: 5, asksFirst: true };
+        const request = { filter: compileFilter({ text: "straw 7" }), limit: 5, asksFirst: true };
         let step: SearchStep | undefined;
         const go = async () => {
           do step = await session.search?.search(database(0), { ...request, cursor: step?.cursor }, NEVER);

@@ -16,7 +16,7 @@ import {
   parseVhost,
   type Readings,
 } from "../../../../src/systems/rabbitmq/health/readings";
-import { sampleOf } from "../../../../src/systems/rabbitmq/health/sample";
+import { buildHealthSample } from "../../../../src/systems/rabbitmq/health/sample";
 import { healthOf, verdictOn } from "../../../support/health";
 import { NEVER, using } from "../../../support/session";
 import { opened, TOP } from "../opened";
@@ -40,7 +40,7 @@ async function judge(nodes: readonly Fields[], queues: readonly Fields[], more: 
     usesKhepri: false,
     ...more,
   };
-  const health = await verdictOn(await inSlices(sampleOf(readings, new Map([[A, 5672]]), TOP), NEVER));
+  const health = await verdictOn(await inSlices(buildHealthSample(readings, new Map([[A, 5672]]), TOP), NEVER));
   return { ...health, rules: health.findings.map(({ rule }) => rule) };
 }
 

@@ -8,7 +8,7 @@ import { redisCli } from "../../../../dev/servers/redis";
 import { type Address, child, formatAddress } from "../../../../src/core/address";
 import { SentLog } from "../../../../src/core/contract/sent";
 import type { Session } from "../../../../src/core/contract/system";
-import { filterOf } from "../../../../src/features/search/filter";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { MAX_BYTES, MessageLog } from "../../../../src/systems/redis/channels/message-log";
 import { channelAddress } from "../../../../src/systems/redis/channels/target";
 import { eventually } from "../../../support/eventually";
@@ -82,7 +82,7 @@ describe("the channels of a Redis server", () => {
     await withSession({ url: server.url }, { sent }, async (own) => {
       await allRows(own, CHANNELS);
       for (const address of [CHANNELS, NEWS]) {
-        const step = await own.search?.search(address, { filter: filterOf({}), limit: 10, follow: true }, NEVER);
+        const step = await own.search?.search(address, { filter: compileFilter({}), limit: 10, follow: true }, NEVER);
         assert.match(say(step?.why), /does not store messages/);
       }
       const places = [ROOT, NEWS].map(formatAddress);

@@ -5,7 +5,7 @@ import { decodedLine } from "../../../../src/core/decoded-json";
 import { Sessions } from "../../../../src/observer/sessions";
 import { PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
 import type { SearchChoices } from "../../../../src/webview/panel/protocol";
-import { EVERYTHING, queryOf } from "../../../../src/webview/panel/search/choices";
+import { buildQuery, EVERYTHING } from "../../../../src/webview/panel/search/choices";
 import { eventually } from "../../../support/eventually";
 import { say } from "../../../support/session";
 
@@ -28,7 +28,7 @@ export class Listener {
   }
 
   search(choices: Partial<SearchChoices>, isRestored = false): void {
-    this.panel.search(queryOf({ ...EVERYTHING, live: true, ...choices }, true), isRestored);
+    this.panel.search(buildQuery({ ...EVERYTHING, live: true, ...choices }, true), isRestored);
   }
 
   /** Each message as `channel value`, sorted. */

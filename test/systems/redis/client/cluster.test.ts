@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
-import { slotOf } from "../../../../src/systems/redis/client/cluster";
+import { computeSlot } from "../../../../src/systems/redis/client/cluster";
 
-describe("slotOf", () => {
+describe("computeSlot", () => {
   it("is what CLUSTER KEYSLOT says", () => {
     const slots: readonly (readonly [string, number])[] = [
       ["", 0],
       ["123456789", 12739],
       ["foo", 12182],
       ["bar", 5061],
-      ["{user1000}.following", slotOf(Buffer.from("user1000"))],
+      ["{user1000}.following", computeSlot(Buffer.from("user1000"))],
       ["foo{}{bar}", 8363],
-      ["foo{{bar}}zap", slotOf(Buffer.from("{bar"))],
+      ["foo{{bar}}zap", computeSlot(Buffer.from("{bar"))],
       ["foo{bar}{zap}", 5061],
-      ["a{b", slotOf(Buffer.from("a{b"))],
+      ["a{b", computeSlot(Buffer.from("a{b"))],
     ];
-    for (const [key, slot] of slots) assert.equal(slotOf(Buffer.from(key)), slot, key);
+    for (const [key, slot] of slots) assert.equal(computeSlot(Buffer.from(key)), slot, key);
   });
 });

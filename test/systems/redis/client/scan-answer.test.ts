@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { ScanAnswer } from "../../../../src/systems/redis/client/scan-answer";
+import { ScanReply } from "../../../../src/systems/redis/client/scan-answer";
 
 const written = (cursor: string, names: readonly Uint8Array[]): Buffer =>
   Buffer.concat([
@@ -10,7 +10,7 @@ const written = (cursor: string, names: readonly Uint8Array[]): Buffer =>
 
 /** Reads an answer that comes in pieces of this size. */
 function read(answer: Buffer, size: number) {
-  const reader = new ScanAnswer();
+  const reader = new ScanReply();
   for (let at = 0; at < answer.length; at += size) {
     const scanned = reader.push(answer.subarray(at, at + size));
     if (scanned) {
@@ -57,8 +57,8 @@ describe("an answer of SCAN", () => {
       "*2\r\n$1\r\n0\r\n*0\r\nmore",
       "*99999999999999\r\n",
     ])
-      assert.throws(() => new ScanAnswer().push(Buffer.from(odd)), { code: "protocol" }, odd);
-    assert.equal(new ScanAnswer().push(Buffer.from("*2\r\n$1\r\n0\r\n*1000000\r\n")), undefined);
-    assert.throws(() => new ScanAnswer().push(Buffer.from("*2\r\n$1\r\n0\r\n*2000000000\r\n")), { code: "tooLarge" });
+      assert.throws(() => new ScanReply().push(Buffer.from(odd)), { code: "protocol" }, odd);
+    assert.equal(new ScanReply().push(Buffer.from("*2\r\n$1\r\n0\r\n*1000000\r\n")), undefined);
+    assert.throws(() => new ScanReply().push(Buffer.from("*2\r\n$1\r\n0\r\n*2000000000\r\n")), { code: "tooLarge" });
   });
 });

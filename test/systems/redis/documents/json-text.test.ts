@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import {
   listJson,
-  MEMBER_MOST,
+  MAX_MEMBER_BYTES,
   memberJson,
   numberJson,
   type Pair,
@@ -31,14 +31,17 @@ describe("memberJson", () => {
   });
 
   it("cuts what is too long, between two characters, and tells the whole length", () => {
-    const long = Buffer.from(`a${"é".repeat(MEMBER_MOST)}`);
+    const long = Buffer.from(`a${"é".repeat(MAX_MEMBER_BYTES)}`);
     const cut = JSON.parse(memberJson(long)) as { clipped: string; bytes: number };
     assert.equal(cut.bytes, long.length);
     assert.ok(long.toString().startsWith(cut.clipped));
-    assert.equal(Buffer.byteLength(cut.clipped), MEMBER_MOST - 1);
-    const binary = JSON.parse(memberJson(Buffer.alloc(MEMBER_MOST + 1, 0xff))) as { clipped: unknown; bytes: number };
-    assert.deepEqual(bytesOfJson(binary.clipped), Buffer.alloc(MEMBER_MOST, 0xff));
-    assert.equal(binary.bytes, MEMBER_MOST + 1);
+    assert.equal(Buffer.byteLength(cut.clipped), MAX_MEMBER_BYTES - 1);
+    const binary = JSON.parse(memberJson(Buffer.alloc(MAX_MEMBER_BYTES + 1, 0xff))) as {
+      clipped: unknown;
+      bytes: number;
+    };
+    assert.deepEqual(bytesOfJson(binary.clipped), Buffer.alloc(MAX_MEMBER_BYTES, 0xff));
+    assert.equal(binary.bytes, MAX_MEMBER_BYTES + 1);
   });
 });
 

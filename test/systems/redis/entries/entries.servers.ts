@@ -6,7 +6,7 @@ import type { Redis } from "ioredis";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
 import { child } from "../../../../src/core/address";
 import type { Session } from "../../../../src/core/contract/system";
-import { coordinatesOf } from "../../../../src/decoders/values/geohash";
+import { decodeGeohash } from "../../../../src/decoders/values/geohash";
 import { NEVER, say } from "../../../support/session";
 import { keyAt, opened, withSession } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
@@ -150,14 +150,14 @@ for (const flavor of ["Redis", "Valkey"])
     it("decodes coordinates as GEOPOS does", async () => {
       await client.geoadd("places", 10.75, 59.91, "oslo", -70.66, -33.45, "santiago", 179.99, -85, "edge");
       for (const { name, score } of await allEntries(session, "places")) {
-        const { longitude = 0, latitude = 0 } = coordinatesOf(Number(score)) ?? {};
+        const { longitude = 0, latitude = 0 } = decodeGeohash(Number(score)) ?? {};
         const [position] = await client.geopos("places", name?.text ?? "");
         assert.deepEqual(
           [longitude.toFixed(9), latitude.toFixed(9)],
           position?.map((one) => Number(one).toFixed(9)),
         );
       }
-      assert.equal(coordinatesOf(1.5), undefined);
+      assert.equal(decodeGeohash(1.5), undefined);
     });
 
     it("explains other keys, and offers no edits to an observer", async () => {

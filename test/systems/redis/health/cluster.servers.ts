@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { stripVTControlCharacters } from "node:util";
 import { freePort, running } from "../../../../dev/servers/process";
 import { redisCli } from "../../../../dev/servers/redis";
-import { slotOf } from "../../../../src/systems/redis/client/cluster";
+import { computeSlot } from "../../../../src/systems/redis/client/cluster";
 import { openDuringOutage } from "../../../../src/systems/redis/health/open-during-outage";
 import { redisHealth } from "../../../../src/systems/redis/health/source";
 import { eventually } from "../../../support/eventually";
@@ -234,7 +234,7 @@ describe("the health of a Redis Cluster", () => {
 
   it("is unavailable with a slot that no master has", async () => {
     const { master, key } = shardAt(0);
-    const slot = `${slotOf(Buffer.from(key))}`;
+    const slot = `${computeSlot(Buffer.from(key))}`;
     await cli(master, "CLUSTER", "DELSLOTS", slot);
     assert.equal((await healthAt({ url: master.url })).summary, "Unavailable: no master has 1 of the 16,384 slots");
     assert.match(await cli(master, "SET", key, "1"), /^CLUSTERDOWN/);

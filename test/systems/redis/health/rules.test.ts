@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { Failure, isFailure } from "../../../../src/core/failure";
 import { text } from "../../../../src/core/text";
 import { type Reply, replyFailure } from "../../../../src/systems/redis/client/replies";
-import { membersOf as clusterMembers } from "../../../../src/systems/redis/health/cluster/members";
+import { buildMembers as clusterMembers } from "../../../../src/systems/redis/health/cluster/members";
 import {
   parseClusterNodes,
   parseClusterState,
@@ -15,7 +15,7 @@ import { parseInfo } from "../../../../src/systems/redis/health/info";
 import { parsed } from "../../../../src/systems/redis/health/read-server";
 import type { Reading } from "../../../../src/systems/redis/health/reading";
 import { assemble, type SampleParts } from "../../../../src/systems/redis/health/sample-parts";
-import type { SentinelAnswer } from "../../../../src/systems/redis/health/sentinel/answers";
+import type { SentinelResponse } from "../../../../src/systems/redis/health/sentinel/answers";
 import { sentinelParts } from "../../../../src/systems/redis/health/sentinel/sample";
 import {
   type Instance,
@@ -216,7 +216,7 @@ describe("the health of a master with Sentinels", () => {
     others: number,
     replicas: readonly Instance[],
     { quorum = 2, epoch = 0n, flags = "master", host = "m" } = {},
-  ): SentinelAnswer => ({
+  ): SentinelResponse => ({
     id: "s:0",
     address: { host, port: 1 },
     view: {
@@ -225,8 +225,8 @@ describe("the health of a master with Sentinels", () => {
       others: Array.from({ length: others }, (_, n) => instance(`s:${n + 1}`)),
     },
   });
-  const group = (answers: SentinelAnswer[], reading = master(), host = "m") =>
-    judge(sentinelParts({ name: "main", answers, address: { host, port: 1 }, reading }, ROOT));
+  const group = (answers: SentinelResponse[], reading = master(), host = "m") =>
+    judge(sentinelParts({ name: "main", responses: answers, address: { host, port: 1 }, reading }, ROOT));
   const REPLICAS = [instance("a:1"), instance("b:1"), instance("c:1")];
 
   it("tolerates the master together with the Sentinels that a failover can spare", async () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { text } from "../../../../src/core/text";
 import type { Command } from "../../../../src/systems/redis/allowed";
 import type { Outcome } from "../../../../src/systems/redis/client/client";
-import { failureOf } from "../../../../src/systems/redis/client/failures";
+import { toFailure } from "../../../../src/systems/redis/client/failures";
 import { EntryReader, wantedEntry } from "../../../../src/systems/redis/locks/entry-reader";
 import { brief } from "./masters";
 
@@ -15,7 +15,7 @@ async function readWithout(...refused: readonly string[]) {
     sent.push(name);
     if (refused.includes(name)) {
       const words = `NOPERM User few has no permissions to run the '${name.toLowerCase()}' command`;
-      return failureOf(Object.assign(new Error(words), { name: "ReplyError" }), text("redis:6379"));
+      return toFailure(Object.assign(new Error(words), { name: "ReplyError" }), text("redis:6379"));
     }
     const isHash = (name === "MEMORY" ? "" : key.toString()) === "h";
     switch (name) {

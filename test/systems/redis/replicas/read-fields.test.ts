@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { checkProfiles } from "../../../../src/connections/profile-check";
-import { weightsOf } from "../../../../src/systems/kit/connection/balance-fields";
+import { readWeights } from "../../../../src/systems/kit/connection/balance-fields";
 import { redis } from "../../../../src/systems/redis/system";
 import { say } from "../../../support/session";
 
@@ -21,7 +21,7 @@ describe("readFrom, balance and weights in a profile", () => {
       assert.equal(check(fields).problems, "");
     const { values, problems } = check({ ...weighted, weights: { "Cache-2:6379": 3, "[::1]:6380": "0.5", "c:1": 0 } });
     assert.equal(problems, "");
-    assert.deepEqual(Object.fromEntries(weightsOf(values)), { "cache-2:6379": 3, "[::1]:6380": 0.5, "c:1": 0 });
+    assert.deepEqual(Object.fromEntries(readWeights(values)), { "cache-2:6379": 3, "[::1]:6380": 0.5, "c:1": 0 });
   });
 
   it("say what is wrong", () => {

@@ -62,7 +62,7 @@ async function readXAttrs({ client, call }: HdfsEditContext, path: Path): Promis
     const isDisabled = remoteException(error)?.message.includes("dfs.namenode.xattrs.enabled");
     if (!isDisabled && !hasCode(error, "unsupported")) throw error;
   });
-  return listOf(own(response, "XAttrs")).map((attribute) => {
+  return asList(own(response, "XAttrs")).map((attribute) => {
     const value = string(own(attribute, "value"));
     return {
       "xattr.name": string(own(attribute, "name")) ?? "",
@@ -74,9 +74,9 @@ async function readXAttrs({ client, call }: HdfsEditContext, path: Path): Promis
 
 /** GETACLSTATUS omits the entries that the mode holds. With an ACL, the group bits of the mode are the mask. */
 async function readAclSpec({ client, call }: HdfsEditContext, path: Path, mode: number): Promise<string> {
-  const entries = listOf(own(member(await client.json("GETACLSTATUS", path, {}, call()), "AclStatus"), "entries"));
+  const entries = asList(own(member(await client.json("GETACLSTATUS", path, {}, call()), "AclStatus"), "entries"));
   const [user, group, other] = permissionText(mode & 0o777).match(/.../g) ?? [];
   return [`user::${user}`, ...entries, `${entries.length ? "mask" : "group"}::${group}`, `other::${other}`].join(",");
 }
 
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);

@@ -4,7 +4,7 @@ import { hasCode, orUnknown } from "../../../../core/failure";
 import { count, type Text, text } from "../../../../core/text";
 import { jsonBody } from "../../client/client";
 import { type FileStatus, integer, type Json, member, own, type Path, string } from "../../client/path";
-import { askForData, type ReadAnswer } from "../../client/redirect";
+import { askForData, type ReadResponse } from "../../client/redirect";
 import { remoteException } from "../../client/remote";
 import { type HdfsEditContext, serverDefaults } from "../changes";
 
@@ -128,7 +128,7 @@ export async function remoteSum(
   if (status.encrypted || status.erasureCoded || !status.length) return undefined;
   try {
     const asked = { method: "GET", operation: "GETFILECHECKSUM", path };
-    const read: ReadAnswer<Json> = async (message, server, json) => json ?? jsonBody(message, server);
+    const read: ReadResponse<Json> = async (message, server, json) => json ?? jsonBody(message, server);
     const sum = member(await askForData(client, asked, call(), read), "FileChecksum");
     return parseSum(string(own(sum, "algorithm")) ?? "", string(own(sum, "bytes")) ?? "");
   } catch (error) {
@@ -156,8 +156,8 @@ export async function blockLengths(
   { client, call }: HdfsEditContext,
   path: Path,
 ): Promise<readonly number[] | undefined> {
-  const answer = await client.json("GETFILEBLOCKLOCATIONS", path, {}, call()).catch(orUnknown);
-  const blocks = own(member(answer, "BlockLocations"), "BlockLocation");
+  const response = await client.json("GETFILEBLOCKLOCATIONS", path, {}, call()).catch(orUnknown);
+  const blocks = own(member(response, "BlockLocations"), "BlockLocation");
   if (!Array.isArray(blocks)) return undefined;
   const lengths = blocks.map((block) => Number(integer(own(block, "length")) ?? 0n));
   return lengths.every((length) => length > 0) ? lengths : undefined;

@@ -88,7 +88,7 @@ async function add(
 /** Lists a directory. If that fails, it is reported and the others continue. */
 async function openEntries(context: HdfsEditContext, path: Path, plan: DownloadPlan): Promise<readonly Entry[]> {
   try {
-    return await entriesOf(context, path);
+    return await listEntries(context, path);
   } catch (error) {
     if (!isFailure(error) || (error.code !== "denied" && error.code !== "notFound")) throw error;
     plan.closed.push({ path, failure: error });
@@ -96,7 +96,7 @@ async function openEntries(context: HdfsEditContext, path: Path, plan: DownloadP
   }
 }
 
-async function entriesOf(context: HdfsEditContext, path: Path): Promise<readonly Entry[]> {
+async function listEntries(context: HdfsEditContext, path: Path): Promise<readonly Entry[]> {
   const lister = new Lister(context.client);
   const entries: Entry[] = [];
   for (;;) {

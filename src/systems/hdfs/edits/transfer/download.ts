@@ -4,7 +4,7 @@ import { knownLoss, NO_LOSS } from "../../../../core/edit-plan";
 import { count, size, type Text, text, verbatim } from "../../../../core/text";
 import { invalid, Meter, required, reviewList, Tally } from "../../../kit/edits";
 import { type Path, showPath } from "../../client/path";
-import { type HdfsEditKind, targetsOf } from "../changes";
+import { type HdfsEditKind, resolveTargets } from "../changes";
 import { comparedWords } from "./checksum";
 import { type DownloadFile, type DownloadPlan, planDownload } from "./download-plan";
 import { downloadFailure, endsDownload, fetchFile } from "./fetch-file";
@@ -13,7 +13,7 @@ import { localName, makeFolder, realFolder } from "./local-files";
 /** Downloads files and directories into a local folder. A single file may get another name. */
 export const download: HdfsEditKind = {
   async form(context, addresses) {
-    const [first, other] = await targetsOf(context, addresses);
+    const [first, other] = await resolveTargets(context, addresses);
     if (first && !other && first.status.type === "file") {
       const fallback = localName(first.path.at(-1) ?? "");
       return [{ name: "file", type: "saveFile", label: text("Save as"), fallback }];
@@ -22,17 +22,17 @@ export const download: HdfsEditKind = {
   },
 
   async draft(context, addresses, answers) {
-    const targets = await targetsOf(context, addresses);
+    const targets = await resolveTargets(context, addresses);
     const file = typeof answers.file === "string" && answers.file ? answers.file : undefined;
     if (file !== undefined && (targets.length !== 1 || targets[0]?.status.type !== "file"))
       throw invalid(text("Only a single file can be saved under another name."));
     const folder = await realFolder(file === undefined ? required(answers, "folder") : dirname(file));
     const plan = await planDownload(context, targets, folder, file && basename(file));
-    const lines = reviewOf(plan, folder);
+    const lines = formatReview(plan, folder);
     const replaced = plan.files.flatMap(({ replace }) => replace ?? []);
     const replacedBytes = replaced.reduce((sum, old) => sum + old.size, 0);
     return {
-      question: questionOf(plan, folder),
+      question: formatQuestion(plan, folder),
       destroys: replaced.length
         ? knownLoss(text("Local files to overwrite: {0} ({1}).", count(replaced.length), size(replacedBytes)))
         : NO_LOSS,
@@ -43,7 +43,7 @@ export const download: HdfsEditKind = {
         ...(plan.files.length ? [text("HDFS updates the access time of these files.")] : []),
       ],
       writes: [],
-      detail: detailOf(plan),
+      detail: formatDetail(plan),
       // For a single file, the save dialog has already asked whether to replace it.
       asks: lines.length > 0 || (!file && replaced.length > 0),
       button: replaced.length ? text("Download and Replace") : text("Download"),
@@ -101,7 +101,7 @@ export const download: HdfsEditKind = {
   },
 };
 
-function questionOf({ files, bytes }: DownloadPlan, folder: string): Text {
+function formatQuestion({ files, bytes }: DownloadPlan, folder: string): Text {
   const [only, other] = files;
   const replaced = files.filter(({ replace }) => replace).length;
   if (only && !other) {
@@ -121,7 +121,7 @@ function questionOf({ files, bytes }: DownloadPlan, folder: string): Text {
     : text("Download {0} files ({1}) to {2}?", count(files.length), size(bytes), verbatim(folder));
 }
 
-function detailOf({ folders, renamed, leftOut, closed }: DownloadPlan): readonly Text[] {
+function formatDetail({ folders, renamed, leftOut, closed }: DownloadPlan): readonly Text[] {
   return [
     ...(folders.length ? [text("Folders: {0}.", count(folders.length))] : []),
     ...(renamed.length ? [text("Renamed to be valid on this machine: {0}.", count(renamed.length))] : []),
@@ -131,7 +131,7 @@ function detailOf({ folders, renamed, leftOut, closed }: DownloadPlan): readonly
 }
 
 /** The list to review before the download. Empty if nothing is renamed, skipped or replaced. */
-function reviewOf({ files, renamed, leftOut, closed }: DownloadPlan, folder: string): readonly string[] {
+function formatReview({ files, renamed, leftOut, closed }: DownloadPlan, folder: string): readonly string[] {
   const line = ({ path, local }: Pick<DownloadFile, "path" | "local">) =>
     `${showPath(path)} → ${join(folder, ...local)}`;
   const replaced = files.filter(({ replace }) => replace);

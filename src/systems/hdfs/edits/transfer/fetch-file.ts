@@ -157,10 +157,10 @@ function ofOne(error: unknown): unknown {
 }
 
 /** number of consecutive failures of this kind after which the download ends */
-const MOST_IN_A_ROW = 3;
+const MAX_CONSECUTIVE_FAILURES = 3;
 
 export const endsDownload = (failure: Failure, row: number): boolean =>
-  endsAll(failure) && (row >= MOST_IN_A_ROW || !(failure instanceof OfOneFile));
+  endsAll(failure) && (row >= MAX_CONSECUTIVE_FAILURES || !(failure instanceof OfOneFile));
 
 const isBroken = (error: unknown): boolean => hasCode(error, "closed") || hasCode(error, "unavailable");
 

@@ -5,7 +5,7 @@ import { basename, dirname, join, relative, sep } from "node:path";
 import { Failure, type FailureParts, isFailure, messageOf } from "../../../../core/failure";
 import { count, text, verbatim } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
-import { codeOf } from "../../../kit/network-failure";
+import { errorCode } from "../../../kit/network-failure";
 
 export type LocalKind = "nothing" | "file" | "folder" | "other";
 
@@ -15,7 +15,7 @@ export async function kindAt(path: string): Promise<LocalKind> {
     const status = await lstat(path);
     return status.isFile() ? "file" : status.isDirectory() ? "folder" : "other";
   } catch (error) {
-    if (codeOf(error) === "ENOENT") return "nothing";
+    if (errorCode(error) === "ENOENT") return "nothing";
     throw diskFailure(error, path);
   }
 }
@@ -73,7 +73,7 @@ export async function finishPart(part: string, path: string, replace: boolean): 
       // A hard link fails if the name exists, while a rename would overwrite it.
       await link(part, path);
     } catch (error) {
-      if (codeOf(error) === "EEXIST") throw error;
+      if (errorCode(error) === "EEXIST") throw error;
       // The file system does not support hard links.
       if ((await kindAt(path)) !== "nothing") throw Object.assign(new Error("EEXIST"), { code: "EEXIST" });
       return await rename(part, path);
@@ -84,12 +84,12 @@ export async function finishPart(part: string, path: string, replace: boolean): 
   }
 }
 
-const MOST_FILES = 200_000;
+const MAX_FILES = 200_000;
 
 /** Throws if a transfer has too many files to plan. */
 export function assertNotTooMany(files: number): void {
-  if (files <= MOST_FILES) return;
-  const what = text("More than {0} files were selected.", count(MOST_FILES));
+  if (files <= MAX_FILES) return;
+  const what = text("More than {0} files were selected.", count(MAX_FILES));
   throw new Failure({ code: "tooLarge", what, fix: text("Select fewer files at a time.") });
 }
 
@@ -100,10 +100,10 @@ export const onDisk = (path: string) => (error: unknown) => {
 
 export function diskFailure(error: unknown, path: string): Failure {
   if (isFailure(error)) return error;
-  return new Failure({ ...meaningOf(codeOf(error), path), why: verbatim(messageOf(error)), cause: error });
+  return new Failure({ ...explainFileError(errorCode(error), path), why: verbatim(messageOf(error)), cause: error });
 }
 
-function meaningOf(code: string, path: string): FailureParts {
+function explainFileError(code: string, path: string): FailureParts {
   switch (code) {
     case "ENOENT":
       return {
@@ -138,7 +138,7 @@ function meaningOf(code: string, path: string): FailureParts {
 }
 
 /** largest name in bytes, here and in HDFS */
-const MOST = 255;
+const MAX_NAME_BYTES = 255;
 
 /** Names that Windows reserves for devices, with any extension. */
 const DEVICE = /^(con|prn|aux|nul|com[0-9¹²³]|lpt[0-9¹²³]|conin\$|conout\$|clock\$)(?=\.|$)/i;
@@ -150,10 +150,10 @@ const NOT_ON_WINDOWS = /[<>:"|?*]/g;
 /** A safe local name for a file of HDFS. */
 export function localName(name: string, platform: NodeJS.Platform = process.platform): string {
   // First of all, since a server may send a name of a megabyte, and the checks below look at each possible end.
-  let safe = clipBytes(name.toWellFormed().replace(NEVER, "_"), MOST);
+  let safe = clipBytes(name.toWellFormed().replace(NEVER, "_"), MAX_NAME_BYTES);
   if (platform === "win32") safe = safe.replace(NOT_ON_WINDOWS, "_");
   safe = safe.replace(/[. ]+$/, (end) => "_".repeat(end.length)).replace(DEVICE, "$1_");
-  return clipBytes(safe, MOST) || "_";
+  return clipBytes(safe, MAX_NAME_BYTES) || "_";
 }
 
 /**
@@ -190,13 +190,13 @@ function numbered(name: string, number: number): string {
   const dot = name.lastIndexOf(".");
   const [stem, ending] = dot > 0 ? [name.slice(0, dot), name.slice(dot)] : [name, ""];
   const tail = ` (${number})${clipBytes(ending, 100)}`;
-  return clipBytes(stem, MOST - Buffer.byteLength(tail)) + tail;
+  return clipBytes(stem, MAX_NAME_BYTES - Buffer.byteLength(tail)) + tail;
 }
 
 /** The temporary name of an upload: `.data.csv.cluster-observer-1f2e3d4c.part`. */
 export function partName(name: string): string {
   const end = `.cluster-observer-${randomBytes(4).toString("hex")}.part`;
-  return `.${clipBytes(name, MOST - 1 - end.length)}${end}`;
+  return `.${clipBytes(name, MAX_NAME_BYTES - 1 - end.length)}${end}`;
 }
 
 /** The final name of an unfinished upload; undefined for other files. */
@@ -207,18 +207,18 @@ export function unfinishedUpload(name: string): string | undefined {
 /** The temporary name of a download: `data.csv.1f2e3d4c.part`. */
 export function localPartName(name: string): string {
   const end = `.${randomBytes(4).toString("hex")}.part`;
-  return clipBytes(name, MOST - end.length) + end;
+  return clipBytes(name, MAX_NAME_BYTES - end.length) + end;
 }
 
-/** Shortens a name to `most` bytes without cutting a character. */
-export function clipBytes(name: string, most: number): string {
+/** Shortens a name to `maxBytes` bytes without cutting a character. */
+export function clipBytes(name: string, maxBytes: number): string {
   // The common case, for directories with a hundred thousand names.
-  if (Buffer.byteLength(name) <= most) return name;
+  if (Buffer.byteLength(name) <= maxBytes) return name;
   let clipped = "";
   let length = 0;
   for (const character of name) {
     length += Buffer.byteLength(character);
-    if (length > most) return clipped;
+    if (length > maxBytes) return clipped;
     clipped += character;
   }
   return clipped;

@@ -10,7 +10,7 @@ import { type FileStatus, type Path, showPath } from "../../client/path";
 import { askDataNode, askNameNode } from "../../client/redirect";
 import { remoteException } from "../../client/remote";
 import { type Message, readAll } from "../../client/transport";
-import { bodyOf } from "../../client/upload-body";
+import { buildBody } from "../../client/upload-body";
 import { type HdfsEditContext, remove, statusAt, uncancelled } from "../changes";
 import { explainChange } from "../problems";
 import { FileSum, isComparable, remoteSum, type SumKind } from "./checksum";
@@ -109,9 +109,10 @@ async function sendFrom(context: HdfsEditContext, sending: Sending, offset: numb
       ? { method: "PUT", operation: "CREATE", path, params: { ...NEW_FILE, ...sending.params } }
       : { method: "POST", operation: "APPEND", path };
   const redirect = await askNameNode(client, asked, context.call(), async () => undefined);
-  if ("answer" in redirect) throw protocolFailure(client.server, text("It did not return a DataNode for the upload."));
+  if ("response" in redirect)
+    throw protocolFailure(client.server, text("It did not return a DataNode for the upload."));
   let sent = 0;
-  const body = bodyOf(
+  const body = buildBody(
     size - offset,
     () => readFrom(source, offset, size),
     (bytes) => {

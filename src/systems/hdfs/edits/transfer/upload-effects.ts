@@ -2,7 +2,7 @@ import type { Loss } from "../../../../core/contract/edit";
 import { knownLoss } from "../../../../core/edit-plan";
 import { count, size, type Text, text } from "../../../../core/text";
 import type { FileStatus } from "../../client/path";
-import { type HdfsEditContext, keyOf, statusAt, userName } from "../changes";
+import { type HdfsEditContext, pathKey, statusAt, userName } from "../changes";
 import type { UploadFile, UploadPlan } from "./upload-plan";
 
 export function uploadLoss({ replaced }: UploadPlan): Loss {
@@ -28,8 +28,8 @@ export async function uploadSideEffects(context: HdfsEditContext, { replaced }: 
   let [owners, groups, policies] = [0, 0, 0];
   for (const { to, replaces: old } of replaced) {
     const path = to.slice(0, -1);
-    const parent = parents.get(keyOf(path)) ?? (await statusAt(context, path));
-    parents.set(keyOf(path), parent);
+    const parent = parents.get(pathKey(path)) ?? (await statusAt(context, path));
+    parents.set(pathKey(path), parent);
     if (old?.owner !== user) owners++;
     if (old?.group !== parent?.group) groups++;
     if (old?.erasurePolicy !== parent?.erasurePolicy || old?.storagePolicy !== parent?.storagePolicy) policies++;

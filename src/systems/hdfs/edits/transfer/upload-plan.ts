@@ -4,8 +4,8 @@ import { Failure } from "../../../../core/failure";
 import { text, verbatim } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import { type FileStatus, type Path, showPath } from "../../client/path";
-import { type HdfsEditContext, keyOf, nameProblem, statusAt } from "../changes";
-import { findTrashPath, trashOf } from "../trash";
+import { type HdfsEditContext, nameProblem, pathKey, statusAt } from "../changes";
+import { findTrashPath, readTrashSettings } from "../trash";
 import { assertNotTooMany, diskFailure, onDisk } from "./local-files";
 
 export interface UploadFile {
@@ -33,7 +33,7 @@ export interface UploadPlan {
 export async function planUpload(context: HdfsEditContext, directory: Path, local: LocalTree): Promise<UploadPlan> {
   const missing: Path[] = [];
   const absent = new Set<string>();
-  const isBelowAbsent = (path: Path) => absent.has(keyOf(path.slice(0, -1)));
+  const isBelowAbsent = (path: Path) => absent.has(pathKey(path.slice(0, -1)));
   for (const relative of local.directories) {
     const path = [...directory, ...relative];
     const status = isBelowAbsent(path) ? undefined : await statusAt(context, path);
@@ -41,9 +41,9 @@ export async function planUpload(context: HdfsEditContext, directory: Path, loca
       throw invalid(text("{0} is a file and cannot be replaced with a folder.", showPath(path)));
     if (status) continue;
     missing.push(path);
-    absent.add(keyOf(path));
+    absent.add(pathKey(path));
   }
-  const trash = await trashOf(context);
+  const trash = await readTrashSettings(context);
   const files: UploadFile[] = [];
   for (const { source, to: relative } of local.files) {
     const to = [...directory, ...relative];

@@ -3,7 +3,7 @@ import type { EditInput } from "../../../../core/contract/edit";
 import { count, size, type Text, text, verbatim } from "../../../../core/text";
 import { endsAll, invalid, Meter, reviewList, Tally } from "../../../kit/edits";
 import { type Path, showPath } from "../../client/path";
-import { directoryOf, type HdfsEditContext, type HdfsEditKind, isWithin, makeDirectory } from "../changes";
+import { type HdfsEditContext, type HdfsEditKind, isWithin, makeDirectory, requireDirectory } from "../changes";
 import { asFailure } from "../problems";
 import { comparedWords, newSumKind } from "./checksum";
 import { uploadLoss, uploadSideEffects } from "./upload-effects";
@@ -30,20 +30,20 @@ function upload(input: EditInput): HdfsEditKind {
     form: async () => [input],
 
     async draft(context, addresses, answers) {
-      const target = await directoryOf(context, addresses);
+      const target = await requireDirectory(context, addresses);
       const answer = answers[input.name];
       const chosen = typeof answer === "string" ? [answer] : answer instanceof Uint8Array ? [] : (answer ?? []);
       if (chosen.length === 0) throw invalid(text("No file was selected."));
       const local = await readLocal(chosen, context.signal);
       const plan = await planUpload(context, target.path, local);
       const shown = showPath(target.path);
-      const lines = reviewOf(plan);
+      const lines = formatReview(plan);
       return {
-        question: questionOf(plan, shown),
+        question: formatQuestion(plan, shown),
         destroys: uploadLoss(plan),
         sideEffects: await uploadSideEffects(context, plan),
         writes: [],
-        detail: detailOf(plan),
+        detail: formatDetail(plan),
         button: plan.replaced.length ? text("Upload and Replace") : text("Upload"),
         review: reviewList(text("Items to upload"), lines),
         async run(now, progress) {
@@ -79,7 +79,7 @@ function upload(input: EditInput): HdfsEditKind {
   };
 }
 
-function questionOf({ files, bytes, replaced }: UploadPlan, shown: string): Text {
+function formatQuestion({ files, bytes, replaced }: UploadPlan, shown: string): Text {
   const [only, other] = files;
   if (only && !other) {
     return replaced.length
@@ -97,7 +97,7 @@ function questionOf({ files, bytes, replaced }: UploadPlan, shown: string): Text
     : text("Upload {0} files ({1}) to {2}?", count(files.length), size(bytes), shown);
 }
 
-function detailOf({ files, missing, leftOut }: UploadPlan): readonly Text[] {
+function formatDetail({ files, missing, leftOut }: UploadPlan): readonly Text[] {
   return [
     ...(missing.length ? [text("New directories: {0}.", count(missing.length))] : []),
     ...skippedText(leftOut),
@@ -107,7 +107,7 @@ function detailOf({ files, missing, leftOut }: UploadPlan): readonly Text[] {
   ];
 }
 
-function reviewOf({ files, replaced, leftOut }: UploadPlan): readonly string[] {
+function formatReview({ files, replaced, leftOut }: UploadPlan): readonly string[] {
   const again = replaced.map(({ to, replaces }) => `${showPath(to)} (${replaces?.length ?? 0n} bytes)`);
   return [
     ...(files.length > 1 ? files.map(({ source, to }) => `${source} → ${showPath(to)}`) : []),

@@ -7,7 +7,7 @@ import type { Servlets } from "./servlets";
 const MAX_WITNESSES = 3;
 
 /** The DataNodes to ask about the NameNodes. */
-export const witnessesOf = (nodes: readonly DataNode[], staleMs: number): readonly Origin[] =>
+export const pickWitnesses = (nodes: readonly DataNode[], staleMs: number): readonly Origin[] =>
   nodes
     .filter(({ isDead, lastContactMs = 0, web }) => !isDead && lastContactMs <= staleMs && web)
     .slice(0, MAX_WITNESSES)

@@ -17,14 +17,14 @@ export class JournalContacts {
   update(nodes: readonly JournalNode[], responding: ReadonlySet<string>): ReadonlyMap<string, JournalContact> {
     this.hasAnyResponded ||= responding.size > 0;
     const silent = new Map<string, bigint | undefined>();
-    const contactOf = ({ id, writes }: JournalNode): JournalContact => {
+    const judgeContact = ({ id, writes }: JournalNode): JournalContact => {
       if (responding.has(id)) return "responds";
       const since = this.silent.has(id) ? (this.silent.get(id) ?? writes?.txId) : undefined;
       silent.set(id, since);
       const hasWrittenSince = since !== undefined && writes?.lag === 0n && writes.txId > since;
       return this.hasAnyResponded && !hasWrittenSince ? "lost" : "hidden";
     };
-    const contacts = new Map(nodes.map((node) => [node.id, contactOf(node)]));
+    const contacts = new Map(nodes.map((node) => [node.id, judgeContact(node)]));
     this.silent = silent;
     return contacts;
   }

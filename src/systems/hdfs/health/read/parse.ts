@@ -65,7 +65,7 @@ function parseBlocks(beans: Json): Blocks | undefined {
   const groups = amount(beans.TotalECBlockGroups) ?? 0;
   const policies = (string(beans.EnabledEcPolicies ?? beans["tag.EnabledEcPolicies"]) ?? "").split(",", MAX_LIST_ITEMS);
   // An entry is the block, in newer releases its replication, and the path.
-  const files = listOf(beans.CorruptFiles).map((entry) => /^[^/]*\t(\/.*)$/s.exec(string(entry) ?? "")?.[1]);
+  const files = parseList(beans.CorruptFiles).map((entry) => /^[^/]*\t(\/.*)$/s.exec(string(entry) ?? "")?.[1]);
   return {
     replicated: {
       total: Math.max(0, total - groups),
@@ -93,7 +93,7 @@ function parseBlocks(beans: Json): Blocks | undefined {
  * "10.0.0.1:8485 (Written txid 7 (2 txns/40ms behind) (will try to re-sync on next segment))".
  */
 export function parseJournalNodes(status: unknown): readonly JournalNode[] {
-  const journal = listOf(status).find((one) => string(own(one, "manager"))?.startsWith("QJM to ["));
+  const journal = parseList(status).find((one) => string(own(one, "manager"))?.startsWith("QJM to ["));
   const ids = (string(own(journal, "manager")) ?? "").slice("QJM to [".length, -1).split(", ", MAX_JOURNAL_NODES);
   const reports = (string(own(journal, "stream")) ?? "").split(/\n|, /, MAX_LIST_ITEMS);
   return [...new Set(ids)].flatMap((announced) => {
@@ -109,7 +109,7 @@ export function parseJournalNodes(status: unknown): readonly JournalNode[] {
 
 /** A DataNode's `BPServiceActorInfo`, by the address of each NameNode. Older releases do not record responses. */
 export function parseHeartbeats(actors: unknown): readonly (readonly [string, Heartbeat])[] {
-  return listOf(actors).flatMap((actor) => {
+  return parseList(actors).flatMap((actor) => {
     const address = parseAddress(string(own(actor, "NamenodeAddress")) ?? "");
     const seconds = amount(own(actor, "LastHeartbeatResponseTime"));
     if (!address || seconds === undefined) return [];
@@ -133,7 +133,7 @@ function embedded(value: unknown): unknown {
   }
 }
 
-function listOf(value: unknown): readonly unknown[] {
+function parseList(value: unknown): readonly unknown[] {
   const list = embedded(value);
   return Array.isArray(list) ? list.slice(0, MAX_LIST_ITEMS) : [];
 }

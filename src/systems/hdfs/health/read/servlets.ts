@@ -8,7 +8,7 @@ import type { Origin } from "../../../kit/web-address";
 import { startCall } from "../../client/call";
 import { type Client, jsonBody } from "../../client/client";
 import { type Endpoint, mapNameNode, mapOrigin } from "../../client/endpoint";
-import { nameOf, type ServerName } from "../../client/failures";
+import { formatServerName, type ServerName } from "../../client/failures";
 import { type Json, member, object, own, string } from "../../client/path";
 import type { Message } from "../../client/transport";
 
@@ -31,7 +31,7 @@ export class Servlets {
   ) {}
 
   probe<T>(server: HostPort, signal: AbortSignal, call: (signal: AbortSignal) => Promise<T>): Promise<T | Failure> {
-    return probe(nameOf(serverName(server)), this.context, signal, call);
+    return probe(formatServerName(serverName(server)), this.context, signal, call);
   }
 
   /** Whether a URL of the profile leads to a NameNode's announced address. */
@@ -90,7 +90,7 @@ export class Servlets {
     const request = { operation, method: "GET", role: name.role, target: `${page}?${query}` };
     const read = async (message: Message): Promise<Json> => {
       if (message.statusCode === 200) return jsonBody(message, name);
-      const failure = await client.badAnswer(message, name, page);
+      const failure = await client.explainBadResponse(message, name, page);
       // A setting that is not set, or a gateway without this page.
       if (message.statusCode === 404) return {};
       throw failure;

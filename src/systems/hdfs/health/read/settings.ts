@@ -46,7 +46,7 @@ async function readMembers(read: Read, nameservice: string, scheme: string): Pro
   const readMember = async (name: string): Promise<Member[]> => {
     const [web, rpc, service] = await Promise.all(
       [scheme, "rpc", "servicerpc"].map(async (kind) =>
-        addressOf(await read(`dfs.namenode.${kind}-address.${nameservice}.${name}`)),
+        parseAddress(await read(`dfs.namenode.${kind}-address.${nameservice}.${name}`)),
       ),
     );
     const host = web && web.host !== "0.0.0.0" ? web.host : rpc?.host;
@@ -60,11 +60,11 @@ async function readJournal(read: Read, scheme: string): Promise<Settings["journa
   const [shared = "", web] = await Promise.all(
     ["dfs.namenode.shared.edits.dir", `dfs.journalnode.${scheme}-address`].map(read),
   );
-  const [name, webPort] = [/^qjournal:\/\/[^/]+\/([\w.-]+)$/.exec(shared)?.[1], addressOf(web)?.port];
+  const [name, webPort] = [/^qjournal:\/\/[^/]+\/([\w.-]+)$/.exec(shared)?.[1], parseAddress(web)?.port];
   return name && webPort ? { name, webPort } : undefined;
 }
 
-const addressOf = (value = ""): HostPort | undefined => parseHostPort(value);
+const parseAddress = (value = ""): HostPort | undefined => parseHostPort(value);
 
 type Units = ReadonlyMap<string, number>;
 const TIME_UNITS: Units = new Map(Object.entries({ "": 1_000, ms: 1, s: 1_000, m: 60_000 }));

@@ -33,7 +33,7 @@ export function groupDataNodes(all: readonly DataNode[], { staleMs }: Settings):
   };
 }
 
-export const idsOf = (nodes: readonly DataNode[]): string[] => nodes.map(({ id }) => id);
+export const listIds = (nodes: readonly DataNode[]): string[] => nodes.map(({ id }) => id);
 
 export function dataNodesPart({ members, up, inService }: DataNodeGroups): Part {
   const isUp = new Set(up);
@@ -41,13 +41,13 @@ export function dataNodesPart({ members, up, inService }: DataNodeGroups): Part 
   const title = text("Used space per DataNode");
   const fix = text("Run “hdfs balancer”. It evens out the used percentage, so larger DataNodes still hold more.");
   return {
-    nodes: members.map((node) => nodeOf(node, isUp.has(node))),
+    nodes: members.map((node) => buildNodeSample(node, isUp.has(node))),
     findings: [...failedVolumes(up), ...outOfService(members)],
     balance: shares.length ? [{ what: "space", title, unit: "bytes", shares, fix }] : [],
   };
 }
 
-function nodeOf({ id, isDead, lastContactMs = 0 }: DataNode, isUp: boolean): NodeSample {
+function buildNodeSample({ id, isDead, lastContactMs = 0 }: DataNode, isUp: boolean): NodeSample {
   const node = { id, name: text("DataNode {0}", id) };
   if (isUp) return { ...node, status: "up" };
   // The last contact of a dead one is meaningless if it is only known from the list of hosts.
@@ -70,7 +70,7 @@ export function writesPart({ inService }: DataNodeGroups, { blockSize, minReplic
     findings.push({
       rule: "datanodes-full",
       severity: isStopped ? "error" : "warning",
-      text: text("DataNodes without space for a block of {0}: {1}.", size(blockSize), namesText(idsOf(full))),
+      text: text("DataNodes without space for a block of {0}: {1}.", size(blockSize), namesText(listIds(full))),
       fix,
       impact: isStopped ? { state: "unavailable", clause: text("the DataNodes are full") } : undefined,
     });
@@ -83,8 +83,8 @@ export function writesPart({ inService }: DataNodeGroups, { blockSize, minReplic
       impact: { state: "unavailable", clause: text("too few DataNodes are in service") },
     });
   }
-  const free = sumOf(inService, ({ remaining, capacity }) => remaining ?? capacity);
-  const capacity = sumOf(inService, (node) => node.capacity);
+  const free = sumBy(inService, ({ remaining, capacity }) => remaining ?? capacity);
+  const capacity = sumBy(inService, (node) => node.capacity);
   if (!isStopped && free < capacity * MIN_FREE) {
     findings.push({
       rule: "low-space",
@@ -94,28 +94,28 @@ export function writesPart({ inService }: DataNodeGroups, { blockSize, minReplic
       fix,
     });
   }
-  return { findings, requirements: [{ what: text("all writes"), nodes: idsOf(writable), needed: minReplication }] };
+  return { findings, requirements: [{ what: text("all writes"), nodes: listIds(writable), needed: minReplication }] };
 }
 
-export const sumOf = (nodes: readonly DataNode[], amountOf: (node: DataNode) => number | undefined): number =>
-  nodes.reduce((sum, node) => sum + (amountOf(node) ?? 0), 0);
+export const sumBy = (nodes: readonly DataNode[], getAmount: (node: DataNode) => number | undefined): number =>
+  nodes.reduce((sum, node) => sum + (getAmount(node) ?? 0), 0);
 
 function failedVolumes(up: readonly DataNode[]): Finding[] {
   const affected = up.filter((node) => node.failedVolumes > 0);
   if (affected.length === 0) return [];
-  const total = count(sumOf(affected, (node) => node.failedVolumes));
+  const total = count(sumBy(affected, (node) => node.failedVolumes));
   return [
     {
       rule: "failed-volumes",
       severity: "warning",
-      text: text("Failed volumes: {0}, on {1}.", total, namesText(idsOf(affected))),
+      text: text("Failed volumes: {0}, on {1}.", total, namesText(listIds(affected))),
       fix: text("Replace the disks, then reconfigure or restart those DataNodes."),
     },
   ];
 }
 
 function outOfService(members: readonly DataNode[]): Finding[] {
-  const inState = (pattern: RegExp) => idsOf(members.filter(({ adminState }) => pattern.test(adminState)));
+  const inState = (pattern: RegExp) => listIds(members.filter(({ adminState }) => pattern.test(adminState)));
   const [leaving, inMaintenance] = [inState(/^Decommission In/), inState(/Maintenance$/)];
   const findings: Finding[] = [];
   if (leaving.length) {

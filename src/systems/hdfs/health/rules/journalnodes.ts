@@ -1,12 +1,15 @@
 import type { NodeSample, QuorumMember } from "../../../../core/contract/health";
 import { text } from "../../../../core/text";
-import { majorityOf } from "../../../kit/health";
+import { majoritySize } from "../../../kit/health";
 import type { JournalContact, JournalNode, Readings } from "../readings";
 import { EVERYTHING, type Part } from "./part";
 
 export function journalNodesPart(all: readonly JournalNode[], { contacts, epoch }: Readings): Part {
   if (all.length === 0) return {};
-  const described = all.map((one) => ({ node: nodeOf(one, contacts.get(one.id) ?? "hidden"), member: memberOf(one) }));
+  const described = all.map((one) => ({
+    node: buildNodeSample(one, contacts.get(one.id) ?? "hidden"),
+    member: buildMember(one),
+  }));
   const nodes = described.map(({ node }) => node);
   const members = described.map(({ member }) => member);
   const inSync = described.filter(({ node, member }) => node.status === "up" && !member.isBehind);
@@ -19,7 +22,7 @@ export function journalNodesPart(all: readonly JournalNode[], { contacts, epoch 
         what: EVERYTHING,
         nodes: inSync.map(({ node }) => node.id),
         uncertain: nodes.filter(({ status }) => status === "unreachable" || status === "unknown").length,
-        needed: majorityOf(all.length),
+        needed: majoritySize(all.length),
       },
     ],
     missing: isHidden ? [HIDDEN] : [],
@@ -31,7 +34,7 @@ const HIDDEN = {
   why: text("They are unreachable from here. Their state is that of the last write."),
 };
 
-function nodeOf({ id, writes }: JournalNode, contact: JournalContact): NodeSample {
+function buildNodeSample({ id, writes }: JournalNode, contact: JournalContact): NodeSample {
   const node = { id, name: text("JournalNode {0}", id) };
   if (contact === "responds") return { ...node, status: "up" };
   // A small lag alone is normal: the NameNode waits only for a majority.
@@ -47,7 +50,7 @@ function nodeOf({ id, writes }: JournalNode, contact: JournalContact): NodeSampl
   return { ...node, status: "unknown", why: text("Only the active NameNode reports on JournalNodes.") };
 }
 
-function memberOf({ id, writes }: JournalNode): QuorumMember {
+function buildMember({ id, writes }: JournalNode): QuorumMember {
   const member = { id, role: "journal" };
   if (!writes) return member;
   // The NameNode reports no lag for one that it has never written to.

@@ -11,24 +11,24 @@ const MAX_TAIL_DELAY_MS = 600_000;
 
 type Reported = Pick<NameNodeReading, "report">;
 
-const infoOf = ({ report }: Reported): NameNodeInfo | undefined =>
+const reportedInfo = ({ report }: Reported): NameNodeInfo | undefined =>
   isFailure(report) || isFailure(report.info) ? undefined : report.info;
 
 /** After a failover, a NameNode that was cut off considers itself active until it tries to write. */
-export function activeOf<T extends Reported>(nodes: readonly T[]): T | undefined {
-  const txIdOf = (node: T) => infoOf(node)?.txId ?? -1n;
+export function findActive<T extends Reported>(nodes: readonly T[]): T | undefined {
+  const lastTxId = (node: T) => reportedInfo(node)?.txId ?? -1n;
   const actives = nodes.filter(({ report }) => !isFailure(report) && report.state === "active");
-  return actives.sort((one, other) => Number(txIdOf(other) - txIdOf(one)))[0];
+  return actives.sort((one, other) => Number(lastTxId(other) - lastTxId(one)))[0];
 }
 
 export function activeInfo(nodes: readonly Reported[]): NameNodeInfo | undefined {
-  const active = activeOf(nodes);
-  return active && infoOf(active);
+  const active = findActive(nodes);
+  return active && reportedInfo(active);
 }
 
 /** A standby also knows the DataNodes and JournalNodes, but not the state of the blocks. */
 export const bestInfo = (nodes: readonly Reported[]): NameNodeInfo | undefined =>
-  activeInfo(nodes) ?? nodes.map(infoOf).find(Boolean);
+  activeInfo(nodes) ?? nodes.map(reportedInfo).find(Boolean);
 
 interface NameNode extends NameNodeReading {
   readonly node: NodeSample;
@@ -36,11 +36,11 @@ interface NameNode extends NameNodeReading {
 }
 
 export function nameNodesPart(readings: Readings, settings: Settings): Part {
-  const active = activeOf(readings.nameNodes);
-  const txId = active && infoOf(active)?.txId;
+  const active = findActive(readings.nameNodes);
+  const txId = active && reportedInfo(active)?.txId;
   const all = readings.nameNodes.map((reading): NameNode => {
-    const node = nodeOf(reading, settings);
-    return { ...reading, node, member: memberOf(reading, node, txId) };
+    const node = buildNodeSample(reading, settings);
+    return { ...reading, node, member: buildMember(reading, node, txId) };
   });
   const actives = all.filter(({ member }) => member.role === "active");
   const leader = active?.id ?? actives[0]?.id;
@@ -65,11 +65,13 @@ export function nameNodesPart(readings: Readings, settings: Settings): Part {
     findings: [
       ...(hasNoActive ? [NO_ACTIVE] : []),
       ...(actives.length > 1 ? [severalActive(actives)] : []),
-      ...all.flatMap((one) => findingsOf(one, one.id === leader)),
+      ...all.flatMap((one) => listFindings(one, one.id === leader)),
     ],
     missing: [
-      ...all.flatMap((one) => missingOf(one, one.id === leader || (leader === undefined && unknown.includes(one)))),
-      ...readings.strays.map(({ id, failure }) => ({ what: stateOf(id), why: explain(failure) })),
+      ...all.flatMap((one) =>
+        listMissingParts(one, one.id === leader || (leader === undefined && unknown.includes(one))),
+      ),
+      ...readings.strays.map(({ id, failure }) => ({ what: stateLabel(id), why: explain(failure) })),
       ...(isFailure(readings.settings) && all.some(({ report }) => !isFailure(report))
         ? [missingSettings(readings.settings, hasUnknownPeer && leader === undefined)]
         : []),
@@ -77,7 +79,7 @@ export function nameNodesPart(readings: Readings, settings: Settings): Part {
   };
 }
 
-function nodeOf({ id, report, heartbeat }: NameNodeReading, { heartbeatMs, staleMs }: Settings): NodeSample {
+function buildNodeSample({ id, report, heartbeat }: NameNodeReading, { heartbeatMs, staleMs }: Settings): NodeSample {
   const node = { id, name: text("NameNode {0}", id) };
   // DataNodes count in whole seconds.
   if (!isFailure(report) || (heartbeat && heartbeat.ageMs <= heartbeatMs + 1_000)) return { ...node, status: "up" };
@@ -88,11 +90,11 @@ function nodeOf({ id, report, heartbeat }: NameNodeReading, { heartbeatMs, stale
   return { ...node, status: "down", why };
 }
 
-function memberOf(reading: NameNodeReading, { status }: NodeSample, activeTxId: bigint | undefined): QuorumMember {
+function buildMember(reading: NameNodeReading, { status }: NodeSample, activeTxId: bigint | undefined): QuorumMember {
   const { id, report, heartbeat } = reading;
   const role = (isFailure(report) ? status === "up" && heartbeat?.state : report.state) || "unknown";
   if (role === "active") return { id, role };
-  const { txId, safeMode, sinceLastEditsMs = 0 } = infoOf(reading) ?? {};
+  const { txId, safeMode, sinceLastEditsMs = 0 } = reportedInfo(reading) ?? {};
   // The two are not read at the same moment.
   const lag = txId === undefined || activeTxId === undefined ? undefined : activeTxId > txId ? activeTxId - txId : 0n;
   const isStuck = Boolean(lag) && sinceLastEditsMs > MAX_TAIL_DELAY_MS;
@@ -121,9 +123,9 @@ const severalActive = (actives: readonly NameNode[]): Finding => ({
   impact: { state: "degraded", clause: text("several NameNodes report that they are active") },
 });
 
-function findingsOf(nameNode: NameNode, isLeader: boolean): Finding[] {
+function listFindings(nameNode: NameNode, isLeader: boolean): Finding[] {
   const { id, isInProfile, member } = nameNode;
-  const { safeMode, failedDirectories = [] } = infoOf(nameNode) ?? {};
+  const { safeMode, failedDirectories = [] } = reportedInfo(nameNode) ?? {};
   const findings: Finding[] = [];
   if (safeMode) {
     findings.push({
@@ -159,10 +161,10 @@ function findingsOf(nameNode: NameNode, isLeader: boolean): Finding[] {
 }
 
 /** @param mayBeActive only the active NameNode knows whether the blocks can be read */
-function missingOf({ id, report, node }: NameNode, mayBeActive: boolean): MissingHealth[] {
+function listMissingParts({ id, report, node }: NameNode, mayBeActive: boolean): MissingHealth[] {
   const failure = isFailure(report) ? report : report.info;
   if (!isFailure(failure) || node.status === "down") return [];
-  return [{ what: stateOf(id), why: explain(failure), hides: mayBeActive ? "state" : undefined }];
+  return [{ what: stateLabel(id), why: explain(failure), hides: mayBeActive ? "state" : undefined }];
 }
 
 const missingSettings = (failure: Failure, hidesActive: boolean): MissingHealth => ({
@@ -171,7 +173,7 @@ const missingSettings = (failure: Failure, hidesActive: boolean): MissingHealth 
   hides: hidesActive ? "state" : undefined,
 });
 
-const stateOf = (id: string): Text => text("The state of NameNode {0}", id);
+const stateLabel = (id: string): Text => text("The state of NameNode {0}", id);
 
 function explain(failure: Failure): Text {
   const reason = reasonOf(failure);

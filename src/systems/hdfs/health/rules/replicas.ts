@@ -1,7 +1,7 @@
 import type { MissingHealth, Requirement } from "../../../../core/contract/health";
 import { type Text, text } from "../../../../core/text";
 import type { Blocks, DataNode } from "../readings";
-import { type DataNodeGroups, idsOf, sumOf } from "./datanodes";
+import { type DataNodeGroups, listIds, sumBy } from "./datanodes";
 import type { Part } from "./part";
 
 /** How many more DataNodes may fail before a block cannot be read. Negative: some cannot be read already. */
@@ -22,13 +22,13 @@ export function readsPart(blocks: Blocks, nodes: DataNodeGroups, replication: nu
   const parts: Part[] = [];
   if (blocks.replicated.total > 0) {
     const spare = spareReplicas(blocks, nodes, replication);
-    parts.push(partOf(text("reads of some files"), spare, holders, soleHolders(blocks, nodes, replication)));
+    parts.push(buildPart(text("reads of some files"), spare, holders, soleHolders(blocks, nodes, replication)));
   }
   if (blocks.striped.total > 0) {
     // If a block group needs as many DataNodes as are left, it is on all of them.
     const needsAll = blocks.policies.every(({ data }) => data >= holders.length) && blocks.policies.length > 0;
     const spare = spareStripes(blocks, nodes);
-    parts.push(partOf(text("reads or writes of erasure-coded files"), spare, holders, needsAll ? holders : []));
+    parts.push(buildPart(text("reads or writes of erasure-coded files"), spare, holders, needsAll ? holders : []));
   }
   return {
     requirements: parts.flatMap((part) => part.requirements ?? []),
@@ -36,7 +36,7 @@ export function readsPart(blocks: Blocks, nodes: DataNodeGroups, replication: nu
   };
 }
 
-function partOf(what: Text, { min, max }: Spare, holders: readonly DataNode[], sole: readonly DataNode[]): Part {
+function buildPart(what: Text, { min, max }: Spare, holders: readonly DataNode[], sole: readonly DataNode[]): Part {
   const why = text("JMX has only totals. “hdfs fsck / -files -blocks -locations” lists the replicas of each block.");
   const unknown: MissingHealth = {
     what: text("The number of DataNodes needed for {0}", what),
@@ -50,9 +50,9 @@ function partOf(what: Text, { min, max }: Spare, holders: readonly DataNode[], s
     // `needed` must stay positive even if there are fewer holders than the assumed replicas.
     const needed = Math.max(1, holders.length - min);
     const uncertain = Math.max(0, needed + max - holders.length);
-    return { requirements: [{ what, nodes: idsOf(holders), needed, uncertain }], missing };
+    return { requirements: [{ what, nodes: listIds(holders), needed, uncertain }], missing };
   }
-  const requirements = (sole.length ? idsOf(sole) : [UNIDENTIFIED]).map(
+  const requirements = (sole.length ? listIds(sole) : [UNIDENTIFIED]).map(
     (id): Requirement => ({ what, nodes: [id], needed: 1 }),
   );
   const unnamed = { what: text("The DataNodes that are critical for {0}", what), why };
@@ -94,9 +94,9 @@ export function spareStripes({ striped, policies }: Blocks, nodes: DataNodeGroup
   const stale = nodes.stale.filter((node) => node.blocks !== 0).length;
   const counted = nodes.up.length + stale;
   const spares = policies.map(({ data, parity }) => Math.min(parity, counted - data)).filter((spare) => spare >= 0);
-  const [least, most] = spares.length ? [Math.min(...spares), Math.max(...spares)] : [0, counted - 1];
-  const max = striped.lastCopy && !isDraining(nodes) ? 0 : most;
-  const min = Math.min(max, least, striped.low === 0 ? least : Number(striped.lastCopy === 0));
+  const [minSpare, maxSpare] = spares.length ? [Math.min(...spares), Math.max(...spares)] : [0, counted - 1];
+  const max = striped.lastCopy && !isDraining(nodes) ? 0 : maxSpare;
+  const min = Math.min(max, minSpare, striped.low === 0 ? minSpare : Number(striped.lastCopy === 0));
   const needed = policies.length ? Math.min(...policies.map(({ data }) => data)) : 1;
   // Without stale DataNodes, the NameNode would report unreadable groups as missing.
   const limit = Math.min(max, Math.max(nodes.up.length - needed, stale ? -1 : 0));
@@ -114,7 +114,7 @@ function soleHolders(blocks: Blocks, { up }: DataNodeGroups, replication: number
 /** The replicated blocks that are certainly complete. DataNodes are not credited with one that is being written. */
 export function settledBlocks({ replicated, openFiles }: Blocks, up: readonly DataNode[], replication = 1): number {
   // The count of open files is up to 10 seconds old, and that of scheduled replicas expires after 10 minutes.
-  const scheduled = sumOf(up, (node) => node.scheduled) / Math.max(1, Math.min(replication, up.length));
+  const scheduled = sumBy(up, (node) => node.scheduled) / Math.max(1, Math.min(replication, up.length));
   const open = Math.max(openFiles, Math.ceil(scheduled));
   return Math.max(0, replicated.total - open - Math.floor(replicated.total * COUNT_ERROR));
 }
@@ -123,4 +123,4 @@ export function settledBlocks({ replicated, openFiles }: Blocks, up: readonly Da
 export const isDraining = ({ up }: DataNodeGroups): boolean =>
   up.some(({ adminState }) => adminState === "Decommission In Progress" || adminState === "Entering Maintenance");
 
-const replicasOn = (nodes: readonly DataNode[]): number => sumOf(nodes, (node) => node.blocks);
+const replicasOn = (nodes: readonly DataNode[]): number => sumBy(nodes, (node) => node.blocks);

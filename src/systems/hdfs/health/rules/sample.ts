@@ -10,7 +10,7 @@ import type { Part } from "./part";
 import { readsPart } from "./replicas";
 
 /** @param root the address of the connection */
-export function sampleOf(readings: Readings, root: Address, takenAt: number): HealthSample {
+export function buildHealthSample(readings: Readings, root: Address, takenAt: number): HealthSample {
   const settings = isFailure(readings.settings) ? DEFAULT_SETTINGS : readings.settings;
   const [active, info] = [activeInfo(readings.nameNodes), bestInfo(readings.nameNodes)];
   const dataNodes = groupDataNodes(info?.dataNodes ?? [], settings);

@@ -82,10 +82,10 @@ const known = new WeakMap<Type, Map<string, ReadValue>>();
 function reading(type: Type, layout: ReadLayout): ReadValue {
   const versions = getOrCreate(known, type, () => new Map<string, ReadValue>());
   const key = `${layout.version}${layout.flexible ? "+" : ""}${layout.columns ?? ""}`;
-  return getOrCreate(versions, key, () => readingOf(type, layout));
+  return getOrCreate(versions, key, () => compileReader(type, layout));
 }
 
-function readingOf(type: Type, layout: ReadLayout): ReadValue {
+function compileReader(type: Type, layout: ReadLayout): ReadValue {
   switch (type.is) {
     case "struct": {
       const read = structReading(type.fields, layout);
@@ -96,7 +96,7 @@ function readingOf(type: Type, layout: ReadLayout): ReadValue {
       const read = reading(type.of, layout);
       return (reader) => {
         const count = readLength(reader, layout, 4);
-        if (count < 0) return nullOf(type);
+        if (count < 0) return readNull(type);
         const values: Value[] = [];
         for (let left = reader.plausible(count); left > 0; left--) values.push(read(reader));
         return values;
@@ -105,13 +105,13 @@ function readingOf(type: Type, layout: ReadLayout): ReadValue {
     case "string":
       return (reader) => {
         const length = readLength(reader, layout, 2);
-        return length < 0 ? nullOf(type) : reader.string(length);
+        return length < 0 ? readNull(type) : reader.string(length);
       };
     case "bytes":
     case "records":
       return (reader) => {
         const length = readLength(reader, layout, 4);
-        return length < 0 ? nullOf(type) : reader.slice(length);
+        return length < 0 ? readNull(type) : reader.slice(length);
       };
     default:
       return PLAIN[type.is];
@@ -183,7 +183,7 @@ function readLength(reader: ByteReader, { flexible }: Layout, size: 2 | 4): numb
 }
 
 /** Servers send null for more fields than documented, so null is always accepted. */
-function nullOf(type: Type): null {
+function readNull(type: Type): null {
   if (type.nullable || type.is === "records") return null;
   throw new MalformedError(`null where a value of type ${type.is} belongs`);
 }

@@ -33,7 +33,7 @@ const known = new WeakMap<Type, Map<string, Writing>>();
 function writing(type: Type, layout: Layout, name: string): Writing {
   const versions = getOrCreate(known, type, () => new Map<string, Writing>());
   const key = `${layout.version}${layout.flexible ? "+" : ""}`;
-  return getOrCreate(versions, key, () => nullable(type, layout, writingOf(type, layout, name)));
+  return getOrCreate(versions, key, () => nullable(type, layout, compileWriter(type, layout, name)));
 }
 
 function nullable(type: Type, layout: Layout, write: Writing): Writing {
@@ -45,7 +45,7 @@ function nullable(type: Type, layout: Layout, write: Writing): Writing {
   };
 }
 
-function writingOf(type: Type, layout: Layout, name: string): Writing {
+function compileWriter(type: Type, layout: Layout, name: string): Writing {
   switch (type.is) {
     case "struct": {
       const write = structWriting(type.fields, layout, name);

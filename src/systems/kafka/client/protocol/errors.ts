@@ -39,12 +39,12 @@ export const KINDS_OF_ERRORS: readonly (readonly [FailureCode, readonly number[]
   ["unavailable", [2, 5, 6, 8, 9, 13, 14, 15, 16, 27, 41, 51, 56, 57, 71, 72, 74, 75, 78, 89, 103, 116, 129]],
 ];
 
-export const kindOf = (code: number, kinds = KINDS_OF_ERRORS): FailureCode =>
+export const classifyError = (code: number, kinds = KINDS_OF_ERRORS): FailureCode =>
   kinds.find(([, codes]) => codes.includes(code))?.[0] ?? "unknown";
 
 /** Explains an error code in an answer. `what` names the subject: "The topic orders". */
-export function answerFailure(errorCode: number, what: Text, message?: string): Failure {
-  const code = kindOf(errorCode);
+export function responseFailure(errorCode: number, what: Text, message?: string): Failure {
+  const code = classifyError(errorCode);
   const why = verbatim(message ? `${errorName(errorCode)}: ${message}` : errorName(errorCode));
   switch (code) {
     case "denied": {

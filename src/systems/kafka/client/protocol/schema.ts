@@ -146,16 +146,16 @@ export interface VersionRange {
 
 /**
  * The highest version that both sides support; undefined if there is none.
- * @param least the lowest version that can be used
+ * @param minVersion the lowest version that can be used
  */
 export function commonVersion(
   { lowest, highest }: Api,
   server: VersionRange | undefined,
-  least = lowest,
+  minVersion = lowest,
 ): number | undefined {
   if (!server) return undefined;
   const version = Math.min(highest, server.maxVersion);
-  return version >= Math.max(lowest, server.minVersion, least) ? version : undefined;
+  return version >= Math.max(lowest, server.minVersion, minVersion) ? version : undefined;
 }
 
 /** The values of a message. int64 is a bigint, a UUID is base64 text, bytes and records are bytes. */

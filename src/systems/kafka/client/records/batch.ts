@@ -131,7 +131,7 @@ const SMALLEST = 7;
  * The records of a batch, sorted by offset. Keys and values are views of one buffer. Rejects with a `LimitError`, or
  * with another error if the bytes are damaged.
  */
-export async function recordsOf(batch: RecordBatch, largest = LARGEST_BATCH): Promise<readonly LogRecord[]> {
+export async function readRecords(batch: RecordBatch, largest = LARGEST_BATCH): Promise<readonly LogRecord[]> {
   const reader = new ByteReader(await decompressedRecords(batch, { unpacked: largest }));
   const records: LogRecord[] = [];
   for (let left = batch.count; left > 0; left--) records.push(readRecord(batch, reader));
@@ -141,7 +141,7 @@ export async function recordsOf(batch: RecordBatch, largest = LARGEST_BATCH): Pr
 /** compressed size from which on decompression in the thread pool is worth it */
 const LARGE = 64 * 1024;
 
-/** The decompressed records of a batch as one buffer, for `readRecord`. Rejects as `recordsOf` does. */
+/** The decompressed records of a batch as one buffer, for `readRecord`. Rejects as `readRecords` does. */
 export async function decompressedRecords(batch: RecordBatch, limits: Limits): Promise<Uint8Array> {
   if (!batch.codec) throw new MalformedError("a codec that is not known");
   const { codec, packed } = batch;

@@ -6,7 +6,7 @@ import { notDelivered } from "../delays";
 import { type AbortedTransaction, type Fetched, fetchLogs, readableEnd } from "../fetch";
 import type { PartitionName } from "../metadata";
 import { partitionText } from "../offsets";
-import { answerFailure } from "../protocol/errors";
+import { responseFailure } from "../protocol/errors";
 import { MalformedError } from "../protocol/schema";
 import { fetchLocalStart } from "../storage";
 import {
@@ -16,7 +16,7 @@ import {
   type LogRecord,
   type RecordBatch,
   readBatches,
-  recordsOf,
+  readRecords,
 } from "./batch";
 
 export type Entry = RecordEntry | MarkEntry | UnreadableEntry;
@@ -92,7 +92,7 @@ export class PartitionLog implements LogReader {
     if (!found) throw new MalformedError("no partition in the answer to Fetch");
     if (found === "outside") return undefined;
     if (found === "delayed") throw notDelivered(what);
-    if ("error" in found) throw answerFailure(found.error, what);
+    if ("error" in found) throw responseFailure(found.error, what);
     return found;
   }
 
@@ -121,7 +121,7 @@ export class PartitionLog implements LogReader {
     const { codec, leaderEpoch, producerId } = batch;
     try {
       if (batch.outdated || !codec) throw unsupported(batch);
-      const records = await recordsOf(batch);
+      const records = await readRecords(batch);
       if (batch.control) {
         return records.map((record) => ({ is: "mark", offset: record.offset, end: endOfTransaction(record) }));
       }
@@ -202,7 +202,7 @@ export class Transactions {
       this.pending.shift();
     }
     if (batch.control && this.aborted.has(batch.producerId)) {
-      const [mark] = await recordsOf(batch);
+      const [mark] = await readRecords(batch);
       if (mark && endOfTransaction(mark) === "abort") this.aborted.delete(batch.producerId);
     }
     if (batch.firstOffset >= this.lastStableOffset) return "unstable";

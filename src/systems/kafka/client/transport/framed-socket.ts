@@ -85,7 +85,7 @@ export class FramedSocket extends EventEmitter {
         this.chunks = this.needed < all.length ? [all.subarray(this.needed)] : [];
         this.buffered -= this.needed;
         this.needed = LENGTH;
-        this.tap.answer(message);
+        this.tap.logResponse(message);
         this.emit("data", message);
       }
     }

@@ -42,7 +42,7 @@ export interface Message<T> {
   /** the request after its header of version 1 */
   readonly body: Buffer;
   /** reads the answer after its correlation id */
-  decode(answer: Buffer): T | Promise<T>;
+  decode(response: Buffer): T | Promise<T>;
   /** milliseconds for which the broker asks not to be sent more (KIP-219) */
   throttle(value: T): number;
   /** Fetch has its own socket, so that large answers do not delay small ones */
@@ -142,8 +142,8 @@ function exchange<T>({ name, key, version, body, decode, throttle }: Message<T>)
   return {
     request: { apiKey: key, apiVersion: version, apiName: name, encode: async () => ({ buf: body, buffer: body }) },
     response: {
-      async decode(answer) {
-        const value = await decode(answer);
+      async decode(response) {
+        const value = await decode(response);
         return { clientSideThrottleTime: throttle(value), value };
       },
       parse: async ({ value }) => value,

@@ -15,13 +15,13 @@ export interface LinkOptions extends Omit<BrokerTransportOptions, "largest" | "o
 
 export interface RequestOptions {
   /** the lowest version that can be used */
-  readonly least?: number;
+  readonly minVersion?: number;
   /** a list of a large answer that is processed item by item */
   readonly pieces?: Pieces;
 }
 
 /** largest answer in bytes */
-const LARGEST_ANSWER = 64 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 /** milliseconds without data after which a connection with a cancelled request counts as dead */
 const SILENCE = 2_000;
 /** largest number of milliseconds for which a broker may throttle us */
@@ -41,7 +41,7 @@ export class Link {
   constructor(private readonly options: LinkOptions) {
     this.wire = openTransport({
       ...options,
-      largest: LARGEST_ANSWER,
+      largest: MAX_RESPONSE_BYTES,
       onSecured: () => {
         if (this.stage === "connecting") this.stage = "secured";
       },
@@ -73,9 +73,9 @@ export class Link {
     assertAllowed(name, fields, this.options.permit);
     await this.whileWanted(signal, () => this.ready());
     const message = () => this.message(api(name), fields, options, signal);
-    const answer = await this.whileWanted(signal, () => this.wire.send(message()));
+    const response = await this.whileWanted(signal, () => this.wire.send(message()));
     this.stage = "answered";
-    return answer;
+    return response;
   }
 
   close(reason: unknown = new SocketClosedError(true)): void {
@@ -92,8 +92,13 @@ export class Link {
     return this.connecting;
   }
 
-  private message(api: Api, fields: Struct, { least, pieces }: RequestOptions, signal: AbortSignal): Message<Fields> {
-    const version = commonVersion(api, this.versions(api.name), least);
+  private message(
+    api: Api,
+    fields: Struct,
+    { minVersion, pieces }: RequestOptions,
+    signal: AbortSignal,
+  ): Message<Fields> {
+    const version = commonVersion(api, this.versions(api.name), minVersion);
     if (version === undefined) {
       throw new Failure({
         code: "unsupported",
@@ -117,12 +122,12 @@ export class Link {
       version,
       body: Buffer.concat([header.bytes, encode(api.request, fields, layout)]),
       // The answer to ApiVersions has the old header in all versions, so that every client can read it.
-      async decode(answer) {
-        const bytes = layout.flexible && api.name !== "ApiVersions" ? body(answer) : answer;
+      async decode(response) {
+        const bytes = layout.flexible && api.name !== "ApiVersions" ? body(response) : response;
         if (!pieces) return new Fields(decode(api.response, bytes, layout));
         return new Fields(await decodeInPieces(api.response, bytes, layout, pieces, signal));
       },
-      throttle: (answer) => Math.min(LONGEST_THROTTLE, answer.number("throttleTimeMs", 0)),
+      throttle: (response) => Math.min(LONGEST_THROTTLE, response.number("throttleTimeMs", 0)),
       channel: api.name === "Fetch" ? 1 : 0,
     };
   }
@@ -177,11 +182,11 @@ const isRefusal = (error: unknown): boolean =>
   error instanceof LoginError || (error instanceof Error && /SASL/.test(error.name) && !/connect/i.test(error.message));
 
 /** The answer after the tagged fields of its header. */
-function body(answer: Buffer): Buffer {
-  const reader = new ByteReader(answer);
+function body(response: Buffer): Buffer {
+  const reader = new ByteReader(response);
   for (let left = reader.plausible(reader.unsignedVarint()); left > 0; left--) {
     reader.unsignedVarint();
     reader.slice(reader.unsignedVarint());
   }
-  return answer.subarray(reader.offset);
+  return response.subarray(reader.offset);
 }

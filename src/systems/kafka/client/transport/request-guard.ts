@@ -51,7 +51,7 @@ export class RequestGuard {
   }
 
   /** Logs a complete answer. */
-  answer(frame: Buffer): void {
+  logResponse(frame: Buffer): void {
     if (this.waiting.size === 0 || frame.length < 8) return;
     const number = frame.readInt32BE(4);
     const known = this.waiting.get(number);

@@ -29,7 +29,7 @@ export const thingOf = ({ topic, role }: PartSource, record: ExistingRecord): De
 });
 
 /** Undefined for text, JSON and unknown bytes. */
-export async function meaningOf(
+export async function decodePart(
   bytes: Uint8Array,
   thing: DecodedThing,
   source: PartSource,
@@ -41,10 +41,10 @@ export async function meaningOf(
 
 /** Each form is encoded and compared with the original, so that sending it unchanged loses nothing. */
 export async function existingPart(bytes: Uint8Array, thing: DecodedThing, source: PartSource): Promise<ExistingPart> {
-  const meaning = await meaningOf(bytes, thing, source);
+  const meaning = await decodePart(bytes, thing, source);
   if (meaning && !meaning.problems) {
     const json = decodedJson(meaning.value);
-    for (const format of await formatsOf(bytes, thing, meaning, source)) {
+    for (const format of await listLikelyFormats(bytes, thing, meaning, source)) {
       const again = await tryEncode({ format, json }, source);
       if (again && Buffer.compare(again, bytes) === 0) return { format, json };
       // Other bytes are another key.
@@ -83,7 +83,7 @@ async function tryEncode({ format, json }: ExistingPart, source: PartSource): Pr
 }
 
 /** The formats that may have produced these bytes, the likeliest first. */
-export async function formatsOf(
+export async function listLikelyFormats(
   bytes: Uint8Array,
   thing: DecodedThing,
   { format, schema }: Decoding,

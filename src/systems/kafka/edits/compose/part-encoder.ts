@@ -7,7 +7,7 @@ import { hasCode, isFailure } from "../../../../core/failure";
 import { joinSentences, type Text, text } from "../../../../core/text";
 import { DecodeError, isDecodeError } from "../../../../decoders/budget";
 import { BYTES_EXAMPLE, type Example, UUID_EXAMPLE } from "../../../../decoders/encode/example";
-import { binaryOf, isBytes, stringOf } from "../../../../decoders/encode/input-values";
+import { isBytes, requireBinary, requireText } from "../../../../decoders/encode/input-values";
 import { compactJson, type Input } from "../../../../decoders/encode/json-input";
 import { InputError, type Problems } from "../../../../decoders/encode/problems";
 import { type SchemaEncoder, schemaEncoder } from "../../../../decoders/encode/schema-encoder";
@@ -82,12 +82,12 @@ function simpleEncoder(name: string): PartEncoder | undefined {
     example: () => ({ value }),
   });
   const json = (input: Input) => bytesOf(compactJson(input));
-  const string = (input: Input) => bytesOf(stringOf(input));
+  const string = (input: Input) => bytesOf(requireText(input));
   if (name === PLAIN)
-    return of("{}", (input) => (isBytes(input) ? binaryOf : input.type === "string" ? string : json)(input));
+    return of("{}", (input) => (isBytes(input) ? requireBinary : input.type === "string" ? string : json)(input));
   if (name === "text") return of('""', string);
   if (name === "json") return of("{}", json);
-  if (name === BYTES) return of(BYTES_EXAMPLE, binaryOf);
+  if (name === BYTES) return of(BYTES_EXAMPLE, requireBinary);
   const scalar = scalarEncoder(name);
   if (!scalar) return undefined;
   return of(name === "uuid" ? UUID_EXAMPLE : name === "hex" ? '""' : "0", (input) => {

@@ -1,5 +1,5 @@
 import { text } from "../../../../core/text";
-import { integerOf, stringOf, unknownField } from "../../../../decoders/encode/input-values";
+import { requireInteger, requireText, unknownField } from "../../../../decoders/encode/input-values";
 import type { Input } from "../../../../decoders/encode/json-input";
 import { InputError } from "../../../../decoders/encode/problems";
 
@@ -35,16 +35,16 @@ export function parseFormat(input: Input): PartFormat {
     const value = fields?.get(name)?.value;
     return value && parse(value);
   };
-  const integer = (value: Input): number => Number(integerOf(value, 32));
+  const integer = (value: Input): number => Number(requireInteger(value, 32));
   const format: SchemaFormat = {
-    subject: read("subject", stringOf),
+    subject: read("subject", requireText),
     version: read("version", (value) =>
       value.type === "string" && value.value === "latest" ? undefined : integer(value),
     ),
     id: read("id", (value) => (value.type === "string" ? value.value : integer(value))),
-    file: read("file", stringOf),
-    message: read("message", stringOf),
-    prefix: read("prefix", hexOf),
+    file: read("file", requireText),
+    message: read("message", requireText),
+    prefix: read("prefix", requireHex),
   };
   const { subject, id, file, version } = format;
   const isClear = [subject, id, file].filter((name) => name !== undefined).length === 1;
@@ -53,8 +53,8 @@ export function parseFormat(input: Input): PartFormat {
   throw new InputError(input, text("Expected a format such as: {0}", examples));
 }
 
-function hexOf(input: Input): string {
-  const digits = stringOf(input);
+function requireHex(input: Input): string {
+  const digits = requireText(input);
   if (digits.length % 2 === 0 && !/[^\da-f]/i.test(digits)) return digits;
   throw new InputError(input, text("Enter two hexadecimal digits for each byte."));
 }

@@ -17,21 +17,24 @@ import { recordPlan } from "../produce/produce";
 import { encoded, framingOf, schemaOf } from "../produce/registry-format";
 import { sampleTopic } from "../produce/topic-sample";
 import { writableTopic } from "../produce/write-record";
-import type { DocumentPart, DocumentRecord } from "./read-document";
+import type { DocumentRecord, RecordPart } from "./read-document";
 import type { DocumentSource, Role } from "./source";
 
 const loadDocuments = async () => (await import("./record-document")).recordDocuments;
 
-const targetOf = (addresses: readonly Address[]) => singleTarget(addresses, "topic", "partition", "record");
+const requireProduceTarget = (addresses: readonly Address[]) => singleTarget(addresses, "topic", "partition", "record");
 
 type TopicState = Pick<DocumentSource, "topic" | "sample">;
 
-async function readTopic(context: KafkaEditContext, target: ReturnType<typeof targetOf>): Promise<TopicState> {
+async function readTopic(
+  context: KafkaEditContext,
+  target: ReturnType<typeof requireProduceTarget>,
+): Promise<TopicState> {
   const topic = await writableTopic(context, target.topic);
   return { topic, sample: await sampleTopic(context, topic, target.is === "topic" ? undefined : target.partition) };
 }
 
-const sourceOf = ({ decoder, origin, signal }: KafkaEditContext, state: TopicState): DocumentSource => ({
+const buildDocumentSource = ({ decoder, origin, signal }: KafkaEditContext, state: TopicState): DocumentSource => ({
   ...state,
   decoder,
   registry: origin.registry,
@@ -46,12 +49,15 @@ const MAX_CACHED_TOPICS = 5;
 export function recordEditor({ run }: KafkaEditOptions): EditorSupport<KafkaEditContext> {
   const topics = new RecentCache<TopicState>(TOPIC_TTL_MS, MAX_CACHED_TOPICS);
   const load = async (context: KafkaEditContext, address: Address, again: boolean): Promise<DocumentSource> => {
-    const target = targetOf([address]);
-    return sourceOf(context, await topics.load(target.topic, context.signal, () => readTopic(context, target), again));
+    const target = requireProduceTarget([address]);
+    return buildDocumentSource(
+      context,
+      await topics.load(target.topic, context.signal, () => readTopic(context, target), again),
+    );
   };
   return {
     async template(context, address) {
-      const target = targetOf([address]);
+      const target = requireProduceTarget([address]);
       const [documents, source] = await Promise.all([loadDocuments(), load(context, address, true)]);
       if (target.is !== "record") return documents.create(source, target.is === "topic" ? undefined : target.partition);
       const entry = await run(context.signal, (call) => findEntry(call, target, target.offset));
@@ -77,8 +83,11 @@ export const producingFromDocument: KafkaEditKind = {
   async draft(context, addresses, answers) {
     const content = utf8(requiredContent(answers, "document"));
     if (content === undefined) throw invalid(text("The bytes are not valid {0} text.", "UTF-8"));
-    const [documents, state] = await Promise.all([loadDocuments(), readTopic(context, targetOf(addresses))]);
-    const source = sourceOf(context, state);
+    const [documents, state] = await Promise.all([
+      loadDocuments(),
+      readTopic(context, requireProduceTarget(addresses)),
+    ]);
+    const source = buildDocumentSource(context, state);
     const { record, problems } = await documents.read(source, content);
     if (!record) throw invalidDocument(content, problems);
     const plan = recordPlan({
@@ -115,7 +124,7 @@ const headerPreview = ({ key, value }: DocumentRecord["headers"][number]): Value
 
 async function planPart(
   role: Role,
-  { bytes, schema }: DocumentPart,
+  { bytes, schema }: RecordPart,
   { key, headers }: DocumentRecord,
   source: DocumentSource,
 ): Promise<EncodedPart> {

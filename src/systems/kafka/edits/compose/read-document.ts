@@ -3,12 +3,12 @@ import type { RegisteredSchema } from "../../../../core/contract/decoding";
 import type { InputProblem } from "../../../../core/contract/edit";
 import { size, text } from "../../../../core/text";
 import {
-  binaryOf,
-  entriesOf,
-  fieldsOf,
   isBytes,
   missingField,
-  stringOf,
+  requireBinary,
+  requireEntries,
+  requireFields,
+  requireText,
   unknownField,
 } from "../../../../decoders/encode/input-values";
 import { type Input, type InputFields, parseInput } from "../../../../decoders/encode/json-input";
@@ -19,15 +19,15 @@ import { parseFormat } from "./part-format";
 import type { DocumentSource, PartSource } from "./source";
 import { topicFormat } from "./topic-format";
 
-export interface DocumentPart {
+export interface RecordPart {
   readonly bytes: Uint8Array;
   /** the registry's schema that it was encoded with */
   readonly schema?: RegisteredSchema;
 }
 
 export interface DocumentRecord {
-  readonly key: DocumentPart | undefined;
-  readonly value: DocumentPart | undefined;
+  readonly key: RecordPart | undefined;
+  readonly value: RecordPart | undefined;
   readonly headers: NewRecord["headers"];
   readonly partition: number | undefined;
 }
@@ -52,9 +52,9 @@ export async function readDocument(source: DocumentSource, content: string): Pro
     encodePart(given(fields, role), formats && given(formats, role), { ...source, role }, problems);
   const record: DocumentRecord = {
     key: await encode("key"),
-    headers: (headers && problems.catch(() => headersOf(headers, problems))) ?? [],
+    headers: (headers && problems.catch(() => parseHeaders(headers, problems))) ?? [],
     value: await encode("value"),
-    partition: partition && problems.catch(() => partitionOf(partition, source)),
+    partition: partition && problems.catch(() => parsePartition(partition, source)),
   };
   const all = problems.all.toSorted((one, other) => one.offset - other.offset);
   return problems.errorCount ? { problems: all } : { record, problems: all };
@@ -74,7 +74,7 @@ function topFields(content: string, problems: Problems): InputFields {
 }
 
 function knownFields(input: Input, names: readonly string[], problems: Problems): InputFields {
-  const fields = fieldsOf(input);
+  const fields = requireFields(input);
   for (const [name, field] of fields) if (!names.includes(name)) problems.add(field.name, unknownField(name, names));
   return fields;
 }
@@ -90,7 +90,7 @@ async function encodePart(
   format: Input | undefined,
   source: PartSource,
   problems: Problems,
-): Promise<DocumentPart | undefined> {
+): Promise<RecordPart | undefined> {
   if (!input) return undefined;
   let blamed = format ?? input;
   try {
@@ -104,19 +104,19 @@ async function encodePart(
   }
 }
 
-function headersOf(input: Input, problems: Problems): NewRecord["headers"] {
-  const bytes = (value: Input): Uint8Array => (isBytes(value) ? binaryOf(value) : bytesOf(stringOf(value)));
+function parseHeaders(input: Input, problems: Problems): NewRecord["headers"] {
+  const bytes = (value: Input): Uint8Array => (isBytes(value) ? requireBinary(value) : bytesOf(requireText(value)));
   const header = (key: Input, value: Input) => ({
     key: bytes(key),
     value: value.type === "null" ? null : bytes(value),
   });
   // A record's document shows the values of a repeated name as a list.
-  return entriesOf(input).flatMap(([key, value]) =>
+  return requireEntries(input).flatMap(([key, value]) =>
     (value.type === "array" ? value.items : [value]).flatMap((item) => problems.catch(() => header(key, item)) ?? []),
   );
 }
 
-function partitionOf(input: Input, { topic }: DocumentSource): number {
+function parsePartition(input: Input, { topic }: DocumentSource): number {
   const found = topic.partitions.find(({ index }) => input.type === "number" && input.digits === String(index));
   if (found) return found.index;
   throw new InputError(input, text("Expected null, or a partition from 0 to {0}.", topic.partitions.length - 1));

@@ -2,10 +2,10 @@ import { isReadable } from "../../../../core/bytes";
 import { hasCode } from "../../../../core/failure";
 import { groupBy } from "../../../../core/group-by";
 import { isSchemaFormat } from "../../../../decoders/rule";
-import { subjectOf } from "../../../../decoders/schemas/subjects";
+import { defaultSubject } from "../../../../decoders/schemas/subjects";
 import { framingOf } from "../produce/registry-format";
 import type { SampledRecord } from "../produce/topic-sample";
-import { formatsOf, meaningOf, thingOf } from "./existing-part";
+import { decodePart, listLikelyFormats, thingOf } from "./existing-part";
 import { partEncoder, reasonOf } from "./part-encoder";
 import { BYTES, type PartFormat, PLAIN } from "./part-format";
 import type { PartSource } from "./source";
@@ -19,18 +19,18 @@ export interface TopicFormat {
 /** The format of most of the newest keys or values. Without any, the rule or the topic's subject decides. */
 export async function topicFormat(source: PartSource): Promise<TopicFormat> {
   const { role, topic, decoder } = source;
-  const subject = subjectOf({ name: topic.name, role });
+  const subject = defaultSubject({ name: topic.name, role });
   const parts = [];
   for (const record of source.sample ?? []) {
     const [bytes, thing] = [record[role], thingOf(source, record)];
-    if (bytes) parts.push({ record, bytes, thing, meaning: await meaningOf(bytes, thing, source) });
+    if (bytes) parts.push({ record, bytes, thing, meaning: await decodePart(bytes, thing, source) });
   }
   const groups = groupBy(parts, ({ meaning, bytes }) => meaning?.format.join() ?? isReadable(bytes));
   const [typical] = [...groups.values()].sort((one, other) => other.length - one.length)[0] ?? [];
   const rule = decoder.ruleFor?.({ name: topic.name, role });
   if (typical?.meaning?.schema) {
     const { record, bytes, thing, meaning } = typical;
-    const [format = BYTES] = await formatsOf(bytes, thing, meaning, source);
+    const [format = BYTES] = await listLikelyFormats(bytes, thing, meaning, source);
     // The schema ID is a part of a key, so keys stay with the one that they have.
     if (typeof format === "string" || format.prefix !== undefined || role === "key") return { format, record };
     const latest = { subject, message: format.message };

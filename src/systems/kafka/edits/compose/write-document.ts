@@ -21,7 +21,7 @@ export async function newDocument(source: DocumentSource, partition: number | un
   const part = async (role: Role): Promise<Part> => {
     const found = await topicFormat({ ...source, role });
     headers.push(...(found.record?.headers ?? []).filter(({ key }) => namesSchema(utf8(key) ?? "", role)));
-    return { format: found.format, example: await exampleOf(found, { ...source, role }) };
+    return { format: found.format, example: await buildExample(found, { ...source, role }) };
   };
   const content = layOut(await part("key"), await part("value"), headers, partition);
   return { notes: [HELP], content, isCopy: false };
@@ -57,7 +57,7 @@ const namesSchema = (header: string, role: Role): boolean =>
   header.startsWith(`apicurio.${role}.`) ||
   (role === "value" && header === "apicurio.protobuf.type");
 
-async function exampleOf({ format, record }: TopicFormat, source: PartSource): Promise<Example> {
+async function buildExample({ format, record }: TopicFormat, source: PartSource): Promise<Example> {
   const hasSchema = typeof format !== "string" || format.includes(".");
   // A copied key would overwrite that key's value in a compacted topic.
   if (!hasSchema && source.role === "key") return { value: "null" };

@@ -23,14 +23,16 @@ import {
   unconfirmedOutcome,
   validationFailed,
 } from "../planned-topic";
-import { CLEANUP_SETTINGS, type Config, configLoss, policyOf } from "./config-loss";
+import { CLEANUP_SETTINGS, type Config, configLoss, readPolicy } from "./config-loss";
 import { DEFAULT, describeSetting, formatSetting, parseSetting, settingExamples } from "./setting-values";
 
 /** Sets or resets one setting of a topic. The value is the answer that has the setting's name. */
 export const configChange: KafkaEditKind = {
   async form(context, addresses) {
     const { name } = await editableTopic(context, singleTarget(addresses, "topic", "configuration").topic);
-    const settings = (await readSettings(context, name)).toSorted((one, other) => rankOf(one) - rankOf(other));
+    const settings = (await readSettings(context, name)).toSorted(
+      (one, other) => settingRank(one) - settingRank(other),
+    );
     const options = settings.map((setting) => ({
       value: setting.name,
       label: verbatim(setting.name),
@@ -48,7 +50,7 @@ export const configChange: KafkaEditKind = {
     const value = requestedValue(name, typed(answers, name));
     if (value === ownValue(setting)) throw invalid(text("{0} is already {1}.", name, currentText(setting)));
     await alterConfig(context, topic.name, name, value, true).catch(validationFailed);
-    const before = configOf(settings);
+    const before = toConfig(settings);
     const after = new Map(before).set(name, value ?? setting.inherited);
     const shownValue = describeSetting(name, after.get(name));
     return {
@@ -57,7 +59,7 @@ export const configChange: KafkaEditKind = {
           ? text("Reset {0} of {1} to the default?", name, topic.name)
           : text("Set {0} of {1} to {2}?", name, topic.name, shownValue),
       destroys: await configLoss(context, topic, name, before, after),
-      sideEffects: sideEffectsOf(name, before, after),
+      sideEffects: listSideEffects(name, before, after),
       writes: [],
       detail: [
         text("Now: {0}.", currentText(setting)),
@@ -68,7 +70,7 @@ export const configChange: KafkaEditKind = {
       async run(now) {
         const refused = notChanged(topic.name);
         await sameTopic(now, topic, refused);
-        const current = configOf(await readSettings(now, topic.name));
+        const current = toConfig(await readSettings(now, topic.name));
         const outdated = [name, ...CLEANUP_SETTINGS].find((one) => current.get(one) !== before.get(one));
         if (outdated) throw outdatedPlan(refused, text("{0} has changed in the meantime.", outdated));
         const changed = [addressIn(now, "topics", topic.name), addressIn(now, "topics", topic.name, CONFIGURATION)];
@@ -94,7 +96,7 @@ export const configChange: KafkaEditKind = {
 const COMMON = ["retention.ms", "retention.bytes", "cleanup.policy", "max.message.bytes", "min.insync.replicas"];
 
 /** The common settings come first, then those that the topic sets. */
-const rankOf = ({ name, source }: TopicSetting): number =>
+const settingRank = ({ name, source }: TopicSetting): number =>
   COMMON.includes(name) ? COMMON.indexOf(name) : COMMON.length + Number(source !== "topic");
 
 const CHOICES: ReadonlyMap<string, readonly string[]> = new Map([
@@ -158,12 +160,12 @@ const ownValue = ({ source, value }: TopicSetting): string | null | undefined =>
 const currentText = ({ name, value, source }: TopicSetting): Text =>
   source === "topic" ? describeSetting(name, value) : text("{0}, the default", describeSetting(name, value));
 
-const configOf = (settings: readonly TopicSetting[]): Config =>
+const toConfig = (settings: readonly TopicSetting[]): Config =>
   new Map(settings.map(({ name, value }) => [name, value]));
 
-function sideEffectsOf(name: string, before: Config, after: Config): readonly Text[] {
-  const policy = policyOf(after);
-  if (policy.compacts && !policyOf(before).compacts) return [text("New records without a key will be rejected.")];
+function listSideEffects(name: string, before: Config, after: Config): readonly Text[] {
+  const policy = readPolicy(after);
+  if (policy.compacts && !readPolicy(before).compacts) return [text("New records without a key will be rejected.")];
   if (name.startsWith("retention.") && !policy.deletes)
     return [text("Retention has no effect until cleanup.policy includes “delete”.")];
   if (name === "unclean.leader.election.enable" && after.get(name)?.toLowerCase() === "true")
@@ -192,8 +194,8 @@ async function alterConfig(
 ): Promise<void> {
   const configs = [{ name, configOperation: value === null ? Operation.delete : Operation.set, value }];
   const fields = { resources: [{ resourceType: TOPIC, resourceName: topic, configs }], validateOnly };
-  const read = (answer: Fields): Verdict => {
-    const result = answer.list("responses").find((found) => found.string("resourceName") === topic);
+  const read = (response: Fields): Verdict => {
+    const result = response.list("responses").find((found) => found.string("resourceName") === topic);
     if (!result) throw new MalformedError("no topic in the response to IncrementalAlterConfigs");
     return { error: result.number("errorCode"), message: result.optionalString("errorMessage") };
   };

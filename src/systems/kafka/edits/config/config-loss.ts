@@ -3,7 +3,7 @@ import { knownLoss, unknownLoss } from "../../../../core/edit-plan";
 import { isFailure, orFailure } from "../../../../core/failure";
 import { count, joinSentences, size, type Text, text } from "../../../../core/text";
 import type { Topic } from "../../client/metadata";
-import { fetchExtents, greater, mostRecords } from "../../client/offsets";
+import { fetchExtents, greater, maxRecordCount } from "../../client/offsets";
 import { replicaSizes } from "../../documents/descriptions";
 import type { KafkaEditContext } from "../context";
 import { fetchCuts, recordsIn, unreadTexts } from "../records/cuts";
@@ -43,9 +43,9 @@ export async function configLoss(
 ): Promise<Loss> {
   if (after.get(name) === undefined && [...CLEANUP_SETTINGS, ...COMPACTION_SETTINGS].includes(name))
     return unknownLoss(text("The default may delete records."), text("The broker does not report the default."));
-  const [was, is] = [policyOf(before), policyOf(after)];
+  const [was, is] = [readPolicy(before), readPolicy(after)];
   const lowered = (setting: string): bigint | undefined => {
-    const [old, limit] = [limitOf(before, setting), limitOf(after, setting)];
+    const [old, limit] = [readRetentionLimit(before, setting), readRetentionLimit(after, setting)];
     return limit !== undefined && (old === undefined || limit < old) ? limit : undefined;
   };
   const [maxAge, maxBytes] = [lowered("retention.ms"), lowered("retention.bytes")];
@@ -70,14 +70,14 @@ export async function configLoss(
 
 const DEPENDS_ON_KEYS = text("It depends on how often keys repeat.");
 
-export const policyOf = (config: Config) => parsePolicy(config.get("cleanup.policy") ?? "delete");
+export const readPolicy = (config: Config) => parsePolicy(config.get("cleanup.policy") ?? "delete");
 
 const isTiered = (config: Config): boolean => config.get("remote.storage.enable")?.toLowerCase() === "true";
 
 /** A retention limit that is in effect; undefined if there is none. */
-function limitOf(config: Config, setting: string): bigint | undefined {
+function readRetentionLimit(config: Config, setting: string): bigint | undefined {
   const value = config.get(setting) ?? "";
-  return policyOf(config).deletes && /^\d+$/.test(value) ? BigInt(value) : undefined;
+  return readPolicy(config).deletes && /^\d+$/.test(value) ? BigInt(value) : undefined;
 }
 
 async function byAge(context: KafkaEditContext, topic: Topic, maxAge: bigint): Promise<Effect> {
@@ -113,11 +113,11 @@ async function bySize(context: KafkaEditContext, topic: Topic, maxBytes: bigint,
 
 async function byCompaction(context: KafkaEditContext, topic: Topic): Promise<Effect> {
   const { extent } = await context.look((cluster) => fetchExtents(cluster, [topic]));
-  const most = mostRecords(topic.partitions.map(({ index }) => extent(topic.name, index)));
+  const maxRecords = maxRecordCount(topic.partitions.map(({ index }) => extent(topic.name, index)));
   return {
     what: [
       text("Compaction will delete all but the newest record of each key, and all records without a key."),
-      ...(most === undefined ? [] : [text("Records in the topic: up to {0}.", count(most))]),
+      ...(maxRecords === undefined ? [] : [text("Records in the topic: up to {0}.", count(maxRecords))]),
     ],
     unknown: DEPENDS_ON_KEYS,
   };

@@ -23,7 +23,7 @@ const SIZES: Units = [
 ];
 const MAX_LONG = 2n ** 63n - 1n;
 
-const unitsOf = (name: string): Units | undefined =>
+const findUnits = (name: string): Units | undefined =>
   name.endsWith(".ms") ? DURATIONS : name.endsWith(".bytes") ? SIZES : undefined;
 
 /** In other settings, -1 is invalid or means something else. */
@@ -33,7 +33,7 @@ const hasUnlimited = (name: string): boolean => name === "retention.ms" || name 
 export function formatSetting(name: string, value: string): string {
   if (value === "-1" && hasUnlimited(name)) return UNLIMITED;
   if (!/^[1-9]\d*$/.test(value) || BigInt(value) === MAX_LONG) return value;
-  const unit = unitsOf(name)?.find(([, factor]) => BigInt(value) % factor === 0n);
+  const unit = findUnits(name)?.find(([, factor]) => BigInt(value) % factor === 0n);
   return unit ? `${BigInt(value) / unit[1]} ${unit[0]}` : value;
 }
 
@@ -48,7 +48,7 @@ export function describeSetting(name: string, value: string | undefined): Text {
 /** The value to send, or why the input is invalid. The brokers validate everything but units. */
 export function parseSetting(name: string, input: string): string | Text {
   const typed = input.trim();
-  const units = unitsOf(name);
+  const units = findUnits(name);
   if (typed === "") return text("is empty");
   if (!units) return typed;
   if (typed.toLowerCase() === UNLIMITED && hasUnlimited(name)) return "-1";
@@ -60,7 +60,7 @@ export function parseSetting(name: string, input: string): string | Text {
 function parseAmount(typed: string, units: Units): bigint | Text {
   if (units === DURATIONS && /\d *M(?![a-zA-Z])/.test(typed))
     return text("could mean minutes or months: write 10m for minutes, or 30d for days");
-  const malformed = text("must look like {0}", examplesOf(units));
+  const malformed = text("must look like {0}", listExamples(units));
   // Three decimals could be a thousands separator.
   const term = /(\d{1,19})(?:\.(\d{1,2}))? *([a-z]+) */gy;
   const terms = [...typed.toLowerCase().matchAll(term)];
@@ -75,11 +75,11 @@ function parseAmount(typed: string, units: Units): bigint | Text {
   return hundredths / 100n;
 }
 
-const examplesOf = (units: Units): string =>
+const listExamples = (units: Units): string =>
   units === DURATIONS ? "7 d, 12 h, 30 min, 500 ms" : "1 GB, 512 MB, 100 KB";
 
 /** What can be typed for a duration or size; undefined for other settings. */
 export function settingExamples(name: string): string | undefined {
-  const units = unitsOf(name);
-  return units && [examplesOf(units), ...(hasUnlimited(name) ? [UNLIMITED] : [])].join(", ");
+  const units = findUnits(name);
+  return units && [listExamples(units), ...(hasUnlimited(name) ? [UNLIMITED] : [])].join(", ");
 }

@@ -8,15 +8,15 @@ import { describeGroup } from "../../client/group-details";
 import { fetchCommits, type GroupCommits, lookUpGroup, noGroup } from "../../client/groups";
 import { fetchMetadata, isAbsent } from "../../client/metadata";
 import { fetchExtents, listOffsets } from "../../client/offsets";
-import { answerFailure } from "../../client/protocol/errors";
+import { responseFailure } from "../../client/protocol/errors";
 import type { Fields, Struct } from "../../client/protocol/schema";
 import { type KafkaEditContext, notDone, refusal, UncertainFailure } from "../context";
-import { committedOf, type Move, type PartitionOffsets, type ResetTo } from "./reset-plan";
+import { indexCommits, type Move, type PartitionOffsets, type ResetTo } from "./reset-plan";
 
 /** number of partitions per request, because a coordinator stores them in one message, whose size is limited */
 const AT_ONCE = 1_000;
 /** the partition is missing in the answer */
-const NOT_ANSWERED = -1;
+const NO_RESPONSE = -1;
 
 /** Commits offsets for a group without members. Throws if nothing was changed. */
 export async function commitOffsets(
@@ -35,9 +35,9 @@ export async function commitOffsets(
     try {
       const errors = await context.send(coordinator, "OffsetCommit", requestFor(id, chunk), readErrors);
       begun += chunk.length;
-      const bad = chunk.filter((move) => errorOf(errors, move) !== 0);
+      const bad = chunk.filter((move) => findError(errors, move) !== 0);
       done += chunk.length - bad.length;
-      failed.push(...failuresOf(bad, errors));
+      failed.push(...groupFailures(bad, errors));
       // A group that is no longer empty, or has moved, refuses the rest as well.
       if (bad.length === chunk.length) break;
     } catch (error) {
@@ -57,7 +57,7 @@ export async function commitOffsets(
       : [],
     failed,
     left: [...groupBy(left, ({ topic }) => topic)].map(([topic, list]) =>
-      text("Not started in {0}: partition {1}.", topic, partitionsOf(list)),
+      text("Not started in {0}: partition {1}.", topic, formatPartitions(list)),
     ),
   };
 }
@@ -89,26 +89,26 @@ function requestFor(groupId: string, moves: readonly Move[]): Struct {
 
 type Errors = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
-const readErrors = (answer: Fields): Errors =>
-  new Map(answer.list("topics").map((topic) => [topic.string("name"), errorsOf(topic.list("partitions"))]));
+const readErrors = (response: Fields): Errors =>
+  new Map(response.list("topics").map((topic) => [topic.string("name"), parseErrors(topic.list("partitions"))]));
 
-const errorsOf = (partitions: readonly Fields[]): ReadonlyMap<number, number> =>
+const parseErrors = (partitions: readonly Fields[]): ReadonlyMap<number, number> =>
   new Map(partitions.map((partition) => [partition.number("partitionIndex"), partition.number("errorCode")]));
 
-const errorOf = (errors: Errors, { topic, partition }: Move): number =>
-  errors.get(topic)?.get(partition) ?? NOT_ANSWERED;
+const findError = (errors: Errors, { topic, partition }: Move): number =>
+  errors.get(topic)?.get(partition) ?? NO_RESPONSE;
 
 /** One failure for all partitions of a topic that failed for the same reason. */
-function failuresOf(moves: readonly Move[], errors: Errors): readonly Failure[] {
-  const groups = groupBy(moves, (move) => `${errorOf(errors, move)} ${move.topic}`);
+function groupFailures(moves: readonly Move[], errors: Errors): readonly Failure[] {
+  const groups = groupBy(moves, (move) => `${findError(errors, move)} ${move.topic}`);
   return [...groups.values()].flatMap((list) => {
     const [first] = list;
     if (!first) return [];
-    return failureOf(errorOf(errors, first), first.topic, partitionsOf(list));
+    return buildFailure(findError(errors, first), first.topic, formatPartitions(list));
   });
 }
 
-function failureOf(error: number, topic: string, partitions: string): Failure {
+function buildFailure(error: number, topic: string, partitions: string): Failure {
   if (MAY_BE_DONE.includes(error)) {
     const what = text("It is not known whether offsets were reset in {0}: partition {1}.", topic, partitions);
     const { code, why } = refusal(error, what);
@@ -135,7 +135,7 @@ function failureOf(error: number, topic: string, partitions: string): Failure {
  * Errors after which the offset may have been written. COORDINATOR_NOT_AVAILABLE also means that the coordinator
  * waited too long for its replicas, and NOT_COORDINATOR that it lost its role while it waited.
  */
-const MAY_BE_DONE: readonly number[] = [NOT_ANSWERED, 7, 15, 16];
+const MAY_BE_DONE: readonly number[] = [NO_RESPONSE, 7, 15, 16];
 
 /**
  * Errors for a commit without a member id when the group has members: UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION,
@@ -143,13 +143,13 @@ const MAY_BE_DONE: readonly number[] = [NOT_ANSWERED, 7, 15, 16];
  */
 const JOINED: readonly number[] = [22, 25, 27];
 
-const partitionsOf = (moves: readonly Move[]): string => moves.map(({ partition }) => partition).join(", ");
+const formatPartitions = (moves: readonly Move[]): string => moves.map(({ partition }) => partition).join(", ");
 
 /** A group without members, with its committed offsets. */
 export interface IdleGroup {
   readonly id: string;
   readonly coordinator: number;
-  readonly commits: ReturnType<typeof committedOf>;
+  readonly commits: ReturnType<typeof indexCommits>;
 }
 
 /** The offsets of a group can only be set if it has no members. */
@@ -198,13 +198,13 @@ export async function idleGroup(
       if (group === id) found = commits;
     };
     await fetchCommits(cluster, coordinator, [id], take);
-    return { id, coordinator, commits: committedOf(commitsIn(found, id)) };
+    return { id, coordinator, commits: indexCommits(commitsIn(found, id)) };
   });
 }
 
 function commitsIn(found: GroupCommits | undefined, id: string) {
   if (found && "commits" in found) return found.commits;
-  if (found) throw answerFailure(found.error, text("The group {0}", shown(id)), found.message);
+  if (found) throw responseFailure(found.error, text("The group {0}", shown(id)), found.message);
   return [];
 }
 

@@ -8,7 +8,7 @@ import { type KafkaEditKind, notDone, singleTarget } from "../context";
 import { topicNameProblem } from "../typed";
 import { commitOffsets, fetchPartitionOffsets, type IdleGroup, idleGroup } from "./commit-offsets";
 import { parseTime, timeInput } from "./parse-time";
-import { aimText, detailOf, nothingToDo, planReset, type ResetTo, resetLoss, showReset } from "./reset-plan";
+import { aimText, formatDetail, nothingToDo, planReset, type ResetTo, resetLoss, showReset } from "./reset-plan";
 
 /** Resets the committed offsets of a group without members. */
 export const offsetReset: KafkaEditKind = {
@@ -20,7 +20,7 @@ export const offsetReset: KafkaEditKind = {
 
   async draft(context, addresses, answers) {
     const { group: id } = singleTarget(addresses, "group");
-    const aim = aimOf(answers);
+    const aim = parseResetTo(answers);
     const topic = typed(answers, "topic");
     assertUsable(topic, topic === "" ? undefined : topicNameProblem(topic));
     const group = await idleGroup(context, id, "invalid");
@@ -37,7 +37,7 @@ export const offsetReset: KafkaEditKind = {
       destroys: resetLoss(plan),
       sideEffects: [],
       writes: [],
-      detail: [aimText(aim), ...detailOf(plan)],
+      detail: [aimText(aim), ...formatDetail(plan)],
       button: text("Reset Offsets"),
       review: { title: text("New offsets"), text: showReset(plan) },
       async run(now, progress) {
@@ -133,7 +133,7 @@ const INPUTS: readonly EditInput[] = [
   },
 ];
 
-function aimOf(answers: Answers): ResetTo {
+function parseResetTo(answers: Answers): ResetTo {
   const wanted = typed(answers, "to");
   switch (wanted) {
     case "earliest":

@@ -52,7 +52,7 @@ export function planReset(aim: ResetTo, standings: readonly PartitionOffsets[]):
   const same: PartitionOffsets[] = [];
   const unknown: PartitionOffsets[] = [];
   for (const standing of standings) {
-    const move = moveOf(aim, standing);
+    const move = planMove(aim, standing);
     if (!move) unknown.push(standing);
     else if (move.then === standing.now) same.push(standing);
     else moves.push(move);
@@ -60,7 +60,7 @@ export function planReset(aim: ResetTo, standings: readonly PartitionOffsets[]):
   return { moves, same, unknown };
 }
 
-function moveOf(aim: ResetTo, { topic, partition, now, start, end, ofTime }: PartitionOffsets): Move | undefined {
+function planMove(aim: ResetTo, { topic, partition, now, start, end, ofTime }: PartitionOffsets): Move | undefined {
   if (start === undefined || end === undefined) return undefined;
   const wanted = wantedBy(aim, { now, start, end, ofTime });
   if (wanted === undefined) return undefined;
@@ -110,7 +110,7 @@ export function showReset({ moves, same, unknown }: ResetPlan): string {
 const signed = (change: bigint): string => (change > 0n ? `+${change}` : String(change));
 
 /** The committed offsets by topic and partition. */
-export function committedOf(commits: readonly TopicCommits[]): ReadonlyMap<string, ReadonlyMap<number, bigint>> {
+export function indexCommits(commits: readonly TopicCommits[]): ReadonlyMap<string, ReadonlyMap<number, bigint>> {
   const topics = new Map<string, Map<number, bigint>>();
   for (const { topic, partitions, offsets, errors } of commits) {
     const found = topics.get(topic) ?? new Map<number, bigint>();
@@ -155,7 +155,7 @@ export function aimText(aim: ResetTo): Text {
 }
 
 /** Explains what is read again, and which partitions get another offset than the requested one. */
-export function detailOf({ moves, same, unknown }: ResetPlan): readonly Text[] {
+export function formatDetail({ moves, same, unknown }: ResetPlan): readonly Text[] {
   const bounded = moves.filter((move) => move.bounded).length;
   const repeated = moves.reduce((sum, { now, then }) => sum + greater((now ?? then) - then, 0n), 0n);
   return [

@@ -21,9 +21,9 @@ export function keyPlacer(partitions: number, sample: readonly SampledRecord[] =
   if (partitions === 1) return () => ONLY_PARTITION;
   const keyed = sample.flatMap(({ key, partition }) => (key ? [{ key, partition }] : []));
   const byKey = groupBy(keyed, ({ key }) => idOf(key));
-  const matching = PARTITIONERS.filter(({ partitionOf }) => {
+  const matching = PARTITIONERS.filter(({ choosePartition }) => {
     const explained = [...byKey.values()].filter((records) =>
-      records.some(({ key, partition }) => partitionOf(key, partitions) === partition),
+      records.some(({ key, partition }) => choosePartition(key, partitions) === partition),
     );
     return explained.length > 0 && explained.length >= byKey.size * MIN_SHARE;
   });
@@ -34,12 +34,12 @@ export function keyPlacer(partitions: number, sample: readonly SampledRecord[] =
     chosen.name,
   );
   return (key) => {
-    const partition = chosen.partitionOf(key, partitions);
+    const partition = chosen.choosePartition(key, partitions);
     const seen = [...new Set(byKey.get(idOf(key))?.map((record) => record.partition))];
     const [first] = seen;
     if (first !== undefined && seen.length === 1) return { partition: first, basis: "observed", why: SAME_KEY };
     const agree =
-      matching.length > 0 && matching.every(({ partitionOf }) => partitionOf(key, partitions) === partition);
+      matching.length > 0 && matching.every(({ choosePartition }) => choosePartition(key, partitions) === partition);
     if (agree && !seen.length) return { partition, basis: "observed", why: observed };
     return { partition, basis: byKey.size ? "unclear" : "assumed", why: assumed };
   };

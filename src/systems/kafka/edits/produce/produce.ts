@@ -1,7 +1,7 @@
 import type { EditInput, ValuePreview } from "../../../../core/contract/edit";
 import { Failure } from "../../../../core/failure";
 import { size, type Text, text } from "../../../../core/text";
-import { contentOf, type EditDraft, invalid, typed, unusable } from "../../../kit/edits";
+import { type EditDraft, invalid, readContentAnswer, typed, unusable } from "../../../kit/edits";
 import { arePairs, HEADERS, headerPreviews, parsePairs } from "../../../kit/pairs";
 import { isLed, type Topic } from "../../client/metadata";
 import { valueThing } from "../../records/record-decoder";
@@ -44,14 +44,14 @@ export const producing: KafkaEditKind = {
     const target = singleTarget(addresses, "topic", "partition");
     const topic = await writableTopic(context, target.topic);
     const kind = typed(answers, "kind") || "value";
-    const content = kind === "tombstone" ? null : contentOf(answers, "value");
+    const content = kind === "tombstone" ? null : readContentAnswer(answers, "value");
     if (content === undefined || (kind !== "value" && kind !== "tombstone"))
       throw invalid(text("Choose a value, or a tombstone."));
     const pairs = typed(answers, "headers");
     const parsed = parsePairs(pairs, ":");
     if (!arePairs(parsed)) throw unusable(pairs, parsed);
     const headers = parsed.map((pair) => ({ key: Buffer.from(pair.name), value: Buffer.from(pair.value) }));
-    const typedKey = contentOf(answers, "key");
+    const typedKey = readContentAnswer(answers, "key");
     const bytes = (content?.length ?? 0) + (typedKey?.length ?? 0) + Buffer.byteLength(pairs);
     if (bytes > LARGEST)
       throw new Failure({

@@ -1,10 +1,10 @@
 import { count, type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import type { Cluster } from "../../client/cluster";
-import { leaderOf, type Topic } from "../../client/metadata";
+import { requireLeader, type Topic } from "../../client/metadata";
 import { fetchExtents, greater, listOffsets, needExtent, partitionText } from "../../client/offsets";
-import { answerFailure } from "../../client/protocol/errors";
-import { fewOf, type TopicGroup, type TopicGroups } from "../topic-groups";
+import { responseFailure } from "../../client/protocol/errors";
+import { abbreviateNames, type TopicGroup, type TopicGroups } from "../topic-groups";
 
 export type Boundary =
   | { readonly before: "end" }
@@ -27,7 +27,7 @@ export async function fetchCuts(cluster: Cluster, topic: Topic, boundary: Bounda
   const times = boundary.before === "time" ? await listOffsets(cluster, [topic], boundary.at, 0) : undefined;
   return topic.partitions.map(({ index: partition }) => {
     const name = { topic: topic.name, partition };
-    const leader = leaderOf(topic, partition);
+    const leader = requireLeader(topic, partition);
     const { start, end } = needExtent(extents, name, leader);
     const cutAt = (offset: bigint): Cut => ({
       partition,
@@ -44,7 +44,7 @@ export async function fetchCuts(cluster: Cluster, topic: Topic, boundary: Bounda
     }
     const found = times?.found.get(topic.name)?.get(partition);
     if (found?.offset === undefined)
-      throw times?.failures.get(leader) ?? answerFailure(found?.error ?? -1, partitionText(name));
+      throw times?.failures.get(leader) ?? responseFailure(found?.error ?? -1, partitionText(name));
     return cutAt(found.offset < 0n ? end : found.offset);
   });
 }
@@ -70,7 +70,7 @@ export function unreadTexts(cuts: readonly Cut[], { groups, partial }: TopicGrou
     .filter(({ unread }) => unread > 0n)
     .sort((one, other) => Number(other.unread - one.unread));
   const [first] = behind;
-  const names = fewOf(behind.map(({ name }) => name));
+  const names = abbreviateNames(behind.map(({ name }) => name));
   const known = first
     ? [
         text(

@@ -15,13 +15,13 @@ import { onlyCompacted, sendCuts } from "./send-cuts";
 /** Deletes the oldest records of a topic or partition. */
 export const recordDeletion: KafkaEditKind = {
   async form(context, addresses) {
-    const { topic } = await scopeOf(context, addresses);
+    const { topic } = await resolveScope(context, addresses);
     return [boundaryInput(topic), ...INPUTS];
   },
 
   async draft(context, addresses, answers) {
-    const { topic, label, policy } = await scopeOf(context, addresses);
-    const boundary = boundaryOf(answers, topic);
+    const { topic, label, policy } = await resolveScope(context, addresses);
+    const boundary = parseBoundary(answers, topic);
     const [all, groups] = await Promise.all([
       context.look((cluster) => fetchCuts(cluster, topic, boundary)),
       topicGroups(context, [topic.name]),
@@ -30,7 +30,7 @@ export const recordDeletion: KafkaEditKind = {
     if (!cuts.length) throw invalid(text("{0} has no such records to delete.", label));
     const { deleted, stored } = recordsIn(all);
     return {
-      question: questionOf(label, boundary),
+      question: formatQuestion(label, boundary),
       destroys: knownLoss(
         text("Records to delete: up to {0} of {1}. They cannot be recovered.", count(deleted), count(stored)),
         ...(policy?.compacts ? [text("The topic is compacted: keys without a newer record lose their value.")] : []),
@@ -54,7 +54,7 @@ export const recordDeletion: KafkaEditKind = {
       ],
       button: text("Delete Records"),
       ...((all.length > 1 || groups.groups.length > 1) && {
-        review: { title: text("Records to delete"), text: reviewOf(all, groups) },
+        review: { title: text("Records to delete"), text: formatReview(all, groups) },
       }),
       run: (now, progress) => sendCuts(now, topic, cuts, progress),
     };
@@ -62,7 +62,7 @@ export const recordDeletion: KafkaEditKind = {
 };
 
 /** The topic with only the selected partitions. */
-async function scopeOf(context: KafkaEditContext, addresses: readonly Address[]) {
+async function resolveScope(context: KafkaEditContext, addresses: readonly Address[]) {
   const target = singleTarget(addresses, "topic", "partition");
   const topic = await editableTopic(context, target.topic);
   const policy = await cleanupPolicy(context, topic.name);
@@ -97,7 +97,7 @@ const INPUTS: readonly EditInput[] = [
   },
 ];
 
-function boundaryOf(answers: Answers, { partitions }: Topic): Boundary {
+function parseBoundary(answers: Answers, { partitions }: Topic): Boundary {
   const before = typed(answers, "before");
   if (before === "end") return { before };
   if (before === "offset" && partitions.length === 1)
@@ -109,7 +109,7 @@ function boundaryOf(answers: Answers, { partitions }: Topic): Boundary {
   return { before, at };
 }
 
-function questionOf(label: string, boundary: Boundary): Text {
+function formatQuestion(label: string, boundary: Boundary): Text {
   switch (boundary.before) {
     case "end":
       return text("Delete all records of {0}?", label);
@@ -120,7 +120,7 @@ function questionOf(label: string, boundary: Boundary): Text {
   }
 }
 
-function reviewOf(cuts: readonly Cut[], { groups }: TopicGroups): string {
+function formatReview(cuts: readonly Cut[], { groups }: TopicGroups): string {
   const partitions = cuts.map(({ partition, start, newStart, end }) => [
     ...[partition, start, newStart, end].map(String),
     `≤ ${newStart - start}`,

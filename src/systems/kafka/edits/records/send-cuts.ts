@@ -4,20 +4,20 @@ import { groupBy } from "../../../../core/group-by";
 import { count, type Text, text } from "../../../../core/text";
 import { Tally } from "../../../kit/edits";
 import { addressIn } from "../../call-context";
-import { leaderOf, type Topic } from "../../client/metadata";
+import { requireLeader, type Topic } from "../../client/metadata";
 import type { Fields } from "../../client/protocol/schema";
 import { type KafkaEditContext, namingAcl, notDone, refusal, UncertainFailure, uncertainResponse } from "../context";
 import { sameTopic, topicResource } from "../planned-topic";
 import { type Cut, recordsIn } from "./cuts";
 
 /** the partition is missing in the response */
-const NOT_ANSWERED = -1;
+const NO_RESPONSE = -1;
 
 /**
  * The leader deletes first and then waits for its followers, so these errors can follow a deletion:
  * UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT, KAFKA_STORAGE_ERROR.
  */
-const MAY_BE_DONE: readonly number[] = [NOT_ANSWERED, 3, 6, 7, 56];
+const MAY_BE_DONE: readonly number[] = [NO_RESPONSE, 3, 6, 7, 56];
 
 /** Sends exactly the planned offsets, with one request to each leader. */
 export async function sendCuts(
@@ -28,7 +28,7 @@ export async function sendCuts(
 ): Promise<EditOutcome> {
   const { name } = planned;
   const topic = await sameTopic(context, planned, notDeleted(name, cuts));
-  const byLeader = [...groupBy(cuts, ({ partition }) => leaderOf(topic, partition))];
+  const byLeader = [...groupBy(cuts, ({ partition }) => requireLeader(topic, partition))];
   const tally = new Tally();
   const done: Cut[] = [];
   await tally.each(
@@ -38,13 +38,13 @@ export async function sendCuts(
       progress({ text: text("Deleting records of {0}", name), fraction: index / byLeader.length });
       const partitions = own.map(({ partition, newStart }) => ({ partitionIndex: partition, offset: newStart }));
       const fields = { topics: [{ name, partitions }], timeoutMs: context.brokerTimeout };
-      const errors = await context.send(leader, "DeleteRecords", fields, (answer) => readErrors(answer, name));
-      for (const [code, some] of groupBy(own, ({ partition }) => errors.get(partition) ?? NOT_ANSWERED)) {
+      const errors = await context.send(leader, "DeleteRecords", fields, (response) => readErrors(response, name));
+      for (const [code, some] of groupBy(own, ({ partition }) => errors.get(partition) ?? NO_RESPONSE)) {
         if (code === 0) for (const cut of some) done.push(cut);
         else tally.fail(partitionFailure(code, name, some));
       }
     },
-    (error, [, own]) => failureOf(error, name, own),
+    (error, [, own]) => buildFailure(error, name, own),
     (rest) =>
       notDeleted(
         name,
@@ -63,9 +63,9 @@ export async function sendCuts(
   return tally.outcome(done.length ? [summary] : []);
 }
 
-function readErrors(answer: Fields, name: string): ReadonlyMap<number, number> {
+function readErrors(response: Fields, name: string): ReadonlyMap<number, number> {
   const partitions =
-    answer
+    response
       .list("topics")
       .find((topic) => topic.string("name") === name)
       ?.list("partitions") ?? [];
@@ -75,7 +75,7 @@ function readErrors(answer: Fields, name: string): ReadonlyMap<number, number> {
 const POLICY_VIOLATION = 44;
 
 function partitionFailure(errorCode: number, name: string, cuts: readonly Cut[]): Failure {
-  if (MAY_BE_DONE.includes(errorCode)) return failureOf(uncertainResponse(errorCode), name, cuts);
+  if (MAY_BE_DONE.includes(errorCode)) return buildFailure(uncertainResponse(errorCode), name, cuts);
   const failure = refusal(errorCode, notDeleted(name, cuts));
   if (errorCode === POLICY_VIOLATION) return onlyCompacted(name, failure.why);
   return namingAcl(failure, "Delete", topicResource(name));
@@ -89,15 +89,17 @@ export const onlyCompacted = (name: string, why?: Text): Failure =>
     fix: text("Produce tombstones, or set cleanup.policy to “compact,delete” with Change Configuration."),
   });
 
-function failureOf(error: unknown, name: string, cuts: readonly Cut[]): Failure {
+function buildFailure(error: unknown, name: string, cuts: readonly Cut[]): Failure {
   if (error instanceof UncertainFailure)
-    return error.about(text("It is not known whether records were deleted in {0}: partition {1}.", name, listOf(cuts)));
+    return error.about(
+      text("It is not known whether records were deleted in {0}: partition {1}.", name, formatPartitions(cuts)),
+    );
   const failure = notDone(error, notDeleted(name, cuts));
   if (isFailure(failure)) return failure;
   throw failure;
 }
 
 const notDeleted = (name: string, cuts: readonly Cut[]): Text =>
-  text("No records were deleted in {0}: partition {1}.", name, listOf(cuts));
+  text("No records were deleted in {0}: partition {1}.", name, formatPartitions(cuts));
 
-const listOf = (cuts: readonly Cut[]): string => cuts.map(({ partition }) => partition).join(", ");
+const formatPartitions = (cuts: readonly Cut[]): string => cuts.map(({ partition }) => partition).join(", ");

@@ -1,10 +1,10 @@
 import type { Failure } from "../../../../core/failure";
 import { brokerName, type Cluster } from "../../client/cluster";
 import { fetchUnsortedMetadata, type Topic } from "../../client/metadata";
-import { answerFailure, ErrorCode } from "../../client/protocol/errors";
+import { ErrorCode, responseFailure } from "../../client/protocol/errors";
 import type { Fields } from "../../client/protocol/schema";
 import type { LogDirs, Readings } from "../readings";
-import { maxAgeOf, probeWith, seriesBudget } from "./probes";
+import { computeMaxAge, probeWith, seriesBudget } from "./probes";
 
 const PARALLEL_BROKERS = 4;
 /** Topics of a broker that are checked for being hidden: one is enough, but others may be new or just deleted. */
@@ -23,7 +23,7 @@ export class LogDirsCache {
   ): Promise<Readings["logDirs"]> {
     for (const id of this.entries.keys()) if (!brokers.includes(id)) this.entries.delete(id);
     const readAt = (id: number): number => this.entries.get(id)?.readAt ?? -Number.MAX_SAFE_INTEGER;
-    const oldest = performance.now() - maxAgeOf(partitions);
+    const oldest = performance.now() - computeMaxAge(partitions);
     const due = brokers.filter((id) => readAt(id) <= oldest).sort((one, other) => readAt(one) - readAt(other));
     const queue = due.values();
     const hasTime = seriesBudget(cluster);
@@ -56,7 +56,7 @@ async function readLogDirs(cluster: Cluster, id: number, visible: ReadonlyMap<st
   const response = await cluster.askNode(id, "DescribeLogDirs", { topics: null }, undefined, pieces);
   // Before Kafka 3.2, a user without the permission gets no directories and no error.
   const error = response.number("errorCode", directories ? 0 : ErrorCode.clusterDenied);
-  if (error) throw answerFailure(error, brokerName(cluster, id));
+  if (error) throw responseFailure(error, brokerName(cluster, id));
   return { bytes, offline, hasHiddenTopics: unlisted.size > 0 && (await isAnyDenied(cluster, [...unlisted])) };
 }
 

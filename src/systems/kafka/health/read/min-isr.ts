@@ -5,9 +5,9 @@ import { text } from "../../../../core/text";
 import type { Cluster } from "../../client/cluster";
 import { describeTopicConfigs, type TopicConfigResult } from "../../client/configs";
 import type { Topic } from "../../client/metadata";
-import { kindOf } from "../../client/protocol/errors";
+import { classifyError } from "../../client/protocol/errors";
 import type { MinIsrReading } from "../readings";
-import { maxAgeOf, probeWith, seriesBudget } from "./probes";
+import { computeMaxAge, probeWith, seriesBudget } from "./probes";
 
 const MIN_ISR = "min.insync.replicas";
 const TOPICS_PER_REQUEST = 500;
@@ -39,7 +39,7 @@ export class MinIsrCache {
 
   /** Drops the entries of deleted topics. Returns the topics without an entry, then those with the oldest ones. */
   private *dueTopics(topics: ReadonlyMap<string, Topic>): Generator<void, readonly string[]> {
-    const oldest = performance.now() - maxAgeOf(topics.size);
+    const oldest = performance.now() - computeMaxAge(topics.size);
     const [unread, expired]: [string[], string[]] = [[], []];
     for (const [name, { topicId, readAt }] of this.entries) {
       const topic = topics.get(name);
@@ -55,7 +55,7 @@ export class MinIsrCache {
   }
 
   private store({ topic, error, entries }: TopicConfigResult, topics: ReadonlyMap<string, Topic>): void {
-    if (error && kindOf(error) !== "denied") return;
+    if (error && classifyError(error) !== "denied") return;
     const setting = entries.find(({ name }) => name === MIN_ISR)?.value ?? "";
     const value = /^[1-9]\d{0,9}$/.test(setting) ? Number(setting) : "unreported";
     // Keeps the entries in the order in which they were read.

@@ -31,4 +31,4 @@ const MS_PER_ITEM = 10;
 const MAX_AGE_MS = 60_000;
 
 /** For how many milliseconds a reading is reused. The work for the brokers grows with its topics or partitions. */
-export const maxAgeOf = (items: number): number => Math.min(MAX_AGE_MS, items * MS_PER_ITEM);
+export const computeMaxAge = (items: number): number => Math.min(MAX_AGE_MS, items * MS_PER_ITEM);

@@ -6,7 +6,7 @@ import { CLIENT_SOFTWARE, METADATA_LOG } from "../../client/brokers";
 import type { Cluster } from "../../client/cluster";
 import { fetchBrokerConfig } from "../../client/configs";
 import { protocolFailure } from "../../client/failures";
-import { answerFailure, kindOf } from "../../client/protocol/errors";
+import { classifyError, responseFailure } from "../../client/protocol/errors";
 import { type Fields, MalformedError } from "../../client/protocol/schema";
 import type { Controllers, Quorum, QuorumReplica } from "../readings";
 import { probeWith } from "./probes";
@@ -97,8 +97,8 @@ async function askUntilLed(cluster: Cluster): Promise<Quorum> {
 export function parseQuorum(response: Fields): Quorum | undefined {
   const log = response.list("topics")[0]?.list("partitions")[0];
   const error = response.number("errorCode") || log?.number("errorCode");
-  if (error && ["unavailable", "timeout"].includes(kindOf(error))) return undefined;
-  if (error) throw answerFailure(error, QUORUM);
+  if (error && ["unavailable", "timeout"].includes(classifyError(error))) return undefined;
+  if (error) throw responseFailure(error, QUORUM);
   if (!log) throw new MalformedError("no quorum in the response");
   const leader = log.number("leaderId");
   // There is no high watermark until a majority has followed the new leader.

@@ -1,7 +1,7 @@
 import type { Failure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import type { Cluster } from "../../client/cluster";
-import { answerFailure } from "../../client/protocol/errors";
+import { responseFailure } from "../../client/protocol/errors";
 import type { Fields } from "../../client/protocol/schema";
 import type { Reassignments } from "../readings";
 import { probeWith } from "./probes";
@@ -24,7 +24,7 @@ export function readReassignments(cluster: Cluster, controller?: number): Promis
       ? inner.ask("ListPartitionReassignments", fields, undefined, pieces)
       : inner.askNode(controller, "ListPartitionReassignments", fields, undefined, pieces));
     const error = response.number("errorCode");
-    if (error) throw answerFailure(error, REASSIGNMENTS);
+    if (error) throw responseFailure(error, REASSIGNMENTS);
     return found;
   });
 }

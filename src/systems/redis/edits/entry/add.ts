@@ -11,7 +11,7 @@ import type { WrittenBytes } from "../../../kit/read-back";
 import type { Command } from "../../allowed";
 import { bytesIn, numberIn, type Reply } from "../../client/replies";
 import type { KeyTarget } from "../../tree/target";
-import { keyOf, type RedisEditContext, type RedisEditKind, readerOf } from "../context";
+import { createReader, type RedisEditContext, type RedisEditKind, requireKey } from "../context";
 import { mayEvict } from "../stored";
 import { parseFields } from "../value";
 import {
@@ -23,7 +23,7 @@ import {
   entryChanged,
   entryName,
 } from "./edited-entry";
-import { SCORE_INPUT, scoreOf } from "./score";
+import { parseScore, SCORE_INPUT } from "./score";
 
 const MEMBER_INPUT: EditInput = { ...VALUE_INPUT, label: text("Member") };
 
@@ -63,11 +63,11 @@ interface Addition extends Pick<EditDraft<RedisEditContext>, "question" | "run">
 
 /** Adds one entry to an existing collection. It never overwrites one. */
 export const entryAddition: RedisEditKind = {
-  form: async (context, targets) => INPUTS[await collectionType(readerOf(context, keyOf(targets)))],
+  form: async (context, targets) => INPUTS[await collectionType(createReader(context, requireKey(targets)))],
 
   async draft(context, targets, answers) {
-    const target = keyOf(targets);
-    const type = await collectionType(readerOf(context, target));
+    const target = requireKey(targets);
+    const type = await collectionType(createReader(context, target));
     const value = Buffer.from(requiredContent(answers, VALUE_INPUT.name));
     const addition =
       type === "list"
@@ -94,8 +94,8 @@ async function addNamed(
 ): Promise<Addition> {
   const { key } = target;
   const entry = { ...target, type, name: type === "hash" ? Buffer.from(required(answers, "field")) : value };
-  const score = type === "zset" ? scoreOf(answers) : undefined;
-  await assertAbsent(readerOf(context, target), entry);
+  const score = type === "zset" ? parseScore(answers) : undefined;
+  await assertAbsent(createReader(context, target), entry);
   const [command, label]: readonly [Command, Text] =
     type === "hash"
       ? [["HSET", key, entry.name, value], text("Value")]
@@ -137,7 +137,7 @@ function addStreamEntry(target: KeyTarget, json: Buffer): Addition {
     sideEffects: [text("Consumers of the stream will get it.")],
     async run(context): Promise<EditOutcome> {
       // XADD would create a missing stream, and NOMKSTREAM needs Redis 6.2.
-      await assertType(readerOf(context, target), "stream");
+      await assertType(createReader(context, target), "stream");
       const name = bytesIn(await append(context, target, "XADD", "*", ...fields.flat()));
       return keyChanged(context, target, text("Added {0}.", entryName({ type: "stream", key, name })));
     },
@@ -145,6 +145,6 @@ function addStreamEntry(target: KeyTarget, json: Buffer): Addition {
 }
 
 const append = (context: RedisEditContext, target: KeyTarget, ...command: Command): Promise<Reply> =>
-  readerOf(context, target)
+  createReader(context, target)
     .ask(...command)
     .catch((error: unknown) => Promise.reject(unsure(error, shownKey(target.key))));

@@ -10,8 +10,8 @@ import { VALUE_INPUT } from "../../../kit/keys/inputs";
 import { keyValue } from "../../../kit/names/name-address";
 import { lineBreakChange, overwriteLoss, withEviction } from "../../../kit/overwrite";
 import type { FieldValue } from "../../documents/hash-fields";
-import { versionOf } from "../../entries/target";
-import { type RedisEditContext, type RedisEditKind, readerOf } from "../context";
+import { computeVersion } from "../../entries/target";
+import { createReader, type RedisEditContext, type RedisEditKind } from "../context";
 import { fieldTtlEffects, readFieldTtls, restoreFieldTtls } from "../field-ttls";
 import { mayEvict } from "../stored";
 import {
@@ -23,7 +23,7 @@ import {
   entryName,
   readEdited,
 } from "./edited-entry";
-import { SCORE_INPUT, scoreOf } from "./score";
+import { parseScore, SCORE_INPUT } from "./score";
 
 type Draft = EditDraft<RedisEditContext>;
 
@@ -38,7 +38,7 @@ export const entryChange: RedisEditKind = {
 
   async draft(context, targets, answers) {
     const entry = await readEdited(context, targets);
-    if (entry.type === "zset") return scorePlan(entry, scoreOf(answers));
+    if (entry.type === "zset") return scorePlan(entry, parseScore(answers));
     const value = Buffer.from(requiredContent(answers, VALUE_INPUT.name));
     return entry.type === "set" ? memberPlan(context, entry, value) : valuePlan(context, entry, value);
   },
@@ -51,7 +51,7 @@ export async function saveEntryPlan(
   content: Uint8Array,
   loaded: Uint8Array,
 ): Promise<Draft> {
-  const entry = await readEdited(context, [{ ...address, part: versionOf(Buffer.from(loaded)) }]);
+  const entry = await readEdited(context, [{ ...address, part: computeVersion(Buffer.from(loaded)) }]);
   return { ...(await valuePlan(context, entry, Buffer.from(content))), button: text("Save") };
 }
 
@@ -75,7 +75,7 @@ async function valuePlan(context: RedisEditContext, entry: EditedEntry, value: B
     destroys: withEviction(loss, await mayEvict(context, db, key, value.length)),
     sideEffects: [
       ...(old ? lineBreakChange(old, value) : []),
-      ...fieldTtlEffects(await readFieldTtls(readerOf(context, entry), fields)),
+      ...fieldTtlEffects(await readFieldTtls(createReader(context, entry), fields)),
     ],
     writes: [{ label: text("Value"), thing: keyValue(key), bytes: value, replaces: old }],
     detail: [databaseLine(entry, type), OTHERS_UNCHANGED],
@@ -110,7 +110,7 @@ async function memberPlan(context: RedisEditContext, entry: EditedEntry, member:
   const { type, db, key, name } = entry;
   if (member.equals(name)) throw invalid(text("There is nothing to change."));
   const replacement = { ...entry, name: member };
-  await assertAbsent(readerOf(context, entry), replacement);
+  await assertAbsent(createReader(context, entry), replacement);
   const loss = knownLoss(text("Replaces the member {0}.", shownKey(name)));
   return {
     question: text("Change {0}?", entryName(entry)),

@@ -7,7 +7,7 @@ import { unsure } from "../../../kit/edits";
 import { shownKey } from "../../../kit/keys/edited-key";
 import type { Command } from "../../allowed";
 import { numberIn } from "../../client/replies";
-import { type RedisEditContext, type RedisEditKind, readerOf } from "../context";
+import { createReader, type RedisEditContext, type RedisEditKind } from "../context";
 import { readStored } from "../stored";
 import { changeChecked, databaseLine, type EditedEntry, entryChanged, entryName, readEdited } from "./edited-entry";
 
@@ -17,24 +17,24 @@ export const entryDeletion: RedisEditKind = {
 
   async draft(context, targets) {
     const entry = await readEdited(context, targets);
-    const length = (await readStored(readerOf(context, entry)))?.length;
+    const length = (await readStored(createReader(context, entry)))?.length;
     return {
       question: text("Delete {0}?", entryName(entry)),
-      destroys: knownLoss(lossOf(entry)),
-      sideEffects: sideEffectsOf(entry, length),
+      destroys: knownLoss(describeLoss(entry)),
+      sideEffects: listSideEffects(entry, length),
       writes: [],
       detail: [databaseLine(entry, entry.type)],
       button: text("Delete"),
       async run(context) {
         if (entry.type === "stream") await deleteStreamEntry(context, entry);
-        else await changeChecked(context, entry, async () => commandsOf(entry));
+        else await changeChecked(context, entry, async () => buildCommands(entry));
         return entryChanged(context, entry, entry.name, text("Deleted {0}.", entryName(entry)));
       },
     };
   },
 };
 
-function lossOf({ type, content }: EditedEntry): Text {
+function describeLoss({ type, content }: EditedEntry): Text {
   if (type === "set" || type === "stream") return text("Deletes one entry.");
   if (type === "zset") return text("Deletes one member with the score {0}.", content.toString());
   if (typeof content === "number") return text("Deletes one value ({0}).", size(content));
@@ -42,13 +42,13 @@ function lossOf({ type, content }: EditedEntry): Text {
   return text("Deletes one value ({0}): {1}", size(content.length), beginning || '""');
 }
 
-function sideEffectsOf({ type }: EditedEntry, length: number | undefined): readonly Text[] {
+function listSideEffects({ type }: EditedEntry, length: number | undefined): readonly Text[] {
   if (type === "stream") return [text("Consumer groups that have not read or acknowledged it will not get it again.")];
   if (length === 1) return [text("It is the last entry, so the key is deleted with its time to live.")];
   return type === "list" ? [text("The elements after it move up by one index.")] : [];
 }
 
-function commandsOf({ type, key, name }: EditedEntry): readonly Command[] {
+function buildCommands({ type, key, name }: EditedEntry): readonly Command[] {
   if (type !== "list") return [[type === "hash" ? "HDEL" : type === "set" ? "SREM" : "ZREM", key, name]];
   // Redis removes elements only by value, which may occur several times.
   const marker = randomUUID();
@@ -59,7 +59,7 @@ function commandsOf({ type, key, name }: EditedEntry): readonly Command[] {
 }
 
 async function deleteStreamEntry(context: RedisEditContext, entry: EditedEntry): Promise<void> {
-  const deleted = await readerOf(context, entry)
+  const deleted = await createReader(context, entry)
     .ask("XDEL", entry.name)
     .catch((error: unknown) => Promise.reject(unsure(error, shownKey(entry.key))));
   if (numberIn(deleted) === 0)

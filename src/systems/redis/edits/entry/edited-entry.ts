@@ -10,11 +10,11 @@ import { readType } from "../../documents/document";
 import type { FieldValue } from "../../documents/hash-fields";
 import type { KeyReader } from "../../documents/key-reader";
 import { readContent } from "../../entries/stored-entry";
-import { type EntryTarget, entryAddress, parseEntry, versionOf } from "../../entries/target";
+import { computeVersion, type EntryTarget, entryAddress, parseEntry } from "../../entries/target";
 import { isCollection } from "../../tree/keys";
 import type { KeyTarget } from "../../tree/target";
 import { inTransaction } from "../commands";
-import { type RedisEditContext, readerOf } from "../context";
+import { createReader, type RedisEditContext } from "../context";
 
 /** WATCH covers the whole key, so a write to any other entry aborts the transaction. */
 const MAX_ATTEMPTS = 20;
@@ -38,7 +38,7 @@ export async function readEdited(
 ): Promise<EditedEntry> {
   const target = address && !other ? parseEntry(address) : undefined;
   if (!target) throw invalid(text("Choose one entry."));
-  const reader = readerOf(context, target);
+  const reader = createReader(context, target);
   const type = await collectionType(reader);
   return { ...target, type, content: await unchangedContent(reader, { ...target, type }, address?.part) };
 }
@@ -47,7 +47,7 @@ type Named = Pick<EditedEntry, "type" | "key" | "name">;
 
 async function unchangedContent(reader: KeyReader, entry: Named, version: string | undefined): Promise<FieldValue> {
   const content = await readContent(reader, entry.type, entry.name);
-  if (content !== undefined && versionOf(content, entry.type) === version) return content;
+  if (content !== undefined && computeVersion(content, entry.type) === version) return content;
   throw new Failure({
     code: "changed",
     what:
@@ -73,11 +73,11 @@ export async function changeChecked(
   entry: EntryTarget & Named & { readonly content?: FieldValue },
   prepare: (reader: KeyReader) => Promise<readonly Command[]>,
 ): Promise<void> {
-  const reader = readerOf(context, entry);
+  const reader = createReader(context, entry);
   const checked = async (): Promise<readonly Command[]> => {
     await assertType(reader, entry.type);
     if (entry.content === undefined) await assertAbsent(reader, entry);
-    else await unchangedContent(reader, entry, versionOf(entry.content, entry.type));
+    else await unchangedContent(reader, entry, computeVersion(entry.content, entry.type));
     return prepare(reader);
   };
   await inTransaction(context, entry.db, entry.key, checked, MAX_ATTEMPTS);

@@ -16,7 +16,7 @@ export const SCORE_INPUT: EditInput = {
 };
 
 /** The answer as an argument of ZADD. */
-export function scoreOf(answers: Answers): string {
+export function parseScore(answers: Answers): string {
   const input = typed(answers, SCORE_INPUT.name);
   const score: number | Text = parseNumber(input);
   if (typeof score !== "number") throw unusable(input, score);

@@ -1,7 +1,7 @@
 import type { Address } from "../../../../core/address";
 import type { Finding } from "../../../../core/contract/health";
 import { count, joinSentences, text } from "../../../../core/text";
-import { known, majorityOf } from "../../../kit/health";
+import { known, majoritySize } from "../../../kit/health";
 import { infoAddress, outage } from "../subject";
 import { isFailing, type Member } from "./members";
 import { SLOTS } from "./nodes";
@@ -63,7 +63,7 @@ function clusterDown(members: readonly Member[], shards: readonly Shard[], hasCa
   const refusing = witnesses.find(({ reading }) => known(reading?.clusterState)?.isOk === false);
   if (!refusing) return [];
   const alive = masters.filter((master) => !isFailing(master)).length;
-  const needed = majorityOf(masters.length);
+  const needed = majoritySize(masters.length);
   const found = text("Redis at {0} reports “cluster_state:fail” and refuses commands with CLUSTERDOWN.", refusing.id);
   const rule = "cluster-down";
   if (masters.length && alive < needed) {

@@ -1,5 +1,5 @@
 import { arrayIn, infoIn, type Reply, textIn, unexpected } from "../../client/replies";
-import { bigintOf, boundedText } from "../parsing";
+import { boundedText, parseBigint } from "../parsing";
 
 export const SLOTS = 16_384;
 
@@ -38,7 +38,7 @@ export function parseClusterState(reply: Reply): ClusterState {
   const facts = infoIn(boundedText(reply));
   const state = facts.get("cluster_state");
   if (state === undefined) throw unexpected("cluster_state");
-  return { isOk: state === "ok", epoch: bigintOf(facts.get("cluster_current_epoch")) };
+  return { isOk: state === "ok", epoch: parseBigint(facts.get("cluster_current_epoch")) };
 }
 
 /** Leaves out nodes that are still joining. */
@@ -67,7 +67,7 @@ function parseLine(line: string): ClusterNode | undefined {
     hostname: hostname || undefined,
     flags: new Set(flags.split(",")),
     masterKey: master === "-" ? undefined : master,
-    epoch: bigintOf(epoch),
+    epoch: parseBigint(epoch),
     isConnected: link === "connected",
     ranges,
     slots: ranges.reduce((sum, range) => sum + slotsIn(range), 0),

@@ -2,7 +2,7 @@ import { TimeSlice } from "../../../../core/deadline";
 import { known } from "../../../kit/health";
 import { readServer, type Sampling } from "../read-server";
 import { isResponse, type Reading } from "../reading";
-import { type Member, membersOf } from "./members";
+import { buildMembers, type Member } from "./members";
 
 /** Each node that is asked keeps a connection open. */
 export const MAX_NODES = 300;
@@ -19,7 +19,7 @@ export async function readCluster(seed: Reading, sampling: Sampling): Promise<re
   const view = known(seed.clusterNodes) ? { reading: seed, host: peers.origin.host } : await askFallbacks(sampling);
   const nodes = known(view?.reading.clusterNodes);
   if (!view || !nodes) return undefined;
-  const listed = membersOf(nodes, view.host);
+  const listed = buildMembers(nodes, view.host);
   const asked = new Set(
     listed
       .filter(({ flags }) => !flags.has("fail"))

@@ -2,7 +2,7 @@ import type { Address } from "../../../../core/address";
 import type { Balance, NodeSample, QuorumSample, Requirement } from "../../../../core/contract/health";
 import { type Failure, isFailure } from "../../../../core/failure";
 import { count, text } from "../../../../core/text";
-import { known, majorityOf } from "../../../kit/health";
+import { known, majoritySize } from "../../../kit/health";
 import { type Reading, whyUnread } from "../reading";
 import { minReplicasRequirement } from "../replicas";
 import type { SampleParts } from "../sample-parts";
@@ -10,14 +10,14 @@ import { serverFindings, serverMissing } from "../server-findings";
 import { nodeName, type Subject } from "../subject";
 import { unreachableAddress } from "../unreachable-address";
 import { clusterFindings } from "./findings";
-import { isFailing, isMaster, type Member, statusOf } from "./members";
+import { isFailing, isMaster, judgeStatus, type Member } from "./members";
 import { MAX_NODES, MAX_NODES_FOR_MIGRATIONS } from "./read";
-import { canTakeOver, type Shard, shardsOf } from "./shards";
+import { buildShards, canTakeOver, type Shard } from "./shards";
 
 const PROTOCOL = "Redis Cluster";
 
 export function clusterParts(members: readonly Member[], top: Address): SampleParts[] {
-  const shards = shardsOf(members);
+  const shards = buildShards(members);
   const what = text("Slots that are moving");
   const why = text("they are only read in clusters of up to {0} nodes", count(MAX_NODES_FOR_MIGRATIONS));
   return [
@@ -25,7 +25,7 @@ export function clusterParts(members: readonly Member[], top: Address): SamplePa
       quorums: [clusterQuorum(members, shards), ...shards.map(shardQuorum)],
       requirements: [...majority(shards), ...shards.flatMap(shardRequirements)],
       findings: clusterFindings(members, shards, top),
-      balance: balanceOf(members),
+      balance: computeBalance(members),
       missing: members.length > MAX_NODES_FOR_MIGRATIONS ? [{ what, why }] : [],
     },
     ...members.map((member) => memberParts(member, top)),
@@ -46,11 +46,11 @@ export function loneNodeParts(id: string, reading: Reading, failure: Failure, to
   ];
 }
 
-const roleOf = (member: Member): "master" | "replica" => (isMaster(member) ? "master" : "replica");
+const memberRole = (member: Member): "master" | "replica" => (isMaster(member) ? "master" : "replica");
 
 function memberParts(member: Member, top: Address): SampleParts {
   const { id, slots, reading } = member;
-  const node: NodeSample = { id, name: nodeName(roleOf(member), id), ...statusOf(member) };
+  const node: NodeSample = { id, name: nodeName(memberRole(member), id), ...judgeStatus(member) };
   if (node.status === "down") return { nodes: [node] };
   if (!reading) {
     const why = member.address ? text("at most {0} nodes are asked", count(MAX_NODES)) : text("it has no address");
@@ -80,7 +80,9 @@ function clusterQuorum(members: readonly Member[], shards: readonly Shard[]): Qu
     protocol: PROTOCOL,
     isLeaderless: true,
     term: epochs.sort((one, other) => Number(other - one))[0],
-    members: members.filter(({ id }) => !inShards.has(id)).map((member) => ({ id: member.id, role: roleOf(member) })),
+    members: members
+      .filter(({ id }) => !inShards.has(id))
+      .map((member) => ({ id: member.id, role: memberRole(member) })),
   };
 }
 
@@ -104,8 +106,8 @@ function shardQuorum({ label, master, replicas }: Shard): QuorumSample {
 
 /** The masters that count now, and the number of those that may. */
 function countMasters(masters: readonly Member[]): { nodes: string[]; uncertain: number } {
-  const alive = masters.filter((master) => statusOf(master).status !== "down");
-  const nodes = alive.filter((master) => statusOf(master).status === "up").map(({ id }) => id);
+  const alive = masters.filter((master) => judgeStatus(master).status !== "down");
+  const nodes = alive.filter((master) => judgeStatus(master).status === "up").map(({ id }) => id);
   return { nodes, uncertain: alive.length - nodes.length };
 }
 
@@ -113,7 +115,7 @@ function countMasters(masters: readonly Member[]): { nodes: string[]; uncertain:
 function majority(shards: readonly Shard[]): Requirement[] {
   if (!shards.length) return [];
   const masters = countMasters(shards.map(({ master }) => master));
-  return [{ what: text("reads and writes"), ...masters, needed: majorityOf(shards.length) }];
+  return [{ what: text("reads and writes"), ...masters, needed: majoritySize(shards.length) }];
 }
 
 function shardRequirements({ label, master, replicas }: Shard): Requirement[] {
@@ -131,9 +133,9 @@ function shardRequirements({ label, master, replicas }: Shard): Requirement[] {
   ];
 }
 
-function balanceOf(members: readonly Member[]): Balance[] {
+function computeBalance(members: readonly Member[]): Balance[] {
   // A master without slots that is down has been replaced.
-  const masters = members.filter((member) => isMaster(member) && (member.slots || statusOf(member).status === "up"));
+  const masters = members.filter((member) => isMaster(member) && (member.slots || judgeStatus(member).status === "up"));
   const balance: Balance[] = [
     {
       what: "slots",

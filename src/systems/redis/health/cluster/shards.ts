@@ -1,8 +1,8 @@
 import type { NodeSample, QuorumMember } from "../../../../core/contract/health";
 import { groupBy } from "../../../../core/group-by";
 import { known } from "../../../kit/health";
-import { lagOf } from "../replicas";
-import { isMaster, type Member, statusOf } from "./members";
+import { computeLag } from "../replicas";
+import { isMaster, judgeStatus, type Member } from "./members";
 
 /** A master with slots, and its replicas. */
 export interface Shard {
@@ -21,7 +21,7 @@ export interface ShardReplica extends Pick<QuorumMember, "id" | "lag"> {
 }
 
 /** In the order of their slots. */
-export function shardsOf(members: readonly Member[]): readonly Shard[] {
+export function buildShards(members: readonly Member[]): readonly Shard[] {
   const replicas = groupBy(
     members.filter((member) => !isMaster(member)),
     ({ masterKey }) => masterKey,
@@ -31,12 +31,12 @@ export function shardsOf(members: readonly Member[]): readonly Shard[] {
     .map((master) => ({
       label: `${master.ranges[0]}${master.ranges.length > 1 ? ",…" : ""}`,
       master,
-      replicas: (replicas.get(master.key) ?? []).map((replica) => replicaOf(replica, master)),
+      replicas: (replicas.get(master.key) ?? []).map((replica) => buildReplica(replica, master)),
     }))
     .sort((one, other) => Number.parseInt(one.label, 10) - Number.parseInt(other.label, 10));
 }
 
-function replicaOf(replica: Member, master: Member): ShardReplica {
+function buildReplica(replica: Member, master: Member): ShardReplica {
   const own = known(replica.reading?.info);
   const masterInfo = known(master.reading?.info);
   // Behind NAT, a master may list its replica under another address.
@@ -44,9 +44,9 @@ function replicaOf(replica: Member, master: Member): ShardReplica {
   const isInSync = own?.link ? own.link.isUp && listed?.isInSync !== false : listed?.isInSync;
   return {
     id: replica.id,
-    status: statusOf(replica).status,
+    status: judgeStatus(replica).status,
     isInSync,
-    lag: lagOf(masterInfo?.offset, listed?.offset ?? (isInSync ? own?.offset : undefined)),
+    lag: computeLag(masterInfo?.offset, listed?.offset ?? (isInSync ? own?.offset : undefined)),
     mayFailOver: !replica.flags.has("nofailover"),
   };
 }

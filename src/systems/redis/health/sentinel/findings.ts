@@ -1,7 +1,7 @@
 import type { Finding } from "../../../../core/contract/health";
 import { count, type Text, text } from "../../../../core/text";
-import { known, majorityOf } from "../../../kit/health";
-import { type Reading, symptomOf } from "../reading";
+import { known, majoritySize } from "../../../kit/health";
+import { detectSymptom, type Reading } from "../reading";
 import { outage } from "../subject";
 import type { Group } from "./group";
 
@@ -30,7 +30,7 @@ function masterFinding(group: Group, reading: Reading): Finding | undefined {
     };
   }
   // A master that refuses PING is flagged too, and has a finding with the cause.
-  if (!group.isSuspected || symptomOf(reading.error)) return undefined;
+  if (!group.isSuspected || detectSymptom(reading.error)) return undefined;
   return {
     rule: "master-suspected",
     severity: "warning",
@@ -58,7 +58,7 @@ function noQuorum(group: Group): Finding | undefined {
       count(usable),
       count(sentinels.length),
       count(quorum),
-      count(majorityOf(sentinels.length)),
+      count(majoritySize(sentinels.length)),
     ),
     fix: text("Start more Sentinels. If some are gone for good, run SENTINEL RESET on the others."),
   };

@@ -2,10 +2,10 @@ import type { NodeSample, QuorumMember } from "../../../../core/contract/health"
 import { isFailure, reasonOf } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import { formatHostPort } from "../../../kit/fields";
-import { known, majorityOf } from "../../../kit/health";
+import { known, majoritySize } from "../../../kit/health";
 import type { ServerInfo } from "../info";
 import { isResponse, type Reading } from "../reading";
-import { lagOf } from "../replicas";
+import { computeLag } from "../replicas";
 import { nodeName } from "../subject";
 import { announcedId, type SentinelReading } from "./answers";
 import { type Instance, isFlaggedDown, type SentinelView } from "./view";
@@ -31,31 +31,35 @@ export interface GroupReplica extends NodeSample, Pick<QuorumMember, "lag"> {
 }
 
 /** @param reporter the profile's address of the Sentinel that reports `view` */
-export function groupOf({ answers, address, reading }: SentinelReading, reporter: string, view: SentinelView): Group {
+export function buildGroup(
+  { responses, address, reading }: SentinelReading,
+  reporter: string,
+  view: SentinelView,
+): Group {
   const id = formatHostPort(address);
   // Until a failover is complete, the promoted replica is listed as a replica, and the old master as the master.
   const servers = distinct([view.master, ...view.replicas]);
   const master = servers.find((server) => server.id === id) ?? view.master;
-  const self = { id: announcedId(reporter, view, answers), flags: new Set<string>() };
+  const self = { id: announcedId(reporter, view, responses), flags: new Set<string>() };
   const sentinels = distinct([self, ...view.others]).sort((one, other) => (one.id < other.id ? -1 : 1));
   const { quorum } = view.master;
   return {
     master: { id, name: nodeName("master", id), ...masterStatus(master, reading) },
     isSuspected: isFlaggedDown(master),
-    replicas: replicasOf(
+    replicas: buildReplicas(
       servers.filter((server) => server !== master),
       known(reading.info),
     ),
-    sentinels: sentinels.map((one) => ({ id: one.id, name: text("Sentinel {0}", one.id), ...statusOf(one) })),
+    sentinels: sentinels.map((one) => ({ id: one.id, name: text("Sentinel {0}", one.id), ...judgeStatus(one) })),
     quorum,
-    needed: Math.max(quorum, majorityOf(sentinels.length)),
+    needed: Math.max(quorum, majoritySize(sentinels.length)),
   };
 }
 
 const distinct = (all: readonly Instance[]): Instance[] => [...new Map(all.map((one) => [one.id, one])).values()];
 
 /** Sentinels only vote on masters, so `s_down` is final for the other nodes. */
-function statusOf(instance: Instance): Pick<NodeSample, "status" | "why"> {
+function judgeStatus(instance: Instance): Pick<NodeSample, "status" | "why"> {
   if (instance.flags.has("o_down"))
     return { status: "down", why: text("A quorum of Sentinels has flagged it “o_down”.") };
   if (isFlaggedDown(instance)) return { status: "down", why: text("A Sentinel has flagged it “s_down”.") };
@@ -65,22 +69,22 @@ function statusOf(instance: Instance): Pick<NodeSample, "status" | "why"> {
 
 function masterStatus(master: Instance, { info }: Reading): Pick<NodeSample, "status" | "why"> {
   if (!isFailure(info) || isResponse(info)) return { status: "up" };
-  const reported = statusOf(master);
+  const reported = judgeStatus(master);
   return reported.status === "unknown" ? { status: "unreachable", why: reasonOf(info) } : reported;
 }
 
-function replicasOf(instances: readonly Instance[], master: ServerInfo | undefined): GroupReplica[] {
+function buildReplicas(instances: readonly Instance[], master: ServerInfo | undefined): GroupReplica[] {
   const connected = new Map(master?.replicas.map((replica) => [replica.id, replica]));
   const monitored = instances.map((instance): GroupReplica => {
     const { id, priority, isLinked } = instance;
-    const { status, why } = statusOf(instance);
+    const { status, why } = judgeStatus(instance);
     const listed = connected.get(id);
     connected.delete(id);
     const isInSync = listed?.isInSync ?? isLinked === true;
     const isPromotable = priority !== 0;
     const isExcluded = status === "down" || !isInSync || !isPromotable;
     const canTakeOver = isExcluded ? "no" : status === "up" ? "yes" : "maybe";
-    const lag = lagOf(master?.offset, listed?.offset);
+    const lag = computeLag(master?.offset, listed?.offset);
     return { id, name: nodeName("replica", id), status, why, isInSync, isPromotable, canTakeOver, lag };
   });
   // A Sentinel finds new replicas within 10 seconds, and hides those with `replica-announced no`. If it lists as many as
@@ -95,7 +99,7 @@ function replicasOf(instances: readonly Instance[], master: ServerInfo | undefin
       isInSync,
       isPromotable: true,
       canTakeOver: isInSync ? "maybe" : "no",
-      lag: lagOf(master.offset, offset),
+      lag: computeLag(master.offset, offset),
     }),
   );
   return [...monitored, ...hidden];

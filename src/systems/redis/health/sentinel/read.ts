@@ -8,8 +8,8 @@ import type { Location } from "../../client/servers";
 import type { Peer } from "../peers";
 import { parsed, readServer, type Sampling } from "../read-server";
 import { isResponse, whyUnread } from "../reading";
-import type { SentinelAnswer, SentinelReading } from "./answers";
-import { bestAnswer } from "./answers";
+import type { SentinelReading, SentinelResponse } from "./answers";
+import { bestResponse } from "./answers";
 import { parseInstances, parseMaster, parseMasterAddress } from "./view";
 
 /**
@@ -24,20 +24,20 @@ export async function readSentinels(
 ): Promise<SentinelReading> {
   const { peers } = sampling;
   const distinct = new Set(sentinels.map((location) => peers.sentinel(location)));
-  const answers = await Promise.all([...distinct].map((peer) => readSentinel(peer, name, sampling)));
-  const address = bestAnswer(answers)?.address ?? lastMaster;
-  if (!address) throw answers[0]?.failure;
+  const responses = await Promise.all([...distinct].map((peer) => readSentinel(peer, name, sampling)));
+  const address = bestResponse(responses)?.address ?? lastMaster;
+  if (!address) throw responses[0]?.failure;
   const reading = await readServer(peers.announced(address), sampling);
-  if (!isResponse(reading.info) && !answers.some(({ address }) => address)) throw answers[0]?.failure;
-  return { name, answers, address, reading };
+  if (!isResponse(reading.info) && !responses.some(({ address }) => address)) throw responses[0]?.failure;
+  return { name, responses, address, reading };
 }
 
-async function readSentinel(peer: Peer, name: string, { context, signal }: Sampling): Promise<SentinelAnswer> {
-  const answer = await probe(peer.name, context, signal, (inner) => ask(peer, name, inner));
-  return isFailure(answer) ? failed(peer, "SENTINEL", answer) : answer;
+async function readSentinel(peer: Peer, name: string, { context, signal }: Sampling): Promise<SentinelResponse> {
+  const response = await probe(peer.name, context, signal, (inner) => ask(peer, name, inner));
+  return isFailure(response) ? failed(peer, "SENTINEL", response) : response;
 }
 
-async function ask(peer: Peer, name: string, signal: AbortSignal): Promise<SentinelAnswer> {
+async function ask(peer: Peer, name: string, signal: AbortSignal): Promise<SentinelResponse> {
   const about = (subcommand: string): Command => ["SENTINEL", subcommand, name];
   const commands = ["GET-MASTER-ADDR-BY-NAME", "MASTER", "REPLICAS", "SENTINELS"].map(about);
   const [addressReply = null, masterReply = null, listed = null, othersReply = null] = await peer.ask(commands, signal);
@@ -54,7 +54,7 @@ async function ask(peer: Peer, name: string, signal: AbortSignal): Promise<Senti
   return { id: peer.hostPort, address, view: { master, replicas, others } };
 }
 
-const failed = ({ hostPort }: Peer, command: string, failure: Failure): SentinelAnswer => ({
+const failed = ({ hostPort }: Peer, command: string, failure: Failure): SentinelResponse => ({
   id: hostPort,
   failure,
   why: whyUnread(command, failure),

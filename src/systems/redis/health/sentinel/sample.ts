@@ -10,35 +10,35 @@ import type { SampleParts } from "../sample-parts";
 import { serverFindings, serverMissing } from "../server-findings";
 import { nodeName, type Subject } from "../subject";
 import { unreachableAddress } from "../unreachable-address";
-import { bestAnswer, type SentinelAnswer, type SentinelReading } from "./answers";
+import { bestResponse, type SentinelReading, type SentinelResponse } from "./answers";
 import { sentinelFindings } from "./findings";
-import { type Group, groupOf } from "./group";
+import { buildGroup, type Group } from "./group";
 
 const PROTOCOL = "Redis Sentinel";
 
 export function sentinelParts(read: SentinelReading, top: Address): SampleParts[] {
-  const { name, answers, address, reading } = read;
+  const { name, responses, address, reading } = read;
   const id = formatHostPort(address);
   const subject: Subject = { id, name: verbatim("Redis"), duty: "writes", top };
   const own = { findings: serverFindings(subject, reading), missing: serverMissing(subject, reading) };
-  const best = bestAnswer(answers);
+  const best = bestResponse(responses);
   if (!best?.view) return [own, withoutView(read)];
-  const group = groupOf(read, best.id, best.view);
+  const group = buildGroup(read, best.id, best.view);
   const { master, replicas, sentinels } = group;
   return [
     ...(master.status === "down" ? [] : [own]),
     {
       nodes: [master, ...replicas.map(({ id, name, status, why }) => ({ id, name, status, why })), ...sentinels],
-      quorums: quorumsOf(name, group, best.view.master.epoch),
-      requirements: requirementsOf(group, reading),
+      quorums: buildQuorums(name, group, best.view.master.epoch),
+      requirements: buildRequirements(group, reading),
       findings: [...sentinelFindings(group, reading), ...unreachableAddress(master, reading)],
       // Whether a silent Sentinel is down is in the view of the others.
-      missing: answers.filter(({ failure }) => !isUnanswered(failure)).flatMap((answer) => missingView(answer)),
+      missing: responses.filter(({ failure }) => !isUnanswered(failure)).flatMap((response) => missingView(response)),
     },
   ];
 }
 
-function quorumsOf(name: string, { master, replicas, sentinels }: Group, term: bigint): QuorumSample[] {
+function buildQuorums(name: string, { master, replicas, sentinels }: Group, term: bigint): QuorumSample[] {
   return [
     {
       name,
@@ -65,7 +65,7 @@ function counted(all: readonly NodeSample[]): { nodes: string[]; uncertain: numb
   return { nodes, uncertain: all.filter(({ status }) => status !== "down").length - nodes.length };
 }
 
-function requirementsOf({ master, replicas, sentinels, needed }: Group, reading: Reading): Requirement[] {
+function buildRequirements({ master, replicas, sentinels, needed }: Group, reading: Reading): Requirement[] {
   const what = text("reads and writes");
   const data = counted([master, ...replicas.filter(({ canTakeOver }) => canTakeOver === "yes")]);
   const maybe = replicas.filter(({ canTakeOver }) => canTakeOver === "maybe").length;
@@ -78,14 +78,14 @@ function requirementsOf({ master, replicas, sentinels, needed }: Group, reading:
   ];
 }
 
-const missingView = ({ id, why }: SentinelAnswer, hides?: MissingHealth["hides"]): MissingHealth[] =>
+const missingView = ({ id, why }: SentinelResponse, hides?: MissingHealth["hides"]): MissingHealth[] =>
   why ? [{ what: text("The view of Sentinel {0}", id), why, hides }] : [];
 
 /** No Sentinel lists the nodes. If none even names the master, the one that was read may have been replaced. */
-function withoutView({ answers, address, reading }: SentinelReading): SampleParts {
+function withoutView({ responses, address, reading }: SentinelReading): SampleParts {
   const id = formatHostPort(address);
-  const isMaster = answers.some((answer) => answer.address) && known(reading.info)?.role !== "replica";
-  const sentinels = answers.map(({ id, failure, why }): NodeSample => {
+  const isMaster = responses.some((response) => response.address) && known(reading.info)?.role !== "replica";
+  const sentinels = responses.map(({ id, failure, why }): NodeSample => {
     const name = text("Sentinel {0}", id);
     return isUnanswered(failure) ? { id, name, status: "unreachable", why } : { id, name, status: "up" };
   });
@@ -94,6 +94,6 @@ function withoutView({ answers, address, reading }: SentinelReading): SamplePart
       { id, name: nodeName("master", id), status: isResponse(reading.info) ? "up" : "unreachable" },
       ...sentinels,
     ],
-    missing: answers.flatMap((answer) => missingView(answer, isMaster ? "tolerance" : "state")),
+    missing: responses.flatMap((response) => missingView(response, isMaster ? "tolerance" : "state")),
   };
 }

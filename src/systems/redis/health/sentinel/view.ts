@@ -1,6 +1,6 @@
 import { formatHostPort, type HostPort } from "../../../kit/fields";
 import { arrayIn, pairsIn, type Reply, textIn, unexpected } from "../../client/replies";
-import { addressOf, bigintOf, numberOf } from "../parsing";
+import { parseBigint, parseCount, parseNodeAddress } from "../parsing";
 
 /** A master, a replica or another Sentinel, as one Sentinel sees it. */
 export interface Instance {
@@ -34,38 +34,38 @@ const MAX_FIELDS = 100;
 export function parseMasterAddress(reply: Reply): HostPort | undefined {
   if (reply === null) return undefined;
   const [host, port] = arrayIn(reply);
-  const address = addressOf(textIn(host), textIn(port));
+  const address = parseNodeAddress(textIn(host), textIn(port));
   if (!address) throw unexpected("an address");
   return address;
 }
 
 export function parseMaster(reply: Reply): MonitoredMaster {
-  const fields = fieldsOf(reply);
-  const instance = instanceOf(fields);
-  const quorum = numberOf(fields.get("quorum"));
+  const fields = parseFields(reply);
+  const instance = parseInstance(fields);
+  const quorum = parseCount(fields.get("quorum"));
   if (!instance || quorum === undefined) throw unexpected("a master");
-  return { ...instance, quorum, epoch: bigintOf(fields.get("config-epoch")) ?? 0n };
+  return { ...instance, quorum, epoch: parseBigint(fields.get("config-epoch")) ?? 0n };
 }
 
 /** Reads SENTINEL REPLICAS or SENTINEL SENTINELS. */
 export function parseInstances(reply: Reply): readonly Instance[] {
   const entries = arrayIn(reply);
   if (entries.length > MAX_INSTANCES) throw unexpected("at most 1,000 nodes");
-  return entries.flatMap((entry) => instanceOf(fieldsOf(entry)) ?? []);
+  return entries.flatMap((entry) => parseInstance(parseFields(entry)) ?? []);
 }
 
-const fieldsOf = (reply: Reply): ReadonlyMap<string, string> =>
+const parseFields = (reply: Reply): ReadonlyMap<string, string> =>
   new Map(
     pairsIn(arrayIn(reply).slice(0, 2 * MAX_FIELDS)).flatMap(([name, value]) =>
       value === null || Array.isArray(value) ? [] : [[textIn(name), textIn(value)]],
     ),
   );
 
-function instanceOf(fields: ReadonlyMap<string, string>): Instance | undefined {
-  const address = addressOf(fields.get("ip"), fields.get("port"));
+function parseInstance(fields: ReadonlyMap<string, string>): Instance | undefined {
+  const address = parseNodeAddress(fields.get("ip"), fields.get("port"));
   const flags = new Set(fields.get("flags")?.split(","));
   const link = fields.get("master-link-status");
-  const priority = numberOf(fields.get("slave-priority") ?? fields.get("replica-priority"));
+  const priority = parseCount(fields.get("slave-priority") ?? fields.get("replica-priority"));
   if (address)
     return { id: formatHostPort(address), flags, priority, isLinked: link === undefined ? undefined : link === "ok" };
   // A Sentinel whose address was taken over by another is kept with port 0, and still counts as a voter.

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { text } from "../../../../../src/core/text";
-import { answerFailure, errorName } from "../../../../../src/systems/kafka/client/protocol/errors";
+import { errorName, responseFailure } from "../../../../../src/systems/kafka/client/protocol/errors";
 import { parseSchema } from "../../../../../src/systems/kafka/client/protocol/schema";
 
 describe("the notation of schemas", () => {
@@ -56,12 +56,12 @@ describe("Kafka's error codes", () => {
       58: "authentication",
     };
     for (const [code, kind] of Object.entries(codes)) {
-      const failure = answerFailure(Number(code), text("The topic {0}", "orders"));
+      const failure = responseFailure(Number(code), text("The topic {0}", "orders"));
       assert.equal(failure.code, kind);
       assert.match(failure.message, /The topic orders/);
       assert.ok(failure.message.includes(errorName(Number(code))));
     }
-    assert.equal(answerFailure(-1, text("It")).code, "unknown");
-    assert.match(answerFailure(42, text("It"), "because").message, /INVALID_REQUEST: because/);
+    assert.equal(responseFailure(-1, text("It")).code, "unknown");
+    assert.match(responseFailure(42, text("It"), "because").message, /INVALID_REQUEST: because/);
   });
 });

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import fc from "fast-check";
 import { DecodeError, LimitError } from "../../../../../src/decoders/budget";
 import { MalformedError } from "../../../../../src/systems/kafka/client/protocol/schema";
-import { endOfTransaction, readBatches, recordsOf } from "../../../../../src/systems/kafka/client/records/batch";
+import { endOfTransaction, readBatches, readRecords } from "../../../../../src/systems/kafka/client/records/batch";
 import { batchOf, markOf } from "./written";
 
 const bytes = fc.option(fc.uint8Array({ maxLength: 30 }), { nil: null });
@@ -30,7 +30,7 @@ describe("record batches", () => {
         const [batch] = readBatches(batchOf(written, { codec, lastOffset: offset, producerId: 7n }));
         assert.ok(batch);
         assert.deepEqual([batch.firstOffset, batch.lastOffset, batch.producerId], [first, offset, 7n]);
-        const found = (await recordsOf(batch)).map(({ timestampType, ...rest }) => {
+        const found = (await readRecords(batch)).map(({ timestampType, ...rest }) => {
           assert.equal(timestampType, "CreateTime");
           return plain(rest);
         });
@@ -46,16 +46,16 @@ describe("record batches", () => {
     assert.ok(batch);
     let turns = 0;
     setImmediate(() => turns++);
-    const [found] = await recordsOf(batch);
+    const [found] = await readRecords(batch);
     assert.equal(turns, 1);
     assert.ok(found?.value && value.equals(found.value));
-    await assert.rejects(recordsOf(batch, 100_000), LimitError);
-    await assert.rejects(recordsOf({ ...batch, packed: batch.packed.subarray(0, 200_000) }), DecodeError);
+    await assert.rejects(readRecords(batch, 100_000), LimitError);
+    await assert.rejects(readRecords({ ...batch, packed: batch.packed.subarray(0, 200_000) }), DecodeError);
   });
 
   it("take the broker's time where the batch says so", async () => {
     const [batch] = readBatches(batchOf([{ offset: 5n, timestamp: 10n }], { appendTime: 99n }));
-    const [found] = batch ? await recordsOf(batch) : [];
+    const [found] = batch ? await readRecords(batch) : [];
     assert.deepEqual([found?.timestamp, found?.timestampType], [99n, "LogAppendTime"]);
   });
 
@@ -63,7 +63,7 @@ describe("record batches", () => {
     for (const end of ["abort", "commit"] as const) {
       const [batch] = readBatches(batchOf([{ offset: 1n, ...markOf(end) }], { control: true, transactional: true }));
       assert.ok(batch?.control && batch.transactional);
-      const [mark] = await recordsOf(batch);
+      const [mark] = await readRecords(batch);
       assert.equal(mark && endOfTransaction(mark), end);
     }
   });
@@ -89,7 +89,7 @@ describe("record batches", () => {
       const broken = () => readBatches(batchOf([{ offset: 1n }], { count }));
       await assert.rejects(async () => {
         const [batch] = broken();
-        if (batch) await recordsOf(batch);
+        if (batch) await readRecords(batch);
       }, MalformedError);
     }
     const bytes = batchOf([{ offset: 1n }]);
@@ -105,7 +105,7 @@ describe("record batches", () => {
         const bytes = Buffer.from(whole);
         for (const [at, byte] of places) bytes[at] = byte;
         try {
-          for (const batch of readBatches(bytes)) if (batch.codec === "none") await recordsOf(batch);
+          for (const batch of readBatches(bytes)) if (batch.codec === "none") await readRecords(batch);
         } catch (error) {
           assert.ok(error instanceof MalformedError, String(error));
         }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { deflateSync } from "node:zlib";
 import type { SchemaRegistry } from "../../../../../src/core/contract/decoding";
 import { createDecoder } from "../../../../../src/decoders/decode";
-import { fingerprintOf } from "../../../../../src/decoders/schemas/registered";
+import { computeFingerprint } from "../../../../../src/decoders/schemas/registered";
 import type { Topic } from "../../../../../src/systems/kafka/client/metadata";
 import { recordDocuments } from "../../../../../src/systems/kafka/edits/compose/record-document";
 import type { DocumentSource } from "../../../../../src/systems/kafka/edits/compose/source";
@@ -41,7 +41,7 @@ const CASES: Readonly<Record<string, Case>> = {
   "Apicurio's message name": { value: `0000000002030a0150${IN_PROTO}` },
   "Apicurio's header": { value: IN_AVRO, header: ["apicurio.value.globalId", "0000000000000001"] },
   "unframed Avro of a subject": { value: IN_AVRO, rule: "avro" },
-  "single-object Avro": { value: `c301${fingerprintOf(AVRO)}${IN_AVRO}`, rule: "p.avsc" },
+  "single-object Avro": { value: `c301${computeFingerprint(AVRO)}${IN_AVRO}`, rule: "p.avsc" },
   "a schema file behind a frame": { value: `0000000009${IN_AVRO}`, rule: "p.avsc" },
   "a message of a schema file": { value: IN_PROTO, rule: "p.proto:P" },
   "a compressed value of a schema file": { value: deflateSync(hex(IN_AVRO)).toString("hex"), rule: "zlib > p.avsc" },

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import {
-  committedOf,
+  indexCommits,
   type PartitionOffsets,
   planReset,
   type ResetTo,
@@ -85,6 +85,6 @@ describe("the plan of a reset", () => {
       { topic: "t", partitions: [0, 1, 2], offsets: [5n, -1n, 7n], errors: new Map([[2, 3]]) },
       { topic: "u", partitions: [0], offsets: [-1n] },
     ];
-    assert.deepEqual(committedOf(commits), new Map([["t", new Map([[0, 5n]])]]));
+    assert.deepEqual(indexCommits(commits), new Map([["t", new Map([[0, 5n]])]]));
   });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { readBatches, recordsOf } from "../../../../../src/systems/kafka/client/records/batch";
+import { readBatches, readRecords } from "../../../../../src/systems/kafka/client/records/batch";
 import { crc32c, writeBatch } from "../../../../../src/systems/kafka/edits/produce/record-batch";
 import { batchOf } from "../../client/records/written";
 
@@ -28,7 +28,7 @@ describe("a record batch of a producer", () => {
         assert.ok(batch && !other);
         assert.deepEqual([batch.firstOffset, batch.lastOffset, batch.count, batch.codec], [0n, 0n, 1, "none"]);
         assert.deepEqual([batch.producerId, batch.transactional, batch.control], [-1n, false, false]);
-        const [found] = await recordsOf(batch);
+        const [found] = await readRecords(batch);
         assert.ok(found);
         assert.deepEqual([found.timestamp, plain(found.key)], [written.timestamp, plain(written.key)]);
         assert.deepEqual(plain(found.value), plain(written.value));
