@@ -1,67 +1,62 @@
 import type { Uri } from "vscode";
 
 /**
- * What `activate()` returns: the typed exports for other extensions and for tests. Everything here looks only.
- * Every method rejects with an `Error` whose message says what happened, why, and what to do; its `code` is one of
- * `FailureCode` in core/failure.ts.
+ * The extension's API, which `activate()` returns. All methods only read, and their texts are English. They reject with
+ * an `Error` whose `message` has the cause and the fix, and whose `code` is a `FailureCode` of core/failure.ts.
+ * `Link` is the type of an address: a `Uri` in VS Code, and a string in plain Node.
  */
 export interface ClusterObserverApi<Link = Uri> {
   readonly version: 1;
 
-  /** The profiles of the settings that passed the checks. */
+  /** The valid profiles of the settings. `why` lists the problems for which anything was left out. */
   profiles(): readonly ApiProfile<Link>[] & ApiCompleteness;
 
   /**
-   * One page of what is below an address. `limit` rows at most (500 if absent); `cursor` is that of the page before.
-   * `complete` is false when the rows and what is behind `cursor` may not be all there is.
+   * One page of the rows below an address. `complete` is false if this page and the following ones may lack rows; that
+   * there is a next page is no gap.
    */
   list(uri: Link, options?: ListOptions): Promise<ApiPage<Link>>;
 
-  /** A piece of the document at an address: `length` bytes at most (1 MiB if absent) from `offset` (0 if absent). */
+  /** A range of the bytes of the document at an address. `complete` is false if the document continues after them. */
   read(uri: Link, options?: ReadOptions): Promise<ApiContent>;
 
   /**
-   * What is at an address, decoded as the views do it: by a rule, by the schema registry, or by what the bytes say. Files of
-   * rows, and directories of them, give a page of rows; everything else a value, and a Kafka record
-   * `{ key, value, headers }`. What cannot be decoded is given as its bytes, and `problem` says why.
+   * The content of an address, decoded as in the views: by a rule, by the schema registry, or by its bytes. A data file or
+   * a directory of them gives a page of rows, a Kafka record `{ key, value, headers }`, and anything else a value. A value
+   * that cannot be decoded is returned as bytes, and `why` has the reason.
    *
-   * Values are plain: `bigint` for whole numbers beyond 2^53, `Uint8Array` for bytes, text for decimals and for times
-   * (ISO 8601). A map is an object, or a list of pairs where not all of its keys are text.
+   * Values are plain: `bigint` for integers beyond 2^53, `Uint8Array` for bytes, and strings for decimals and for times
+   * (ISO 8601). A map is an object, or a list of pairs if not all of its keys are strings.
    */
   decode(uri: Link, options?: DecodeOptions): Promise<ApiDecoded>;
 
-  /** What the tooltip of an address says. */
+  /** The facts in the tooltip of an address. */
   describe(uri: Link, options?: { readonly signal?: AbortSignal }): Promise<readonly ApiFact[] & ApiCompleteness>;
 
   /**
-   * Whether the cluster of a connection works, and how many more of its nodes may fail, from one new reading. A cluster
+   * Whether the cluster of a connection works, and how many more of its nodes may fail, from a new sample. A cluster
    * that cannot be reached or read is no error: its state is "unknown", and `missing` says why.
    */
   health(uri: Link, options?: { readonly signal?: AbortSignal }): Promise<ApiHealth<Link>>;
 
   /**
-   * How far consumer groups are behind, and what is thought of it, as the Consumer Lag panel sees it: one reading,
-   * together with the history that the panel has collected. `uri` is that of a connection to Kafka, or of one of its
-   * groups; `groups` are ids, all if absent. Members and the exact times of records are read of the groups that are
-   * named, and of all where they are at most 100. Nothing joins, commits or creates. For Redis, `uri` is that of a
-   * connection or a stream, and an id is `<database>/<stream>/<group>`.
+   * The lag and the verdict of consumer groups and queues, from a new sample and the history that the Consumer Lag panel
+   * has collected. `uri` is that of a connection, a Kafka group or a Redis stream. It joins no group, and commits and
+   * creates nothing.
    */
   lag(uri: Link, options?: LagOptions): Promise<ApiLag>;
 
   /**
-   * Who holds which locks, as the Lock Status panel sees it: one reading, together with the history that the panel has
-   * collected. `uri` is that of a connection to Redis, or of one of its keys; `patterns` are globs of names (`*`, `?`,
-   * `[a-z]`), searched for as far as `coverage` says; absent: what the profile names and what a bounded scan has found.
-   * Nothing is subscribed, acquired or changed.
+   * The locks and their holders, from a new sample and the history that the Lock Status panel has collected. `uri` is
+   * that of a connection, or of one lock. It subscribes to nothing, and acquires and changes no lock.
    */
   locks(uri: Link, options?: LocksOptions): Promise<ApiLocks>;
 
   /**
-   * Finds records of Kafka by text, field, key and time, the newest first, and keys and files by their names and contents.
-   * `uri` is that of a connection, a topic, a partition, a database, a prefix or a folder, or that of a profile
-   * (`cluster://local`), whose usual places are searched one after the other. All conditions have to hold. It ends when `limit` were found (100 if absent), or when everything asked for
-   * was looked at: only then `complete` is true. `cursor` goes on where an answer ended, with the same options. No group is
-   * needed, and none is left behind.
+   * Finds Kafka records by text, field, key and time, and keys, files and documents by name and content. `uri` is that of
+   * a connection, of anything in it, or of a profile (`cluster://local`), whose search locations are searched one after
+   * the other. All conditions must hold. The search ends at `limit` hits, or when everything was read: only then is
+   * `complete` true. It uses no consumer group.
    */
   search(uri: Link, options?: SearchOptions): Promise<ApiSearch<Link>>;
 }
@@ -94,11 +89,13 @@ export interface ApiConnection<Link = Uri> {
 }
 
 export interface ListOptions {
+  /** the `cursor` of the previous page */
   readonly cursor?: string;
+  /** maximum number of rows; default 500 */
   readonly limit?: number;
   /** a part of the name, or a pattern with `*` and `?` */
   readonly filter?: string;
-  /** go on with a scan that the page before left unfinished */
+  /** true: continues a scan that the previous page reported as a resumable gap */
   readonly resume?: boolean;
   readonly signal?: AbortSignal;
 }
@@ -114,9 +111,9 @@ export interface ApiPage<Link = Uri> {
 
 /** What was read and what was not. A result is `complete` exactly if it has no gaps. */
 export interface ApiCoverage {
-  /** rows, records, keys or files */
+  /** the number of rows, records, keys or files that were read */
   readonly read: number;
-  /** how many there are, if known; may be an estimate */
+  /** their total number, if known; may be an estimate */
   readonly of?: number;
   readonly gaps: readonly ApiGap[];
 }
@@ -141,12 +138,14 @@ export interface ApiNode<Link = Uri> {
 }
 
 export interface ReadOptions {
+  /** the first byte; default 0 */
   readonly offset?: number;
+  /** maximum number of bytes; default 1 MiB */
   readonly length?: number;
   readonly signal?: AbortSignal;
 }
 
-/** For connections with `"readFrom": "replica"`. */
+/** Where a result was read. Only connections with `"readFrom": "replica"` read from replicas. */
 export interface ApiOrigin {
   /** set if at least a part was read from a replica, and may be stale */
   readonly fromReplica?: true;
@@ -154,17 +153,17 @@ export interface ApiOrigin {
 
 export interface ApiContent extends ApiOrigin, ApiCompleteness {
   readonly bytes: Uint8Array;
-  /** bytes of the whole document, where known */
+  /** size of the whole document in bytes, if known */
   readonly total?: number;
 }
 
 export interface DecodeOptions {
-  /** as a rule of `decode` in the settings writes it: `gzip > csv`, `proto/user.proto:shop.User` */
+  /** the format, written as in a rule of the setting `decode`: `gzip > csv`, `proto/user.proto:shop.User` */
   readonly as?: string;
-  /** names of the columns that are wanted; all if absent */
+  /** names of the columns to return; default: all */
   readonly columns?: readonly string[];
   readonly cursor?: string;
-  /** rows at most (500 if absent) */
+  /** maximum number of rows; default 500 */
   readonly limit?: number;
   readonly signal?: AbortSignal;
 }
@@ -172,17 +171,17 @@ export interface DecodeOptions {
 /** A part of a Kafka record whose format is a guess. */
 export interface ApiGuess {
   readonly part: "key" | "value" | "header";
-  /** of a header */
+  /** the name of the header */
   readonly name?: string | Uint8Array;
   readonly format: readonly string[];
 }
 
 export interface ApiDecoded extends ApiOrigin {
-  /** the outermost first: `["gzip", "csv"]`; `["bytes"]` where nothing fits. Of a Kafka record, that of its value */
+  /** the formats, outermost first: `["gzip", "csv"]`, or `["bytes"]` if none fits. For a Kafka record, those of its value. */
   readonly format: readonly string[];
-  /** who chose the format: a rule, the schema that the value names, the bytes, or `as`; "guess": other bytes may look the same */
+  /** what chose the format: a rule, the schema that the value names, its bytes, or `as`. "guess": the bytes are ambiguous. */
   readonly chosen: "rule" | "registry" | "content" | "asked" | "guess";
-  /** of a Kafka record; absent if nothing is guessed */
+  /** the parts of a Kafka record whose format is a guess; absent if there are none */
   readonly guesses?: readonly ApiGuess[];
   readonly schema?: {
     readonly name: string;
@@ -192,11 +191,11 @@ export interface ApiDecoded extends ApiOrigin {
   };
   readonly value?: unknown;
   readonly columns?: readonly { readonly name: string; readonly type: string }[];
-  /** for each row a value for each column; `undefined` where the row lacks it */
+  /** one value per column for each row; `undefined` if the row lacks the column */
   readonly rows?: readonly (readonly unknown[])[];
-  /** there are more rows: ask again with it */
+  /** present if there are more rows: pass it to the next call */
   readonly cursor?: string;
-  /** false: something is missing that no cursor leads to, and `problem` says why */
+  /** false: data is missing that no cursor leads to */
   readonly complete: boolean;
   readonly coverage: ApiCoverage;
   readonly why?: string;
@@ -262,16 +261,20 @@ export interface ApiFinding<Link = Uri> {
 }
 
 export interface LagOptions {
+  /**
+   * ids of the groups to return; default: all. In Redis, an id is `<database>/<stream>/<group>`. Members and exact record
+   * times are read for the named groups, and for all groups if there are at most 100.
+   */
   readonly groups?: readonly string[];
   readonly signal?: AbortSignal;
 }
 
 export interface ApiLag extends ApiCompleteness {
-  /** milliseconds since 1970 at which the commits were read; the ends were read after them */
+  /** when the committed offsets were read, in milliseconds since 1970; the end offsets were read afterwards */
   readonly takenAt: number;
   /** worst first */
   readonly groups: readonly ApiGroupLag[];
-  /** what could not be read: a broker that did not answer */
+  /** what could not be read, such as a broker that did not respond */
   readonly missing: readonly ApiMissing[];
 }
 
@@ -279,7 +282,7 @@ export interface ApiGroupLag {
   readonly group: string;
   /** `classic`, `consumer`, `share`, `streams`; `stream` for Redis */
   readonly type: string | null;
-  /** as Kafka writes it: `Stable`, `Empty` */
+  /** the group's state in Kafka's words: `Stable`, `Empty` */
   readonly state: string | null;
   readonly verdict: {
     /** `OK`, `STALLED`, …: one of `VERDICTS` in lag/snapshot.ts */
@@ -288,9 +291,9 @@ export interface ApiGroupLag {
     readonly inputs: Readonly<Record<string, string | number | boolean | null>>;
     readonly text: string;
   };
-  /** the sum over the partitions whose lag is known, in decimal digits; null where it is of none */
+  /** the sum over the partitions whose lag is known, in decimal digits; null if it is known for none */
   readonly lag: string | null;
-  /** false: the lag of some partitions is not known, so `lag` is the least that it can be */
+  /** false: the lag of some partitions is unknown, so `lag` is a lower bound */
   readonly complete: boolean;
   readonly partitions: readonly ApiPartitionLag[];
   /** only for the group of a Redis stream, whose one partition has no offsets */
@@ -321,7 +324,7 @@ export interface ApiPartitionLag {
   readonly end: string | null;
   readonly lag: string | null;
   readonly timeLag?: { readonly ms: number; readonly method: "record" | "interpolated" };
-  /** the id of the member that it is assigned to */
+  /** the id of the member that the partition is assigned to */
   readonly member?: string;
   readonly problem?: ApiLagProblem;
 }
@@ -333,18 +336,22 @@ export interface ApiLagProblem {
 }
 
 export interface LocksOptions {
+  /**
+   * globs of names to scan for (`*`, `?`, `[a-z]`); `coverage` says how far the scan got. Default: the patterns of the
+   * profile, and the locks that a bounded scan has found.
+   */
   readonly patterns?: readonly string[];
   readonly signal?: AbortSignal;
 }
 
 export interface ApiLocks extends ApiCompleteness {
-  /** milliseconds since 1970, before the first question was sent */
+  /** milliseconds since 1970, before the first request was sent */
   readonly takenAt: number;
-  /** what the scan for names has seen so far; null where nothing was scanned */
+  /** the progress of the scan for names; null if nothing was scanned */
   readonly coverage: { readonly scanned: number; readonly of?: number; readonly complete: boolean } | null;
   /** worst first */
   readonly locks: readonly ApiLock[];
-  /** what could not be read: a master that did not answer */
+  /** what could not be read, such as a master that did not respond */
   readonly missing: readonly ApiMissing[];
 }
 
@@ -355,38 +362,38 @@ export interface ApiLock {
   readonly confidence: "pattern" | "shape" | "guess";
   /** `held`, `leaked`, `split`, …: one of `LOCK_STATES` in locks/snapshot.ts */
   readonly state: string;
-  /** in its library's own terms; absent where nobody holds it */
+  /** the holder, as its lock library writes it; absent if nobody holds the lock */
   readonly holder?: string;
-  /** all of them; where nobody has a quorum, those whose values are there */
+  /** all holders; if nobody has a quorum, those that have acquired some of the masters */
   readonly holders?: readonly ApiHolder[];
-  /** null: it never expires, or nobody holds it (see `state`) */
+  /** null: the lock never expires, or nobody holds it (see `state`) */
   readonly ttlMs: number | null;
   readonly acquiredCount?: number;
   readonly fencing?: string;
   /** `of` is the number of masters that the profile names */
   readonly quorum?: { readonly have: number; readonly need: number; readonly of: number; readonly unreachable: number };
   readonly waiters: { readonly count: number; readonly order?: readonly ApiWaiter[] } | "unknown";
-  /** sentences that can be checked with redis-cli, the rule of the state first */
+  /** the observations behind the state, which redis-cli can confirm; the first is the rule that applied */
   readonly evidence: readonly string[];
 }
 
 export interface SearchOptions {
-  /** occurs in the key, the value or the headers, as a reader sees them */
+  /** text to find in the decoded key, value or headers */
   readonly text?: string;
-  /** of `text` and `contains`; case does not matter if absent */
+  /** whether `text` and `contains` are case-sensitive; default false */
   readonly matchCase?: boolean;
   /** `field` is a path such as `value.customer`, `headers.trace-id`, `key` or `partition` */
   readonly where?: readonly ApiFieldCondition[];
-  /** The key's bytes, or the text of its row. It is looked for where Java's producers put it, and elsewhere if it is not there. */
+  /** the exact key, as bytes or as its row shows it. The partition that Java's producers choose is read first, and the others if it has no match. */
   readonly key?: string | Uint8Array;
   /** `value.amount > 100 and not headers.test` */
   readonly expression?: string;
-  /** milliseconds since 1970, an offset, or what a consumer group has not read yet */
+  /** the start of the range: milliseconds since 1970, an offset, or a consumer group's committed offset */
   readonly from?: ApiPosition;
-  /** the first one that does not count any more; absent: the end at this moment */
+  /** the end of the range, exclusive; default: the current end */
   readonly to?: ApiPosition;
   readonly order?: "newest" | "oldest";
-  /** of times without an offset in `expression`, such as `Asia/Shanghai`; absent: that of this machine */
+  /** the time zone of times without an offset in `expression`, such as `Asia/Shanghai`; default: that of this machine */
   readonly timeZone?: string;
   /**
    * For servers on which reading values leaves a trace, such as a reset idle time in Redis. true: values are searched.
@@ -394,7 +401,9 @@ export interface SearchOptions {
    * `cursor` continues it; elsewhere the same as false.
    */
   readonly allowTrace?: boolean;
+  /** maximum number of hits; default 100 */
   readonly limit?: number;
+  /** the `cursor` of the previous result; the other options must stay the same */
   readonly cursor?: string;
   readonly signal?: AbortSignal;
 }
@@ -407,27 +416,28 @@ export type ApiPosition = number | { readonly offset: number | bigint } | { read
 
 export interface ApiSearch<Link = Uri> extends ApiOrigin {
   readonly hits: readonly ApiHit<Link>[];
-  /** Offsets from `from` to before `to` were read, of `of` that were asked for (absent where that is not known); or so many things. */
+  /** the ranges that were read */
   readonly searched: readonly ApiSearched[];
   readonly complete: boolean;
   readonly coverage: ApiCoverage;
-  /** why it is not complete, where it is not for the limit: a broker is down */
+  /** why the result is incomplete, such as a broker that is down; absent if only `limit` ended it */
   readonly why?: string;
   readonly cursor?: string;
 }
 
 export interface ApiHit<Link = Uri> {
   readonly uri: Link;
-  /** milliseconds since 1970; absent where there is none */
+  /** milliseconds since 1970; absent if the item has no time */
   readonly time?: number;
-  /** the place that matches, with a few words around it */
+  /** the matching text, with a few words of context */
   readonly found: string;
   /** set if `read_committed` consumers do not get the record, or not yet; `found` then begins with a mark */
   readonly transaction?: "aborted" | "open";
 }
 
+/** The offsets from `from` to before `to` were read, out of `of` requested ones. Keys and files are counted from 0. */
 export interface ApiSearched {
-  /** `orders/2` */
+  /** a partition, such as `orders/2`, or a folder */
   readonly what: string;
   readonly from: number;
   readonly to: number;
@@ -439,12 +449,12 @@ export interface ApiHolder {
   readonly id: string;
   readonly mode?: "read" | "write";
   readonly count?: number;
-  /** its entry of CLIENT LIST, where one is surely its */
+  /** the holder's entry in CLIENT LIST, if it can be identified with certainty */
   readonly client?: { readonly address: string; readonly name?: string };
 }
 
 export interface ApiWaiter {
   readonly id: string;
-  /** when it will be passed over, in milliseconds since 1970 by the server's clock */
+  /** when the waiter loses its position in the queue, in milliseconds since 1970 by the server's clock */
   readonly deadline?: number;
 }

@@ -1,9 +1,9 @@
 import { parseAddress, root } from "../core/address";
 import type { System } from "../core/contract/system";
 
-/** longer lines are not searched: a pattern from the settings may take long */
+/** Maximum length of a line that is searched for links, since a pattern from the settings may be slow. */
 const LINE_MOST = 2_000;
-/** links of one line */
+/** maximum number of links in one line */
 const LINKS_MOST = 50;
 
 /** A place in a text that leads to something in a system. */

@@ -59,7 +59,7 @@ export async function decodeValue(
     decoder && thing && isWhole && as !== AS_BYTES
       ? await (as ? decoder.decodeAs(bytes, as, thing, signal) : decoder.decode(bytes, thing, signal))
       : undecoded(bytes, as, isWhole);
-  // From the bytes, so that numbers, escapes and repeated names stay as they are stored.
+  // JSON is formatted from its bytes, so that numbers, escapes and repeated names stay as they are stored.
   const isJson = decoding.format.join() === "json" && isAsWritten(decoding);
   const { bytes: written, language } = isJson
     ? { bytes: layOutJson(bytes), language: "json" }

@@ -9,6 +9,6 @@ export function isJsonValue({ bytes, language, begin, next }: Preview): boolean 
   return isJsonText(utf8(bytes) ?? "");
 }
 
-/** Whether it is such JSON in one line, as programs store it. Other JSON already has the layout that its author chose. */
+/** Whether a document is a JSON object or array in one line, as programs store it. Other JSON already has the layout that its author chose. */
 export const isCompactJson = (preview: Preview): boolean =>
   !preview.bytes.subarray(0, -1).includes(0x0a) && isJsonValue(preview);

@@ -1,7 +1,7 @@
 import type { RecordOrigin, SentRecord } from "../../core/contract/edit";
 import type { SearchHit } from "../../core/contract/search";
 
-/** @param hit of a record: it has the facts `topic`, `partition` and `offset` */
+/** The record of a search hit, for sending it again. The hit must have the facts `topic`, `partition` and `offset` */
 export function sentRecord({ item, time, outcome }: SearchHit, origin: RecordOrigin): SentRecord {
   const { key, value, headers, facts } = item;
   const topic = String(facts.get("topic"));

@@ -25,7 +25,7 @@ const HEADER = [
   "problem",
 ];
 
-/** Copy and export of groups: CSV has a line for each partition, JSON is that of the exports. */
+/** Copy and export of groups: CSV has a line for each partition, JSON is the API's result. */
 export function lagRecords(snapshot: LagSnapshot, rows: readonly string[]): ExportedRows {
   const chosen = chosenBy(rows, snapshot.groups, ({ sample }) => sample.id);
   return {

@@ -24,7 +24,7 @@ const HEADER = [
   "rule",
 ];
 
-/** Copy and export of locks: CSV has a line for each lock, JSON is that of the exports. */
+/** Copy and export of locks: CSV has a line for each lock, JSON is the API's result. */
 export function lockRecords(snapshot: LockSnapshot, rows: readonly string[]): ExportedRows {
   const chosen = chosenBy(rows, snapshot.locks, ({ id }) => id);
   return {

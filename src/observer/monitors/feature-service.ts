@@ -31,18 +31,18 @@ interface Entry<K extends FeatureId, M> {
   readonly monitor: M;
   connection: Connection | undefined;
   state: string;
-  /** the source of the last session, for questions that need no server */
+  /** the source of the last session, for look-ups that need no server */
   source?: Source<K>;
 }
 
 /**
  * Keeps one monitor for each connection that offers a feature, shared by the panel, the tree, the watches and the
- * exports. After "Disconnect", nothing reconnects by itself.
+ * API. After "Disconnect", nothing reconnects by itself.
  */
 export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
   private readonly entries = new Map<string, Entry<K, M>>();
   private readonly listeners = new Listeners<[connection: Address]>();
-  /** Called when `current` may have changed. Returns the way to stop listening. */
+  /** Called when `current` may have changed. Returns a function that removes the listener. */
   readonly onDidChange = this.listeners.add;
   private readonly stopListening: () => void;
 
@@ -91,7 +91,7 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
 
   /**
    * Reads at once for all subscribers.
-   * @param connection only this one
+   * @param connection the only connection to read; default: all
    */
   refresh(connection?: Address): void {
     for (const [key, { monitor }] of this.entries) {
@@ -99,7 +99,7 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
     }
   }
 
-  /** After a change of the settings, monitors of changed connections start again. */
+  /** Resets the monitors of connections whose settings have changed. */
   configured(): void {
     for (const [key, entry] of this.entries) {
       const connection = this.parts.pool.connection(entry.address);

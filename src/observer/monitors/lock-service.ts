@@ -12,7 +12,7 @@ export const rowsOf = indexBy(
   ({ id }) => id,
 );
 
-/** The key for information about a lock that is not in the snapshots. */
+/** Identifies a lock across connections, for state that is kept outside of the snapshots. */
 export const lockKey = (connection: Address, id: string): string => `${connectionKey(connection)} ${id}`;
 
 /** The locks of each connection. */

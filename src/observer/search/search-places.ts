@@ -31,7 +31,7 @@ export interface PlacesResult {
   readonly searched: readonly SearchedRange[];
   readonly coverage: Coverage;
   readonly cursor?: string;
-  /** of a step that a replica has answered */
+  /** present if a replica has served any step */
   readonly origin?: Origin;
 }
 

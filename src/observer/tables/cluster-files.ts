@@ -24,7 +24,7 @@ export async function openClusterFile(
   return node.tabular ? openDocumentSource(size, signal, read) : documentSource(size || Number.POSITIVE_INFINITY, read);
 }
 
-/** The size must be known, because Parquet and ORC are read from their end. */
+/** The size of a document whose row has none. It must be known, because Parquet and ORC are read from their end. */
 async function sizeOf(address: Address, sessions: Sessions, signal: AbortSignal): Promise<number> {
   const range = { offset: 0, length: 4 };
   const { total, bytes } = await sessions.read(address, range, signal);

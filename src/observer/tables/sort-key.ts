@@ -13,7 +13,7 @@ export interface SortKey {
   readonly rank: number;
   /** the nearest double, which decides most comparisons */
   readonly rough: number;
-  /** decides the others: all digits of a number, the nanoseconds of a time, or text */
+  /** the exact value, which decides between equal doubles: all digits of a number, the nanoseconds of a time, or text */
   readonly exact: string;
 }
 
@@ -31,7 +31,10 @@ export function compareKeys(one: SortKey, other: SortKey, descending: boolean): 
 
 const UNSIGNED = /^[\d.]+$/;
 
-/** Such numbers compare as text, which is much faster. Neighbouring 64-bit ids often share a double. */
+/**
+ * Whether two numbers are unsigned and have their digits in the same positions. They then compare as text, which is much
+ * faster: neighbouring 64-bit ids often share a double.
+ */
 const areAligned = (one: string, other: string): boolean =>
   one.length === other.length && one.indexOf(".") === other.indexOf(".") && UNSIGNED.test(one) && UNSIGNED.test(other);
 

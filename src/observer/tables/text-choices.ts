@@ -47,7 +47,7 @@ export function valueTitle(name: OptionName, value: string): Text {
 export interface ShownOption {
   readonly name: OptionName;
   readonly value: Text;
-  /** false: detected */
+  /** false: the value was detected, not chosen */
   readonly isChosen: boolean;
 }
 
