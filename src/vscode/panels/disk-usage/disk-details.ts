@@ -1,12 +1,12 @@
 import { child } from "../../../core/address";
 import { gap } from "../../../core/coverage";
 import { count, english, render, size, type Text, text } from "../../../core/text";
+import type { DiskSnapshot } from "../../../features/disk-usage/disk-task";
 import { formatPath, TOTALS } from "../../../features/disk-usage/measurement";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Details, RowView } from "../kind";
 import { TableWriter } from "../table-writer";
 import { isMeasured, LABELS, limits, rowActions, rowFigure, rowNote } from "./disk-rows";
-import type { DiskSnapshot } from "./disk-scan";
 
 const exactSize = (bytes: bigint): Text =>
   bytes < 1024n ? size(bytes) : text("{0} ({1} bytes)", size(bytes), count(bytes));

@@ -2,12 +2,12 @@ import { type Address, parentOf } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { isComplete, warningLines } from "../../../core/coverage";
 import { count, type LocaleContext, size, type Text, text } from "../../../core/text";
+import type { DiskSnapshot } from "../../../features/disk-usage/disk-task";
 import { type DiskRow, formatPath, type Measurement, TOTALS } from "../../../features/disk-usage/measurement";
 import { selectRows } from "../../../features/disk-usage/select-rows";
 import type { Row, Sentence } from "../../../webview/panel/protocol";
 import type { FrameParts, RowView, Table } from "../kind";
 import { NONE, TableWriter, writeRows } from "../table-writer";
-import type { DiskSnapshot } from "./disk-scan";
 
 const MAX_SHOWN_ROWS = 2_000;
 

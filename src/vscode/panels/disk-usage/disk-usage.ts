@@ -1,7 +1,9 @@
 import { type Address, child, formatAddress, parentOf, segmentText } from "../../../core/address";
 import { text } from "../../../core/text";
+import { createDiskTask, type DiskSnapshot } from "../../../features/disk-usage/disk-task";
 import { Measurement } from "../../../features/disk-usage/measurement";
 import { diskUsage as feature } from "../../../features/features";
+import { PausableScan } from "../../../features/pausable-scan";
 import { localize } from "../../localize";
 import { copy } from "../../notifications";
 import type { FeatureContext } from "../context";
@@ -9,7 +11,9 @@ import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
 import { diskDetails, exportedDiskUsage } from "./disk-details";
 import { diskFrame, diskTable } from "./disk-rows";
-import { DiskScan, type DiskSnapshot, type DiskStart } from "./disk-scan";
+
+/** The time between two updates of the panel during a scan. */
+const UPDATE_INTERVAL_MS = 500;
 
 /** The Disk Usage panel: which children of a directory take the most space. */
 export function activateDiskUsage(context: FeatureContext): void {
@@ -25,8 +29,8 @@ function diskUsagePanel(
 ): PanelKind<DiskSnapshot> {
   const source = observer.diskUsage;
   /** passes measurements from a directory's scan to that of the next directory, by its address */
-  const starts = new Map<string, DiskStart>();
-  const goTo = (from: Address, to: Address, start: DiskStart = {}): void => {
+  const starts = new Map<string, Partial<DiskSnapshot>>();
+  const goTo = (from: Address, to: Address, start: Partial<DiskSnapshot> = {}): void => {
     if (navigate(from, to)) starts.set(formatAddress(to), start);
   };
   return {
@@ -39,7 +43,9 @@ function diskUsagePanel(
       const key = formatAddress(directory);
       const start = starts.get(key);
       starts.delete(key);
-      return new DiskScan(() => new Measurement(source, directory), listener, start);
+      const createTask = (from: Partial<DiskSnapshot> = {}) =>
+        createDiskTask({ ...from, measurement: from.measurement ?? new Measurement(source, directory) });
+      return new PausableScan({ createTask, task: createTask(start), listener, updateIntervalMs: UPDATE_INTERVAL_MS });
     },
     table: diskTable,
     details: diskDetails,

@@ -3,11 +3,11 @@ import type { Edit } from "../../../core/contract/edit";
 import { gap } from "../../../core/coverage";
 import { count, duration, size, text, verbatim } from "../../../core/text";
 import { MEASURES } from "../../../features/usage/usage-table";
+import type { UsageSnapshot } from "../../../features/usage/usage-task";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Details, RowView } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
 import { keyActions, keyAt, ROWS_MOST, sizeText, sumActions, sumAt } from "./usage-rows";
-import type { UsageSnapshot } from "./usage-scan";
 
 export function usageDetails(
   { table }: UsageSnapshot,

@@ -23,10 +23,10 @@ import {
   type UsageSum,
   type UsageTable,
 } from "../../../features/usage/usage-table";
+import type { UsageSnapshot } from "../../../features/usage/usage-task";
 import type { Facet, Row, Sentence } from "../../../webview/panel/protocol";
 import type { FrameParts, InitialChoices, RowView, Table } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
-import type { UsageSnapshot } from "./usage-scan";
 
 /** rows that are sent: of a million keys the first ones in the chosen order */
 export const ROWS_MOST = 2_000;

@@ -2,6 +2,8 @@ import { type Address, child } from "../../../core/address";
 import type { Edit } from "../../../core/contract/edit";
 import { text } from "../../../core/text";
 import { usage as feature } from "../../../features/features";
+import { PausableScan } from "../../../features/pausable-scan";
+import { type UsageSnapshot, UsageTask } from "../../../features/usage/usage-task";
 import { findSystem } from "../../../systems/index";
 import { openDocument, uriOf } from "../../documents/uris";
 import { localize } from "../../localize";
@@ -11,7 +13,9 @@ import { addPanel } from "../feature";
 import type { InitialChoices, PanelKind } from "../kind";
 import { exportedUsage, usageDetails } from "./usage-details";
 import { EDIT, keyAt, keysOfSum, usageFrame, usageTable } from "./usage-rows";
-import { UsageScan, type UsageSnapshot } from "./usage-scan";
+
+/** The time between two updates of the panel during a scan. */
+const UPDATE_INTERVAL_MS = 1_000;
 
 /** The Keys panel: what takes the memory of a server, what never expires, and what nobody uses. */
 export function activateUsage(context: FeatureContext): void {
@@ -44,7 +48,10 @@ function usagePanel(
     perAddress: true,
     gone: text("This key is no longer in the list."),
     frame: (reader, address) => usageFrame(reader, editsAt(address)),
-    subscribe: (address, options) => new UsageScan(observer, address, options),
+    subscribe: (address, { listener }) => {
+      const createTask = () => new UsageTask((...request) => observer.measureKeys(...request), address);
+      return new PausableScan({ createTask, listener, updateIntervalMs: UPDATE_INTERVAL_MS });
+    },
     table: (snapshot, view) => usageTable(snapshot, view, editsAt(view.connection)),
     details: (snapshot, id, view) => usageDetails(snapshot, id, view, editsAt(view.connection)),
     exported: exportedUsage,
