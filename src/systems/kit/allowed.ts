@@ -12,7 +12,7 @@ export const notAllowed = (system: string, request: string): Failure =>
     what: text("{0} was not sent to {1}: only read-only requests are allowed.", request, system),
   });
 
-/** Returns a check for the names of requests: throws a failure "forbidden" if a name is on none of the lists. */
+/** Returns a check that throws a "forbidden" failure if a request's name is on none of the lists. */
 export function allowOnly(system: string, ...lists: readonly AllowedRequests[]): (request: string) => void {
   const known = new Set(lists.flatMap(({ names }) => [...names]));
   return (request) => {

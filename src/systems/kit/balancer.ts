@@ -3,7 +3,10 @@ import { readStrategy, readWeights, type Strategy } from "./connection/balance-f
 
 /** Chooses among equal nodes, by the connection's `balance` and `weights`. */
 export class Balancer {
-  /** Smooth weighted round-robin: each node earns its weight in every turn, and the chosen one pays the sum. */
+  /**
+   * Each node's credit in smooth weighted round-robin: every turn adds its weight, and the chosen node pays the sum of
+   * all weights.
+   */
   private readonly credits = new Map<string, number>();
 
   constructor(
@@ -12,15 +15,16 @@ export class Balancer {
     private readonly random: () => number = Math.random,
   ) {}
 
-  /** undefined if the connection sets no `balance` */
+  /** The balancer of a connection; undefined if it sets no `balance`. */
   static of(values: Values): Balancer | undefined {
     const strategy = readStrategy(values);
     return strategy && new Balancer(strategy, readWeights(values));
   }
 
   /**
-   * @param nodes those that are alive, as `host:port`
-   * @returns undefined if there is none, or if all have the weight 0
+   * Chooses the node for the next read.
+   * @param nodes the live nodes, as `host:port`
+   * @returns undefined if there is no node, or if all have the weight 0
    */
   pick(nodes: readonly string[]): string | undefined {
     if (this.strategy === "random") return nodes[Math.floor(this.random() * nodes.length)];

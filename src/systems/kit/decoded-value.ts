@@ -12,7 +12,7 @@ import { namedSchema } from "../../decoders/schemas/wire-format";
 import { parseJson } from "../../decoders/values/json";
 import { withoutCutCharacter } from "./document-part";
 
-/** Used if a connection has no decoder: returns the bytes. */
+/** The decoder of a connection that has none: it returns the bytes unchanged. */
 export const UNDECODED: ValueDecoder = {
   hasRule: () => false,
   decode: async (value) => ({ format: ["bytes"], chosen: "content", value }),
@@ -35,14 +35,14 @@ export function mayBeEncoded(bytes: Uint8Array, thing: DecodedThing, decoder: Va
 export const isConnectJson = (bytes: Uint8Array): boolean =>
   bytes[0] === 0x7b && /^\{\s*"(schema|payload)"\s*:/.test(Buffer.from(bytes.subarray(0, 64)).toString("latin1"));
 
-/** The text that a reader sees; undefined for what has to be decoded. */
+/** A value as text; undefined if it has to be decoded first. */
 export const plainText = (bytes: Uint8Array, thing: DecodedThing, decoder: ValueDecoder): string | undefined =>
   mayBeEncoded(bytes, thing, decoder) ? undefined : utf8(bytes);
 
 /**
- * What a value means, for the conditions of a search.
- * @param plain what `plainText` has returned for it
- * @returns `unanswered`: why the schema could not be read, so that the value might match
+ * Decodes a value for the conditions of a search.
+ * @param plain the result of `plainText` for this value
+ * @returns in `unanswered`, why the schema could not be fetched; the value might then still match
  */
 export async function searchedValue(
   bytes: Uint8Array,
@@ -79,11 +79,11 @@ export const formatText = ({ format, chosen, variant }: Decoding): string =>
 export const problemLines = ({ problems = [] }: Decoding): readonly string[] =>
   problems.map((problem) => render(problemText(problem), english()));
 
-/** A binary field of a row or document, marked with its format; undefined if its bytes mean nothing that is known. */
+/** A binary field of a row or document, marked with its format; undefined if no format was recognized. */
 export const decodedField = (decoding: Decoding): Decoded | undefined =>
   decoding.format.join() === "bytes" ? undefined : new Tagged(fieldTag(decoding), decoding.value);
 
-/** Ends the tag of a binary field that has a problem, for the reader and for a search. */
+/** The suffix of the tag of a binary field with a decoding problem. It tells the user, and a search looks for it. */
 export const INCOMPLETE_MARK = " (not fully decoded)";
 
 export function fieldTag(decoding: Decoding): string {
@@ -93,18 +93,18 @@ export function fieldTag(decoding: Decoding): string {
   return formatText(decoding) + (schema ? ` ${schema.name}` : "") + (isIncomplete ? INCOMPLETE_MARK : "");
 }
 
-/** characters of JSON that the values of one document are decoded to, before the others are left as bytes */
+/** max characters of JSON that the values of one document are decoded to; further values stay bytes */
 const MAX_DECODED_LENGTH = 8 * 1024 * 1024;
 
 /**
- * Decodes the values of one document, one after the other, until they are more than it can show. The budget of a single
- * value is not enough: a thousand compressed ones, each within it, would fill the memory together.
+ * Decodes the values of one document in sequence, up to a limit for all of them together. The budget per value is not
+ * enough: a thousand compressed values, each within its budget, would fill the memory.
  */
 export class DocumentDecoder {
   private left = MAX_DECODED_LENGTH;
   private last: Promise<unknown> = Promise.resolve();
   private readonly slice = new TimeSlice();
-  /** for each shown value, the variant numbers of the bytes that it stands for; both by their digests */
+  /** variant numbers, by the digest of the shown value and then by the digest of its bytes */
   private readonly variants = new Map<string, Map<string, number>>();
 
   constructor(
@@ -127,7 +127,10 @@ export class DocumentDecoder {
     return next;
   }
 
-  /** Java's Integer 1 and Long 1 are two members of a set, and must not look like one member twice. */
+  /**
+   * Numbers the different byte sequences that are shown alike. Java's Integer 1 and Long 1 are two members of a set,
+   * and must not look like one member twice.
+   */
   private numberVariant(shown: string, bytes: Uint8Array): number {
     const seen = getOrCreate(this.variants, digest(shown), () => new Map<string, number>());
     return getOrCreate(seen, digest(bytes), () => seen.size + 1);

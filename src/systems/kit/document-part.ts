@@ -6,7 +6,7 @@ import { count, type Text, text } from "../../core/text";
 /** size of a part in bytes, if the range does not ask for whole lines */
 const PART = 1024 * 1024;
 
-/** number of bytes in which a line end is searched */
+/** number of bytes at the edge of a part that are searched for a line end */
 const NEARBY = 64 * 1024;
 
 const LINE_END = 0x0a;
@@ -15,13 +15,13 @@ export interface ReadBytes {
   readonly bytes: Uint8Array;
   /** size of the whole document in bytes */
   readonly total: number;
-  /** whether more follows; absent: `total` decides */
+  /** whether more bytes follow; if absent, it is derived from `total` */
   readonly more?: boolean;
 }
 
 /**
  * Reads one part of a document from a server, with links to the other parts.
- * @param part of the address: `1048576` begins at this byte, `~1048576` at the next line, "" at the beginning
+ * @param part the address's `part`: `1048576` begins at that byte, `~1048576` at the next line, "" at the start
  * @param range relative to the beginning of the part
  */
 export async function readPart(
@@ -40,7 +40,10 @@ export function partOfBytes(bytes: Uint8Array, part: string | undefined, range: 
   return buildDocumentPart({ bytes: bytes.subarray(offset, offset + length), total: bytes.length }, request, range);
 }
 
-/** A piece of a document that is read in pieces, as JSON, with links to the others. The `part` of the first piece is "". */
+/**
+ * One piece of a document that the server delivers in pieces: its JSON, and links to the other pieces. The `part` of
+ * the first piece is "".
+ */
 export interface Piece {
   readonly json: string;
   readonly previous?: string;
@@ -75,13 +78,13 @@ export async function readPiece(
 interface Request {
   readonly offset: number;
   readonly length: number;
-  /** true: the part begins at the first line found, and the byte at `offset` belongs to the part before */
+  /** true: the part begins at the first line found, and the byte at `offset` belongs to the previous part */
   readonly toLine: boolean;
 }
 
 /**
- * Parts that follow another one begin at an exact byte, so that nothing is left out. Parts found backwards, from another
- * part or from the end, begin at a line.
+ * The bytes to request for a part. A part reached forwards begins at an exact byte, so that nothing is left out. A part
+ * reached backwards, from another part or from the end, begins at a line.
  */
 function requestFor(part = "", { offset, length }: Range): Request {
   const [, near, digits = "0"] = /^(?:(~?)(\d{1,16}))?$/.exec(part) ?? [];
@@ -145,7 +148,7 @@ function skippedToLine(bytes: Uint8Array): number {
   return first >= 0 && first + 1 < bytes.length ? first + 1 : character;
 }
 
-/** The length without an incomplete last character. */
+/** The length of UTF-8 bytes without an incomplete last character. */
 export function withoutCutCharacter(bytes: Uint8Array): number {
   let lead = bytes.length - 1;
   while (lead > 0 && lead > bytes.length - 4 && isContinuation(bytes[lead])) lead--;

@@ -1,9 +1,9 @@
 import type { Preview, Range } from "../../core/contract/system";
 import { type ByteSource, bytesSource } from "../../decoders/table";
 
-/** documents up to this size are read as a whole, in one request instead of dozens */
+/** max bytes of a document that is read whole, in one request instead of dozens */
 const SMALL = 1024 * 1024;
-/** bytes before the listed end that are fetched with the check for more; they hold most footers of Parquet and ORC */
+/** bytes before the listed end that are fetched while probing for the real end; most Parquet and ORC footers fit */
 const TAIL = 64 * 1024;
 /** bytes per request while the end is searched */
 const PROBE = 64 * 1024;
@@ -53,7 +53,10 @@ export async function openDocumentSource(
   };
 }
 
-/** Doubles the step until it passes the end, then bisects: the unlisted part may be a whole block of 128 MB. */
+/**
+ * Finds the real size of a file by doubling the step until it passes the end, then bisecting: the unlisted part may be
+ * a whole block of 128 MB.
+ */
 export async function findEnd(
   known: number,
   probe: (offset: number, length: number) => Promise<Uint8Array>,
@@ -69,7 +72,10 @@ export async function findEnd(
   return low;
 }
 
-/** @param size absent while the end is being searched */
+/**
+ * Reads a range with as many requests as it takes.
+ * @param size the file's real size; absent while its end is being searched
+ */
 function rangeReader(readRange: ReadRange, listed: number, size?: number): ByteSource["read"] {
   const total = Number.isFinite(listed) ? listed : undefined;
   return async (offset, length, signal) => {

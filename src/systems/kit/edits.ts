@@ -30,11 +30,14 @@ export interface EditKind<Context> {
   draft(context: Context, targets: readonly Address[], answers: Answers): Promise<EditDraft<Context>>;
 }
 
-/** A plan without connections: when it is applied, `run` gets a new context. */
+/** A plan that holds no connection: `run` gets a new context when the plan is applied. */
 export interface EditDraft<Context> extends Omit<EditPlan, "apply" | "writes"> {
-  /** Bytes are read back before the plan is shown. A preview is for values that no rule or schema applies to. */
+  /**
+   * The values to write. Bytes are read back before the plan is shown; a ready preview is for a value that no rule or
+   * schema applies to.
+   */
   readonly writes: readonly (WrittenBytes | ValuePreview)[];
-  /** Rejects only if the server confirmed no change. */
+  /** Applies the edit. Rejects only if no change was confirmed by the server. */
   run(context: Context, progress: (step: EditStep) => void): Promise<DraftOutcome<Context>>;
 }
 
@@ -42,11 +45,11 @@ export interface EditDraft<Context> extends Omit<EditPlan, "apply" | "writes"> {
 export type CheckedDraft<Context> = Omit<EditDraft<Context>, "writes"> & Pick<EditPlan, "writes">;
 
 export interface DraftOutcome<Context> extends EditOutcome {
-  /** has previews only: a failed read-back must not hide the outcome of what was done */
+  /** The plan for the remaining work. It holds only previews, so that a failed read-back cannot hide what was done. */
   readonly rest?: CheckedDraft<Context>;
 }
 
-/** The list to review before the confirmation, one line each; undefined if there is only one line. */
+/** The list to review before the confirmation, one line per item; undefined if there is only one line. */
 export const reviewList = (title: Text, lines: readonly string[]): EditPlan["review"] =>
   lines.length > 1 ? { title, text: lines.join("\n") } : undefined;
 
@@ -62,11 +65,11 @@ export interface EditSourceOptions<Context> {
   /** the system's name, for messages */
   readonly system: string;
   readonly access: Access;
-  /** the one that the session reads values with */
+  /** the decoder that the session reads values with */
   readonly decoder?: ValueDecoder;
   /** the same list as `System.edits` */
   readonly edits: readonly Edit[];
-  /** by their ids in `edits` */
+  /** the implementations of `edits`, by id */
   readonly kinds: Readonly<Record<string, EditKind<Context>>>;
   /** Opens a context, runs the edit, and closes the context. Only `apply` may change something. */
   withContext<T>(use: EditUse, signal: AbortSignal, run: (context: Context) => Promise<T>): Promise<T>;
@@ -81,7 +84,7 @@ export interface EditSourceOptions<Context> {
   ) => Promise<EditDraft<Context>>;
   /** Plans to send records again, if the system has records. */
   readonly send?: (context: Context, records: readonly SentRecord[], to: SendTarget) => Promise<EditDraft<Context>>;
-  /** For edits with `inEditor`. */
+  /** Provides the template and the validation for edits with `inEditor`. */
   readonly editor?: EditorSupport<Context>;
 }
 
@@ -136,7 +139,7 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     return toPlan({ ...draft, writes }, reads);
   };
 
-  /** A plan for what needs no form. */
+  /** Plans a change that has no form: saving a document, or sending records again. */
   const planChange = async (signal: AbortSignal, plan: Planner) => {
     assertMayEdit(access, system);
     return checkedPlan(false, signal, plan);
@@ -228,9 +231,9 @@ export function checked(answers: Answers, inputs: readonly EditInput[], name: st
 }
 
 /**
- * Explains a failure after which it is unknown whether something was changed.
- * @param name of the thing that may have been changed
- * @param fix what to do, if it is more than looking
+ * Explains a failure that leaves it unknown whether the change was made.
+ * @param name the name of the item that may have been changed
+ * @param fix the advice, if checking the item is not enough
  */
 export function unsure(error: unknown, name: Argument, fix?: Text): Failure {
   if (!isFailure(error)) throw error;
@@ -249,7 +252,7 @@ export function unsure(error: unknown, name: Argument, fix?: Text): Failure {
 /** number of failures that are listed individually */
 const MAX_FAILURES = 20;
 
-/** Counts the results of an edit with many items, and ends it if the rest would fail as well. */
+/** Counts the results of an edit with many items, and ends the edit if the rest would fail as well. */
 export class Tally {
   private readonly failures: Failure[] = [];
   private readonly left: Text[] = [];
@@ -271,9 +274,9 @@ export class Tally {
   }
 
   /**
-   * Handles one item after the other. A failure counts for its item, and for all that follow if `ends` says so, for
-   * example because the server is down.
-   * @param ends gets the failure, and the number of consecutive failures
+   * Processes the items in sequence. A failure counts for its item, and also stops the remaining items if `ends`
+   * returns true, for example because the server is down.
+   * @param ends gets the failure and the number of consecutive failures
    */
   async each<T>(
     items: readonly T[],
@@ -312,7 +315,7 @@ export class Tally {
   }
 }
 
-/** Whether the next items would fail as well: the server does not answer, or the edit was cancelled. */
+/** Whether the next items would fail as well: the server does not respond, or the edit was cancelled. */
 export const endsAll = (failure: Failure): boolean => isUnanswered(failure) || ENDS_ALL.has(failure.code);
 
 const ENDS_ALL: ReadonlySet<FailureCode> = new Set(["authentication", "unavailable", "forbidden", "cancelled"]);
@@ -327,7 +330,7 @@ export class Meter {
     private readonly total: number,
   ) {}
 
-  /** Adds to the progress, whose fraction is computed from `done`. */
+  /** Adds `amount` to the work done, and reports the new fraction if a report is due. */
   add(amount: number, words: () => Text): void {
     this.done += amount;
     const now = performance.now();

@@ -4,14 +4,14 @@ import { withoutLogin } from "../../core/known-secrets";
 import { type Text, text } from "../../core/text";
 
 export interface HostPort {
-  /** in lower case; an IPv6 address is without its brackets */
+  /** in lower case; an IPv6 address has no brackets */
   readonly host: string;
   readonly port: number;
 }
 
 /**
  * Reads `kafka.example.com:9092` or `[::1]:9092`.
- * @param port the default
+ * @param port the default port
  */
 export function parseHostPort(input: string, port?: number): HostPort | undefined {
   const match = /^(?:\[([\da-f:.]+(?:%[\w.-]+)?)\]|([^\s:/?#@[\]=,;"']+))(?::(\d{1,5}))?$/i.exec(input.trim());
@@ -22,7 +22,7 @@ export function parseHostPort(input: string, port?: number): HostPort | undefine
 
 export const isPort = (port: number): boolean => port >= 1 && port <= 65_535;
 
-/** For a Unix socket, its path. */
+/** Formats an address as `host:port`, or a Unix socket as its path. */
 export const formatHostPort = ({ host, port, socket }: Pick<Server, "host" | "port" | "socket">): string =>
   socket ?? (host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`);
 
@@ -34,7 +34,7 @@ export function completeHostPort(typed: string, port: number): string | undefine
   return match ? `${match[1]}:${match[2] ?? port}` : undefined;
 }
 
-/** Maps addresses that servers announce to those where they can be reached from here. */
+/** Maps the addresses that servers announce to addresses that are reachable from this machine. */
 export type HostMap = ReadonlyMap<string, string>;
 
 export const toHostMap = (value: Value | undefined): HostMap =>
@@ -47,7 +47,10 @@ export function mapHostPort(announced: HostPort, map: HostMap): HostPort {
   return (reached !== undefined && parseHostPort(reached, announced.port)) || announced;
 }
 
-/** @param port used for hosts without a port, if these are allowed */
+/**
+ * Checks the entries of a host map.
+ * @param port the default port; if absent, every host needs its own
+ */
 export function checkHostMap(values: Values, field: string, port?: number): FieldProblem {
   for (const [announced, reached] of fieldEntries(values[field])) {
     if (parseHostPort(announced, port) && parseHostPort(reached, port)) continue;

@@ -3,11 +3,12 @@ import { withDeadline } from "../../core/deadline";
 import { type Failure, isFailure, orFailure } from "../../core/failure";
 import { count, type Text, text, verbatim } from "../../core/text";
 
-/** A sample as a whole has one timeout, in which a source can run this many probes one after the other and still return. */
+/** How many probes a source can run in sequence and still return within the one timeout of a sample. */
 const PROBES_PER_TIMEOUT = 3;
 
 /**
- * Asks one node or reads one optional part of a health sample. A failure is returned, since it is part of the result.
+ * Queries one node, or reads one optional part of a health sample. A failure is returned instead of thrown, since it is
+ * part of the result.
  * @param what names the node: `text("Redis at {0}", "10.0.0.2:6379")`
  */
 export function probe<T>(
@@ -21,10 +22,13 @@ export function probe<T>(
 
 export const majoritySize = (voters: number): number => Math.floor(voters / 2) + 1;
 
-/** A part of a reading, if it was read. */
+/** A part of a reading; undefined if it failed or was not read. */
 export const known = <T>(part: T | Failure | undefined): T | undefined => (isFailure(part) ? undefined : part);
 
-/** The first `max` items, and one that stands for all others. @param rest gets the first of the others, and their number */
+/**
+ * The first `max` items, followed by one that summarizes the others.
+ * @param rest builds the summary from the first omitted item and the number of omitted items
+ */
 export function withRest<T>(items: readonly T[], max: number, rest: (next: T, left: number) => T): readonly T[] {
   const next = items[max];
   return next === undefined ? items : [...items.slice(0, max), rest(next, items.length - max)];
@@ -32,7 +36,7 @@ export function withRest<T>(items: readonly T[], max: number, rest: (next: T, le
 
 const MAX_NAMES = 3;
 
-/** "a, b, c (and 4 more)" */
+/** Lists the first names: "a, b, c (and 4 more)". */
 export function namesText(names: readonly string[]): Text {
   const first = verbatim(names.slice(0, MAX_NAMES).join(", "));
   return names.length > MAX_NAMES ? text("{0} (and {1} more)", first, count(names.length - MAX_NAMES)) : first;

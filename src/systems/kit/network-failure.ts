@@ -5,8 +5,8 @@ import { withoutSecrets } from "../../core/known-secrets";
 import { type Message, type Text, text, type Verbatim, verbatim } from "../../core/text";
 
 /**
- * A problem with the connection to a server, before the server could answer in its own protocol. `closed` becomes
- * `unanswered` where the client knows that not a byte has come.
+ * A problem with the connection to a server, before the server could respond in its own protocol. `closed` becomes
+ * `unanswered` if the client knows that no byte was received.
  */
 export type NetworkFault =
   | "refused"
@@ -27,7 +27,7 @@ export type NetworkFault =
   | "notHttp"
   | "web";
 
-/** Node's error codes; the first match counts. `tls` is any other fault of a handshake. */
+/** The faults for Node's error codes; the first match wins. `tls` is any other fault of a handshake. */
 const CODES: readonly (readonly [RegExp, NetworkFault])[] = [
   [/^(ECONNREFUSED|ENOENT)$/, "refused"],
   [/^(ENOTFOUND|EAI_\w+)$/, "unresolvable"],
@@ -50,7 +50,7 @@ const CODES: readonly (readonly [RegExp, NetworkFault])[] = [
   [/^(ECONNRESET|EPIPE|ECONNABORTED|ERR_STREAM_PREMATURE_CLOSE)$/, "closed"],
 ];
 
-/** Messages of OpenSSL and Node, for errors whose code is not specific. */
+/** The faults for messages of OpenSSL and Node, for errors whose code is not specific. */
 const WORDS: readonly (readonly [RegExp, NetworkFault])[] = [
   [/wrong version number|packet length too long/i, "notTls"],
   [/before secure TLS connection/i, "tls"],
@@ -66,7 +66,7 @@ export function classifyFault(error: unknown): NetworkFault | undefined {
   return find(WORDS, message) ?? find(CODES, code);
 }
 
-/** What another server at the port speaks, by the first bytes of its answer. */
+/** Recognizes TLS or HTTP from the first bytes of a response, when a port speaks an unexpected protocol. */
 export function protocolIn(head: Uint8Array): NetworkFault | undefined {
   if (head[0] === 0x15 && head[1] === 3) return "speaksTls";
   return Buffer.from(head).toString("latin1").startsWith("HTTP/") ? "web" : undefined;
@@ -74,9 +74,9 @@ export function protocolIn(head: Uint8Array): NetworkFault | undefined {
 
 /** The server that an error is about, and the fields of the connection that contain its address. */
 export interface DialledServer extends Pick<Server, "fields"> {
-  /** "Redis at localhost:6379" */
+  /** the server's name in messages: "Redis at localhost:6379" */
   readonly server: Message | string;
-  /** the address of the connection, and the one that the cluster announced for it: `host:port` */
+  /** the dialed address, and the address that the cluster announced for the server; both as `host:port` */
   readonly hostPort?: string;
   readonly announced?: string;
 }
@@ -216,11 +216,14 @@ export function explainFault(fault: NetworkFault, dialled: DialledServer): Omit<
   }
 }
 
-/** For a server that is named by a URL. */
+/** The advice to check the port and the scheme, for a server that is named by a URL. */
 export const checkScheme = ({ host = "url" }: DialledServer["fields"]): Text =>
   text("Check the port in the field “{0}”, and whether it begins with http:// or https://.", host);
 
-/** A cluster in a container or behind NAT announces names that can only be resolved inside it. */
+/**
+ * The advice for an address that cannot be reached: correct it, or map it. A cluster in a container or behind NAT
+ * announces names that can only be resolved inside it.
+ */
 function elsewhere({ fields, announced, hostPort }: DialledServer): Text {
   if (fields.host) return text("Correct the host in the field “{0}”, or check the network and its DNS.", fields.host);
   const map = fields.map ?? "hostMap";

@@ -7,14 +7,17 @@ export const overwriteLoss = (bytes: number): Loss =>
 
 const LINE_FEED = 0x0a;
 
-/** Editors change the final line break on save without being asked: “files.insertFinalNewline”, formatters. */
+/**
+ * A note if the trailing line break is added or removed. “files.insertFinalNewline” and formatters change it on save
+ * without asking.
+ */
 export function lineBreakChange(before: Uint8Array, after: Uint8Array): readonly Text[] {
   const [had, has] = [before, after].map((bytes) => bytes.at(-1) === LINE_FEED);
   if (had === has) return [];
   return [has ? text("A trailing line break is added.") : text("The trailing line break is removed.")];
 }
 
-/** A cache that is full makes room for a write by deleting other keys. */
+/** Adds possible eviction to a loss: a full cache makes room for a write by deleting other keys. */
 export function withEviction(loss: Loss, mayEvict: boolean): Loss {
   if (!mayEvict) return loss;
   const eviction = text("The server is near its memory limit and may evict other keys to make room.");
@@ -23,5 +26,8 @@ export function withEviction(loss: Loss, mayEvict: boolean): Loss {
   return unknownLoss(eviction, text("The server chooses which keys to evict."));
 }
 
-/** Leaves a margin, since other clients write between the plan and the edit. */
+/**
+ * Whether memory use is above 90% of the limit. The margin is needed because other clients write between the plan and
+ * the edit.
+ */
 export const isNearLimit = (bytes: number, limit: number): boolean => limit > 0 && bytes > 0.9 * limit;

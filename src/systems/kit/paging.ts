@@ -28,7 +28,7 @@ export function slicePage<T>(
   return left > 0 && last !== undefined ? { items: piece, next: getKey(last), left } : { items: piece };
 }
 
-/** Compares by code units, whatever the language, as Kafka's own tools do. */
+/** Compares by code units, regardless of locale, as Kafka's own tools do. */
 export const compareNames = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
 
 export function filtered<T>(items: readonly T[], filter: string | undefined, getName: (item: T) => string) {
@@ -36,7 +36,7 @@ export function filtered<T>(items: readonly T[], filter: string | undefined, get
   return items.filter((item) => matches(getName(item)));
 }
 
-/** A page from such a piece, or one with all rows. */
+/** Builds a page with the cursor from `slicePage`. Without a cursor, the page is the whole list. */
 export const buildPage = (nodes: readonly Node[], { next, left }: Omit<Piece<unknown>, "items"> = {}): Page => ({
   nodes,
   ...(next === undefined ? {} : { next, left }),

@@ -8,8 +8,8 @@ export interface Pair {
 
 /**
  * Reads pairs such as `name: value; other: value`, with `:` or `=` as the sign. Pairs may also be on separate lines;
- * `\;` is a semicolon and `\\` a backslash. A value may be empty and may contain the sign. Returns a text if the input
- * is wrong.
+ * `\;` is a semicolon and `\\` a backslash. A value may be empty and may contain the sign. Returns the reason if the
+ * input is invalid.
  */
 export function parsePairs(typed: string, sign: ":" | "="): readonly Pair[] | Text {
   const pairs: Pair[] = [];
@@ -49,6 +49,6 @@ export const HEADERS: EditInput = {
   },
 };
 
-/** One line each, so that the confirmation shows how the input was split. */
+/** Previews each header on its own line, so that the confirmation shows how the input was split. */
 export const headerPreviews = (headers: readonly Pair[]): readonly ValuePreview[] =>
   headers.map(({ name, value }) => ({ label: text("Header {0}", name), text: JSON.stringify(value) }));

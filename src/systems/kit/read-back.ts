@@ -9,7 +9,7 @@ import { formatText, isAsWritten, mayBeEncoded } from "./decoded-value";
 
 /** Bytes that an edit will write. */
 export interface WrittenBytes {
-  /** "Value", "Key" */
+  /** names the bytes in the confirmation: "Value", "Key" */
   readonly label: Text;
   readonly bytes: Uint8Array;
   /** exactly what the system passes to the decoder when it reads these bytes, so that the same rule applies */
@@ -20,10 +20,13 @@ export interface WrittenBytes {
   readonly replaces?: Uint8Array;
 }
 
-/** More than a confirmation shows, even with four bytes per character. */
+/** Max length of a preview. It is more than a confirmation shows, even with four bytes per character. */
 const MAX_PREVIEW_BYTES = 2_048;
 
-/** Decodes bytes as the views will after the write. Rejects "invalid" if their rule or schema cannot read them. */
+/**
+ * Decodes bytes as the views will after the write. Rejects with an "invalid" failure if their rule or schema cannot
+ * read them.
+ */
 export async function readBack(value: WrittenBytes, decoder: ValueDecoder, signal: AbortSignal): Promise<ValuePreview> {
   const { label, bytes, thing, isEncoded, replaces } = value;
   if (isEncoded || mayBeEncoded(bytes, thing, decoder)) {
@@ -50,10 +53,16 @@ export async function readBack(value: WrittenBytes, decoder: ValueDecoder, signa
   };
 }
 
-/** Larger values come from files, and parsing them would block the extension host. */
+/**
+ * Max size of a value whose JSON syntax is checked. Larger values come from files, and parsing them would block the
+ * extension host.
+ */
 const MAX_JSON_CHECK_BYTES = 1024 * 1024;
 
-/** Without a rule or schema any text may be written, but text that starts like JSON is probably meant to be JSON. */
+/**
+ * Whether text starts like JSON but is invalid. Without a rule or schema any text may be written, but such text is
+ * probably meant to be JSON.
+ */
 function isBrokenJson(bytes: Uint8Array): boolean {
   const content = bytes.length <= MAX_JSON_CHECK_BYTES ? (utf8(bytes) ?? "") : "";
   if (!/^\s*(\{|\[\s*[{"])/.test(content)) return false;

@@ -28,7 +28,7 @@ export class RecentCache<V> {
 
   /**
    * Returns the cached value, or loads it. Parallel callers share the same load.
-   * @param again loads a new value, even if a load is in progress
+   * @param again ignores the cache; a load in progress is awaited, but its value is not used
    */
   async load(key: string, signal: AbortSignal, load: () => Promise<V>, again = false): Promise<V> {
     if (again) await this.loads.idle(signal, key);

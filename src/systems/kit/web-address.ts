@@ -19,8 +19,8 @@ export interface WebAddress extends Origin {
 }
 
 /**
- * Reads the address of a service. Returns a text if it is wrong.
- * @param example a correct address, for that text
+ * Parses the URL of a service. Returns the reason if it is invalid.
+ * @param example a valid URL to show in that reason
  */
 export function parseWebAddress(url: string, example: string): WebAddress | Text {
   let parsed: URL;
@@ -47,9 +47,9 @@ export const urlCompleter =
   };
 
 /**
- * The declarations of a system with one server that speaks HTTP: its URL, the fields of login and TLS, and everything that
- * follows from them.
- * @param port the usual one
+ * Declares the connection of a system with one HTTP server: the fields for its URL, login and TLS, their checks, and
+ * the server to dial.
+ * @param port the default port
  */
 export function oneWebServer(field: string, title: string, port: number, help: Text) {
   const example = `http://localhost:${port}`;
@@ -96,7 +96,7 @@ export function oneWebServer(field: string, title: string, port: number, help: T
   return {
     declaration,
     serverAt,
-    /** The server's address, for the session. Throws a failure "invalid" if there is none. */
+    /** The server's address, for the session. Throws an "invalid" failure if the URL is missing or invalid. */
     of(values: Values): WebAddress {
       const address = read(values);
       if (isWebAddress(address)) return address;
@@ -107,7 +107,7 @@ export function oneWebServer(field: string, title: string, port: number, help: T
 
 export const isWebAddress = <T extends Origin>(parsed: T | Text): parsed is T => "host" in parsed;
 
-/** Undefined if the URL is not http(s), or has an invalid port. */
+/** The origin of a URL; undefined if the URL is not http(s), or has an invalid port. */
 export function parseOrigin(url: URL): Origin | undefined {
   if (url.protocol !== "http:" && url.protocol !== "https:") return undefined;
   const standard = url.protocol === "https:" ? 443 : 80;

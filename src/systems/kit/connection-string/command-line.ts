@@ -2,15 +2,15 @@ import { splitWords } from "../../../core/input/shell-words";
 import { type Option, splitOnce } from "./loose-url";
 
 export interface CommandLine {
-  /** with their dashes; a switch has the value "true" */
+  /** the names include their dashes; a switch has the value "true" */
   readonly options: readonly Option[];
   readonly operands: readonly string[];
 }
 
 export interface Program {
-  /** matches the file name without its extension */
+  /** matches the program's file name without its extension */
   readonly name: RegExp;
-  /** the options without a value; any other takes the next argument, unless that is an option */
+  /** options that take no value; any other option takes the next argument, unless that is an option too */
   readonly switches?: RegExp;
   /** the options whose value may begin with a dash */
   readonly secrets?: RegExp;
@@ -18,7 +18,7 @@ export interface Program {
   readonly words?: RegExp;
 }
 
-/** Reads a call of a program up to the first pipe or redirection. Variables set before it count as options. */
+/** Parses a command line up to the first pipe or redirection. Variables set before the program count as options. */
 export function parseCommandLine(input: string, program: Program): CommandLine | undefined {
   const words = splitWords(input) ?? [];
   const start = words.findIndex((word) => word !== "sudo" && !/^\w+=/.test(word));

@@ -4,7 +4,10 @@ import { type Text, text } from "../../../core/text";
 import type { LooseUrl } from "./loose-url";
 import type { Options } from "./options";
 
-/** What consoles and scripts write in place of a credential: `<password>`, `{{ KEY }}`, `${VAR}`, `$VAR`, `$(cmd)`, `****`. */
+/**
+ * Placeholders that consoles and scripts write for a credential: `<password>`, `{{ KEY }}`, `${VAR}`, `$VAR`, `$(cmd)`,
+ * `****`.
+ */
 const PLACEHOLDER = /^(<[\w -]{3,}>|\{\{.+\}\}|\$\{.+\}|\$\(.+\)|\$[A-Z][A-Z_]{2,}|\*{3,})$/;
 
 /** Collects a `FoundConnection`. Empty values are skipped, and a later value replaces an earlier one. */
@@ -39,7 +42,10 @@ export class ConnectionBuilder {
     return this;
   }
 
-  /** Names the options that were not read. One that does not look like an option may be the rest of a password. */
+  /**
+   * Lists the unread options as ignored. A name that does not look like an option is hidden, because it may be the rest
+   * of a password.
+   */
   ignoreRemaining({ remaining }: Options): this {
     for (const [name, value] of remaining) {
       const hasValue = /[^=]/.test(value) || /^[a-z]+(\.[a-z]+)+$/.test(name);

@@ -20,7 +20,10 @@ export interface LooseUrl {
   readonly fragment: string;
 }
 
-/** What follows the login. Only an option's value or a web page's route may contain a further `@`. */
+/**
+ * Matches the hosts, path, query and fragment after the login. Only an option's value or a web page's route may contain
+ * a further `@`.
+ */
 const AFTER_LOGIN = /^([^/?#@]+)(\/[^?#@\s]*)?(?:\?([\w.-]+=\S*?|[\w.-]*))?(?:#(\/\S*|[^@\s&]*))?$/;
 
 export function parseLooseUrl(input: string): LooseUrl | undefined {
@@ -80,7 +83,7 @@ export function webOrigin(
   return `${scheme || (isSecure ? "https" : "http")}://${withPort(host, ports.http)}`;
 }
 
-/** A `+` stays as it is: it is far more often part of a key than a space. */
+/** Parses a query string. A `+` is kept, because it is far more often part of a key than an encoded space. */
 export const parseQuery = (query: string): readonly Option[] =>
   query
     .split(/&(?:amp;)?/)
@@ -93,7 +96,7 @@ export function splitOnce(input: string, separator: string): readonly [string, s
   return at < 0 ? [input] : [input.slice(0, at), input.slice(at + separator.length)];
 }
 
-/** Text with an invalid escape was evidently not encoded, and is returned unchanged. */
+/** Decodes percent escapes. Text with an invalid escape was evidently not encoded, and is returned unchanged. */
 export function percentDecoded(input: string): string {
   try {
     return decodeURIComponent(input);

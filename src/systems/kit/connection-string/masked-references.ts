@@ -1,8 +1,11 @@
 const REFERENCE = /\$\{env:([^}]{1,200})\}/g;
-/** Stand-ins for ports count down from here. */
+/** The first stand-in for a port. Further ones count down from it. */
 const LAST_PORT = 65_534;
 
-/** Runs a parser that does not know `${env:NAME}`: `mask` replaces them with words and ports, which are restored in the result. */
+/**
+ * Runs a parser that does not understand `${env:NAME}`. `mask` replaces each reference with a stand-in word or port,
+ * and the references are restored in the result.
+ */
 export function withMaskedReferences<Found>(parse: (mask: (input: string) => string) => Found): Found {
   const originals = new Map<string, string>();
   const found = parse((input) =>

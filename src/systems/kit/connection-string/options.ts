@@ -12,13 +12,13 @@ export class Options {
     return this.entries.findLast(([name]) => keys.includes(normalizeName(name)))?.[1];
   }
 
-  /** Like `peek`, and marks the option as honored. */
+  /** Like `peek`, and marks the option as read. */
   take(...names: string[]): string | undefined {
     for (const name of names) this.taken.add(normalizeName(name));
     return this.peek(...names);
   }
 
-  /** A value that is neither true nor false is not honored. */
+  /** Like `take`, for a boolean. An option whose value is neither true nor false stays unread. */
   takeBoolean(...names: string[]): boolean | undefined {
     const match = /^(?:(true|yes|on|1|)|false|no|off|0)$/i.exec(this.peek(...names) ?? "absent");
     if (!match) return undefined;
@@ -31,5 +31,5 @@ export class Options {
   }
 }
 
-/** Names match in any case, except for short flags: `-p` is not `-P`. */
+/** The form in which names are compared. Case is ignored except in short flags: `-p` is not `-P`. */
 const normalizeName = (name: string): string => (/^-.$/.test(name) ? name : name.replace(/^--/, "").toLowerCase());

@@ -2,7 +2,10 @@ import type { Values } from "../../../core/contract/system";
 import type { ConnectionBuilder } from "./connection-builder";
 import type { LooseUrl } from "./loose-url";
 
-/** How the clients of one system write a connection. Each reader returns undefined for input that it does not understand. */
+/**
+ * How the clients of one system write a connection. Each parser returns undefined for input that it does not
+ * understand.
+ */
 export interface ConnectionSyntax {
   readonly system: string;
   /** the URL schemes that only this system uses */
@@ -14,7 +17,9 @@ export interface ConnectionSyntax {
   readonly ports: readonly number[];
   /** matches the path and fragment of this system's web pages */
   readonly pages?: RegExp;
-  /** The fields that complete the login which these values choose. Absent: a user and a password, both optional. */
+  /**
+   * The fields to ask for, given the login method that `values` select. Default: a user and a password, both optional.
+   */
   loginFields?(values: Values): readonly string[];
   /** Reads a URL, or hosts without a scheme. */
   fromUrl(url: LooseUrl): ConnectionBuilder | undefined;

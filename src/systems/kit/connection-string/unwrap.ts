@@ -1,6 +1,6 @@
 import { splitWords } from "../../../core/input/shell-words";
 
-/** `export X=`, `$env:X = `, `const x = `, `x.y: ` and `"x": ` */
+/** Matches an assignment that begins like `export X=`, `$env:X = `, `const x = `, `x.y: ` or `"x": `. */
 const ASSIGNMENT = /^(?:(?:export|set|env|const|let|var)\s+|\$env:)?["']?([a-z_][\w.-]*)(?:["']\s*:|\s*=|:\s)(.+)$/is;
 
 /** Removes what was copied along with a value: a prompt, quotes, a comment, or the brackets of a list. */

@@ -30,7 +30,7 @@ export const BALANCE_FIELDS: readonly Field[] = [
 
 export const readStrategy = (values: Values): Strategy | undefined => STRATEGIES.find((one) => one === values.balance);
 
-/** By `host:port`. */
+/** The weights of the nodes, by `host:port`. */
 export const readWeights = (values: Values): ReadonlyMap<string, number> =>
   new Map(
     fieldEntries(values.weights).flatMap(([node, weight]) => {

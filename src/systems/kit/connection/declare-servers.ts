@@ -17,8 +17,9 @@ import { ROUTE_FIELDS } from "./route-fields";
 import { checkTls, readTlsSettings, TLS_FIELDS } from "./tls-fields";
 
 /**
- * The declarations of a system with one server: its field, those of login and TLS, and everything that follows from them.
- * @param port the default
+ * Declares the connection of a system with one server: the fields for its address, login and TLS, their checks, and the
+ * server to dial.
+ * @param port the default port
  */
 export function oneServer(field: string, title: string, port: number) {
   const placeholder = `localhost:${port}`;
@@ -47,7 +48,7 @@ export function oneServer(field: string, title: string, port: number) {
   } satisfies Partial<System>;
   return {
     declaration,
-    /** The server that the session dials. Throws a failure "invalid" if there is none. */
+    /** The server that the session dials. Throws an "invalid" failure if the address is missing or invalid. */
     of(values: Values): Server {
       const [server] = declaration.servers(values);
       if (!server) throw new Failure({ code: "invalid", what: problem });
@@ -57,8 +58,8 @@ export function oneServer(field: string, title: string, port: number) {
 }
 
 /**
- * The declarations for a list of servers in the profile: the field, and what follows from it.
- * @param port the usual one, used in examples
+ * Declares a field that lists servers, with its parser, check and endpoint.
+ * @param port the default port, for examples and for completing a typed host
  */
 export function serverList(name: string, port: number, label: Text, help: Text) {
   const example = `localhost:${port}`;
@@ -94,7 +95,7 @@ export function serverList(name: string, port: number, label: Text, help: Text) 
   };
 }
 
-/** The field that names the servers: a list as of `serverList`, or a URL. */
+/** The field that names the servers: a list from `serverList`, or a URL. */
 export interface ServersField extends Pick<System, "localhost" | "endpoint"> {
   readonly field: Field;
   of(values: Values): readonly HostPort[];
@@ -102,8 +103,8 @@ export interface ServersField extends Pick<System, "localhost" | "endpoint"> {
 }
 
 /**
- * The declarations of a system with a list of servers, a login and TLS.
- * @param title the system's, which says what kind of servers they are
+ * Declares the connection of a system with a list of servers, a login and TLS.
+ * @param title the system's title, which is shown as the role of each server
  */
 export function declareServers(title: string, list: ServersField) {
   const { field, localhost, endpoint, check, of } = list;
@@ -116,7 +117,7 @@ export function declareServers(title: string, list: ServersField) {
   } satisfies Partial<System>;
 }
 
-/** How to dial an address: with the connection's TLS settings and host map. */
+/** The server to dial for an address, with the connection's TLS settings and host map applied. */
 export function serverAt(title: string, field: string, address: HostPort, values: Values): Server {
   const tls = values.tls === true ? { tls: readTlsSettings(values) } : {};
   const fields = { host: field, ca: "ca", serverName: "serverName", tls: "tls" };
@@ -126,7 +127,7 @@ export function serverAt(title: string, field: string, address: HostPort, values
 const checkSecurity = (values: Values): FieldProblem =>
   checkTls(values, values.tls === true, '"tls": true') ?? checkHostMapField(values);
 
-/** Login and TLS, for servers that are named as host:port. */
+/** The fields for login, TLS, host map and route, for servers that are named as host:port. */
 const SECURITY_FIELDS: readonly Field[] = [
   ...LOGIN_FIELDS,
   {

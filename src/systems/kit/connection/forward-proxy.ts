@@ -2,11 +2,11 @@ import type { Socket } from "node:net";
 import type { Text } from "../../../core/text";
 
 /**
- * Many company proxies allow CONNECT only to port 443, so plain HTTP goes through the editor's proxy without a tunnel.
- * The socket then leads to the proxy, and each request on it needs an absolute URL as its path.
+ * The editor's proxy, when plain HTTP goes through it without a tunnel: many company proxies allow CONNECT only to port
+ * 443. The socket then leads to the proxy, and each request on it needs an absolute URL as its path.
  */
 export interface ForwardProxy {
-  /** for the middle of a sentence: "VS Code's proxy proxy.example.com:3128" */
+  /** the proxy's name for the middle of a sentence: "VS Code's proxy proxy.example.com:3128" */
   readonly name: Text;
   /** what to do if the proxy is at fault */
   readonly fix: Text;

@@ -11,7 +11,7 @@ export const HOST_MAP_FIELD: Field = {
   advanced: true,
 };
 
-/** Where to dial a server, after the connection's `hostMap`. Its certificate must still have the original name. */
+/** Applies the connection's `hostMap` to a server. The server's certificate must still have the original name. */
 export function mapDestination<T extends Destination>(server: T, values: Values): T {
   const { host, port } = mapHostPort(server, toHostMap(values.hostMap));
   return host === server.host && port === server.port ? server : { ...server, host, port, originalHost: server.host };
@@ -25,5 +25,5 @@ export function mapServer(server: Server, values: Values): Server {
   return { ...mapped, fields: { ...server.fields, tls, host: HOST_MAP_FIELD.name } };
 }
 
-/** An entry without a port applies to all ports of its host, so any default port will do for the check. */
+/** Checks `hostMap`. An entry without a port applies to all ports of its host, so any default port will do here. */
 export const checkHostMapField = (values: Values): FieldProblem => checkHostMap(values, HOST_MAP_FIELD.name, 1);

@@ -8,7 +8,10 @@ const NEEDED_BY: Readonly<Record<string, readonly string[]>> = {
   proxyPassword: ["proxy"],
 };
 
-/** `ca` and `key` may name a store, too, but rarely do. Test Connection goes by the content. */
+/**
+ * Matches the name of a key store or trust store file, which `ca` and `key` may name, but rarely do. Test Connection
+ * goes by the file's content instead.
+ */
 const STORE_FILE = /\.(jks|p12|pfx|pkcs12|keystore|truststore)$/i;
 
 /** Whether a field is a secret that these settings can use, so that it is worth asking for. */

@@ -2,7 +2,7 @@ import type { Field, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
 import { type FieldProblem, fieldText, type HostPort, parseHostPort } from "../fields";
 
-/** How the servers are reached. A profile can set these fields for all of its connections. */
+/** The fields that route a connection through SSH or a proxy. A profile can set them for all of its connections. */
 export const ROUTE_FIELDS: readonly Field[] = [
   {
     name: "ssh",
@@ -66,12 +66,18 @@ export function parseProxy(input: string): ProxyAddress | undefined {
   }
 }
 
-/** No options and no shell syntax: before 9.6, OpenSSH passes the host and the user to a ProxyCommand's shell as they are. */
+/**
+ * Whether the input is an SSH destination without options or shell syntax: before 9.6, OpenSSH passes the host and the
+ * user to a ProxyCommand's shell as they are.
+ */
 const isSshDestination = (input: string): boolean =>
   /^(?:ssh:\/\/)?(?:[\p{L}\p{N}_][\p{L}\p{N}_.+=:#@\\-]*@)?[\p{L}\p{N}_:[][\p{L}\p{N}_.+:%/[\]-]*$/u.test(input) &&
   !/^ssh:\/\/(?:$|-|.*%|.*:.*@)/.test(input);
 
-/** An empty field means no route. The messages do not repeat the input, which may contain a password. */
+/**
+ * Checks `ssh` and `proxy`; an empty field means no route. The messages do not repeat the input, which may contain a
+ * password.
+ */
 export function checkRoute(values: Values): FieldProblem {
   const [ssh, proxy] = [fieldText(values.ssh), fieldText(values.proxy)];
   if (ssh && !isSshDestination(ssh))

@@ -6,7 +6,10 @@ import { text } from "../../../core/text";
 /** Fetches the current value of a secret, or "" if there is none. Call it for each login, because secrets expire. */
 export type SecretSource = (signal: AbortSignal) => Promise<string>;
 
-/** The signal only ends the wait: a password command is shared with other logins, and has its own deadline. */
+/**
+ * The source of a secret field. Its signal ends only the wait: a password command is shared with other logins, and has
+ * its own deadline.
+ */
 export function secretSource(context: Pick<SessionContext, "secret">, field: string): SecretSource {
   const read = async () => (await secretOf(context, field)) ?? "";
   return (signal) => endable(text("The operation"), signal, read, () => () => {});

@@ -3,7 +3,7 @@ import type { Field, Values } from "../../../core/contract/system";
 import { type Text, text } from "../../../core/text";
 import { type FieldProblem, fieldText } from "../fields";
 
-/** The fields that name PEM files. */
+/** The field for a PEM file with a private certificate authority. */
 const CA_FIELD: Field = {
   name: "ca",
   type: "file",
@@ -87,7 +87,7 @@ export const TLS_FIELDS: readonly Field[] = [
 ];
 
 /**
- * The TLS fields of another server of the connection.
+ * The TLS fields for an additional server of the connection, such as its schema registry.
  * @param prefix such as `registry.`
  */
 export const prefixedTlsFields = (prefix: string, server: Text): readonly Field[] =>
@@ -113,9 +113,10 @@ export function checkTls(values: Values, isOn: boolean, how: string, prefix = ""
 }
 
 /**
- * The TLS settings of the fields, without reading files.
- * @param prefix that of another server, such as `registry.`. It uses the connection's authorities unless it has its own,
- * and likewise the client certificate. It never inherits `serverName` or `verifyHostname`, which describe one server.
+ * Collects the TLS settings from the fields, without reading any file.
+ * @param prefix of an additional server's fields, such as `registry.`. That server inherits the connection's
+ * authorities and client certificate unless it has its own. It never inherits `serverName` or `verifyHostname`, which
+ * describe one server.
  */
 export function readTlsSettings(values: Values, prefix = ""): TlsSettings {
   const read = (from: string, names: readonly string[]) =>

@@ -9,7 +9,7 @@ export async function readBody(response: IncomingMessage, maxBytes: number, serv
   return bytes;
 }
 
-/** Reads the start of a body. At the time `until` (as `performance.now()`), it returns what has arrived so far. */
+/** Reads the start of a body. The first chunk after `until`, a time of `performance.now()`, ends the read. */
 export async function readUpTo(
   response: IncomingMessage,
   maxBytes: number,

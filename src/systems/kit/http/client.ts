@@ -12,45 +12,45 @@ import { readBody } from "./body";
 import { buildAuthorization, CachedSecret } from "./login";
 import { type HttpRequest, HttpTransport } from "./transport";
 
-/** A service that answers requests over HTTP. */
+/** Describes an HTTP service to `HttpClient`. */
 export interface WebService<Request extends string> {
-  /** of the system, for what is not allowed */
+  /** the system's name, for the failure of a request that is not allowed */
   readonly system: string;
-  /** "The schema registry at localhost:8081" */
+  /** the service's name in messages: "The schema registry at localhost:8081" */
   readonly name: Message;
   readonly address: WebAddress;
-  /** where the address is dialed */
+  /** the server to dial for `address` */
   readonly server: Server;
-  /** all that may be sent: `GET /schemas/ids/{id}` */
+  /** the allowed requests, such as `GET /schemas/ids/{id}` */
   readonly requests: readonly Request[];
-  /** the fields of the connection with its URL and login; without a user, the password is a bearer token */
+  /** names of the connection's fields for the URL and the login; without a user, the password is a bearer token */
   readonly fields: {
     readonly url: string;
     readonly user: string;
     readonly password: string;
   };
-  /** the login of those who have neither a user nor a password */
+  /** the default login, used if the connection has neither a user nor a password */
   readonly guest?: { readonly user: string; readonly password: string };
   readonly accept: string;
-  /** largest answer in bytes */
+  /** max size of a response in bytes */
   readonly maxBytes: number;
   /** true: sockets stay open until `close` */
   readonly keepAlive?: boolean;
   /** How a GET is retried. Default: not at all. */
   readonly retries?: {
     readonly maxByStatus: Readonly<Record<number, number>>;
-    /** milliseconds for all of them */
+    /** milliseconds for all retries of one request */
     time(): number;
   };
-  /** The service's own explanation of an error. @param message its message */
+  /** Adds the service's own explanation to the failure for an error status and the server's message. */
   explain?(status: number, message: string): Partial<FailureParts> | undefined;
 }
 
 export interface RequestOptions {
   readonly query?: Readonly<Record<string, string>>;
-  /** JSON */
+  /** the request body, as JSON */
   readonly body?: string;
-  /** the path in front of that of the request, if it is not the one of the address */
+  /** the path prefix to use instead of the one in the service's address */
   readonly prefix?: string;
 }
 
@@ -71,7 +71,7 @@ type PreparedRequest = Pick<HttpRequest, "operation" | "method" | "target" | "bo
 
 const FIRST_RETRY_MS = 100;
 
-/** Sends all requests to a service: only those of its list, each logged, with answers of a limited size. */
+/** Sends the requests to one service. It allows only listed requests, logs each, and limits the size of responses. */
 export class HttpClient<Request extends string> {
   private readonly transport: HttpTransport;
 
@@ -90,8 +90,8 @@ export class HttpClient<Request extends string> {
   }
 
   /**
-   * Sends a request after filling in its placeholders, in their order. Rejects with a failure "notFound" if the service
-   * does not have it.
+   * Sends a request, with `params` filled into its placeholders in order. Rejects with a "notFound" failure for status
+   * 404.
    */
   async send(
     request: Request,
@@ -125,7 +125,10 @@ export class HttpClient<Request extends string> {
     }
   }
 
-  /** A name that a server would take for a part of the path (`..`), or for another one, is refused. */
+  /**
+   * Builds the path and query. Refuses a parameter that would change the path (empty, `.` or `..`), or that is not
+   * well-formed Unicode and so would name something else.
+   */
   private buildPath(request: Request, params: readonly string[], { query = {}, prefix }: RequestOptions): string {
     const { system, requests, address } = this.service;
     const isWhole = params.every((param) => param.isWellFormed() && !/^\.{0,2}$/.test(param));
@@ -151,7 +154,10 @@ export class HttpClient<Request extends string> {
     }
   }
 
-  /** A request that gets a 401 was not executed, so even a change is sent again if there is a new password. */
+  /**
+   * Sends a request with the login, and once more after a 401 if there is a new password. This is safe even for a
+   * change, because a request that gets a 401 was not executed.
+   */
   private async withLogin(request: PreparedRequest, signal: AbortSignal, canRetry = true): Promise<HttpResponse> {
     const password = await this.password.get();
     const response = await this.exchange(request, password.value, signal);
@@ -183,7 +189,7 @@ export class HttpClient<Request extends string> {
     });
   }
 
-  /** An error without an answer. Node says “socket hang up” if not even the beginning of one came. */
+  /** Explains an error that came instead of a response. Node says “socket hang up” if no response had begun. */
   private toFailure(error: unknown): Failure {
     const { name, server } = this.service;
     const dialled = { server: name, fields: server.fields };
@@ -227,7 +233,7 @@ export class HttpClient<Request extends string> {
     return { code, what, fix };
   }
 
-  /** The answer is not one of this service. */
+  /** The failure for a response that this service would not send. */
   unexpected(response: string): Failure {
     const { name, fields } = this.service;
     return new Failure({
@@ -244,13 +250,13 @@ export class HttpClient<Request extends string> {
   }
 }
 
-/** In milliseconds. Retry-After is a number of seconds or a date. */
+/** The delay in milliseconds that a Retry-After header asks for, as a number of seconds or as a date. */
 const requestedDelay = (header = ""): number =>
   (/^[\d.]+$/.test(header) ? Number(header) * 1_000 : Date.parse(header) - Date.now()) || 0;
 
 const parseMethod = (request: string): string => request.slice(0, request.indexOf(" "));
 
-/** The server's own words for an error. */
+/** The error message in a JSON response; "" if there is none. */
 function messageIn(response: string): string {
   try {
     const { message, reason, error }: Readonly<Record<string, unknown>> = JSON.parse(response) ?? {};

@@ -7,16 +7,18 @@ export function buildAuthorization(user: string | undefined, password = ""): str
   return password ? `Bearer ${password}` : undefined;
 }
 
-/** A secret as one request has used it. */
+/** The value of a secret that one request used. */
 export interface UsedSecret {
   readonly value: string | undefined;
-  /** Drops it from the cache, unless another request has already replaced it. */
+  /** Drops the value from the cache, unless another request has already replaced it. */
   forget(): void;
-  /** Returns whether there is another value to try. Repeating a wrong password could lock the account. */
+  /**
+   * Fetches the secret again, and returns whether it has changed. Repeating a wrong password could lock the account.
+   */
   renew(): Promise<boolean>;
 }
 
-/** Every HTTP request is a login, so a secret is kept until it is rejected: its command may take seconds. */
+/** Caches a secret until the server rejects it: every HTTP request logs in, and a password command may take seconds. */
 export class CachedSecret {
   private current: Promise<string | undefined> | undefined;
 

@@ -3,13 +3,19 @@ import { Failure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import type { ForwardProxy } from "../connection/forward-proxy";
 
-/** @param server `host:port` */
+/**
+ * Rewrites a request for a forward proxy, with an absolute URL and the proxy's login.
+ * @param server `host:port`
+ */
 export function addressToProxy(request: ClientRequest, proxy: ForwardProxy, server: string): void {
   request.path = `http://${server}${request.path}`;
   if (proxy.authorization) request.setHeader("proxy-authorization", proxy.authorization);
 }
 
-/** Names the proxy in an error that may be its own. The servers behind it report their errors as JSON. */
+/**
+ * A failure that names the proxy, if an error response may be the proxy's own. The servers behind it report their
+ * errors as JSON.
+ */
 export function proxyFailure(response: IncomingMessage, proxy: ForwardProxy, server: string): Failure | undefined {
   const { statusCode: status = 0, headers } = response;
   const type = headers["content-type"] ?? "";

@@ -22,7 +22,7 @@ export function logRequest(request: ClientRequest, log: SentLog, hostPort: strin
 
 function classifyOutcome(response: IncomingMessage | undefined): Pick<SentEnd, "outcome" | "code"> {
   const status = response?.statusCode;
-  // An answer that was not read completely has no error, but one that broke off has.
+  // A response that we stopped reading has no error; one that the server broke off has.
   if (status === undefined || response?.errored) return { outcome: "unanswered" };
   return status < 400 ? { outcome: "answered" } : { outcome: "refused", code: `${status}` };
 }

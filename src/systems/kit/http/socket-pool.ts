@@ -12,7 +12,7 @@ export interface Dialing {
 
 type DialOptions = ClientRequestArgs & Dialing;
 
-/** TLS is the dialer's job, so this agent also serves https. */
+/** An agent that gets its sockets from the dialer. The dialer adds TLS, so this agent also serves https. */
 class DialingAgent extends Agent {
   override createConnection({ dial }: DialOptions, done: (error: Error | null, socket: Duplex) => void): undefined {
     // Node's types require a socket even beside an error.
@@ -27,12 +27,15 @@ export class SocketPool {
   private readonly waiting = new Set<() => void>();
   private active = 0;
 
-  /** @param maxSockets enforced here, because an agent does not count the sockets that are still being dialed */
+  /**
+   * @param maxSockets max concurrent requests on reusable sockets; enforced here, because an agent does not count the
+   * sockets that are still being dialed
+   */
   constructor(private readonly maxSockets: number) {}
 
   /**
-   * Creates a request once it is its turn, and passes it to `start`. VS Code patches `http.request` to replace the agent,
-   * which would skip the route and keep-alive, but it leaves the constructor alone.
+   * Creates a request once a socket is free, and passes it to `start`. VS Code patches `http.request` to replace the
+   * agent, which would skip the route and keep-alive, but it leaves the constructor alone.
    */
   async request<T>(options: DialOptions, reuse: boolean, start: (request: ClientRequest) => Promise<T>): Promise<T> {
     if (!reuse) return start(new ClientRequest({ ...options, agent: this.singleUse }));
@@ -72,7 +75,7 @@ export class SocketPool {
     else this.active--;
   }
 
-  /** Changes on single-use sockets may finish, so that their outcome is known. */
+  /** Closes the reusable sockets. Changes on single-use sockets may finish, so that their outcome is known. */
   close(): void {
     this.reusing.destroy();
   }

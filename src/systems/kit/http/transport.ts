@@ -11,7 +11,7 @@ import { logRequest } from "./sent-requests";
 import { type Dialing, SocketPool } from "./socket-pool";
 
 export interface HttpRequest {
-  /** with `tls` for https */
+  /** where to connect; has `tls` for https */
   readonly destination: Destination;
   /** the server as its URL names it, if a host map has changed the destination */
   readonly authority?: HostPort;
@@ -21,7 +21,9 @@ export interface HttpRequest {
   /** the name in the sent log, without secrets or values */
   readonly operation: string;
   readonly headers?: OutgoingHttpHeaders;
-  /** A function is called once there is a socket, and must end the request. */
+  /**
+   * The body, or a function that writes it. The function is called once there is a socket, and must end the request.
+   */
   readonly body?: string | ((request: ClientRequest) => void);
 }
 
@@ -32,7 +34,7 @@ export interface TransportOptions {
   readonly keepAlive?: boolean;
 }
 
-/** Sends all HTTP requests of the extension, on sockets from the connection's dialer. Follows no redirects. */
+/** Sends the HTTP requests of all systems, on sockets from the connection's dialer. Follows no redirects. */
 export class HttpTransport {
   private readonly pools = new Map<string, SocketPool>();
   private readonly closed = new AbortController();
@@ -43,7 +45,8 @@ export class HttpTransport {
   ) {}
 
   /**
-   * Passes the response to `read`, and releases the socket afterwards. Rejects like `Dial`, see `requestFailure`.
+   * Sends a request, passes the response to `read`, and then releases the socket. Rejects with the same errors as
+   * `Dial`; `requestFailure` explains them.
    * @param signal must include the deadline
    */
   async send<T>(
@@ -66,7 +69,7 @@ export class HttpTransport {
     }
   }
 
-  /** If the server has closed a reused socket, the request is sent once more on a new one. */
+  /** Sends a request. If the server has closed the reused socket, the request is sent once more on a new one. */
   private async exchange(request: HttpRequest, dialing: Dialing, reuse: boolean): Promise<IncomingMessage> {
     const { destination, method, target: path } = request;
     const { maxSockets = 4 } = this.options;
@@ -126,14 +129,17 @@ export class HttpTransport {
     });
   }
 
-  /** Ends pending dials and GET requests. Later ones work, but keep no socket: a decoder outlives its session. */
+  /**
+   * Ends pending dials and GET requests. Later requests still work, because a decoder outlives its session, but keep no
+   * socket open.
+   */
   close(): void {
     this.closed.abort();
     for (const pool of this.pools.values()) pool.close();
   }
 }
 
-/** A socket is only reused for a destination whose certificate is checked in the same way. */
+/** The key of a socket pool. A socket is reused only for a destination whose certificate is checked in the same way. */
 const poolKey = ({ host, port, originalHost, tls }: Destination): string =>
   JSON.stringify([host, port, originalHost, tls]);
 

@@ -2,14 +2,14 @@ import { Failure, type FailureParts, messageOf } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { serverWords } from "../network-failure";
 
-// The module reports no error codes, so these match the messages of MIT Kerberos, Heimdal and Windows.
+// The module reports no error codes, so these patterns match the messages of MIT Kerberos, Heimdal and Windows.
 const CLOCK_SKEW = /clock skew|clocks .* skewed|not yet valid|time (and\/or date )?difference/i;
 const EXPIRED = /(ticket|credentials?|context) (has |have )?expired/i;
 const UNKNOWN_SERVICE = /server .*(not found in kerberos database|unknown)|target is unknown/i;
 const NO_KDC = /(contact|reach|find) (any )?KDC|address for KDC|no authority could be contacted/i;
 const NO_TICKET = /no (kerberos )?credentials|credentials? cache|matching credential not found/i;
 
-/** MIT's prefix of most messages, which says nothing. */
+/** The uninformative prefix of most messages of MIT Kerberos. */
 const BOILERPLATE = /^Unspecified GSS failure\.\s+Minor code may provide more information:\s*/;
 
 /** Explains an error of the system's Kerberos library. */
@@ -36,7 +36,9 @@ function explain(message: string, principal: string): Partial<FailureParts> & Pi
   };
 }
 
-/** Servers keep the exact reason to their own logs. */
+/**
+ * The failure for a rejected ticket. Its advice is general, because servers give the exact reason only in their logs.
+ */
 export const ticketRejected = (server: Text, principal: string, why?: Text): Failure =>
   new Failure({
     code: "authentication",
@@ -56,7 +58,10 @@ export const clockSkew = (why?: Text): Failure =>
     fix: text("Synchronize the clock, then run kinit again."),
   });
 
-/** The code is not "unreachable", which would blame the server and leave the outcome of an edit open. */
+/**
+ * The failure for a KDC that does not respond. Its code is not "unreachable", which would blame the server and leave
+ * the outcome of an edit unknown.
+ */
 export const kdcUnreachable = (principal: string): FailureParts => ({
   code: "unavailable",
   what: text("The Kerberos KDC did not respond to the request for a ticket for {0}.", principal),

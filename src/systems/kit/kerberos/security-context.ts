@@ -10,7 +10,7 @@ export type KerberosHost = Pick<SessionContext, "credentials" | "timeout">;
 export interface Service {
   /** the first part of the principal: `HTTP`, `kafka` */
   readonly name: string;
-  /** as the profile or the cluster names it, before any host map */
+  /** the host as the profile or the cluster names it, before any host map */
   readonly host: string;
   /** how to log in if the editor has no Kerberos module */
   readonly alternative: Text;
@@ -18,7 +18,7 @@ export interface Service {
 
 /** A GSSAPI context with one server. Every method rejects with a `Failure`. */
 export interface SecurityContext {
-  /** Servers accept it only once. */
+  /** The token that starts the login. Servers accept it only once. */
   readonly firstToken: Buffer;
   isEstablished(): boolean;
   step(challenge: Buffer): Promise<Buffer>;
@@ -26,7 +26,10 @@ export interface SecurityContext {
   wrap(message: Buffer): Promise<Buffer>;
 }
 
-/** A native call times out before the request that waits for it, so that the error names the KDC and not the server. */
+/**
+ * The share of the timeout that a native call gets. It ends before the request that waits for it, so that the error
+ * names the KDC and not the server.
+ */
 const SHARE_OF_TIMEOUT = 0.75;
 
 export const formatPrincipal = ({ name, host }: Service): string => `${name}/${host}`;
@@ -70,7 +73,10 @@ function loadModule({ credentials }: KerberosHost, { alternative }: Service): Na
   }
 }
 
-/** Uses plain Kerberos for HTTP too. SPNEGO would hide why there is no ticket, and may fall back to NTLM on Windows. */
+/**
+ * Creates the client and its first token, with plain Kerberos even for HTTP. SPNEGO would hide why there is no ticket,
+ * and may fall back to NTLM on Windows.
+ */
 async function firstStep(kerberos: NativeKerberos, service: Service): Promise<[NativeClient, Buffer]> {
   const target = process.platform === "win32" ? formatPrincipal(service) : `${service.name}@${service.host}`;
   const client = await kerberos.initializeClient(target, { mechOID: kerberos.GSS_MECH_OID_KRB5 });
@@ -82,8 +88,8 @@ const decodeBase64 = (base64: string | null): Buffer => Buffer.from(base64 ?? ""
 let queue: Promise<unknown> = Promise.resolve();
 
 /**
- * A call that waits for the KDC cannot be canceled, and blocks one of the four threads that all extensions share for
- * files and DNS. The next one therefore starts only when it has really ended, and only if its caller still waits.
+ * Runs native calls in sequence, and skips one whose caller no longer waits. A call that waits for the KDC cannot be
+ * canceled, and blocks one of the four threads that all extensions share for files and DNS.
  */
 function oneAtATime<T>(signal: AbortSignal, call: () => Promise<T>): Promise<T> {
   const result = queue.then(() => {

@@ -20,7 +20,7 @@ import {
 
 /** number of keys per batch */
 const AT_ONCE = 500;
-/** number of keys whose open documents are refreshed */
+/** max number of deleted keys whose open documents are refreshed */
 const DOCUMENTS = 1_000;
 const MAX_NAMED_KEYS = 5;
 
@@ -28,7 +28,7 @@ export interface KeyRemoval<Context extends KeyEditContext, Key extends EditedKe
   readonly keyAt: KeyAt<Key>;
   /** What each key holds now: "hash, 12 fields". Undefined for a key that does not exist. */
   contents(context: Context, keys: readonly Key[]): Promise<readonly (Text | undefined)[]>;
-  /** Deletes keys together. Returns for each whether it existed, or why it was not deleted. */
+  /** Deletes a batch of keys. Returns for each key whether it existed, or why it was not deleted. */
   remove(context: Context, keys: readonly Key[]): Promise<readonly (boolean | Failure)[]>;
 }
 
@@ -136,15 +136,15 @@ function doneWords(deleted: number, goneBefore: number, keys: readonly { readonl
 
 /** Largest number of keys in one deletion, since nobody reviews a longer list. */
 const MAX_KEYS = 100_000;
-/** Largest size of their names in bytes, since editors cannot show much larger lists. */
+/** Largest total size of the key names in one deletion, since editors cannot show much larger lists. */
 const MAX_NAMES_BYTES = 12 * 1024 * 1024;
 
-/** Where a pattern is searched. */
+/** The keys that a pattern is matched against. */
 export interface KeySpace {
   readonly database: Address;
-  /** what all keys begin with; absent: everything */
+  /** the prefix that the form suggests as the pattern; absent: no suggestion */
   readonly prefix?: Buffer;
-  /** what the question says about it: "Database 3." */
+  /** describes the space in the confirmation: "Database 3." */
   readonly about?: Text;
 }
 
@@ -154,11 +154,11 @@ export interface PatternRemoval<Context extends KeyEditContext, Key extends Edit
   /** what a scan can miss, if the server does not guarantee a complete list */
   readonly caveat?: Text;
   keyIn(space: Space, key: Buffer): Key;
-  /** Finds every key that matches; `found` may get one twice, and rejects what are too many. */
+  /** Passes every matching key to `found`, possibly twice. `found` throws once there are too many keys. */
   scan(context: Context, space: Space, pattern: string, found: (keys: readonly Buffer[]) => void): Promise<void>;
 }
 
-/** A part of a pattern that only matches itself. */
+/** Escapes text so that it matches only itself in a pattern. */
 export const literal = (text: string): string => text.replace(/[*?[\]\\]/g, "\\$&");
 
 /** Deletes the keys that match when the edit is planned. They are listed first, and no other key is deleted. */

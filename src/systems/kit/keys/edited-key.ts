@@ -13,7 +13,7 @@ export interface KeyEditContext {
 }
 
 export interface EditedKey {
-  /** the row that all keys are below: a database, or the connection where there is only one */
+  /** the row above all keys: a database, or the connection if the server has only one key space */
   readonly database: Address;
   readonly key: Buffer;
 }
@@ -34,7 +34,7 @@ export function selectedKeys<Key extends EditedKey>(targets: readonly Address[],
   return [...keys.values()];
 }
 
-/** What must be refreshed after a change of these keys: their parent rows, and their documents. */
+/** The addresses to refresh after a change of these keys: their parent rows and their documents. */
 export function changedBy(
   { delimiter }: KeyEditContext,
   database: Address,
@@ -47,7 +47,7 @@ export function changedBy(
 export const keyChanged = (context: KeyEditContext, { database, key }: EditedKey, done: Text): EditOutcome =>
   allDone(done, changedBy(context, database, [key]));
 
-/** characters */
+/** max characters of a key name in a sentence */
 const MAX_NAME_LENGTH = 300;
 
 /** The name of a key for a sentence, truncated if it is long. */

@@ -3,10 +3,13 @@ import { text } from "../../../core/text";
 
 /**
  * The edits that systems with keys have in common, by their ids.
- * @param spaces kinds of rows that keys are below
+ * @param spaces the kinds of rows that contain keys
  */
 export function keyEdits(system: string, spaces: readonly string[]) {
-  /** The palette sorts commands alphabetically. With this subject, they come after “Go to Key…” and “Lock Status”. */
+  /**
+   * Shared by the edits of a selected key. The palette sorts alphabetically, so this subject puts them after “Go to
+   * Key…” and “Lock Status”.
+   */
   const onKey = { subject: text("Selected Key"), on: [`${system}.key`], goTo: "goToKey" };
   const on = [...spaces, "connection"];
   return {

@@ -17,11 +17,14 @@ import { requireTtl, ttlProblem, ttlText } from "./ttl";
 
 export interface TtlSettingOptions<Context extends KeyEditContext, Key extends EditedKey> {
   readonly keyAt: KeyAt<Key>;
-  /** milliseconds for each key; -1: never expires, -2: there is no such key, undefined: the server does not tell */
+  /**
+   * Reads each key's time to live in milliseconds. -1: never expires; -2: no such key; undefined: the server does not
+   * report it.
+   */
   read(context: Context, keys: readonly Key[]): Promise<readonly (number | undefined)[]>;
-  /** Why the server cannot store this many milliseconds. */
+  /** Why the server cannot store a time to live of `ttl` milliseconds; undefined if it can. */
   limit?(context: Context, ttl: number): Text | undefined;
-  /** Sets milliseconds, or removes the time to live. Rejects "changed" if there is no such key. */
+  /** Sets the time to live in milliseconds, or removes it. Rejects with a "changed" failure if there is no such key. */
   write(context: Context, key: Key, ttl: number | "none"): Promise<void>;
 }
 
@@ -85,7 +88,7 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
   },
 });
 
-/** A shorter time to live is a delayed deletion. */
+/** The loss that a new time to live causes: shortening it is a delayed deletion. */
 function expiryLoss(current: readonly (number | undefined)[], ttl: number | "none"): Loss {
   if (ttl === "none") return NO_LOSS;
   const sooner = current.filter((ms) => ms === undefined || ms === -1 || ms > ttl).length;

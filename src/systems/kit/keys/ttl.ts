@@ -12,9 +12,12 @@ const UNITS: Readonly<Record<string, number>> = {
   h: 3_600_000,
   d: 86_400_000,
 };
-/** 1,000 years; larger values might overflow when they are added to the server's time. */
+/** The longest time to live, 1,000 years. Larger values might overflow when they are added to the server's time. */
 const MAX_TTL_MS = 1_000 * 365 * 86_400_000;
-/** As seconds, 31 years; as a Unix time, which EXPIREAT and Memcached take, the year 2001. */
+/**
+ * The smallest number without a unit that could be a timestamp. As seconds it is 31 years; as a Unix time, which
+ * EXPIREAT and Memcached take, it is in 2001.
+ */
 const MIN_TIMESTAMP = 1_000_000_000;
 
 /** At most two decimals, since the point in 1.500 may be a thousands separator. */
@@ -46,7 +49,7 @@ export function parseDuration(typed: string, examples: string = EXAMPLES): numbe
   return Math.round(sum);
 }
 
-/** A time to live: the milliseconds of a duration, or "none". Returns a text if the input is invalid. */
+/** A time to live: the milliseconds of a duration, or "none". Returns the reason if the input is invalid. */
 export function parseTtl(typed: string): number | "none" | Text {
   if (typed.trim().toLowerCase() === "none") return "none";
   const ms = parseDuration(typed, `${EXAMPLES}, none`);
@@ -56,7 +59,7 @@ export function parseTtl(typed: string): number | "none" | Text {
 export const isTtl = (parsed: number | "none" | Text): parsed is number | "none" =>
   typeof parsed === "number" || parsed === "none";
 
-/** Why a server cannot store this many milliseconds. */
+/** Why a server cannot store a time to live of `ttl` milliseconds; undefined if it can. */
 type TtlLimit = (ttl: number) => Text | undefined;
 
 function parseWithin(typed: string, limit?: TtlLimit): number | "none" | Text {
@@ -70,7 +73,7 @@ export function ttlProblem(typed: string, limit?: TtlLimit): Text | undefined {
   return isTtl(parsed) ? undefined : parsed;
 }
 
-/** Like `parseTtl`, but throws a failure "invalid". */
+/** Like `parseTtl`, but throws an "invalid" failure. */
 export function requireTtl(typed: string, limit?: TtlLimit): number | "none" {
   const parsed = parseWithin(typed, limit);
   if (isTtl(parsed)) return parsed;

@@ -43,7 +43,7 @@ export const BLOCK_SIZE = 1 << BLOCK_BITS;
 export const BLOCK_MASK = BLOCK_SIZE - 1;
 export const MAX_BLOCKS = 1 << (32 - BLOCK_BITS);
 
-/** An array that other threads can read, too. */
+/** Allocates a typed array in memory that other threads can read, too. */
 export function shared<A>(
   kind: { readonly BYTES_PER_ELEMENT: number; new (memory: SharedArrayBuffer): A },
   length: number,
@@ -65,7 +65,7 @@ export function nameLength(block: Uint8Array, at: number): number {
   return first === LONG ? longLength(block, at) : first;
 }
 
-/** Separate, so that `nameLength` is small enough to be inlined. */
+/** Reads a length that has four bytes. A separate function, so that `nameLength` is small enough to be inlined. */
 function longLength(block: Uint8Array, at: number): number {
   const [a = 0, b = 0, c = 0, d = 0] = block.subarray(at + 1, at + LONG_HEADER);
   return ((a << 24) | (b << 16) | (c << 8) | d) >>> 0;

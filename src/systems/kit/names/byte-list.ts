@@ -1,4 +1,4 @@
-/** Byte strings in one buffer. A `Buffer` for each of a million names would cost more than reading them does. */
+/** Byte strings in one buffer. A `Buffer` for each of a million names would cost more than reading the names does. */
 export class ByteList {
   /** start and end of each item, ascending */
   private readonly bounds: number[] = [];
@@ -37,7 +37,7 @@ export class ByteList {
     return this.end(index) - this.start(index);
   }
 
-  /** A view, which keeps the whole buffer alive. */
+  /** An item as a view, which keeps the whole buffer alive. */
   at(index: number): Buffer {
     return this.bytes.subarray(this.start(index), this.end(index));
   }

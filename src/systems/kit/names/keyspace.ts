@@ -9,11 +9,14 @@ import { type KnownNames, missingNodes, type NamesRequest } from "./name-tree";
 import { NameView } from "./name-view";
 import { type LongNamed, LongNames, Scanner, type Source } from "./scanner";
 
-/** Milliseconds of the first scan step and of each further one, after which the known names are shown. */
+/**
+ * Milliseconds of the first scan step, and the min and max of each later one. The known names are shown after each
+ * step.
+ */
 const FIRST_LOOK = 25;
 const NEXT_LOOK = 300;
 const LONGEST_LOOK = 2_000;
-/** Ratio of scanning to sorting: the larger a database, the longer the steps. */
+/** How many times as long as the last sort a step scans, so that a larger database gets longer steps. */
 const SCANNING_SHARE = 6;
 
 export type Progress =
@@ -22,20 +25,20 @@ export type Progress =
   | { readonly state: "full" }
   /** slots moved between nodes during the scan, so names may be missing */
   | { readonly state: "moved" }
-  /** a name was too long to be read: it is missing, and its neighbours may be */
+  /** a name was too long to be read: it is missing, and its neighbors may be missing too */
   | { readonly state: "tooLong"; readonly failure: Failure }
-  /** nodes that did not answer, so their names are missing */
+  /** some nodes did not respond, so their names are missing */
   | { readonly state: "missing"; readonly nodes: readonly Failure[] };
 
 export interface KeyspaceOptions {
   /** one source for each master */
   sources(signal: AbortSignal): Promise<readonly Source[]>;
   /**
-   * Describes which node has which slots; undefined while slots are moving. If it changes during a scan, names may be
-   * missing.
+   * Describes which node has which slots; undefined while slots are moving. If the result changes during a scan, names
+   * may be missing.
    */
   topology(signal: AbortSignal): Promise<string | undefined>;
-  /** number of names after which the scan pauses and asks */
+  /** number of names after which the scan pauses and asks the user */
   readonly limit: number;
   /** largest size of all names in bytes */
   readonly maxBytes?: number;
@@ -49,10 +52,10 @@ export class Keyspace {
   private topologyBefore: string | undefined;
   private moved = false;
   private finished = false;
-  /** what the sources may have missed although they came to their end */
+  /** names that the sources may have missed although their scans ended */
   private unverified: readonly Gap[] = [];
   private limit: number;
-  /** parallel callers share a step and its result */
+  /** the running scan step, which parallel callers share */
   private readonly steps = new SharedTask<void>();
   private latest: NameView | undefined;
   /** levels that have shown the pause of the scan; if the user continues there, the limit is removed */
@@ -96,7 +99,7 @@ export class Keyspace {
     return failure ? { state: "tooLong", failure } : { state: "complete" };
   }
 
-  /** All reasons why names may be missing; `progress` tells only the first. */
+  /** All reasons why names may be missing; `progress` reports only the first. */
   get gaps(): readonly Gap[] {
     const scanners = this.scanners ?? [];
     const nodes = scanners.flatMap(({ failure }) => failure ?? []);
@@ -115,7 +118,7 @@ export class Keyspace {
     return this.limit > this.options.limit;
   }
 
-  /** milliseconds spent on the scan, and since its last step */
+  /** milliseconds spent scanning; `age` is the time since the last step */
   get spent(): number {
     return this.worked;
   }
@@ -136,12 +139,12 @@ export class Keyspace {
     await this.advance(Math.min(LONGEST_LOOK, Math.max(NEXT_LOOK, this.settling * SCANNING_SHARE)), signal);
   }
 
-  /** Ends what the sources keep open between two steps. */
+  /** Releases the resources that the sources hold between two steps. */
   close(): void {
     for (const scanner of this.scanners ?? []) scanner.close();
   }
 
-  /** Records that this level has shown the pause. */
+  /** Records that a level has shown the paused scan to the user. */
   told(level: string): void {
     if (this.progress.state === "paused") this.asked.add(level);
   }
@@ -170,7 +173,10 @@ export class Keyspace {
   private async scan(end: number, signal: AbortSignal): Promise<void> {
     const scanners = await this.prepared(signal);
     const sorting = { begun: false, done: false };
-    /** The scan goes on until it has found something, and until everything that it had found in its time is sorted. */
+    /**
+     * Whether this step is over: at a limit, or once the names found by `end` (at least one) are sorted. Scanning
+     * continues during the sort.
+     */
     const isOver = () => {
       if (this.index.added >= this.limit || this.index.full) return true;
       if (!sorting.begun && this.index.added && performance.now() >= end) {
@@ -215,7 +221,7 @@ export class Keyspace {
     return scanners;
   }
 
-  /** When one node of a cluster fails, the keys of the others are still shown. */
+  /** Marks a node as failed, so that the keys of the other nodes are still shown. Rethrows if no other node is left. */
   private gaveUp(scanner: Scanner | undefined, reason: unknown): void {
     const others = this.scanners?.some((other) => other !== scanner && !other.failure);
     if (!scanner || !others || !isFailure(reason) || hasCode(reason, "cancelled")) throw reason;
@@ -223,9 +229,9 @@ export class Keyspace {
   }
 }
 
-/** Names must be at least this old (in milliseconds) before they are scanned again automatically, … */
+/** The min age in milliseconds at which names are scanned again automatically. */
 const FRESH = 5_000;
-/** … and this many times as old as the scan took, so that only fast scans are repeated often. */
+/** Names must also be this many times as old as their scan took, so that only fast scans are repeated often. */
 const FRESH_TIMES = 50;
 /** milliseconds for which an unfinished scan is kept, so that it can be continued */
 const WAITING = 300_000;
@@ -234,7 +240,7 @@ const WAITING = 300_000;
 export class Keyspaces {
   private readonly known = new Map<number, Keyspace>();
 
-  /** @param getOptions how to scan a database, asked at the beginning of a scan */
+  /** @param getOptions returns how to scan a database; called at the beginning of a scan */
   constructor(private readonly getOptions: (db: number) => KeyspaceOptions) {}
 
   /** Scans for a short time if requested, and returns the known names. */
@@ -248,12 +254,15 @@ export class Keyspaces {
     return known;
   }
 
-  /** Information about long names with this beginning. */
+  /** The number and max length of the long names that were truncated to `beginning`. */
   longNames(db: number, beginning: Uint8Array): LongNamed | undefined {
     return this.known.get(db)?.long.of(beginning);
   }
 
-  /** @param again true at the beginning of a listing: outdated names are scanned again */
+  /**
+   * The keyspace of a database, cached or new.
+   * @param again true at the beginning of a listing: outdated names are scanned again
+   */
   private get(db: number, again: boolean): Keyspace {
     const known = this.known.get(db);
     if (known && !(again && isOld(known))) {

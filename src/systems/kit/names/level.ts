@@ -1,7 +1,7 @@
 import { type Arena, BLOCK_MASK, compareBytes, headerLength, nameLength } from "./arena";
 import { ByteList, copyBytes } from "./byte-list";
 
-/** Number of rows between two pauses. */
+/** Number of rows after which the generator yields. */
 const STEP = 1024;
 
 /** Sorted names: a whole index, or the matches of a filter. */
@@ -68,7 +68,7 @@ export function countBelow(names: Names, prefix: Uint8Array): number {
   return upperBound(names, prefix) - lowerBound(names, prefix);
 }
 
-/** The first names with the prefix, as copies. */
+/** Copies of the first `max` names with the prefix. */
 export function namesBelow(names: Names, prefix: Uint8Array, max: number): Buffer[] {
   const begin = lowerBound(names, prefix);
   const end = Math.min(begin + max, upperBound(names, prefix));

@@ -28,7 +28,7 @@ export function namespaceAt(top: Address, prefix: string | Uint8Array): Address 
   return { ...at, path: [...at.path, ""] };
 }
 
-/** Largest depth of namespaces: without a limit, a name that consists of delimiters would take quadratic memory. */
+/** Max depth of namespaces: without a limit, a name that consists of delimiters would take quadratic memory. */
 const DEEPEST = 100;
 
 /** The parents of a name in the tree: `top` and its namespaces. */
@@ -66,8 +66,8 @@ export function parseName(typed: string, top: Address): Address | Text {
 }
 
 /**
- * Describes the value of a key for the rules of `decode`, which use its readable name. (Spring writes names as Java
- * objects.)
+ * Describes the value of a key for the `decode` rules. Rules match the readable name, so a name that Spring wrote as a
+ * Java object is unwrapped.
  */
 export const keyValue = (name: Uint8Array): DecodedThing => ({
   name: javaString(name) ?? utf8(name) ?? shown(name),
@@ -77,8 +77,8 @@ export const keyValue = (name: Uint8Array): DecodedThing => ({
 
 /**
  * The declarations of a system whose keys are shown as a tree.
- * @param help for "Go to Key…"
- * @param parse reads its input
+ * @param help the help text of "Go to Key…"
+ * @param parse parses the input of "Go to Key…"
  */
 export const declareKeys = (help: Text, parse: GoTo["parse"] = parseName) => ({
   filter: text("Filter Keys…"),

@@ -22,7 +22,7 @@ export class NameIndex {
   private count = 0;
   private taken = 0;
   private sorted: Uint32Array = NOTHING;
-  /** sorts one block after the other */
+  /** the queue of sorts and merges, which run one at a time */
   private sorting: Promise<void> = Promise.resolve();
   /** blocks that are not in the arena yet, and their bytes */
   private readonly waiting = { blocks: 0, bytes: 0 };
@@ -30,7 +30,7 @@ export class NameIndex {
   /** @param maxBytes largest size of all names in bytes */
   constructor(private readonly maxBytes = MAX_INDEX_BYTES) {}
 
-  /** The positions of all names in order, since the last `settle`. The array is never changed, only replaced. */
+  /** The positions of all names in order, as of the last `settle`. The array is never changed, only replaced. */
   get order(): Uint32Array {
     return this.sorted;
   }

@@ -19,8 +19,8 @@ import {
 import type { NameView } from "./name-view";
 
 /**
- * Names of this length (in bytes) or more are truncated to it: rows, addresses and comparisons with whole names would
- * take seconds.
+ * The length in bytes to which names are truncated. With much longer names, rows, addresses and comparisons would take
+ * seconds.
  */
 export const LONG_NAME = 8 * 1024;
 const SUGGESTIONS = 20;
@@ -47,7 +47,7 @@ export type KeyPageRequest = Pick<PageRequest, "cursor" | "limit"> & Pick<NamesR
 
 /** Whole names at any depth below a prefix, without rows. */
 export interface KeyPage extends Pick<Page, "next" | "coverage"> {
-  /** the parent in their addresses */
+  /** the address that the names are children of */
   readonly top: Address;
   readonly names: ByteList;
 }
@@ -77,7 +77,7 @@ export interface NameTreeOptions {
 export class NameTree {
   constructor(private readonly options: NameTreeOptions) {}
 
-  /** What an address refers to. Throws a failure "notFound" if no name can have it. */
+  /** What an address refers to. Throws a "notFound" failure if no name can have it. */
   target(address: Address): NameTarget {
     const target = this.targetAt(address);
     if (!target) throw nothingAt(address);
@@ -215,7 +215,7 @@ export function countText({ keys, isLowerBound }: KeyCount): Text {
   return keys === 1 ? text("1 key") : text("{0} keys", count(keys));
 }
 
-/** `ac ed 00 05 74`, followed by the length of the text in two bytes */
+/** Size of the header of a serialized Java string: `ac ed 00 05 74`, then the length of the text in two bytes. */
 const JAVA_HEADER = 7;
 
 /**
@@ -241,7 +241,10 @@ export function labelBelow(whole: Uint8Array, above: number): Pick<Node, "label"
   return name === undefined || name === label ? { label } : { label, name };
 }
 
-/** @param failures one for each node that did not answer */
+/**
+ * The gap for keys on nodes that did not respond.
+ * @param failures one for each such node
+ */
 export const missingNodes = (failures: readonly Failure[]): Gap => ({
   state: "final",
   why: text(

@@ -21,13 +21,13 @@ export interface LevelPage {
 
 /** An immutable snapshot of sorted names, with cached levels. */
 export class NameView {
-  /** levels that are open at the same time and are being paged through */
+  /** the recently listed levels, since several can be open and paged through at once */
   private readonly levels = new RecentCache<Level>(Number.POSITIVE_INFINITY, 6);
   private readonly filtered = new RecentCache<NameView>(Number.POSITIVE_INFINITY, 2);
 
   constructor(readonly names: Names) {}
 
-  /** The matches of a filter as a view; this view if there is none. */
+  /** A view of the names that match a filter; this view if the filter is empty. */
   async matching(filter: string | undefined, signal: AbortSignal): Promise<NameView> {
     const wanted = filter?.trim().toLowerCase();
     if (!wanted) return this;
@@ -36,7 +36,10 @@ export class NameView {
     });
   }
 
-  /** @param delimiter separates the parts of a name; if it is empty, there are no namespaces */
+  /**
+   * One page of the level below `prefix`.
+   * @param delimiter separates the parts of a name; if it is empty, there are no namespaces
+   */
   async page(
     prefix: Uint8Array,
     delimiter: Uint8Array,
@@ -84,7 +87,7 @@ class Rows {
     return namespaceIn(this.all, this.level, row, this.above, this.delimiter);
   }
 
-  /** A copy, since it is used after the index has been replaced. */
+  /** The name in a row. It is a copy, because it is still used after the index has been replaced. */
   name(row: number): Buffer {
     return Buffer.from(this.all.arena.name(this.level.keys[row - this.namespaces] ?? 0));
   }
@@ -107,7 +110,7 @@ class Rows {
   }
 }
 
-/** Number of names between two pauses. */
+/** Number of names after which the generator yields. */
 const STEP = 1024;
 
 /** Finds the matching names. The filter is compared with the whole name as it is shown. */

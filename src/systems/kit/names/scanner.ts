@@ -11,7 +11,7 @@ export interface ScanStep {
   /** "0" at the end */
   readonly cursor: string;
   readonly items: ByteList | readonly Uint8Array[];
-  /** a name is larger than the largest answer and was skipped; neighbouring keys may be missing, too */
+  /** set if a name exceeded the max response size and was skipped; neighboring keys may be missing, too */
   readonly tooLong?: Failure;
 }
 
@@ -19,9 +19,12 @@ export interface Source {
   scan(cursor: string, signal: AbortSignal): Promise<ScanStep>;
   /** number of names, if the server reports it */
   size(signal: AbortSignal): Promise<number | undefined>;
-  /** After the scan: what it may have missed. @param found number of distinct names */
+  /**
+   * Called after the scan: returns a gap if names may have been missed.
+   * @param found number of distinct names
+   */
   verify?(found: number, signal: AbortSignal): Promise<Gap | undefined>;
-  /** The scan has come to its limit or is no longer wanted. If `scan` is called again, it goes on or begins anew. */
+  /** Called when the scan reaches its limit or is no longer needed. A later `scan` continues or restarts it. */
   close?(): void;
 }
 
@@ -35,7 +38,7 @@ export class Scanner {
 
   constructor(readonly source: Source) {}
 
-  /** True at the end of the scan, or if the server no longer answers. */
+  /** True at the end of the scan, or if the server no longer responds. */
   get done(): boolean {
     return this.reached || this.failure !== undefined;
   }
@@ -57,7 +60,7 @@ export class Scanner {
     }
   }
 
-  /** Scans until `isOver` or the end. While the server prepares the next answer, the names of the last one are added. */
+  /** Scans until `isOver` or the end. The names of one response are indexed while the server prepares the next. */
   async run(isOver: () => boolean, index: NameIndex, long: LongNames, signal: AbortSignal): Promise<void> {
     let next: Promise<ScanStep> | undefined = this.source.scan(this.cursor, signal);
     while (next) {
@@ -66,7 +69,7 @@ export class Scanner {
       this.cursor = cursor;
       this.reached = cursor === "0";
       next = this.reached || isOver() ? undefined : this.source.scan(cursor, signal);
-      // If it fails meanwhile, the next round says so.
+      // A rejection is handled when the next iteration awaits the request.
       next?.catch(() => {});
       // The request is only written once this function yields.
       if (next) await nextTurn();
@@ -82,7 +85,7 @@ function addNames(names: ByteList, index: NameIndex, long: LongNames): void {
   }
 }
 
-/** Keys whose long names have the same beginning. */
+/** A summary of the keys whose long names have the same beginning. */
 export interface LongNamed {
   readonly keys: number;
   /** length of the longest name in bytes */
@@ -104,7 +107,7 @@ export class LongNames {
     return beginning;
   }
 
-  /** Information about a truncated name. */
+  /** The summary of the keys whose names were truncated to `beginning`. */
   of(beginning: Uint8Array): LongNamed | undefined {
     const known = this.known.get(digest(beginning));
     return known && { keys: known.names.size, longest: known.longest };

@@ -2,10 +2,10 @@ import { viewOf } from "../../../core/bytes";
 import { Arena, BLOCK_BITS, compareNames, copyName, shared } from "./arena";
 import { mergeRuns, sortNames } from "./sort";
 
-/** names between two pauses */
+/** number of names after which the generator yields */
 const STEP = 1024;
 
-/** What any thread can do: its input and its result are shared memory, and nobody changes them afterwards. */
+/** A task that any thread can run: its input and result are in shared memory, and are not changed afterwards. */
 export type SortTask =
   | {
       readonly do: "sort";
@@ -25,7 +25,7 @@ export type SortTask =
 export interface Sorted {
   /** positions in the arena, in the order of the names, without duplicates */
   readonly run: Uint32Array;
-  /** of a block that was sorted: its names in order */
+  /** only for a "sort" task: the block, rewritten with its names in order */
   readonly block?: Uint8Array;
 }
 

@@ -3,16 +3,16 @@ import { Worker } from "node:worker_threads";
 import { inSlices } from "../../../core/deadline";
 import { perform, type Sorted, type SortTask } from "./sort-tasks";
 
-/** names up to which a task is done here: another thread takes longer to start */
+/** max names of a task that runs on the calling thread, because starting a worker would take longer */
 const FEW = 20_000;
-/** milliseconds after which the thread ends if there is nothing to do */
+/** milliseconds without a task after which the worker ends */
 const IDLE = 10_000;
 const FILE = join(__dirname, `sort-worker${extname(__filename)}`);
 
-/** Sorts in a thread of its own where there is much, so that the editor's extensions go on meanwhile. */
+/** Runs large sort tasks in a worker thread, so that they do not block other extensions. */
 class SortThread {
   private worker: Worker | undefined;
-  /** in the order of their tasks; undefined tells that the thread has ended */
+  /** the callbacks of pending tasks, in order; each gets undefined if the worker exits first */
   private readonly waiting: ((sorted: Sorted | undefined) => void)[] = [];
   private end: NodeJS.Timeout | undefined;
 
@@ -22,7 +22,7 @@ class SortThread {
     return sorted ?? inSlices(perform(task), new AbortController().signal);
   }
 
-  /** undefined where there is no thread to do it */
+  /** Runs a task in the worker. Returns undefined if the worker cannot start or exits first. */
   private async ask(task: SortTask): Promise<Sorted | undefined> {
     clearTimeout(this.end);
     try {
@@ -40,13 +40,13 @@ class SortThread {
       this.waiting.shift()?.(sorted);
       if (!this.waiting.length) this.end = setTimeout(() => void worker.terminate(), IDLE).unref();
     });
-    // Its tasks are done here then.
+    // After an error the worker exits, and its pending tasks run on the calling thread.
     worker.on("error", () => {});
     worker.on("exit", () => {
       if (this.worker === worker) this.worker = undefined;
       for (const tell of this.waiting.splice(0)) tell(undefined);
     });
-    // It keeps no process alive. Listeners would take that back.
+    // The worker must not keep the process alive. This comes last, because adding a message listener would undo it.
     worker.unref();
     return worker;
   }

@@ -1,11 +1,11 @@
 import { viewOf } from "../../../core/bytes";
 import { type Arena, BLOCK_BITS, BLOCK_MASK, compareNames, headerLength, nameLength, shared } from "./arena";
 
-/** Up to this length, ranges are sorted by insertion. */
+/** Max length of a range that is sorted by insertion. */
 const SMALL = 12;
-/** one for names that have ended, and one for each byte */
+/** buckets of the radix sort: one for names that have ended, and one for each byte value */
 const BUCKETS = 257;
-/** Number of names between two pauses, which is a fraction of a millisecond. */
+/** Number of names after which a generator yields. They take a fraction of a millisecond. */
 const STEP = 4096;
 
 /**
@@ -39,7 +39,7 @@ class Sorter {
     this.unsorted = new Uint32Array(positions.length);
   }
 
-  /** Returns false when all is sorted. */
+  /** Sorts the next ranges. Returns false once all are sorted. */
   step(): boolean {
     const { ranges } = this;
     for (let work = 0; work < STEP && ranges.length; ) {
@@ -69,7 +69,7 @@ class Sorter {
     return same;
   }
 
-  /** Sorts a range by the byte at `depth`, and adds those to `ranges` whose next bytes have to decide. */
+  /** Sorts a range by the byte at `depth`, and adds to `ranges` each bucket that must be sorted by later bytes. */
   private order(begin: number, end: number, depth: number): void {
     const { block, positions, counts, buckets, unsorted, ranges } = this;
     let min = BUCKETS;
@@ -118,7 +118,7 @@ export function* mergeRuns(arena: Arena, left: Uint32Array, right: Uint32Array):
   return merger.finish();
 }
 
-/** Separate from the generator, whose loops the engine optimizes late and poorly. */
+/** The merge loop. It is outside the generator, because the engine optimizes loops in generators late and poorly. */
 class Merger {
   private readonly merged: Uint32Array;
   private size = 0;
@@ -133,7 +133,7 @@ class Merger {
     this.merged = shared(Uint32Array, left.length + right.length);
   }
 
-  /** Returns false when one of the runs has ended. */
+  /** Merges the next names. Returns false once one of the runs has ended. */
   step(): boolean {
     const { blocks, left, right, merged } = this;
     let { size, inLeft, inRight } = this;

@@ -8,10 +8,10 @@ import { readFile } from "./read-file";
 import { readValue } from "./read-value";
 import { PART_BYTES, type Part, type Reading, type ReadPart, type SearchedSession } from "./reading";
 
-/** largest part of a content that a hit keeps */
+/** max bytes of the matching content that a hit keeps */
 const KEPT = 64 * 1024;
 
-/** Looks through the content of one key or file, part by part, up to its first match. */
+/** Searches the content of one key or file, part by part, up to its first match. */
 export class ContentSearch {
   /** bytes that were read */
   bytes = 0;
@@ -21,7 +21,7 @@ export class ContentSearch {
   gaps: readonly Gap[] = [];
   isDone = false;
   private readNext: ReadPart | undefined;
-  /** read, but not judged yet */
+  /** the part that was read, but not yet matched against the filter */
   private part: Part | undefined;
 
   /** @param prefetched the whole value, if it was read together with others */
@@ -34,7 +34,7 @@ export class ContentSearch {
     this.size = node.size ?? 0;
   }
 
-  /** Reads the next part. After it has rejected, it can be called again. */
+  /** Reads the next part, and returns the hit if it matches. It can be called again after a rejection. */
   async next(filter: SearchFilter, signal: AbortSignal): Promise<SearchHit | undefined> {
     if (!this.part) {
       this.part = await (this.readNext?.(signal) ?? this.readFirst(filter, signal));
@@ -63,7 +63,7 @@ export class ContentSearch {
     return undefined;
   }
 
-  /** Leaves the rest unread. */
+  /** Ends the search of this content, and records the unread rest as a gap. */
   abandon(why: Gap["why"]): undefined {
     this.gaps = mergeGaps([...this.gaps, gap(why)]);
     this.isDone = true;

@@ -13,7 +13,7 @@ export interface DecodedContent {
 /** A value, or a part or row of one. */
 export interface Content {
   readonly bytes: Uint8Array | null;
-  /** absent: it has to be decoded */
+  /** the content as text; absent if it has to be decoded first */
   readonly text?: string;
   decode(signal: AbortSignal): Promise<DecodedContent>;
 }

@@ -5,18 +5,18 @@ import { isConnectJson } from "../decoded-value";
 import type { ByteList } from "../names/byte-list";
 import { keyValue } from "../names/name-address";
 
-/** Whether the item at this index can be passed over without asking the filter. Indexes must ascend. */
+/** Whether the item at this index can be skipped without running the filter. Indexes must ascend. */
 export type CannotMatch = (index: number) => boolean;
 
 /** Finds the next occurrence of something from `at` on; -1 if there is none. */
 type Find = (at: number) => number;
 
-/** Bytes that a row may show in another way: all but printable ASCII, and JSON's `\u…`. */
+/** Matches bytes that a row may show differently: all but printable ASCII, and JSON's `\u…`. */
 const UNUSUAL_IN_NAME = /[^ -~]|\\u/g;
 const CONTROL = /[^\t\n\r -~\x80-\xff]/g;
 const NOT_PLAIN_ASCII = /[^\t\n\r -~]/g;
 
-/** Names that are shown as they are, and lack the literal. */
+/** A test for names that cannot match: they are shown unchanged, and lack the literal. */
 export function namesWithout(names: ByteList, literal: SearchLiteral | undefined): CannotMatch {
   if (!literal) return () => false;
   if (!literal.parts.includes("key")) return () => true;
@@ -25,7 +25,7 @@ export function namesWithout(names: ByteList, literal: SearchLiteral | undefined
   return (index) => names.size(index) > 0 && !hasLiteral(index) && !isUnusual(index);
 }
 
-/** Values that are plain text, have no rule, and lack the literal. */
+/** A test for values that cannot match: they are plain text, have no rule, and lack the literal. */
 export function valuesWithout(
   names: ByteList,
   values: ByteList,
@@ -48,12 +48,18 @@ export function valuesWithout(
   };
 }
 
-/** Most JSON is ruled out by its first field, which would have to be `schema` or `payload`. */
+/**
+ * Whether a value may be JSON of Kafka Connect. Most JSON is ruled out by its first field, which would have to be
+ * `schema` or `payload`.
+ */
 const mayBeConnect = (content: string, at: number): boolean =>
   content[at] === "{" &&
   (content[at + 1] !== '"' || content.startsWith("sc", at + 2) || content.startsWith("pa", at + 2));
 
-/** Searches the buffer of the whole list, which takes one call for each occurrence instead of one for each item. */
+/**
+ * A test for whether an item contains a match. It searches the buffer of the whole list, which takes one call per
+ * occurrence instead of one per item.
+ */
 function containing(list: ByteList, find: Find): (index: number) => boolean {
   let next = -1;
   return (index) => {
@@ -72,7 +78,7 @@ const createFinder =
     return pattern.exec(content)?.index ?? -1;
   };
 
-/** Its name is only decoded if there is a rule to compare it with. */
+/** A key for the `decode` rules. Its name is decoded only if there is a rule to compare it with. */
 class ListedKey implements DecodedThing {
   readonly role = "value";
 

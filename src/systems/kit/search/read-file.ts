@@ -31,8 +31,8 @@ const TEXT_CONTROLS: ReadonlySet<number> = new Set([0x01, 0x02, 0x03, 0x09, 0x0a
 const NO_BYTES = new Uint8Array();
 
 /**
- * Reads a file as rows, as text or as one value. Conditions on fields are about rows, also where these are written as
- * text. Text is searched as it is written, so that it is found in a header and across cells.
+ * Reads a file as rows, as text or as one value. Conditions on fields apply to rows, even in a text format such as CSV.
+ * A text search reads the file as written, so that it also finds a match in a header and across cells.
  */
 export async function readFile(reading: Reading, first: Preview, signal: AbortSignal): Promise<Part> {
   const written = first.thing && reading.session.decoder?.ruleFor?.(first.thing);
@@ -67,7 +67,7 @@ export async function readFile(reading: Reading, first: Preview, signal: AbortSi
   return readRows(opened, reading.isTextSearch ? [] : parsePartitions(reading), 0, signal);
 }
 
-/** CSV doubles the quotes in a cell, but people search for what the cell shows. */
+/** Adds a copy of the text with CSV's doubled quotes unescaped, because people search for what a cell shows. */
 function withUnescapedQuotes({ contents, next, ...part }: Part): Part {
   const unescaped = contents.flatMap((content) =>
     content.text?.includes('""') ? [textContent(content.text.replaceAll('""', '"'))] : [],
@@ -81,7 +81,7 @@ function withUnescapedQuotes({ contents, next, ...part }: Part): Part {
 
 type Partitions = readonly ReturnType<typeof parsePartitionFolder>[];
 
-/** Spark and Hive store partition columns only in folder names. */
+/** The partition columns in a file's path. Spark and Hive store them only in folder names. */
 const parsePartitions = ({ node }: Reading): Partitions =>
   node.address.path
     .slice(0, -1)
@@ -105,7 +105,9 @@ async function decompressed(file: ByteSource, codecs: readonly Compression[]): P
   return codecs.reduce((source, codec) => decompressedSource(source, codec), file);
 }
 
-/** Only an empty read is the end: after a short one, the next may report why. */
+/**
+ * Reads the chunk at `offset`. Only an empty read marks the end: after a short read, the next one may report an error.
+ */
 async function sourceChunk(source: ByteSource, offset: number, signal: AbortSignal): Promise<Chunk> {
   const bytes = await source.read(offset, PART_BYTES, signal);
   return bytes.length ? { bytes, next: (inner) => sourceChunk(source, offset + bytes.length, inner) } : { bytes };

@@ -25,7 +25,7 @@ export interface Chunk {
   readonly next?: (signal: AbortSignal) => Promise<Chunk>;
 }
 
-/** A document from this preview on. */
+/** The chunk for a part of a document that was already read, with a reader for the following parts. */
 export function documentChunk(reading: Reading, { bytes, next: part }: Preview, at?: string): Chunk {
   if (part === undefined) return { bytes, at };
   const { session, node } = reading;
@@ -40,11 +40,11 @@ export function documentChunk(reading: Reading, { bytes, next: part }: Preview, 
 /**
  * Reads a text of any size. From the first chunk that is not UTF-8, it is read in the detected encoding too: one stray
  * byte must not hide the UTF-8 around it.
- * @param encoding if it is known, from a rule or a byte order mark
+ * @param encoding set if it is known from a rule or a byte order mark
  */
 export function readText(first: Chunk, encoding?: string): Part {
   const streams = [new TextStream(encoding ?? "utf-8")];
-  /** the end of the chunk before, if it may be the beginning of a character */
+  /** the last bytes of the previous chunk, if they may be the beginning of a character */
   let rest: Uint8Array = new Uint8Array();
   const read = ({ bytes, at, next }: Chunk): Part => {
     const all = rest.length ? Buffer.concat([rest, bytes]) : bytes;

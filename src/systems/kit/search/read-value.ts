@@ -21,7 +21,10 @@ const UNJOINED = text("The parts of a collection could only be searched one by o
 const UNDECODED_MEMBERS = text("Some binary members or fields were not decoded.");
 const TRUNCATED = text("Long members or fields are truncated, and their rest was not searched.");
 
-/** How generated JSON marks what it leaves out, and what stays bytes. Inside a string, the quotes would be escaped. */
+/**
+ * The markers that generated JSON has for omitted data and for binary members. They cannot match inside a string, where
+ * the quotes would be escaped.
+ */
 const TRUNCATION = /\{\s*"\$omitted": ?"|\{ "clipped": /;
 const BINARY_MEMBER = /\{\s*"base64": ?"([A-Za-z0-9+/=]+)"/g;
 
@@ -38,7 +41,7 @@ export function readValue(reading: Reading, first: Preview): Part {
     return { ...readText(documentChunk(reading, first), "utf-8"), gaps: [gap(TOO_LARGE)] };
   }
   if (reading.isTextSearch && language && !isCut(first)) return readSeparately(reading, first);
-  // The first part is read again, so that values that wait for their turn hold no memory.
+  // The first part is read again, so that queued values hold no memory.
   return { contents: [], bytes: 0, next: gather(reading, undefined, []), nextSize: MAX_VALUE_BYTES };
 }
 
@@ -66,7 +69,9 @@ const gather =
     return bytes ? toPart(reading, { ...first, bytes, omitted }) : readSeparately(reading, first, UNJOINED);
   };
 
-/** Undefined if the parts are pieces of a collection that are neither all lists nor all objects. */
+/**
+ * Joins the parts of a value. Returns undefined for pieces of a collection that are neither all lists nor all objects.
+ */
 function joinParts(parts: readonly Preview[]): Uint8Array | undefined {
   if (parts.slice(1).every(({ begin }) => begin)) return Buffer.concat(parts.map(({ bytes }) => bytes));
   const pieces = parts.map(({ bytes }) => Buffer.from(bytes).toString().trim());
@@ -76,7 +81,10 @@ function joinParts(parts: readonly Preview[]): Uint8Array | undefined {
   return Buffer.from(`${brackets[0]}${members.join(",")}${brackets[1]}`);
 }
 
-/** @param problem why a match may be missed that way */
+/**
+ * Reads a document part by part, and searches each part on its own.
+ * @param problem why a match may be missed as a result
+ */
 function readSeparately(reading: Reading, documentPart: Preview, problem?: Text): Part {
   const why = problem ?? (isCut(documentPart) ? TOO_LARGE : undefined);
   const { contents, bytes, gaps = [] } = toPart(reading, documentPart);
@@ -117,7 +125,10 @@ function rawContent({ session: { decoder = UNDECODED } }: Reading, bytes: Uint8A
   return { bytes, text: plain, decode: (signal) => searchedValue(bytes, plain, thing, decoder, signal) };
 }
 
-/** A decoded member is written as `{ "$json": { "id": 7 } }`. As a tag, its format need not be part of a field's path. */
+/**
+ * Turns each decoded member, written as `{ "$json": { "id": 7 } }`, back into a tagged value, so that a field's path
+ * need not include the format.
+ */
 function restoreTags(value: Decoded): Decoded {
   if (Array.isArray(value)) return value.map(restoreTags);
   if (!(value instanceof Map)) return value;
@@ -129,7 +140,10 @@ function restoreTags(value: Decoded): Decoded {
   return value;
 }
 
-/** Rules apply to the members, not to the JSON that was generated from them. */
+/**
+ * Parses a generated JSON document and checks that its binary members decode. Rules apply to the members, not to the
+ * JSON that was generated from them.
+ */
 async function decodeDocument(json: string, members: readonly Content[], signal: AbortSignal): Promise<DecodedContent> {
   let value: DecodedContent["value"];
   try {

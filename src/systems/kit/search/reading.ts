@@ -7,22 +7,22 @@ export type SearchedSession = Pick<Session, "children" | "find" | "read" | "deco
 /** bytes that are read at once */
 export const PART_BYTES = 1024 * 1024;
 
-/** What is read, and for which kind of search. */
+/** The key or file that is being read, and the kind of search. */
 export interface Reading {
   readonly session: SearchedSession;
   readonly node: Pick<Node, "address" | "size" | "modified" | "tabular">;
-  /** true: only text is searched for, which a part can match without the rest of its value */
+  /** true for a plain text search, which can match one part without the rest of the value */
   readonly isTextSearch: boolean;
 }
 
-/** Reads one part. After it has rejected, it can be called again. */
+/** Reads one part. It can be called again after a rejection. */
 export type ReadPart = (signal: AbortSignal) => Promise<Part>;
 
 export interface Part {
   readonly contents: readonly Content[];
   /** bytes that were read */
   readonly bytes: number;
-  /** its address in the document, if it is a later part of it */
+  /** the `part` of the document's address; absent for the first part */
   readonly at?: string;
   /** if the contents are the rows of a table: the index of the first */
   readonly firstRow?: number;

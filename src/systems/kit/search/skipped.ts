@@ -4,18 +4,18 @@ import type { SearchedRange } from "../../../core/contract/search";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { english, render } from "../../../core/text";
 
-/** places that are listed by name; all are counted */
+/** max skipped locations that are listed by name; all are counted */
 const MAX_LISTED = 100;
 /** gaps that are collected before they are merged */
 const MAX_UNMERGED = 1_000;
 
 export type Pass = "names" | "contents";
 
-/** What a walk could not read or judge. */
+/** Collects the gaps of a search: folders and contents that could not be read or evaluated. */
 export class Skipped {
   private all: Gap[] = [];
   private readonly locations = new Map<string, SearchedRange>();
-  /** by folder and reason: the pass that reported it */
+  /** the pass that reported a gap, by folder and reason */
   private readonly listings = new Map<string, Pass>();
 
   get gaps(): readonly Gap[] {
@@ -28,7 +28,7 @@ export class Skipped {
     return [...this.locations.values()];
   }
 
-  /** Each folder is listed in both passes, but its gaps count once. */
+  /** Adds the gaps of a listing. Each folder is listed in both passes, but its gaps count once. */
   addListing(address: Address, gaps: readonly Gap[], pass: Pass): void {
     for (const one of gaps) {
       const key = `${address.path.join("/")} ${render(one.why, english())}`;
@@ -39,7 +39,7 @@ export class Skipped {
     }
   }
 
-  /** A gap without an amount of its own counts as one key, file or item. */
+  /** Adds the gaps of one content. A gap without an amount counts as one key, file or item. */
   addContent(address: Address, gaps: readonly Gap[], unit: "keys" | "files" | "items"): void {
     for (const one of gaps) this.add(address, gap(one.why, one.amount ?? { count: 1, unit }));
   }

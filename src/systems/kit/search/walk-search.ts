@@ -6,13 +6,13 @@ import { RecentCache } from "../recent-cache";
 import type { SearchedSession } from "./reading";
 import { Walk, type WalkOptions } from "./walk";
 
-/** milliseconds after which a search can no longer be continued, and how many can be */
+/** milliseconds for which an idle search can be continued, and the max number of searches that are kept */
 const CONTINUED = 30 * 60_000;
 const MAX_SEARCHES = 32;
 
 /**
- * Searches what is below a row by what every session can do: it lists all names first, which is cheap, and then reads the
- * contents. The position is kept here, and the cursor only names it.
+ * Searches everything below a row, using only the methods that every session has. It lists all names first, which is
+ * cheap, and then reads the contents. The state of a search stays in this class; a cursor is only its id.
  */
 export class WalkSearch implements SearchSource {
   private readonly walks = new RecentCache<Walk>(CONTINUED, MAX_SEARCHES);
@@ -31,7 +31,7 @@ export class WalkSearch implements SearchSource {
       const what = text("This search has expired and cannot be continued.");
       throw new Failure({ code: "invalid", what, fix: text("Search again.") });
     }
-    // Also keeps a search for longer that is still used.
+    // Storing a search again also extends its lifetime.
     this.walks.set(cursor, walk);
     const { isOver, ...step } = await walk.step(request, signal);
     return isOver ? step : { ...step, cursor };

@@ -24,13 +24,13 @@ const STEP = 1_000;
 const STEP_WITH_HITS = 100;
 /** rows of a folder per request */
 const PAGE = 1_000;
-/** contents that are read at the same time, by their number and their bytes */
+/** max number and total bytes of the contents that are read concurrently */
 const TOGETHER = 32;
 const TOGETHER_BYTES = 4 * 1024 * 1024;
-/** contents that are read without asking first */
+/** max number and total bytes of the contents that are read without asking the user */
 const MANY = 50_000;
 const LARGE = 256 * 1024 * 1024;
-/** largest value that is read together with others, and the size that is assumed for a larger one */
+/** max bytes of a value that is read in bulk, and the size that is assumed for a larger value */
 export const SHORT_VALUE_BYTES = 16 * 1024;
 const LONG_VALUE_BYTES = 128 * 1024;
 
@@ -57,13 +57,13 @@ export interface WalkOptions {
   readonly together?: number;
   /** folders to list at the same time; default 1 */
   readonly folders?: number;
-  /** Whether a row's document only repeats those of the rows below it, which are read instead. */
+  /** Whether a row's document only repeats the documents of its children, which are read instead. */
   readonly repeats?: (node: Node) => boolean;
-  /** Says what the server holds that is in no document, so that no search is complete. */
+  /** Describes data on the server that no document contains. It makes every search incomplete. */
   readonly unsearched?: Text;
-  /** Why a row that has a content cannot be read. */
+  /** Why the content of a row cannot be read; undefined if the row has no content. */
   readonly unreadable?: (node: Node) => Text | undefined;
-  /** undefined: the folder is listed by `children` */
+  /** The bulk source of a folder's keys; undefined if the folder is listed by `children`. */
   readonly keys?: (folder: Address) => KeySource | undefined;
 }
 
@@ -76,22 +76,22 @@ type Listed = Page | ListedKeys;
 interface Folder {
   readonly address: Address;
   cursor?: string;
-  /** true: its names are still being scanned */
+  /** true while the folder's names are still being scanned */
   isScanned?: boolean;
-  /** a page that is being read ahead; it is undefined if that failed */
+  /** the next page, which is being prefetched; it resolves to undefined if that fails */
   ahead?: { readonly cursor: string; readonly page: Promise<Listed | undefined> };
 }
 
-/** The position of one search. It lists everything twice: for the names, and then for the contents. */
+/** The state of one search. It lists everything twice: for the names, and then for the contents. */
 export class Walk {
-  /** the last one is listed next */
+  /** the stack of folders to list; the last one is next */
   private folders: Folder[];
   private contents: ContentSearch[] = [];
-  /** found, but not returned yet */
+  /** hits that were found, but not returned yet */
   private hits: SearchHit[] = [];
   private reads: Pass = "names";
   private names = 0;
-  /** readable ones, the sum of their sizes, and how many of them were read */
+  /** the number and size of the readable contents, and how much of them was read */
   private readonly readable = { count: 0, bytes: 0, read: 0, readBytes: 0 };
   private scanning: Text | undefined;
   private hasAsked = false;
@@ -99,7 +99,7 @@ export class Walk {
   /** the contents, if they were not read because that leaves a trace */
   private refusedTrace: Gap | undefined;
   private readonly skipped = new Skipped();
-  /** steps of one search never overlap, also after one of them was cancelled */
+  /** resolves when the last step has ended, so that steps never overlap, even after a cancellation */
   private idle: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -147,7 +147,7 @@ export class Walk {
     };
   }
 
-  /** Lists the next page of the last folders. */
+  /** Lists the next page of the folders on top of the stack. */
   private async list(request: SearchRequest, signal: AbortSignal): Promise<void> {
     const folders = this.folders.slice(-(this.options.folders ?? 1));
     const pages = await Promise.all(
@@ -171,7 +171,10 @@ export class Walk {
     }
   }
 
-  /** While values that were read in bulk are searched, the server already works on the next ones. */
+  /**
+   * Gets a folder's next page. If its values were read in bulk, the following page is prefetched while they are
+   * searched.
+   */
   private async nextPage(folder: Folder, signal: AbortSignal): Promise<Listed> {
     const ahead = folder.ahead?.cursor === folder.cursor ? await folder.ahead?.page : undefined;
     const page = ahead ?? (await this.page(folder, signal));
@@ -206,12 +209,15 @@ export class Walk {
     return this.session.children(address, { cursor, resume, limit: PAGE, brief: true }, signal);
   }
 
-  /** Puts back a folder that has more pages, and those in it on top. Returns false if the page has to be listed again. */
+  /**
+   * Pushes a folder back on the stack if it has more pages, and its subfolders on top. Returns false if the page has to
+   * be listed again.
+   */
   private enter(folder: Folder, page: Listed): boolean {
     const pending = pendingGap(page.coverage);
     folder.isScanned = pending !== undefined;
     if (pending) {
-      // Its rows come in another order once all names are known.
+      // The folder's rows come in another order once all names are known.
       this.scanning = pending.why;
       this.folders.push(folder);
       return false;
@@ -224,15 +230,15 @@ export class Walk {
     return true;
   }
 
-  /** Takes what matches or has to be read. */
+  /** In the names pass, records the rows whose names match. In the contents pass, queues the other rows for reading. */
   private takeRows(nodes: readonly Node[], { filter, from }: SearchRequest, signal: AbortSignal): void {
     const since = from && "time" in from ? from.time : undefined;
     for (const node of nodes) {
-      // A prefix has no name of its own: the names below it have it.
+      // A prefix is not matched itself: the names below it contain it.
       if (node.address.path.at(-1) === "") continue;
       if (since !== undefined && node.modified !== undefined && node.modified < since) continue;
       const name = segmentBytes(node.address.path.at(-1) ?? "");
-      // A title is a word of ours, not a name.
+      // A title is a label of this extension, not a name from the server.
       const found = matchName(filter, name, node.title ? undefined : (node.name ?? node.label));
       const isContent = found === undefined && node.readable && !this.options.repeats?.(node);
       if (this.reads === "contents") {
@@ -289,7 +295,9 @@ export class Walk {
     }
   }
 
-  /** After all names, the contents are read. Returns why that has to be asked for first. */
+  /**
+   * Ends a pass, and starts the contents pass if one is needed. Returns the reason if the user must agree to it first.
+   */
   private endNames({ filter, asksFirst, allowTrace }: SearchRequest): Text | undefined {
     const { count: files, bytes } = this.readable;
     const isOnlyName = filter.key !== undefined && filter.matchesName !== undefined;
@@ -325,7 +333,7 @@ export class Walk {
       bytes += content.size;
       return at === 0 || bytes < TOGETHER_BYTES;
     });
-    // After a failure, the other reads have to end before the next step takes up the same contents.
+    // After a failure, the other reads must end before the next step retries the same contents.
     const results = await Promise.allSettled(reading.map((content) => this.readContent(content, filter, signal)));
     this.contents = this.contents.filter(({ isDone }) => !isDone);
     for (const result of results) if (result.status === "rejected") throw result.reason;
@@ -377,6 +385,6 @@ export class Walk {
 function explainError(error: unknown, signal: AbortSignal): Text {
   const why = isFailure(error) ? error.what : isDecodeError(error) ? error.why : undefined;
   if (signal.aborted || !why || isUnanswered(error)) throw error;
-  // Its own message names the key, so that each expired one would be a reason of its own.
+  // The failure's message names the key, which would make each expired key a separate gap.
   return hasCode(error, "notFound") ? GONE : why;
 }
