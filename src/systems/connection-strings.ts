@@ -13,7 +13,9 @@ import { rabbitmqSyntax } from "./rabbitmq/connection-string";
 import { redisSyntax } from "./redis/connection-string";
 import { zookeeperSyntax } from "./zookeeper/connection-string";
 
-/** Not part of `System`, so that no parser is loaded at activation. */
+/**
+ * The connection string parsers of all systems. They are not part of `System`, so that none is loaded at activation.
+ */
 const SYNTAXES = [
   hdfsSyntax,
   redisSyntax,
@@ -25,7 +27,7 @@ const SYNTAXES = [
   zookeeperSyntax,
 ];
 
-/** The wizard parses at each keystroke, so the work must be bounded. */
+/** Max length of the input. The wizard parses at each keystroke, so the work must be bounded. */
 const MAX_LENGTH = 16_384;
 
 /**
@@ -62,7 +64,10 @@ export const loginFields = (system: string, values: Values): readonly string[] |
 const acceptsScheme = ({ schemes, isHttp = false }: ConnectionSyntax, { scheme }: LooseUrl): boolean =>
   scheme === "" || schemes.test(scheme) || (/^https?$/.test(scheme) ? isHttp : scheme === "tcp" && !isHttp);
 
-/** Each clue outweighs all later ones together: `KAFKA_ZOOKEEPER_CONNECT=kafka-1:2181` is ZooKeeper. */
+/**
+ * Scores how well a URL fits a system. Each clue outweighs all later ones together:
+ * `KAFKA_ZOOKEEPER_CONNECT=kafka-1:2181` is ZooKeeper.
+ */
 function evidenceFor({ pages, ports, keywords }: ConnectionSyntax, url: LooseUrl, name: string): number {
   const [{ host, port = 0 }] = url.hosts;
   const clues = [

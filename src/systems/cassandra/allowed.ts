@@ -2,29 +2,33 @@ import type { AllowedRequests } from "../../core/contract/system";
 import { notAllowed } from "../kit/allowed";
 
 /**
- * Messages of the native protocol, by their opcode. PREPARE is missing on purpose: it leaves an entry in a table of the
- * server.
+ * The allowed messages of the native protocol, with their opcodes. PREPARE is omitted on purpose: it leaves an entry in
+ * a table on the server.
  */
 export const OPCODES = { STARTUP: 0x01, QUERY: 0x07, AUTH_RESPONSE: 0x0f } as const;
 
-/** One replica answers. With more of them, the servers would repair what differs, which writes. */
+/** The consistency level ONE. A read from more replicas would trigger read repair, which writes. */
 export const ONE = 0x0001;
-/** Only for `COUNT_REPLICAS`. */
+/** The consistency level ALL, allowed only for `COUNT_REPLICAS`. */
 export const ALL = 0x0005;
 
 /**
- * At consistency ALL, the coordinator either gets a response from every replica of the token, or says how many of them
- * are alive. No trace has the given token, except by a chance of 1 in 2^64 each, so there is nothing to repair.
+ * The query that counts the live replicas of a token. At consistency ALL, the coordinator either gets a response from
+ * every replica, or reports how many are alive. It causes no read repair, because each stored trace has only a 1 in
+ * 2^64 chance of having that token.
  */
 export const COUNT_REPLICAS = 'SELECT "session_id" FROM "system_traces"."sessions" WHERE TOKEN("session_id") = ?';
 
-/** Flags of a QUERY: what follows in its body. */
+/** Flags of a QUERY, which say what follows in its body. */
 export const FLAGS = { values: 0x01, skipMetadata: 0x02, pageSize: 0x04, pagingState: 0x08 } as const;
 
 const NAME = '"(?:[^"]|"")+"';
 const SELECTED = `(?:${NAME}|(?:TTL|WRITETIME)\\(${NAME}\\))`;
 
-/** Names are quoted and values are bound, so that no text from outside becomes part of a statement. */
+/**
+ * The allowed statements. Names are quoted and values are bound, so that no text from outside becomes part of a
+ * statement.
+ */
 const STATEMENTS: Readonly<Record<string, RegExp>> = {
   "QUERY SELECT": new RegExp(
     `^SELECT (?:DISTINCT )?${SELECTED}(?:, ${SELECTED})* FROM ${NAME}\\.${NAME}(?: WHERE ${NAME} = \\?(?: AND ${NAME} = \\?)*)?$`,
@@ -37,8 +41,8 @@ export const allowed: readonly AllowedRequests[] = [
 ];
 
 /**
- * The name of an allowed message. Throws a failure "forbidden" for all others: also for a query that asks more than one
- * replica for data, is traced, or has no limit.
+ * The name of an allowed message. Throws a "forbidden" failure for any other, including a query that reads data from
+ * more than one replica, is traced, or has no page size.
  * @param frame as it is written to the socket
  */
 export function requireAllowedOperation(frame: Buffer): string {

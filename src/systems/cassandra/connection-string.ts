@@ -6,7 +6,7 @@ import { Options } from "../kit/connection-string/options";
 import type { ConnectionSyntax } from "../kit/connection-string/syntax";
 
 const PORT = 9042;
-/** Amazon Keyspaces and Azure Cosmos DB */
+/** Hosts that accept only TLS: Amazon Keyspaces and Azure Cosmos DB. */
 const TLS_ONLY = /^cassandra(-fips)?\.[\w-]+\.amazonaws\.com$|\.cassandra\.cosmos\.azure\.com$/;
 const CLI = { name: /^cqlsh$/, switches: /^(-C|--(ssl|debug|tty|(no-)?color))$/, secrets: /^(-p|--password)$/ };
 
@@ -40,7 +40,7 @@ function fromCommandLine(input: string): ConnectionBuilder | undefined {
   return url && /^\d+$/.test(port) ? fromUrl({ ...url, options: line.options }, Number(port)) : undefined;
 }
 
-/** In `jdbc:cassandra://a--b:9042/shop`, the port applies to all hosts. */
+/** Parses a JDBC URL. In `jdbc:cassandra://a--b:9042/shop`, the port applies to all hosts. */
 function fromJdbc(input: string): ConnectionBuilder | undefined {
   const [, hosts, rest = ""] = /^jdbc:cassandra:\/\/([^/?@]+)([/?].*)?$/i.exec(input) ?? [];
   const url = hosts === undefined ? undefined : parseLooseUrl(hosts.replaceAll("--", ",") + rest);

@@ -19,7 +19,10 @@ export const declaredServers = declared.servers;
 /** The servers as the profile names them, before `hostMap`, in the order of `declaredServers`. */
 export const serverNames = (values: Values): readonly string[] => servers.of(values).map(formatHostPort);
 
-/** Only listed servers are coordinators, so a weight for any other node would silently do nothing. */
+/**
+ * Checks `weights` against `servers`. Only listed servers are coordinators, so a weight for any other node would
+ * silently do nothing.
+ */
 function checkWeights(values: Values): FieldProblem {
   const [names, weights] = [serverNames(values), readWeights(values)];
   const unlisted = [...weights.keys()].find((name) => !names.includes(name));

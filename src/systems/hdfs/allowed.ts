@@ -24,12 +24,12 @@ const looking = {
   ],
 };
 
-/** For files whose content is downloaded. */
+/** The additional requests for files that are downloaded. */
 const downloads = { when: "in a download", names: ["GET GETFILEBLOCKLOCATIONS", "GET GETFILECHECKSUM"] };
 
 /**
- * GETSERVERDEFAULTS and GETTRASHROOT say whether there is a trash, and where. SETACL, SETOWNER and SETXATTR only give
- * an upload the attributes of the file that it replaces.
+ * The additional requests of edits. GETSERVERDEFAULTS and GETTRASHROOT say whether there is a trash, and where. SETACL,
+ * SETOWNER and SETXATTR only give an upload the attributes of the file that it replaces.
  */
 const edits = {
   when: `in an edit ${MAY_EDIT}`,
@@ -54,7 +54,7 @@ const edits = {
 
 export const allowed: readonly AllowedRequests[] = [looking, downloads, edits];
 
-/** What a transport may send, decided for each request before it reaches the socket. */
+/** The permits of a transport, which check each request before it reaches the socket. */
 export const allowLooking = allowOnly("HDFS", looking);
 export const allowDownloads = allowOnly("HDFS", looking, downloads);
 export const allowEdits = allowOnly("HDFS", looking, edits);

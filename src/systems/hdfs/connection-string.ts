@@ -9,7 +9,7 @@ const PORTS = { http: 9870, https: 9871 };
 const RPC_PORTS = [8020, 9000, 9820];
 const SCHEMES = /^(s?web)?hdfs$/;
 
-/** The API and the NameNode's pages. What precedes them is the path of a gateway. */
+/** Matches the paths of the API and of the NameNode's pages. Anything before them is the path of a gateway. */
 const PAGE = /\/(webhdfs\/v1(\/.*)?|webhdfs|(dfshealth|explorer|index)\.(html|jsp)|jmx)$/;
 
 export const hdfsSyntax: ConnectionSyntax = {
@@ -31,7 +31,7 @@ function fromUrl(url: LooseUrl, options = new Options(url.options)): ConnectionB
   const found = new ConnectionBuilder().set("url", first).set("standby", standby).login(url);
   found.set("user", options.take("user.name", "HADOOP_USER_NAME")).secret("token", options.take("delegation"));
   if (options.takeBoolean("negotiate")) found.set("auth", "kerberos");
-  // The operation is no part of the connection.
+  // The operation is not part of the connection.
   options.take("op");
   if (isRpc) found.note(text("This is an RPC address. WebHDFS is assumed at its default port, {0}.", PORTS.http));
   if (SCHEMES.test(url.scheme) && !url.hosts[0].port) {

@@ -9,7 +9,9 @@ import { cursorAfter, type Listing, type ListingCursor } from "./client/listing"
 import { type FileStatus, integer, type Json, own } from "./client/path";
 import { requireTarget } from "./tree/target";
 
-/** Sends what `hdfs dfs -du` sends: a listing, and a content summary for each entry. */
+/**
+ * The source of disk usage. Like `hdfs dfs -du`, it lists a directory and requests content summaries of its entries.
+ */
 export function hdfsDiskUsage(client: Client, lister: Listing, call: (signal: AbortSignal) => Call): DiskUsageSource {
   return {
     async list(directory, cursor, signal) {

@@ -22,7 +22,10 @@ const PAGE = 1_000;
 
 /** Searches files as they are stored, and warns where they belong to a table whose current rows may differ. */
 export function searchFiles(session: SearchedSession): SearchSource {
-  /** Where searches start. Only these need their ancestors probed: a search lists every table root below them. */
+  /**
+   * The start addresses of searches. Only their ancestors are probed for a table: a search lists every table root below
+   * its start anyway.
+   */
   const starts = new WeakSet<Address>();
   const walk = new WalkSearch({
     ...session,
@@ -62,7 +65,7 @@ const toFileEntry = ({ address, expandable, size = 0 }: Node): FileEntry => ({
 function createFolders(session: SearchedSession, within: Address): Folders {
   const at = (path: string) => child({ ...within, path: [] }, ...path.split("/").filter(Boolean));
   return {
-    // Only asked whether a folder has Iceberg's metadata, so the first page with any is enough.
+    // Callers only check a folder for Iceberg's metadata, so the first page that has any is enough.
     async list(path, signal) {
       for (let cursor: string | undefined; ; ) {
         const { nodes, next } = await session.children(at(path), { cursor, limit: PAGE, brief: true }, signal);

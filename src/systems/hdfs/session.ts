@@ -25,7 +25,10 @@ import { Directory } from "./tree/directory";
 import { buildNode, describeCluster, describePath, describeRights } from "./tree/nodes";
 import { parseTarget, requireTarget } from "./tree/target";
 
-/** Connects with a status of `/`, which checks address, protocol, user and the active NameNode in one request. */
+/**
+ * Opens a session by requesting the status of `/`, which checks address, protocol, user and the active NameNode in one
+ * request.
+ */
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values, profile, name } = connection;
   const endpoints = requireEndpoints(values);

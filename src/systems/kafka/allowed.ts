@@ -5,7 +5,7 @@ import { EDITS, NOTHING, type Permit } from "./edits/list";
 import { REGISTRY_REQUESTS } from "./registry/address";
 
 /**
- * Everything that is sent to brokers for browsing; all of these requests only read. FindCoordinator is missing on
+ * Everything that is sent to brokers for browsing; all of these requests only read. FindCoordinator is omitted on
  * purpose: on a cluster that never had a consumer group, it creates `__consumer_offsets`. Metadata is only sent with
  * allowAutoTopicCreation = false.
  */
@@ -28,13 +28,13 @@ export const ALLOWED: ReadonlySet<ApiName> = new Set<ApiName>([
   "StreamsGroupDescribe",
 ]);
 
-/** Throws a failure "forbidden" unless the request is on the list, or permitted for one edit. */
+/** Throws a "forbidden" failure unless the request is on the list, or permitted for one edit. */
 export function assertAllowed(name: ApiName, fields: Struct, permit: Permit = NOTHING): void {
   const creates = (fields.allowAutoTopicCreation ?? false) !== false;
   if (creates || !(ALLOWED.has(name) || permit.has(name))) throw notAllowed("Kafka", name);
 }
 
-/** What the client library sends by itself to log in: names and API keys. */
+/** The requests that the client library sends by itself to log in, with their API keys. */
 export const LOGIN = { SaslHandshake: 17, SaslAuthenticate: 36 } as const;
 
 /** The client credentials grant, the only request to an OAuth server. */

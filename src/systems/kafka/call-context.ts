@@ -13,9 +13,9 @@ import type { Entry } from "./client/records/log";
 import type { RecordDecoder } from "./records/record-decoder";
 import type { Subjects } from "./registry/subjects";
 
-/** What one call of a session needs. */
+/** The context of one call of a session: the cluster, bound to the call's signal, and the session's shared state. */
 export interface CallContext {
-  /** ends its requests with the call */
+  /** its requests are aborted when the call ends */
   readonly cluster: Cluster;
   readonly connection: Connection;
   readonly context: SessionContext;
@@ -48,7 +48,7 @@ export class Caches {
   /** metadata for paging, so that all pages come from the same list */
   readonly topics = new RecentCache<ClusterMetadata>(60_000);
   readonly groups = new RecentCache<Groups>(60_000);
-  /** the last records, since an editor first asks for the status and then for the content */
+  /** the last record that was read, since an editor first asks for a document's status and then for its content */
   readonly records = new RecentCache<Entry>(3_000);
 
   clear(): void {

@@ -88,13 +88,16 @@ export const connectionSchema: ConnectionSchema = {
     checkRegistry(values),
 };
 
-/** The TLS of the profile, the same for all brokers. */
+/** The TLS settings of the connection, which are the same for all brokers. */
 export const tlsIn = (values: Values) =>
   values.ssl === true ? { tls: { ...readTlsSettings(values), trustsOnlyCa: true } } : {};
 
 export const brokerDestination = ({ host, port }: HostPort, values: Values): Destination =>
   mapDestination({ host, port, ...tlsIn(values) }, values);
 
-/** The certificates are also used for the schema registry and the token server. */
+/**
+ * Whether the schema registry or the token server uses https. They share the TLS fields, which are then valid without
+ * `ssl`.
+ */
 const usesHttps = (values: Values): boolean =>
   registryAddress(values)?.protocol === "https:" || tokenServer(values)?.tls !== undefined;

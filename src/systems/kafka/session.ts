@@ -77,7 +77,7 @@ export async function openSession(connection: Connection, context: SessionContex
       registry?.close();
     },
   } satisfies Session;
-  // Finds a broker that answers, and the addresses of all others.
+  // Finds a broker that responds, and the addresses of all other brokers.
   const discovery = run(opening, (call) => fetchMetadata(call.cluster, [])).catch(async (error: unknown) => {
     throw await explainMissingLogin(error, options, opening);
   });

@@ -3,19 +3,19 @@ import { MAY_EDIT, notAllowed } from "../kit/allowed";
 
 /** One request: its line, and the value that follows it. */
 export interface Request {
-  /** without its line end; each character is one byte */
+  /** the command line without its line end; each character is one byte */
   readonly line: string;
   readonly data?: Uint8Array;
 }
 
 const KEY = "[\\x21-\\x7e\\x80-\\xff]{1,250}";
-/** `b` means that the key is in base64. */
+/** A key in a meta command. The flag `b` means that the key is in base64. */
 const META_KEY = `${KEY}( b)?`;
 
 /**
- * Everything that is sent for browsing. `mg` counts as a hit in the server's statistics, so it is only sent for values that
- * the user opens, with `u`, which does not move the item in the LRU. `stats cachedump` is missing on purpose, because it
- * blocks the server.
+ * Everything that is sent for browsing. `mg` counts as a hit in the server's statistics, so it is only sent for values
+ * that the user opens, with `u`, which does not move the item in the LRU. `stats cachedump` is omitted on purpose,
+ * because it blocks the server.
  */
 const LOOKS = {
   "lru_crawler metadump all": /^lru_crawler metadump all$/,
@@ -29,13 +29,18 @@ const LOOKS = {
   version: /^version *$/,
 };
 
-/** Servers before 1.6 have no `mg`. Reading by `gets` moves the item in the LRU. */
+/** The read for servers before 1.6, which have no `mg`. Unlike `mg` with `u`, `gets` moves the item in the LRU. */
 const OLD_LOOKS = { gets: new RegExp(`^gets ${KEY}$`) };
 
-/** The server takes the login as if it were a value. Where it asks for none, it would store it: see `Client.logIn`. */
+/**
+ * The login, which is sent as the value of a `set`. A server without authentication would store it: see `Client.logIn`.
+ */
 const LOGIN = { set: /^set login 0 0 \d{1,4}$/ };
 
-/** A key is only created where there is none, or replaced if nobody has changed it since it was read. */
+/**
+ * The requests of edits. A key is created only if it does not exist, and replaced only if it is unchanged since it was
+ * read.
+ */
 const CHANGES = {
   add: new RegExp(`^add ${KEY} \\d{1,10} \\d{1,10} \\d{1,10}$`),
   cas: new RegExp(`^cas ${KEY} \\d{1,10} \\d{1,10} \\d{1,10} [1-9]\\d{0,19}$`),
@@ -50,14 +55,16 @@ export const allowed: readonly AllowedRequests[] = [
   { when: `in an edit ${MAY_EDIT}`, names: Object.keys(CHANGES) },
 ];
 
-/** Returns the name of a request, as in the table of docs/safety.md. Throws a failure "forbidden" for one that is not allowed. */
+/**
+ * Returns the name of a request, as in the table of docs/safety.md. Throws a "forbidden" failure if it is not allowed.
+ */
 export type Permit = (request: Request) => string;
 
 const allowOnly =
   (patterns: Readonly<Record<string, RegExp>>): Permit =>
   ({ line, data }) => {
     const name = Object.keys(patterns).find((known) => patterns[known]?.test(line));
-    // The server takes what exceeds the announced length for further requests.
+    // The server would read data beyond the announced length as further requests.
     const announced =
       name !== undefined && [LOGIN, CHANGES].some((stores) => name in stores) ? lengthIn(line) : undefined;
     if (name === undefined || announced !== data?.length) throw notAllowed("Memcached", line.split(/\s/, 1)[0] ?? "");
@@ -72,5 +79,5 @@ function lengthIn(line: string): number | undefined {
 
 export const allowLooking = allowOnly({ ...LOOKS, ...OLD_LOOKS });
 export const allowLogin = allowOnly(LOGIN);
-/** For the connections of an edit. */
+/** The permit for the connections of an edit. */
 export const allowEdits = allowOnly({ ...LOOKS, ...OLD_LOOKS, ...CHANGES });

@@ -38,7 +38,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const listed = new ItemTable(now);
   const items = new Items(client, versionIn(stats), listed);
   const keyspaces = createKeyspaces(client, context, items.keepsOrder ? undefined : listed);
-  // The tree of names answers for the keys.
+  // The name tree provides the rows of keys and namespaces.
   const tree = new NameTree({
     system: "memcached",
     top,
@@ -62,7 +62,7 @@ export async function openSession(connection: Connection, context: SessionContex
     async children(parent, request, signal) {
       if (parseTarget(parent)?.kind === "slabs") return listSlabs(client, top, request, signal);
       const page = await tree.children(parent, request, signal).catch((error: unknown): Page => {
-        // Such a server still tells about its memory.
+        // A server that cannot list its keys still reports its slabs.
         if (!hasCode(error, "unsupported") || !isFailure(error) || parent.path.length) throw error;
         const { what, fix = verbatim("") } = error;
         return { nodes: [], coverage: coverageOf(0, gap(text("{0} {1}", what, fix))) };
@@ -109,7 +109,7 @@ export async function openSession(connection: Connection, context: SessionContex
         return value;
       });
       const isWhole = value !== undefined && value.bytes.length === value.total;
-      // Saving needs the time to live, which it keeps, and CAS.
+      // Saving needs the time to live, in order to keep it, and the CAS value.
       const isKept = value?.ttl !== undefined && value.cas > 0n && isPlain(name);
       const mayWrite = isWhole && isKept && connection.profile.access === "edit";
       return {

@@ -15,17 +15,17 @@ import { encodeValue } from "./bson/write";
 
 const COLL_STATS = { $collStats: { storageStats: {} } };
 
-/** For FerretDB 1, whose connection handler panics at the projection below. */
+/** The statistics pipeline without a projection, for FerretDB 1, whose connection handler panics at the one below. */
 export const PLAIN_STATISTICS = encodeValue([COLL_STATS]);
 
-/** The numbers of a collection, without the hundreds of those of its storage engine. */
+/** The pipeline for a collection's statistics, without the hundreds of metrics of its storage engine. */
 export const STATISTICS = encodeValue([
   COLL_STATS,
   { $project: { "storageStats.wiredTiger": 0, "storageStats.indexDetails": 0 } },
 ]);
 
 interface Rule {
-  /** all fields that the command may have, apart from its own name and those of every command */
+  /** all fields that the command may have, apart from its own name and the fields that every command may have */
   readonly fields: readonly string[];
   readonly accepts?: (command: Buffer) => boolean;
 }
@@ -33,8 +33,8 @@ interface Rule {
 const ALWAYS = ["$db", "$readPreference", "$clusterTime"];
 
 /**
- * Commands that look. None has `lsid`: a server session would be written to the collection `config.system.sessions`.
- * A query cannot leave a cursor open, run JavaScript, or take longer than it says.
+ * The read-only commands. None has `lsid`: a server session would be written to the collection
+ * `config.system.sessions`. A query cannot leave a cursor open, run JavaScript, or run without a time limit.
  */
 const LOOKING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   [
@@ -115,7 +115,7 @@ function isOne(command: Buffer, field: string, accepts: (statement: Buffer) => b
   return statement !== undefined && other === undefined && accepts(statement);
 }
 
-/** Whether an update gives a whole document, and no operators, which begin with `$`. */
+/** Whether an update replaces the whole document, instead of using operators, which begin with `$`. */
 function replaces(update: Buffer): boolean {
   const document = valueAt(update, "u");
   const [first] = document?.type === TYPE.document ? readElements(document.bytes) : [];
@@ -142,7 +142,7 @@ export const allowed: readonly AllowedRequests[] = [
   { when: `in an edit ${MAY_EDIT}`, names: [...EDITING.keys()] },
 ];
 
-/** Returns the name of an allowed command for the log. Throws a failure "forbidden" for any other. */
+/** Returns the name of an allowed command for the log. Throws a "forbidden" failure for any other. */
 export type Permit = (command: Buffer) => string;
 
 export const allowLooking: Permit = permit(LOOKING);

@@ -53,7 +53,7 @@ function fromUrl(url: LooseUrl): ConnectionBuilder | undefined {
 
 function urlOption([written, value]: Option): string[] {
   const name = URL_OPTIONS.find((known) => known.toLowerCase() === written.replace(/^--/, "").toLowerCase());
-  // The session takes `tls=True` for false.
+  // The session would read `tls=True` as false.
   const normalized = /^(true|false)$/i.test(value) ? value.toLowerCase() : value;
   return name ? [`${name}=${normalized.replace(/[%&#@+\s]/g, encodeURIComponent)}`] : [];
 }
@@ -88,7 +88,7 @@ function fromCommandLine(input: string): ConnectionBuilder | undefined {
   return url && fromUrl({ ...url, options: [...url.options, ...flags.remaining] });
 }
 
-/** `--host` may have the form `replicaSet/a:1,b:2`. */
+/** Builds a URL from the host and port flags. `--host` may have the form `replicaSet/a:1,b:2`. */
 function urlOfFlags(flags: Options, db: string): LooseUrl | undefined {
   const [list = "", replicaSet] = (flags.take("host", "-h") ?? "127.0.0.1").split("/").reverse();
   const port = Number(flags.take("port") ?? PORT);

@@ -1,7 +1,7 @@
 import type { AllowedRequests } from "../../core/contract/system";
 import { MAY_EDIT } from "../kit/allowed";
 
-/** All requests of the management API that are sent for looking. None of them takes a message out of its queue. */
+/** The requests to the management API for browsing. None of them takes a message out of its queue. */
 export const LOOKING = [
   "GET /api/overview",
   "GET /api/whoami",
@@ -26,7 +26,7 @@ export const LOOKING = [
   "GET /api/queues/quorum/{vhost}/{queue}/status",
 ] as const;
 
-/** `get` is a POST since it marks the messages as redelivered. */
+/** The requests of edits. `get` is one of them, because it marks the messages as redelivered. */
 export const EDITING = [
   "POST /api/exchanges/{vhost}/{exchange}/publish",
   "POST /api/queues/{vhost}/{queue}/get",
@@ -34,7 +34,7 @@ export const EDITING = [
   "DELETE /api/queues/{vhost}/{queue}",
 ] as const;
 
-/** The methods of AMQP 0-9-1 that move messages, with their numbers: class and method. */
+/** The AMQP 0-9-1 methods that are sent to move or count messages, with their class and method ids. */
 export const AMQP = {
   "connection.start-ok": [10, 11],
   "connection.tune-ok": [10, 31],

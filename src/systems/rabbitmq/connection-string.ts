@@ -8,7 +8,7 @@ const PORTS = { http: 15672, https: 15671 };
 const AMQP_PORT = 5672;
 const AMQPS_PORT = 5671;
 
-/** CloudAMQP and Amazon MQ serve the management API at port 443. */
+/** Hosts of CloudAMQP and Amazon MQ, which serve the management API at port 443. */
 const HOSTED = /\.(cloudamqp\.com|mq\.[\w-]+\.(amazonaws\.com|on\.aws))$/;
 
 export const rabbitmqSyntax: ConnectionSyntax = {

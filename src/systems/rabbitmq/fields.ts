@@ -45,10 +45,10 @@ export const connectionSchema: ConnectionSchema = {
   },
 };
 
-/** The address in the field `amqp`, which gets the login, too. */
+/** The address in the field `amqp`. That server receives the connection's login, too. */
 export const amqpIn = (values: Values): HostPort | undefined => parseHostPort(fieldText(values.amqp) ?? "", 5672);
 
-/** AMQP uses TLS if the management API does. */
+/** The server to dial for AMQP. It uses TLS if the management API does. */
 export function amqpServer(address: HostPort, values: Values): Server {
   const [{ tls, fields } = { fields: {} }] = declaration.servers(values);
   const role = text("RabbitMQ's AMQP port");

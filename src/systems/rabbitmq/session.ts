@@ -13,7 +13,7 @@ import { readFacts, readRights, serverFacts } from "./tree/facts";
 import { parseTarget, requireTarget } from "./tree/target";
 import { RabbitTree } from "./tree/tree";
 
-/** contents that a search reads without asking first: each is a request */
+/** max documents that a search reads without asking the user, since each costs a request */
 const FEW = 500;
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {

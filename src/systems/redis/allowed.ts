@@ -4,12 +4,12 @@ import { notAllowed } from "../kit/allowed";
 /** A command: its name and its arguments. Names of keys are bytes. */
 export type Command = readonly [name: string, ...args: (string | Buffer)[]];
 
-/** The only setting that may be read, since others hold passwords. INFO does not report it. */
+/** Reads the only setting that may be read, since others hold passwords. INFO does not report it. */
 export const GET_MIN_REPLICAS: Command = ["CONFIG", "GET", "min-replicas-to-write"];
 
 /**
  * Everything that is sent for browsing, grouped by subject. All of these commands only read, and none of them blocks
- * the server: KEYS, SMEMBERS, HGETALL, MONITOR, the rest of CONFIG, SUBSCRIBE and the B… commands are missing on
+ * the server: KEYS, SMEMBERS, HGETALL, MONITOR, the rest of CONFIG, SUBSCRIBE and the B… commands are omitted on
  * purpose. Commands that change something are in `edits/permit.ts`.
  */
 const LOOKS = {
@@ -53,7 +53,7 @@ const FAMILIES: ReadonlySet<string> = new Set([
   "XINFO",
 ]);
 
-/** Checks commands that are about to be sent together. Throws a failure "forbidden" if one of them is not allowed. */
+/** Checks commands that are about to be sent together. Throws a "forbidden" failure if one of them is not allowed. */
 export type Permit = (commands: readonly Command[]) => void;
 
 export function assertAllowed(command: Command): void {
@@ -63,10 +63,10 @@ export function assertAllowed(command: Command): void {
 
 export const refusal = (name: string): Failure => notAllowed("Redis", name);
 
-/** The default for all connections. */
+/** The default permit of all connections: only the read-only commands. */
 export const allowLooking: Permit = (commands) => commands.forEach(assertAllowed);
 
-/** Inserts the key after the name of the command. */
+/** Inserts the key after the command's name and subcommand. */
 export function aboutKey(key: string | Buffer, [name, ...args]: Command): Command {
   const named = FAMILIES.has(name) ? 1 : 0;
   return [name, ...args.slice(0, named), key, ...args.slice(named)];

@@ -120,7 +120,7 @@ function fromStackExchange(input: string): ConnectionBuilder | undefined {
   if (!url) return undefined;
   const options = new Options(assignments(pairs));
   const [first, ...others] = url.hosts;
-  // That client has another default port with TLS.
+  // StackExchange.Redis defaults to port 6380 with TLS.
   const port = first.port ?? (options.takeBoolean("ssl") && !options.peek("serviceName") ? AZURE_TLS_PORT : undefined);
   return fromUrl({ ...url, hosts: [{ ...first, port }, ...others] }, options);
 }

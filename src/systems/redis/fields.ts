@@ -54,7 +54,8 @@ const fields: readonly Field[] = [
   HOST_MAP_FIELD,
   ...ROUTE_FIELDS,
   ...sentinelFields,
-  // Not an alias of `hostMap`: it maps only announced addresses, and certificates must name the mapped host.
+  // `natMap` is not an alias of `hostMap`: it maps only announced addresses, and certificates must name the mapped
+  // host.
   {
     name: "natMap",
     type: "map",
@@ -73,7 +74,10 @@ export const connectionSchema: ConnectionSchema = {
   fields,
   servers: listServers,
   localhost: { port: 6379, values: { url: "redis://localhost:6379" } },
-  /** The masters of the locks are part of it: they get the password, too, and nobody may add one behind its owner's back. */
+  /**
+   * The servers that receive the password. They include the lock masters, so that nobody can add one without the
+   * consent of the password's owner.
+   */
   endpoint(values) {
     const urls = [String(values.url ?? ""), ...readLockSettings(values).masters];
     return [...new Set(urls.map(serverIn))].join(", ");

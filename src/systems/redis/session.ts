@@ -80,7 +80,7 @@ export async function openSession(connection: Connection, context: SessionContex
         ? undefined
         : text("Searched key names only. Searching {0} values resets their idle time on this server.", count(values)),
   });
-  // The search has the session without the reports, since they are not data.
+  // The reports are added after the search is created, because they are not data and must not be searched.
   const withServerRows = {
     ...session,
     search,

@@ -1,7 +1,7 @@
 import type { Access, AllowedRequests } from "../../core/contract/system";
 import { MAY_EDIT, notAllowed } from "../kit/allowed";
 
-/** All requests that only look, with their types in the protocol. No request may set a watch. */
+/** The read-only requests, with their type numbers in the protocol. No request may set a watch. */
 const LOOKS = {
   auth: 100,
   closeSession: -11,
@@ -18,7 +18,7 @@ const EDITS = { create: 1, createContainer: 19, createTTL: 21, delete: 2, setDat
 
 export type Operation = keyof typeof LOOKS | keyof typeof EDITS;
 
-/** Their last byte says whether to set a watch. */
+/** The requests whose last byte says whether to set a watch. */
 const WATCHING: ReadonlySet<Operation> = new Set(["exists", "getChildren2", "getData"]);
 
 /** The four-letter words that are sent. They need no session. */
@@ -31,7 +31,7 @@ export const allowed: readonly AllowedRequests[] = [
   { when: `in an edit ${MAY_EDIT}`, names: Object.keys(EDITS) },
 ];
 
-/** The type that a request is sent with. Throws a failure "forbidden" for one that may not be sent. */
+/** The type number of a request. Throws a "forbidden" failure if the request is not allowed. */
 export function requireAllowedType(operation: Operation, body: Uint8Array, access: Access): number {
   const types: Readonly<Record<string, number>> = access === "edit" ? { ...LOOKS, ...EDITS } : LOOKS;
   const type = Object.hasOwn(types, operation) ? types[operation] : undefined;

@@ -16,7 +16,7 @@ const declared = declareServers("ZooKeeper", servers);
 
 export const declaredServers = declared.servers;
 
-/** The servers as the profile lists them, before its host map. */
+/** The servers as the profile lists them, before `hostMap` is applied. */
 export const listedServers = servers.of;
 
 const chroot: Field = {
