@@ -68,7 +68,7 @@ export function segmentText(escaped: string): string | undefined {
   return escaped.includes("~") ? utf8(segmentBytes(escaped)) : escaped;
 }
 
-/** Names as a person reads them: `topics/orders`. */
+/** Formats a path for display: `topics/orders`. */
 export const shownPath = (path: readonly string[]): string =>
   path.map((escaped) => shown(segmentText(escaped) ?? escaped)).join("/");
 

@@ -72,7 +72,7 @@ function sequenceLength(bytes: Uint8Array, at: number): number {
   return at + length <= bytes.length ? length : 0;
 }
 
-/** Shortened to `most` characters for a row, by whole code points. */
+/** Shortens a text to at most `max` code points, the last of which is then an ellipsis. */
 export function clip(text: string, most: number): string {
   if (text.length <= most) return text;
   let end = 0;

@@ -3,7 +3,7 @@ import type { Missing } from "./contract/lag";
 import type { SearchStep } from "./contract/search";
 import { count, english, joinSentences, render, size, type Text, text } from "./text";
 
-/** Distinct reasons that are kept. Each of a million records can fail for a reason of its own. */
+/** Max distinct reasons that are kept. Each of a million records can fail for a reason of its own. */
 const MAX_REASONS = 20;
 const OTHER_REASONS = text("More data was skipped for other reasons.");
 

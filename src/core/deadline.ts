@@ -91,7 +91,7 @@ export const systemClock: Clock = {
   },
 };
 
-/** milliseconds of work after which the event loop gets its turn: all extensions share one thread */
+/** Milliseconds of work before yielding to the event loop, since all extensions share one thread. */
 const SLICE = 5;
 
 let last: Promise<void> = Promise.resolve();

@@ -1,9 +1,9 @@
 import { Decimal, type Decoded, Tagged } from "./decoded";
 
-/** most characters of a written value, and most levels of nesting */
+/** Max characters of a written value, and max levels of nesting. */
 const LENGTH_MOST = 8 * 1024 * 1024;
 const DEPTH_MOST = 200;
-/** characters of a line that holds a whole list or map */
+/** Max characters of a list or map that is written in one line. */
 const LINE = 100;
 
 /**
@@ -14,7 +14,7 @@ const LINE = 100;
 export const decodedJson = (value: Decoded, { indent = "", most = LENGTH_MOST } = {}): string =>
   new Writer(most, false).write(value, indent);
 
-/** The same in one line and without spaces, for programs. */
+/** Like `decodedJson`, in one line and without spaces, for programs. */
 export const decodedLine = (value: Decoded, most = LENGTH_MOST): string => new Writer(most, true).write(value, "");
 
 /** A list or a map: pairs of a name, where it is a map, and a value. */
@@ -107,7 +107,7 @@ function collectionOf(value: Decoded): Collection {
   return { brackets: "[]", entries: Array.isArray(value) ? value.map((item: Decoded) => [undefined, item]) : [] };
 }
 
-/** A map whose keys are not all strings, which JSON has no notation for. */
+/** Converts a map to a list of key-value objects, since JSON has no notation for keys other than strings. */
 const pairsOf = (entries: ReadonlyMap<Decoded, Decoded>): Collection => ({
   brackets: "[]",
   entries: [...entries].map(([key, value]) => [

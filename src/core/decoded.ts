@@ -1,7 +1,7 @@
 /**
- * What bytes mean, exactly: whole numbers beyond 2^53 are `bigint`, fractions whose digits count are `Decimal`, dates
- * and times are text by ISO 8601. Records and maps are a `Map`, which keeps the order and keys of any kind. Values of
- * pickles and Java streams may share parts and contain themselves: code that walks them needs a limit.
+ * A decoded value, without loss: integers beyond 2^53 are `bigint`, fractions whose digits matter are `Decimal`, dates
+ * and times are ISO 8601 text. Records and maps are a `Map`, which keeps the order and allows keys of any type. Values
+ * of pickles and Java streams may share parts and contain themselves, so code that walks them needs a limit.
  */
 export type Decoded =
   | null

@@ -13,7 +13,7 @@ export function knownLoss(...what: readonly Text[]): Loss {
 /** @param why a full sentence that says why the amount is unknown */
 export const unknownLoss = (what: Text, why: Text): Loss => ({ kind: "unknown", what, why });
 
-/** A modal dialog does not scroll on every platform. */
+/** Limits of the values that a confirmation shows, since a modal dialog does not scroll on every platform. */
 const MAX_PREVIEW_CHARACTERS = 300;
 const MAX_PREVIEWS = 5;
 

@@ -1,4 +1,6 @@
-/** Groups are in the order in which their keys first occur. `Map.groupBy` is not in Node 20, where tests run. */
+/**
+ * Groups items by key, in the order in which the keys first occur. `Map.groupBy` is not in Node 20, where tests run.
+ */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {

@@ -4,14 +4,14 @@ const [NEWLINE, SPACE] = [0x0a, 0x20];
 
 const isSpace = (byte: number): boolean => byte === SPACE || byte === NEWLINE || byte === 0x0d || byte === 0x09;
 
-/** bytes of a list or an object that is written in one line */
+/** Max bytes of a list or an object that is written in one line. */
 const LINE = 100;
-/** levels that are indented: beyond them, spaces would be most of the output */
+/** Max levels that are indented. With more, spaces would be most of the output. */
 const LEVELS = 50;
 
 /**
- * Sets JSON out in lines for people without touching any of its tokens: numbers keep their digits, and names that occur
- * twice stay. It creates no values, so 5 MB take no longer than with `JSON.parse`. Invalid JSON stays invalid.
+ * Pretty-prints JSON without changing its tokens: numbers keep their digits, and duplicate names stay. It creates no
+ * values, so 5 MB take no longer than with `JSON.parse`. Invalid JSON stays invalid.
  */
 export function layOutJson(json: Uint8Array, indent = ""): Uint8Array {
   return new Layout(json, indent.length).run();

@@ -10,12 +10,12 @@ const known = new Map<string, Cleaner>();
 
 type Cleaner = (said: string) => string;
 
-/** Each login may bring a new token, and each message is searched for all secrets. */
+/** Max secrets that are kept. Each login may bring a new token, and each message is searched for all secrets. */
 const MAX_SECRETS = 1_000;
 
 const HIDDEN = "•••";
 
-/** Every system gets its secrets through this function, which registers them. */
+/** Fetches a secret and registers it for redaction. Every system gets its secrets through this function. */
 export async function secretOf(
   context: { secret(field: string): Promise<string | undefined> },
   field: string,
@@ -102,7 +102,9 @@ function agreement(said: string, at: number, form: string): number {
   return length;
 }
 
-/** In the base64 of `user:password`, a secret has one of three forms, depending on the number of bytes before it. */
+/**
+ * The three forms that a secret can have in the base64 of `user:password`, depending on the number of bytes before it.
+ */
 function base64Of(secret: string): readonly string[] {
   return [0, 1, 2].map((before) => {
     const encoded = Buffer.concat([Buffer.alloc(before), Buffer.from(secret)]).toString("base64");

@@ -4,9 +4,9 @@ import { withoutLogin } from "./known-secrets";
 import { type Text, text } from "./text";
 
 /**
- * The fields of a connection that speak of locks, in the settings `"locks": { "masters": […], "patterns": […],
- * "conventions": { "jobs:*": "hash holder:owner fencing:epoch" } }`. `readLockSettings` leaves out what is invalid, and
- * `lockSettingsProblem` reports it.
+ * The lock fields of a connection, written in the settings as `"locks": { "masters": […], "patterns": […],
+ * "conventions": { "jobs:*": "hash holder:owner fencing:epoch" } }`. `readLockSettings` leaves out invalid entries, and
+ * `lockSettingsProblem` reports them.
  */
 export const LOCK_MASTERS = "locks.masters";
 export const LOCK_PATTERNS = "locks.patterns";
@@ -38,8 +38,8 @@ export function lockSettingsProblem(values: Values): { readonly field: string; r
 }
 
 /**
- * `string`, `string {holder}:{fencing}`, `json holder:owner.id fencing:token`, `hash holder:owner fencing:epoch`; the
- * fencing token may be an entry of its own: `fencing:key:token:{name}`.
+ * Parses a custom convention: `string`, `string {holder}:{fencing}`, `json holder:owner.id fencing:token` or `hash
+ * holder:owner fencing:epoch`. The fencing token may be a separate entry: `fencing:key:token:{name}`.
  */
 export function readConvention(pattern: string, way: string): OwnConvention | ReturnType<typeof text> {
   const [type, ...words] = way.trim().split(/\s+/);

@@ -1,13 +1,13 @@
 import { Decimal, type Decoded, Tagged } from "./decoded";
 
-/** most lists and maps in a result, and most levels: parts may be shared, and may contain themselves */
+/** Max lists and maps in a result, and max levels of nesting. Values may share parts and contain themselves. */
 const COLLECTIONS_MOST = 1_000_000;
 const DEPTH_MOST = 200;
 
 /**
- * What a value means, for programs: JavaScript's own types and nothing else. Whole numbers beyond 2^53 are `bigint`, bytes a
- * `Uint8Array`, decimals their digits as text. Maps are objects, those with other keys than text a list of pairs.
- * What is too much, too deep, or contains itself is `{ $omitted: <why> }`.
+ * Converts a decoded value to JavaScript's own types, for programs. Integers beyond 2^53 are `bigint`, bytes a
+ * `Uint8Array`, decimals their digits as text. A map is an object, or a list of pairs if not all keys are text. A part
+ * that is too large, too deep or contains itself is `{ $omitted: <why> }`.
  */
 export const plainValue = (value: Decoded, most = COLLECTIONS_MOST): unknown => new Plain(most).of(value);
 

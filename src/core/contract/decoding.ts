@@ -1,10 +1,13 @@
 import type { Decoded } from "../decoded";
 import type { Text } from "../text";
 
-/** Who chose the format: a rule of the user, the id of a schema, the bytes themselves, or "Decode As…". */
+/**
+ * How the format was chosen: by a user's rule, by a schema ID in the value, by the content, by "Decode As…", or by a
+ * guess.
+ */
 export type ChosenBy = "rule" | "registry" | "content" | "asked" | "guess";
 
-/** What a value means, and how that was found out. */
+/** A decoded value, with its format and how that was chosen. */
 export interface Decoding {
   /** the outermost first: `["gzip", "avro"]`; `["bytes"]` where nothing fits */
   readonly format: readonly string[];
@@ -25,7 +28,7 @@ export interface DecodingProblem {
   readonly why: Text;
   /** the first byte that does not fit */
   readonly at?: number;
-  /** true: the schema registry could not be asked, so that the value may well be decoded later */
+  /** true: the schema registry did not respond, so a later attempt may succeed */
   readonly isUnanswered?: boolean;
   /** true: the value is valid, but the schema of a part of it is missing */
   readonly isPartial?: boolean;
@@ -43,31 +46,34 @@ export interface SchemaText {
   readonly file?: string;
 }
 
-/** Where a value comes from: the rules of `decode` are matched against this. */
+/** Where a value comes from. The `decode` rules are matched against it. */
 export interface DecodedThing {
   /** as a rule names it: a topic, a key, a path */
   readonly name: string;
-  /** "header" is also the name of a hash field: rules apply to neither */
+  /** "header" also stands for the name of a hash field. Rules apply to neither. */
   readonly role: "key" | "value" | "header";
   /** of a Kafka record's header: its name, which may imply a format */
   readonly header?: string;
-  /** true in Redis and Memcached, whose clients use other serializers than Kafka's */
+  /** true: the value is from Redis or Memcached, whose clients use other serializers than Kafka's */
   readonly isCached?: boolean;
-  /** of a Kafka record: some serializers name their schema here */
+  /** the headers of the Kafka record, in which some serializers name their schema */
   readonly headers?: readonly { readonly key: Uint8Array; readonly value: Uint8Array | null }[];
-  /** of a Kafka record's value: its key, which in Kafka's own topics says what the value is */
+  /**
+   * the key of the Kafka record, if this is its value. In Kafka's internal topics, the key determines the value's
+   * format.
+   */
   readonly recordKey?: Uint8Array | null;
 }
 
-/** Finds out what values mean. A session gets one from `SessionContext`, so that rows, tooltips and documents say the same. */
+/** Decodes values. A session gets its decoder from `SessionContext`, so that rows, tooltips and documents agree. */
 export interface ValueDecoder {
   /** Whether a rule applies to this value: then it is decoded even if it looks like text. Cheap. */
   hasRule(thing: DecodedThing): boolean;
-  /** The format in that rule, as it is written, for a file that is read in parts. */
+  /** The format that the matching rule names, as written. Used for files that are read in parts. */
   ruleFor?(thing: DecodedThing): string | undefined;
   /** Rejects only when `signal` is aborted: what cannot be decoded is in `problems`. */
   decode(bytes: Uint8Array, thing: DecodedThing, signal: AbortSignal): Promise<Decoding>;
-  /** For “Decode As…”. @param format as a rule writes it: `gzip > msgpack` */
+  /** Decodes with a given format, for “Decode As…”. @param format as a rule writes it: `gzip > msgpack` */
   decodeAs(bytes: Uint8Array, format: string, thing: DecodedThing, signal: AbortSignal): Promise<Decoding>;
   /** A schema file of the workspace with its imports, for encoding. @param path as a rule writes it */
   schemaFile?(path: string, signal: AbortSignal): Promise<RegisteredSchema>;
@@ -80,18 +86,20 @@ export interface SchemaRegistry {
    * @param subject selects the context, since each counts its own IDs; the schema may belong to other subjects
    */
   schema(id: number | string, signal: AbortSignal, subject?: string): Promise<RegisteredSchema>;
-  /** For values without an ID. */
+  /** Looks up a schema by subject and version, for values without an ID. */
   version?(subject: string, version: number | "latest", signal: AbortSignal): Promise<RegisteredSchema>;
 }
 
 export interface RegisteredSchema {
   readonly type: "AVRO" | "PROTOBUF" | "JSON";
   readonly id: number | string;
-  /** where it is registered, as far as the registry tells: several topics may share a schema */
+  /**
+   * the subjects that it is registered under, as far as the registry reports them: several topics may share a schema
+   */
   readonly subjects: readonly SchemaVersion[];
-  /** of Protobuf maybe a FileDescriptorProto in base64 */
+  /** the schema's source; for Protobuf, it may be a FileDescriptorProto in base64 */
   readonly text: string;
-  /** what it refers to, by the name in the schema: `common.proto`, `shop.Address` */
+  /** the referenced schemas, by the name that this schema uses: `common.proto`, `shop.Address` */
   readonly references: ReadonlyMap<string, RegisteredSchema>;
   /** true: a later request may give another result, so it must not be cached for long */
   readonly isProvisional?: boolean;

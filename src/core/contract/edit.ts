@@ -4,15 +4,15 @@ import type { Text } from "../text";
 import type { SchemaRegistry } from "./decoding";
 
 /**
- * Something that can be done with nodes, known before a session is open: the command of the palette, the entry in the
- * rows' menu and what is dropped onto a row are all made from it.
+ * The declaration of an edit, which is known before a session is open. Its palette command, its entry in the rows' menu
+ * and its handling of dropped files are generated from it.
  */
 export interface Edit {
   /** the last part of the command's name: `clusterObserver.hdfs.upload` has `upload` */
   readonly id: string;
   /** as a menu shows it: "Upload…" */
   readonly title: Text;
-  /** what the palette shows between system and title, where the title does not say it: "Kafka: Topic: Delete…" */
+  /** shown in the palette between system and title, if the title does not name its object: "Kafka: Topic: Delete…" */
   readonly subject?: Text;
   /** kinds of nodes that it works on, as in `Node.kind`; "connection" for the row of the connection itself */
   readonly on: readonly string[];
@@ -33,23 +33,28 @@ export interface Edit {
 }
 
 /**
- * Edits of one connection. A profile that observes has only those that read: `form` and `plan` of any other reject with
- * a failure "forbidden", and the client refuses what they would send.
+ * The edits of one connection. An observe-only profile has only the edits that read: for any other, `form` and `plan`
+ * reject with a failure "forbidden", and the client refuses to send its requests.
  */
 export interface EditSource {
-  /** What must be asked first. */
+  /** The inputs to ask the user for before `plan`. */
   form(id: string, targets: readonly Address[], signal: AbortSignal): Promise<readonly EditInput[]>;
-  /** What will be done, without doing any of it. Rejects with a `Failure` that names the answer where one is not good. */
+  /** Plans an edit without changing anything. If an answer is invalid, rejects with a `Failure` that names it. */
   plan(id: string, targets: readonly Address[], answers: Answers, signal: AbortSignal): Promise<EditPlan>;
-  /** What saving a document will do, where a `Preview` is `writable`. Rejects "changed" where it is not `loaded` any more. */
+  /**
+   * Plans to save a document whose `Preview` is `writable`. Rejects with "changed" if the server's value no longer
+   * equals `loaded`.
+   */
   write?(address: Address, content: Uint8Array, loaded: Uint8Array, signal: AbortSignal): Promise<EditPlan>;
-  /** What sending records again will do, also those of another connection. */
+  /** Plans to send records again. They may come from another connection. */
   send?(records: readonly SentRecord[], to: SendTarget, signal: AbortSignal): Promise<EditPlan>;
   /** The `origin` of records that were read from this connection; present together with `send`. */
   readonly origin?: RecordOrigin;
   /** The JSON with comments that an edit with `inEditor` starts from. */
   template?(target: Address, signal: AbortSignal): Promise<Template>;
-  /** What is wrong with such a document. Called after each change, so it asks the server as little as possible. */
+  /**
+   * Checks the document of an edit with `inEditor`. Called after each change, so it sends as few requests as possible.
+   */
   validate?(target: Address, document: string, signal: AbortSignal): Promise<readonly InputProblem[]>;
 }
 
@@ -109,13 +114,13 @@ export interface EditInput {
   readonly fallback?: string;
   readonly optional?: boolean;
   readonly options?: readonly { readonly value: string; readonly label: Text; readonly detail?: Text }[];
-  /** Why a typed text is not good, or nothing. Never asks the server. */
+  /** Returns why a typed text is invalid, or undefined. Never asks the server. */
   check?(typed: string): Text | undefined;
-  /** asked only where this says yes to the answers so far */
+  /** Whether to ask for this input, given the answers so far. */
   onlyIf?(answers: Answers): boolean;
 }
 
-/** By the inputs' names. `content` gives bytes, `files` a list; an optional input that was left out is absent. */
+/** The user's answers, by input name. `content` gives bytes, `files` a list; a skipped optional input is absent. */
 export type Answers = Readonly<Record<string, string | readonly string[] | Uint8Array | undefined>>;
 
 /** What an edit deletes or overwrites, with numbers read from the server: "Deletes 49,999 of 50,000 fields." */
@@ -144,19 +149,20 @@ export interface EditPlan {
   readonly detail: readonly Text[];
   /** what is done, for the button: "Delete" */
   readonly button: Text;
-  /** of an edit that only reads: true if it needs confirmation nevertheless, because it would replace a local file */
+  /** true: an edit that only reads needs confirmation nevertheless, because it would replace a local file */
   readonly asks?: boolean;
-  /** more than fits into a question, to be read before it is answered: the keys that match, the offsets as they will be */
+  /** a document to read before confirming, too long for the question: the matching keys, the new offsets */
   readonly review?: { readonly title: Text; readonly text: string };
   /**
-   * Does it, at most once. Every call to the server has its deadline, the whole has none: it ends when it is done or
-   * when `signal` is aborted. Rejects only if the server confirmed no change; what fails half-way is part of the outcome.
+   * Runs the edit, at most once. Each server call has a deadline, but the edit as a whole has none: it ends when it is
+   * done or when `signal` is aborted. Rejects only if the server confirmed no change; a failure half-way is part of the
+   * outcome.
    */
   apply(progress: (step: EditStep) => void, signal: AbortSignal): Promise<AppliedEdit>;
 }
 
 export interface AppliedEdit extends EditOutcome {
-  /** does what is left, and nothing that was done before */
+  /** a plan for the remaining work, which repeats nothing that is done */
   readonly rest?: EditPlan;
 }
 
@@ -167,7 +173,7 @@ export interface EditStep {
 }
 
 export interface EditOutcome {
-  /** what the server confirmed, a sentence each, few: "3 files were deleted." */
+  /** the changes that the server confirmed, in a few sentences: "3 files were deleted." */
   readonly done: readonly Text[];
   /** what went wrong or is `unconfirmed`, each naming its target */
   readonly failed: readonly Failure[];
@@ -177,6 +183,6 @@ export interface EditOutcome {
   readonly changed: readonly Address[];
   /** the new node, to be revealed in the tree */
   readonly reveal?: Address;
-  /** what was read, to be shown as a document; the ending of its title says which language it is */
+  /** data that the edit has read, to be shown as a document; the file extension of its title selects the language */
   readonly result?: { readonly title: Text; readonly text: string };
 }

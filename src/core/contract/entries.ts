@@ -44,7 +44,7 @@ export interface EntryPage {
   readonly origin?: Origin;
   /** absent on the last page */
   readonly cursor?: string;
-  /** what the profile allows. `add` takes the collection as its target, the others `Entry.target`. */
+  /** the edits that the profile allows. `add` takes the collection as its target, the others `Entry.target`. */
   readonly edits: { readonly add?: Edit; readonly change?: Edit; readonly delete?: Edit };
 }
 

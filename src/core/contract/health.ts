@@ -72,7 +72,10 @@ export interface QuorumMember {
   readonly isInactive?: boolean;
 }
 
-/** Something that works as long as enough of some nodes do: a majority of voters, the in-sync replicas of a partition. */
+/**
+ * A condition for availability: enough of a set of nodes must work. Examples are a majority of voters, and the in-sync
+ * replicas of a partition.
+ */
 export interface Requirement {
   /**
    * what stops otherwise, as a noun phrase: "writes to orders". Requirements with the same subject must share one

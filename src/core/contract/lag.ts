@@ -2,25 +2,24 @@ import type { Address } from "../address";
 import type { Text } from "../text";
 
 /**
- * How far the readers of a system are behind its writers: the consumer groups of Kafka and Redis, and queues. A
- * session that has groups or queues offers this as `session.lag`. Everything here looks only: nothing joins, commits or
- * creates.
+ * Reads how far consumers are behind producers: the consumer groups of Kafka and Redis, and queues. A session that has
+ * groups or queues offers it as `session.lag`. It only reads: it never joins, commits or creates.
  */
 export interface LagSource {
   /**
-   * One reading of the groups. What could not be read stands in `missing`, or as the `problem` of its group or partition;
-   * rejects with a `Failure` only where nothing could be read at all.
+   * Reads one sample of the groups. A part that could not be read is listed in `missing`, or is the `problem` of its
+   * group or partition. Rejects with a `Failure` only if nothing could be read at all.
    */
   sample(request: LagRequest, signal: AbortSignal): Promise<LagSample>;
   /** The times of the records at some positions, for visible rows only: costs one small read for each leader. */
   recordTimes(positions: readonly Position[], signal: AbortSignal): Promise<readonly RecordTime[]>;
-  /** How long topics keep their records, by topic; what could not be read is left out. Remembered for a while. */
+  /** The retention settings by topic, without the topics that could not be read. Cached for a while. */
   retention(topics: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, Retention>>;
   /** The address of a group in the tree and for documents. */
   groupAddress(group: string): Address;
 }
 
-/** What an address of the tree means to the lag panel: one group, or the groups that read a topic. */
+/** The meaning of a tree address for the lag panel: one group, or the groups that read a topic. */
 export interface LagTarget {
   readonly group?: string;
   readonly topic?: string;
@@ -31,7 +30,7 @@ export interface LagRequest {
   readonly groups?: readonly string[];
   /** topics to include even if the source has not found them, where it has to scan for them */
   readonly topics?: readonly string[];
-  /** the groups whose members and their assignment are wanted: one request more for each coordinator */
+  /** the groups whose members and assignments are read, which costs one more request for each coordinator */
   readonly describe: "all" | ReadonlySet<string>;
 }
 
@@ -51,19 +50,21 @@ export interface Missing {
 
 export interface GroupSample {
   readonly id: string;
-  /** `classic`, `consumer`, `share`, `streams`, or what the system calls it; absent where it does not tell */
+  /** `classic`, `consumer`, `share`, `streams`, or the system's own term; absent if it is not reported */
   readonly type?: string;
-  /** as the system writes it: `Stable`, `Empty`, `PreparingRebalance`; absent where it does not tell */
+  /** as the system writes it: `Stable`, `Empty`, `PreparingRebalance`; absent if it is not reported */
   readonly state?: string;
   readonly phase: GroupPhase;
   /** absent: not asked for, or not known (then `problem` says why) */
   readonly members?: readonly MemberSample[];
-  /** by topic and partition: what was committed, and what is assigned to a member that was asked for */
+  /** the partitions with a commit, and those assigned to a member that was read; sorted by topic and partition */
   readonly partitions: readonly PartitionSample[];
   readonly problem?: Problem;
 }
 
-/** "empty": nobody has joined · "rebalancing": partitions are being given out · "unknown": the system does not tell */
+/**
+ * "empty": it has no members · "rebalancing": partitions are being assigned · "unknown": the system does not report it
+ */
 export type GroupPhase = "stable" | "rebalancing" | "empty" | "dead" | "unknown";
 
 export interface MemberSample {
@@ -99,7 +100,7 @@ export interface PartitionSample {
   readonly problem?: Problem;
 }
 
-/** What a system that has no offsets (RabbitMQ) counts itself; each is absent where it does not tell. */
+/** The counters of a system without offsets (RabbitMQ). Each is absent if the system does not report it. */
 export interface QueueFigures {
   /** the two parts of the lag: messages that wait for a consumer, and those that one holds */
   readonly ready?: number;
@@ -128,7 +129,7 @@ export interface StreamFigures {
   readonly added?: bigint;
 }
 
-/** Why something of a group or partition is not known. Never shown as 0. */
+/** Why a figure of a group or partition is unknown. An unknown figure is never shown as 0. */
 export interface Problem {
   readonly kind: "denied" | "unreachable" | "leaderless" | "deleted" | "loading" | "unsupported" | "failed";
   readonly why: Text;

@@ -20,20 +20,22 @@ import type { LockActions } from "./lock-actions";
 export interface LockSource {
   readonly settings: LockSettings;
   /**
-   * The servers that are asked, in the order of the profile: the N of a quorum. Only one if the profile names no
-   * masters: a server, or a whole cluster, in which each name is on one master. Never a replica.
+   * The servers that are read, in the profile's order: the N of a quorum. If the profile names no masters, there is
+   * only one: a server, or a whole cluster, in which each name is on one master. Never a replica.
    */
   readonly masters: readonly Master[];
   /** The types of the entries that its locks consist of; only conventions for these are tried. Absent: those of Redis. */
   readonly entryTypes?: readonly EntryType[];
-  /** the one that `LockTarget.database` means where a lock has none; absent: the system has no databases */
+  /** the database of locks that name none, as `LockTarget.database` writes it; absent: the system has no databases */
   readonly database?: string;
   /**
-   * One reading of the locks named, from every master at the same time. A master that does not answer has a `problem`;
-   * rejects with a `Failure` only where no master answered.
+   * Reads the requested locks once, from all masters in parallel. A master that does not respond has a `problem`.
+   * Rejects with a `Failure` only if no master responded.
    */
   sample(request: LockRequest, signal: AbortSignal): Promise<LockSample>;
-  /** One bounded step of a scan of all masters for names. Goes on where `cursor` says; never waits for the whole. */
+  /**
+   * Runs one bounded step of a scan of all masters for names, continuing at `cursor`. Never waits for the whole scan.
+   */
   discover(request: DiscoverRequest, signal: AbortSignal): Promise<Discovery>;
   /** The address of a lock's entry in the tree and for documents. @param database absent: the connection's own */
   address(name: Uint8Array, database?: string): Address;
@@ -52,19 +54,19 @@ export interface LockSource {
 }
 
 /**
- * What an address of the tree means to the lock panel: one name, or those that begin with a prefix. Both: it may be a
- * lock, or have locks below it.
+ * The meaning of a tree address for the lock panel: one name, or the names that begin with a prefix. If both are set,
+ * the address may be a lock or have locks below it.
  */
 export interface LockTarget {
-  /** where the system has several, each with names of its own */
+  /** set if the system has several databases, each with its own names */
   readonly database?: string;
   readonly name?: Uint8Array;
   readonly prefix?: Uint8Array;
 }
 
-/** What a profile says of its locks, checked: `"locks": { "masters": […], "patterns": […], "conventions": […] }`. */
+/** The checked lock settings of a profile: `"locks": { "masters": […], "patterns": […], "conventions": […] }`. */
 export interface LockSettings {
-  /** the URLs as they stand in the profile; empty: the connection's own server */
+  /** the URLs as written in the profile; empty: the connection's own server */
   readonly masters: readonly string[];
   /**
    * globs of names (`*`, `?`, `[a-z]`, `\` as in Redis' SCAN MATCH); a name without any of these is asked for directly
@@ -85,8 +87,8 @@ export interface OwnConvention {
    */
   readonly holder?: string;
   /**
-   * json: a path · hash: a field; a string's stands in the template. `key:<name>` with `{name}` for the lock's: an
-   * entry of its own
+   * Where the fencing token is. json: a path · hash: a field · string: not set, since the token is part of the
+   * template. `key:<name>` names a separate entry, with `{name}` for the lock's name.
    */
   readonly fencing?: string;
 }
@@ -100,26 +102,28 @@ export interface Master {
 
 export interface LockRequest {
   readonly locks: readonly LockReads[];
-  /** also who is connected to each master, to put an address to a holder (one command for each master) */
+  /** true: also lists the clients of each master, to find the address of a holder (one command for each master) */
   readonly clients?: boolean;
 }
 
-/** What is read of one lock: at most one round trip for each master, whatever the number of locks. */
+/**
+ * The entries to read for one lock. A sample takes at most one round trip for each master, however many locks it has.
+ */
 export interface LockReads {
   readonly name: Uint8Array;
   /** absent: the connection's own */
   readonly database?: string;
   /** the lock's own entry first, then its side entries */
   readonly entries: readonly EntryRead[];
-  /** channels on which those who wait are subscribed: their subscribers are counted (`PUBSUB NUMSUB`) */
+  /** the channels that waiters subscribe to, whose subscribers are counted (`PUBSUB NUMSUB`) */
   readonly channels?: readonly Uint8Array[];
 }
 
 export interface EntryRead {
   readonly key: Uint8Array;
   /**
-   * What it should be. "any": whatever it is is read (the source may remember the type that it found). An entry of
-   * another type comes back as `other` with its type, never as an error of the whole.
+   * The expected type. "any" reads every type; the source may remember the type that it found. An entry of another type
+   * is returned as `other` with its type, and never fails the whole sample.
    */
   readonly as: EntryType | "any";
   /** elements at most (hash fields, list items, members from the lowest score); 100 if absent */
@@ -129,11 +133,11 @@ export interface EntryRead {
 /** "children": nodes below one node (ZooKeeper); a row of a table is a hash (Cassandra) */
 export type EntryType = "string" | "hash" | "list" | "set" | "sortedSet" | "children";
 
-/** Bytes of one value that are read at most; `length` tells of more. */
+/** Max bytes that are read of one value. `length` shows whether it has more. */
 export const VALUE_LIMIT = 4096;
 
 export interface LockSample {
-  /** milliseconds since 1970, before the first question was sent */
+  /** milliseconds since 1970, before the first request was sent */
   readonly takenAt: number;
   /** in the order of `LockSource.masters`, all of them */
   readonly masters: readonly MasterSample[];
@@ -145,15 +149,15 @@ export interface MasterSample {
   readonly id: string;
   /** why it could not be asked; `locks` is empty then */
   readonly problem?: Problem;
-  /** milliseconds since 1970 by our clock: the entries were read between these */
+  /** milliseconds since 1970 by the local clock: the entries were read between these two times */
   readonly sentAt: number;
   readonly answeredAt: number;
   /**
-   * its own clock (`TIME`) in milliseconds since 1970, read between `sentAt` and `answeredAt`; absent where it does not
-   * tell
+   * the server's clock (`TIME`) in milliseconds since 1970, read between `sentAt` and `answeredAt`; absent if it is not
+   * reported
    */
   readonly clock?: number;
-  /** between which two moments of our clock it was read, where these are closer than `sentAt` and `answeredAt` */
+  /** the local times between which `clock` was read, if they are closer together than `sentAt` and `answeredAt` */
   readonly clockBetween?: readonly [sent: number, answered: number];
   /** in the order of the request's locks */
   readonly locks: readonly LockEntries[];
@@ -167,7 +171,7 @@ export interface LockEntries {
   readonly subscribers?: readonly (number | null)[];
 }
 
-/** One entry as it is. */
+/** One entry as the server stores it, not interpreted. */
 export type Entry =
   | { readonly type: "none" }
   | ({ readonly type: "string"; readonly value: Uint8Array } & Extent)
@@ -180,19 +184,16 @@ export type Entry =
       readonly type: "sortedSet";
       readonly members: readonly (readonly [member: Uint8Array, score: number])[];
     } & Extent)
-  /**
-   * in the order in which the system made them: the first holds the lock, the others wait. They disappear with their
-   * sessions.
-   */
+  /** in the order of their creation: the first holds the lock, the others wait. They disappear with their sessions. */
   | ({
       readonly type: "children";
       readonly children: readonly ChildEntry[];
       /** the data of the node itself */
       readonly value?: Uint8Array;
     } & Extent)
-  /** of another type than was asked for (then read again with the next sample), or of one that holds no lock */
+  /** its type is not the requested one (the next sample reads it again), or is one that never holds a lock */
   | { readonly type: "other"; readonly is: string; readonly ttl: number | null }
-  /** this one could not be read: denied by an ACL, or its node of the cluster is away */
+  /** it could not be read: an ACL denies it, or its cluster node is unavailable */
   | { readonly type: "failed"; readonly problem: Problem; readonly ttl?: number | null };
 
 interface Extent {
@@ -205,11 +206,11 @@ interface Extent {
 interface ChildEntry {
   readonly name: Uint8Array;
   readonly value: Uint8Array;
-  /** the session that it ends with; absent: it stays */
+  /** the session that owns this ephemeral node; absent: the node is persistent */
   readonly session?: string;
 }
 
-/** A line of `CLIENT LIST`, as far as it tells who somebody is. */
+/** The fields of a `CLIENT LIST` line that identify a client. */
 export interface LockClient {
   readonly id: string;
   /** `ip:port` */
@@ -218,7 +219,7 @@ export interface LockClient {
   readonly library?: string;
   /** milliseconds that it has been connected */
   readonly age?: number;
-  /** the last command: `blpop` of one that waits */
+  /** its last command, such as `blpop` for a waiter */
   readonly command?: string;
 }
 
@@ -226,7 +227,7 @@ export interface LockClient {
 export interface Notice {
   readonly name: Uint8Array;
   readonly master: string;
-  /** milliseconds since 1970 by our clock, when it came */
+  /** when it arrived, in milliseconds since 1970 by the local clock */
   readonly at: number;
   /** written: set or changed · extended: given a new time to live */
   readonly what: "written" | "extended" | "deleted" | "expired" | "evicted";
@@ -236,15 +237,15 @@ export interface DiscoverRequest {
   /** globs; a name is found when it matches one. Empty: every name, for `filter` to choose */
   readonly patterns: readonly string[];
   readonly filter: ScanFilter;
-  /** most names to scan in this step, at each server */
+  /** max names to scan in this step, at each server */
   readonly budget: number;
   /** of the previous step; absent: start a new scan */
   readonly cursor?: string;
 }
 
-/** Cheap and never throwing: called for every name of a scan. */
+/** Selects the names of a scan that may be locks. Called for every name, so it is cheap and never throws. */
 export interface ScanFilter {
-  /** "lock": keep it · "look": ask `shape` · "no": pass it over (also a side entry of another lock) */
+  /** "lock": keep the name · "look": call `shape` · "no": skip it, as for a side entry of another lock */
   name(name: Uint8Array): "lock" | "look" | "no";
   /**
    * The max length that `shape` accepts for this key; undefined if the length does not affect its result, so that it

@@ -1,9 +1,9 @@
 import type { Text } from "../text";
 
-/** Which node has answered. Present only if the connection is set to read from replicas. */
+/** The node that a result was read from. Present only if the connection is set to read from replicas. */
 export interface Origin {
-  /** true: at least a part is from a replica, and may be stale; false: the primary had to answer instead */
+  /** true: at least a part is from a replica, and may be stale; false: the read fell back to the primary */
   readonly isReplica: boolean;
-  /** shown with the answer: "From replica 10.0.0.2:6379, may be stale" */
+  /** shown with the result: "From replica 10.0.0.2:6379, may be stale" */
   readonly label: Text;
 }

@@ -27,8 +27,8 @@ import type { Origin } from "./origin";
  */
 export interface SearchSource {
   /**
-   * Continues the search for a moment, well within the timeout of a call.
-   * Rejects with a `Failure` where nothing can be searched at all: no such topic, no server that answers.
+   * Runs one short step of the search, well within the timeout of a call. Rejects with a `Failure` if nothing can be
+   * searched at all: the topic does not exist, or no server responds.
    */
   search(address: Address, request: SearchRequest, signal: AbortSignal): Promise<SearchStep>;
 }
@@ -43,11 +43,11 @@ export interface SearchRequest {
   readonly order?: "newest" | "oldest";
   /** only these partitions of a topic */
   readonly partitions?: readonly number[];
-  /** hits of this step at most */
+  /** max hits of this step */
   readonly limit: number;
-  /** where the step before ended; `from`, `to`, `order` and `partitions` have to be the same, the filter may be another */
+  /** from the previous step. `from`, `to`, `order` and `partitions` must be unchanged; the filter may differ. */
   readonly cursor?: string;
-  /** true: a search that would read much pauses before it does, and says how much */
+  /** true: before a search reads a lot, it pauses and reports the amount */
   readonly asksFirst?: boolean;
   /**
    * For servers on which reading contents leaves a trace, such as a reset idle time. true: contents are read · false: they
@@ -55,15 +55,18 @@ export interface SearchRequest {
    */
   readonly allowTrace?: boolean;
   /**
-   * true: instead of being complete, the search waits for what is new. Each step with the cursor looks at what has come
-   * since; pause between the steps while `state` is "atEnd". Without `from` it begins at the end.
+   * true: at the end, the search waits for new data instead of completing. Each step with the cursor reads what has
+   * arrived since; pause between the steps while `state` is "atEnd". Without `from`, it begins at the end.
    */
   readonly follow?: boolean;
   /** Only the panel that the user opened for this very address sets it. Without it, a source never subscribes. */
   readonly subscriber?: Subscriber;
 }
 
-/** For data that servers do not store, and send only to subscribers, which others can notice. */
+/**
+ * Permission to subscribe, for data that servers do not store and send only to subscribers. Others can notice a
+ * subscription.
+ */
 export interface Subscriber {
   /** the same object for all searches of one panel; what was received is kept as long as it exists */
   readonly owner: object;
@@ -81,7 +84,7 @@ export type SearchPosition =
 export interface SearchStep {
   /** in the order asked for, as far as this step has read; the times of partitions overlap between steps */
   readonly hits: readonly SearchHit[];
-  /** what was read since the search began */
+  /** the ranges that were read since the search began */
   readonly searched: readonly SearchedRange[];
   /** the same in one line: "812,004 of 1,000,000 offsets, 3 of 5 partitions to the end" */
   readonly progress: Text;
@@ -96,17 +99,17 @@ export interface SearchStep {
    */
   readonly state: "searching" | "paused" | "atEnd" | "complete";
   readonly why?: Text;
-  /** where to go on; absent where nothing is left to read */
+  /** where to continue; absent if nothing is left to read */
   readonly cursor?: string;
-  /** what this step has read, for the speed */
+  /** the amount that this step has read, from which the speed is computed */
   readonly read: { readonly records: number; readonly bytes: number };
   /** since the search began */
   readonly origin?: Origin;
 }
 
 /**
- * Of a partition, the offsets from `from` to before `to` were read: all that were asked for where `to - from` is `of`.
- * Keys and files are counted from 0.
+ * The range that was read of a partition: the offsets from `from` to before `to`. It is complete if `to - from` equals
+ * `of`. Keys and files are counted from 0.
  */
 export interface SearchedRange {
   /** the partition: `orders/2`; or the folder */
@@ -114,7 +117,7 @@ export interface SearchedRange {
   readonly address: Address;
   readonly from: bigint;
   readonly to: bigint;
-  /** how many were asked for; absent where that is not known */
+  /** how many were requested; absent if unknown */
   readonly of?: bigint;
   /** why some of it was not read: its broker is down, a batch is damaged */
   readonly problem?: Text;
@@ -145,9 +148,9 @@ export interface SearchedItem {
   readonly headers: readonly { readonly key: Uint8Array; readonly value: Uint8Array | null }[];
   /** metadata: `topic`, `partition`, `offset`, `time` */
   readonly facts: ReadonlyMap<string, Decoded>;
-  /** The key or the value where the reader sees it as the text that it is; undefined where it has to be decoded, or is null. */
+  /** The key or the value, if it is shown as plain text; undefined if it must be decoded, or is null. */
   text(role: "key" | "value"): string | undefined;
-  /** What the key or the value means, by the rules of the reader. Decodes once. */
+  /** The key or the value, decoded by the user's rules. Each is decoded only once. */
   decoded(role: "key" | "value"): Promise<Decoded>;
   /**
    * Why `decoded`, once it has resolved, returned bytes or only a part: a missing schema, corrupt data, a limit.
@@ -160,23 +163,26 @@ export interface SearchedItem {
   decodedHeader(at: number): Promise<Decoded>;
 }
 
-/** What to look for. Made by `filterOf` in src/features/search; a source only asks it. */
+/** The compiled conditions of a search. `compileFilter` in src/features/search makes it; a source only calls it. */
 export interface SearchFilter {
   /** the exact key, if only records with this key match: the source may know where they are */
   readonly key?: Uint8Array;
   /**
-   * Bytes that have to occur in plain text that matches, so that most records are passed over without decoding them.
-   * Absent where there are none: every record is looked at.
+   * Bytes that occur in every matching plain text, so that most records can be skipped without decoding. If absent,
+   * every record is checked.
    */
   readonly literal?: SearchLiteral;
   /** Rules out a JSON value by a few of its fields, so that the others need not be parsed. */
   readonly projection?: SearchProjection;
   matches(item: SearchedItem): Promise<MatchResult>;
-  /** The same for a name alone. Absent where the conditions are about contents, so that names cannot fulfil them. */
+  /** Like `matches`, for a name alone. Absent if the conditions are about contents, so that no name can meet them. */
   matchesName?(name: Uint8Array): string | undefined;
 }
 
-/** A match, as `SearchHit.found`; undefined for no match; or why that cannot be told, which the source reports as a gap. */
+/**
+ * The result of a filter: a match as `SearchHit.found`, undefined for no match, or why it is undecided, which the
+ * source reports as a gap.
+ */
 export type MatchResult = string | undefined | Undecided;
 
 export interface Undecided {
@@ -195,11 +201,11 @@ export interface SearchLiteral {
   next(bytes: Uint8Array, at: number): number;
   /** one of these parts has to contain it; whether other parts do does not matter */
   readonly parts: readonly ("key" | "value" | "headers")[];
-  /** true: it occurs in whatever matches, also where the bytes are no text */
+  /** true: it occurs in every matching item, even if the bytes are not text */
   readonly inAnyBytes?: boolean;
 }
 
-/** What a person or another extension asks for. All conditions have to hold. */
+/** A search as a user or another extension states it. All conditions must hold. */
 export interface SearchQuery {
   /** occurs in the key, the value or the headers, as the reader sees them */
   readonly text?: string;
@@ -210,7 +216,7 @@ export interface SearchQuery {
   readonly key?: string | Uint8Array;
   /** `value.amount > 100 and not headers.test = "yes"` */
   readonly expression?: string;
-  /** of times without an offset, as `Intl` names it; default: that of this machine */
+  /** the zone of times without an offset, as `Intl` names it; default: that of this machine */
   readonly timeZone?: string;
 }
 

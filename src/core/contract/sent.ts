@@ -1,12 +1,12 @@
 import { withoutSecrets } from "../known-secrets";
 import { clockFormat, type LocaleContext, render, size, type Text, text } from "../text";
 
-/** How a call ended: the server's answer was good, it was an error, or there was none. */
+/** How a call ended: with a successful response, with an error response, or without a response. */
 type SentOutcome = "answered" | "refused" | "unanswered";
 
 /**
- * One round trip to a server: what was asked, in the protocol's own words, and figures. Never a name, a value, a
- * secret.
+ * One round trip to a server: the operation in the protocol's own words, and its figures. Never holds a name, a value
+ * or a secret.
  */
 export interface SentCall {
   /** 1 for the first of its connection */
@@ -32,17 +32,17 @@ export type SentEnd = Pick<SentCall, "outcome" | "sent" | "received" | "code">;
 /** Records how a call ended. */
 export type EndOfCall = (end: SentEnd) => void;
 
-/** calls of one connection that are remembered */
+/** number of calls that are kept for each connection */
 const CAPACITY = 2_000;
 
-/** What was sent over one connection of a profile: the last calls that have ended, in the order in which they did. */
+/** The log of one connection: its most recent finished calls, in the order in which they ended. */
 export class SentLog {
   private readonly ring: SentCall[] = [];
   private ended = 0;
 
   constructor(private readonly capacity = CAPACITY) {}
 
-  /** calls that have ended since the beginning; those that the ring has lost count, too */
+  /** number of all calls that have ended, including those that are no longer kept */
   get total(): number {
     return this.ended;
   }

@@ -44,7 +44,7 @@ export interface TlsSettings {
   readonly clientPrefix?: string;
 }
 
-/** One server that a connection leads to, with all that it takes to connect without the system's own client. */
+/** One server of a connection, with everything that is needed to connect without the system's own client. */
 export interface Server extends Destination {
   /** "Redis", "Kafka's broker 2", "The DataNode": what kind of server it is */
   readonly role: Text;
@@ -57,7 +57,7 @@ export interface Server extends Destination {
 interface ServerFields {
   /** the field with the host and the port; absent for a node that the cluster announced */
   readonly host?: string;
-  /** from announced addresses to those that can be reached */
+  /** the field that maps announced addresses to reachable ones */
   readonly map?: string;
   readonly ca?: string;
   readonly serverName?: string;

@@ -16,8 +16,8 @@ import type { Dial, Server } from "./server";
 import type { UsageSource } from "./usage";
 
 /**
- * What Cluster Observer asks of a system (Redis, Kafka, HDFS, and whatever comes next).
- * A new system is one folder that implements `System`, and one line in systems/index.ts.
+ * The contract of a system, such as Redis, Kafka or HDFS. A new system is one folder that implements `System`, and one
+ * line in systems/index.ts.
  */
 export interface System {
   /** as in a profile's `"system"`, in lower case */
@@ -42,7 +42,7 @@ export interface System {
    * client is loaded, and a stored secret is bound to them.
    */
   servers?(values: Values): readonly Server[];
-  /** all that is ever sent to its servers: docs/safety.md shows it, and the client lets nothing else through */
+  /** every request that may be sent to its servers: docs/safety.md lists them, and the client refuses all others */
   readonly allowed: readonly AllowedRequests[];
   /** the features that its sessions offer apart from the tree, and on which rows */
   readonly offers?: Offers;
@@ -52,7 +52,7 @@ export interface System {
   readonly edits?: readonly Edit[];
   /** the title of the command that filters its view, which says what it filters */
   readonly filter: Text;
-  /** what the box of that command takes, where it is more than a part of a name or a pattern */
+  /** the help text of that command's input box, if it accepts more than a part of a name or a pattern */
   readonly filterHelp?: Text;
   /** What a developer can type to find something, one entry for each "Go to…" command. */
   readonly goTo: readonly GoTo[];
@@ -77,7 +77,7 @@ export type Value = string | number | boolean | readonly string[] | Readonly<Rec
 export type Values = Readonly<Record<string, Value>>;
 
 export interface Field {
-  /** `locks.masters` stands in the settings as `"locks": { "masters": … }` */
+  /** `locks.masters` is written in the settings as `"locks": { "masters": … }` */
   readonly name: string;
   readonly type: "text" | "number" | "boolean" | "list" | "map" | "file" | "secret";
   /** a short name, and one sentence that says what to enter */
@@ -106,20 +106,20 @@ export interface Field {
 export interface SystemSetting {
   readonly name: string;
   readonly fallback: string | number | boolean;
-  /** the least and the largest number */
+  /** the minimum and maximum of a number */
   readonly range?: readonly [least: number, most: number];
   /** for a boolean setting: the last part of the id of the command that toggles it, in the view's menu */
   readonly toggle?: string;
 }
 
-/** Turns what somebody types into an address: "orders/2@1042", "/user/hadoop", "app:user:42". */
+/** Parses typed text into an address: "orders/2@1042", "/user/hadoop", "app:user:42". */
 export interface GoTo {
   /** the last part of the command's name: `clusterObserver.kafka.goToOffset` has `goToOffset` */
   readonly id: string;
   readonly title: Text;
   readonly help: Text;
   readonly placeholder: string;
-  /** what is a link in terminals and logs, with the flag `g`; `parse` takes what it matches */
+  /** finds links in terminals and logs, with the flag `g`; each match is passed to `parse` */
   readonly link?: RegExp;
   /** The address below `root`, or why there is none. Never asks the server. */
   parse(typed: string, root: Address): Address | Text;
@@ -154,7 +154,7 @@ export interface SessionContext {
   readonly timeout: () => number;
   /** A setting of the system, without the prefix `clusterObserver.<system>.`, read when it is needed. */
   setting<T extends string | number | boolean>(name: string, fallback: T): T;
-  /** Says that the connection was lost by itself; the pool will open a new session when it is next wanted. */
+  /** Reports that the connection was lost. The pool opens a new session for the next call. */
   lost(reason: unknown): void;
   /** One line for the log: an operation, never a secret or a value. */
   log(line: string): void;
@@ -165,19 +165,21 @@ export interface SessionContext {
 }
 
 /**
- * An open connection. Every method looks only: it leaves no trace at the server. Every method rejects with a `Failure`
- * and ends when `signal` is aborted. Methods may be called at the same time.
+ * An open connection. Every method only reads, and leaves no trace at the server. Every method rejects with a `Failure`
+ * and ends when `signal` is aborted. Methods may be called concurrently.
  */
 export interface Session {
   /** One page of what is directly below `parent` (the connection's root has an empty path). */
   children(parent: Address, request: PageRequest, signal: AbortSignal): Promise<Page>;
-  /** The node at an address, as `children` of its parent would show it; undefined where nothing is there. */
+  /** The node at an address, as `children` of its parent would show it; undefined if it does not exist. */
   find(address: Address, signal: AbortSignal): Promise<Node | undefined>;
-  /** The rows from the connection down to an address (without it), where they are not simply its prefixes. */
+  /**
+   * The rows from the connection down to an address, excluding it. Needed only if they are not the address's prefixes.
+   */
   ancestors?(address: Address): readonly Address[];
   /** The facts in the tooltip of a node: more expensive ones, on demand. The most important come first. */
   describe(address: Address, signal: AbortSignal): Promise<readonly Fact[]>;
-  /** A bounded piece of what an editor shows of a node. */
+  /** Reads a bounded part of the document that an editor shows for a node. */
   read(address: Address, range: Range, signal: AbortSignal): Promise<Preview>;
   /** The raw value of a `copyable` node, if its document contains more than the value. */
   readValue?(address: Address, range: Range, signal: AbortSignal): Promise<Preview | undefined>;
@@ -186,27 +188,27 @@ export interface Session {
    * @param way the `id` of the `GoTo`
    */
   suggest?(way: string, typed: string, signal: AbortSignal): Promise<readonly Suggestion[]>;
-  /** One cheap round trip: who answered and which version it is. */
+  /** Checks the connection with one cheap round trip, and returns which server responded and its version. */
   check(signal: AbortSignal): Promise<readonly Fact[]>;
-  /** Further servers that the system will refer us to: the brokers it announces, the nodes of a cluster, DataNodes. */
+  /** Further servers that the system directs clients to: announced brokers, the nodes of a cluster, DataNodes. */
   servers?(signal: AbortSignal): Promise<readonly Server[]>;
-  /** What the user may do, as far as the system tells. */
+  /** The user's permissions, as far as the system reports them. */
   rights?(signal: AbortSignal): Promise<readonly Fact[]>;
   /** whether the cluster works, and how many more of its nodes may fail */
   readonly health?: HealthSource;
-  /** how far readers are behind, where the system has such a thing */
+  /** how far consumers are behind, if the system has consumer groups or queues */
   readonly lag?: LagSource;
-  /** who holds what, where the system has locks */
+  /** who holds which locks, if the system has locks */
   readonly locks?: LockSource;
-  /** finds what it holds by text, field, key and time, where the system has a search */
+  /** finds data by text, field, key and time, if the system has a search */
   readonly search?: SearchSource;
-  /** measures how much memory what it holds takes, where the system tells */
+  /** measures how much memory the stored data takes, if the system reports it */
   readonly usage?: UsageSource;
   /** measures directories, where the system has them */
   readonly diskUsage?: DiskUsageSource;
   /** lists the entries of collections, where the system has them */
   readonly entries?: EntrySource;
-  /** what its values are decoded with, also those of `readValue` */
+  /** decodes its values, including those of `readValue` */
   readonly decoder?: ValueDecoder;
   /** edits; in an observe-only profile, all but those that only read are refused */
   readonly edits?: EditSource;
@@ -236,17 +238,17 @@ export interface PageRequest {
 
 export interface Page {
   readonly nodes: readonly Node[];
-  /** the parent row as of the same moment, if it shows their number: then both agree */
+  /** the parent row, read at the same moment, if it shows the number of its children: then both agree */
   readonly parent?: Node;
   /** the cursor of the next page; absent on the last one */
   readonly next?: string;
   /** number of rows that follow, if known */
   readonly left?: number;
-  /** without gaps if the rows so far and those of the next pages are all there are */
+  /** has no gaps if the rows of all pages together are complete */
   readonly coverage: Coverage;
 }
 
-/** What a tree shows. Plain data: it can be compared, stored and sent. */
+/** One row of a tree. It is plain data, so it can be compared, stored and sent. */
 export interface Node {
   readonly address: Address;
   /** `<system>.<what>`, for menus: `redis.key`, `hdfs.file`, `kafka.topic` */
@@ -269,9 +271,11 @@ export interface Node {
   readonly hasBytes?: boolean;
   /** bytes of that document, where they are known */
   readonly size?: number;
-  /** milliseconds since 1970, of what changes as a whole: a file */
+  /** time of the last change in milliseconds since 1970, for a node that changes as a whole, such as a file */
   readonly modified?: number;
-  /** true where it may hold rows: a file, or a directory whose files are one table. `size` of its files must be known */
+  /**
+   * true if it may hold rows: a file, or a directory whose files are one table. The `size` of its files must be known.
+   */
   readonly tabular?: boolean;
   /** true where it has a value that can be copied */
   readonly copyable?: boolean;
@@ -333,7 +337,7 @@ export interface Preview {
   readonly decodable?: boolean;
   /** true: a collection that `Session.entries` can list */
   readonly hasEntries?: boolean;
-  /** true: it is about a value that is not text, whose bytes `Session.readValue` gives */
+  /** true: the document describes a binary value, whose bytes `Session.readValue` returns */
   readonly hasBinaryValue?: boolean;
   /** milliseconds since 1970 */
   readonly modified?: number;
@@ -343,7 +347,7 @@ export interface Preview {
   readonly isNull?: boolean;
   /** for the raw bytes of a value: the context that `Session.decoder` needs */
   readonly thing?: DecodedThing;
-  /** what the values in this document were decoded with */
+  /** the schemas that the values in this document were decoded with */
   readonly schemas?: readonly SchemaText[];
   /** the field that the connection lacks to decode some of the values */
   readonly lacks?: string;
@@ -374,16 +378,16 @@ export interface Offer {
   readonly shortcuts?: readonly Shortcut[];
 }
 
-/** A command of the palette that opens a feature under the words of this system's users: "Kafka: Tail Topic…". */
+/** A palette command that opens a feature under the name that this system's users know: "Kafka: Tail Topic…". */
 export interface Shortcut {
   /** the last part of the command's name */
   readonly id: string;
   readonly title: Text;
-  /** true: asks for a place with the system's first `GoTo`; absent: opens the whole connection */
+  /** true: asks for a location with the system's first `GoTo`; absent: opens the whole connection */
   readonly asksPlace?: boolean;
-  /** true: shows what arrives from now on */
+  /** true: shows new data as it arrives */
   readonly isLive?: boolean;
-  /** asks for a place that the system's `GoTo` does not find */
+  /** asks for a location that the system's `GoTo` does not find */
   readonly prompt?: PlacePrompt;
   /** kinds of rows that have it as a button: `places` open at once, `lists` show the prompt */
   readonly rows?: { readonly places: readonly string[]; readonly lists: readonly string[]; readonly icon: string };
@@ -391,7 +395,7 @@ export interface Shortcut {
 
 export interface PlacePrompt {
   readonly help: Text;
-  /** What a typed text may mean, the likeliest first. */
+  /** The locations that a typed text may mean, the likeliest first. */
   choices(
     typed: string,
     root: Address,
@@ -401,7 +405,7 @@ export interface PlacePrompt {
 interface SearchOffer extends Offer {
   /** true: its items have times, so that a search can be limited to a range */
   readonly hasTimes?: boolean;
-  /** Whether a search at this address can follow what is new. Never asks the server. */
+  /** Whether a search at this address can follow new data. Never asks the server. */
   follows?(address: Address): boolean;
 }
 

@@ -2,17 +2,20 @@ import type { Address } from "../address";
 import type { Coverage } from "./coverage";
 import type { Origin } from "./origin";
 
-/** Measures what is below an address: how much memory each thing takes, when it expires, and how long it was idle. */
+/** Measures the keys below an address: how much memory each takes, when it expires, and how long it has been idle. */
 export interface UsageSource {
-  /** Reads on for a moment, without counting as a use. Rejects with a `Failure`. @param cursor of the step before */
+  /**
+   * Runs one short step of the scan, without counting as an access to the keys. Rejects with a `Failure`.
+   * @param cursor of the previous step
+   */
   measure(address: Address, cursor: string | undefined, signal: AbortSignal): Promise<UsageStep>;
 }
 
 export interface UsageStep {
-  /** the address that the names are directly below, and what separates the parts of a name; empty: nothing does */
+  /** the parent address of the names, and the delimiter between the parts of a name (empty: there is none) */
   readonly top: Address;
   readonly delimiter: string;
-  /** in no order; one may come twice */
+  /** unordered; an entry may occur twice */
   readonly entries: readonly UsageEntry[];
   /** absent at the end */
   readonly cursor?: string;
@@ -21,7 +24,7 @@ export interface UsageStep {
   readonly origin?: Origin;
 }
 
-/** Fields are absent where the server does not tell. */
+/** The measurements of one key. A field is absent if the server does not report it. */
 export interface UsageEntry {
   /** the last segment of its address */
   readonly name: Uint8Array;
@@ -29,7 +32,7 @@ export interface UsageEntry {
   readonly type?: string;
   /** in memory or on disk */
   readonly bytes?: number;
-  /** of a collection its elements, of a string its bytes */
+  /** the elements of a collection, or the bytes of a string */
   readonly length?: number;
   /** milliseconds until it expires; -1: never */
   readonly ttl?: number;

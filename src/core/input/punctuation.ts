@@ -18,7 +18,10 @@ export const halfWidth = (input: string): string =>
     (sign) => OTHER_SIGNS[sign] ?? String.fromCharCode(sign.charCodeAt(0) - FULL_WIDTH_SHIFT),
   );
 
-/** Input methods alternate between left and right quotes, so either one may open or close. */
+/**
+ * The quotes that can close each other. Input methods alternate between left and right quotes, so either one may open
+ * or close.
+ */
 const QUOTE_FAMILIES = ['"', "'", "“”„", "‘’‚", "＂", "＇", "「」", "『』", "«»"];
 
 /** The characters that close a string; undefined if this character opens none. */

@@ -60,7 +60,10 @@ export function readTypedTime(input: string): WrittenTime | "invalid" | undefine
   return readTime(month ? `${year}-${month}-${day}${rest}` : typed);
 }
 
-/** Milliseconds since 1970, or why the input is not exactly one instant, as the predicate of a sentence about it. */
+/**
+ * Parses a time into milliseconds since 1970. If the input is not exactly one instant, returns the reason, as the
+ * predicate of a sentence about the input.
+ */
 export function parseTime(input: string, zone?: TimeZone): number | Text {
   const digits = halfWidth(input).trim();
   // Numbers of other lengths may be seconds, microseconds, or a date without separators.
@@ -74,7 +77,10 @@ export function parseTime(input: string, zone?: TimeZone): number | Text {
   );
 }
 
-/** @param zone applies if the time has no offset */
+/**
+ * Converts a written time to milliseconds since 1970, or returns why it is not exactly one instant.
+ * @param zone applies if the time has no offset
+ */
 export function instantOf({ wallClock, offset }: WrittenTime, zone: TimeZone): number | Text {
   if (offset !== undefined || zone === "UTC") return wallClock - (offset ?? 0);
   const candidates = new Set([-DAY_MS, DAY_MS].map((shift) => wallClock - offsetAt(wallClock + shift, zone)));
