@@ -138,7 +138,10 @@ export function listFeatureCommands({
   ].flatMap(({ id, ...rest }) => (id === undefined ? [] : { id, ...rest }));
 }
 
-/** The icon in the title of a view has a command for each system, since VS Code does not say which view was clicked. */
+/**
+ * The commands for the icon in the title of a view. Each system has its own, since VS Code does not say which view was
+ * clicked.
+ */
 export function listViewCommands({ id, show, polling, perProfile }: Feature, systems: readonly System[]) {
   const offering = polling && !perProfile ? systems.filter(({ offers }) => offers?.[id]) : [];
   return offering.map((system) => ({ id: `${system.id}.${show}`, system }));

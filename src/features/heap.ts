@@ -1,4 +1,4 @@
-/** Keeps the first items in an order; the last one of them stands on top. */
+/** A bounded heap that keeps the first items in an order. The last of the kept items is its root. */
 export class Heap<T> {
   private readonly items: T[] = [];
 

@@ -7,7 +7,7 @@ export interface MonitorParts<S> {
   /** Rejects with a `Failure`; ends when `signal` is aborted. */
   read(signal: AbortSignal): Promise<S>;
   readonly clock?: Clock;
-  /** told of what a listener throws: one listener must not silence the others */
+  /** receives the errors that listeners throw, so that one listener cannot silence the others */
   readonly report?: (error: unknown) => void;
   /** called soon after `current` may have changed */
   readonly changed?: () => void;
@@ -36,8 +36,8 @@ interface Subscriber<S> extends SubscribeOptions<S> {
 }
 
 /**
- * Reads again and again while there are subscribers: at the shortest interval that any of them wants, one read at a time.
- * Without subscribers, a read under way is cancelled. This is the only place that keeps the last good snapshot.
+ * Polls while there are subscribers: at the shortest interval that any of them wants, one read at a time. Without
+ * subscribers, a running read is cancelled. Only the monitor keeps the last good snapshot.
  */
 export class Monitor<S> {
   private readonly subscribers = new Set<Subscriber<S>>();
@@ -70,7 +70,7 @@ export class Monitor<S> {
     return this.snapshot;
   }
 
-  /** The present state; undefined after a failure, while disconnected, and while nobody looks. */
+  /** The current snapshot; undefined after a failure, while disconnected, and without an active subscriber. */
   get current(): S | undefined {
     const interval = this.interval();
     if (this.failure || interval === undefined || this.watchedSince === undefined) return undefined;
@@ -152,7 +152,10 @@ export class Monitor<S> {
     else this.setDisconnected(undefined);
   }
 
-  /** @param reason what subscribers are told until somebody refreshes or connects; undefined: it is connected again */
+  /**
+   * Stops or resumes polling.
+   * @param reason shown to subscribers until somebody refreshes or connects; undefined: it is connected again
+   */
   setDisconnected(reason: Failure | undefined): void {
     if (this.disconnected === reason) return;
     this.disconnected = reason;
@@ -160,7 +163,7 @@ export class Monitor<S> {
     for (const subscriber of this.subscribers) this.tell(subscriber);
   }
 
-  /** The connection's settings are other ones: forgets everything, and goes on for the same subscribers. */
+  /** Forgets everything after the connection's settings have changed, and continues for the same subscribers. */
   reset(): void {
     this.reading?.abort(cancelled());
     this.cancelWaiters();

@@ -1,14 +1,14 @@
 import type { Failure } from "../core/failure";
 
-/** What a subscriber is told. */
+/** The state of a monitor as one subscriber sees it. */
 export interface MonitorState<S> {
   /**
-   * "waiting": nothing was read yet · "live": read at the interval that was asked for · "paused": this subscriber is ·
-   * "backingOff": reading takes long, so it is done less often · "failed": the last read failed, see `failure` ·
-   * "searching", "done": of a search
+   * "waiting": nothing was read yet · "live": read at the requested interval · "paused": this subscriber has paused ·
+   * "backingOff": reads take long, so they are less frequent · "failed": the last read failed, see `failure` ·
+   * "searching", "done": states of a search
    */
   readonly status: "waiting" | "live" | "paused" | "backingOff" | "failed" | "searching" | "done";
-  /** the last good one, also after a failure */
+  /** the last good snapshot, also after a failure */
   readonly snapshot?: S;
   /** milliseconds since 1970 of the next read; absent while none is planned */
   readonly nextAt?: number;
@@ -33,6 +33,6 @@ export interface Subscription<S> {
 export interface SubscribeOptions<S> {
   readonly intervalMs: number;
   readonly listener: (state: MonitorState<S>) => void;
-  /** it only follows known rows (a watch), so that nothing is searched for it */
+  /** true: it only follows known rows, as a watch does, so no new rows are searched for it */
   readonly background?: boolean;
 }

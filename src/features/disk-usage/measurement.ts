@@ -5,7 +5,7 @@ import { gap, IN_PROGRESS, mergeGaps } from "../../core/coverage";
 import { Failure, type FailureCode, hasCode, isFailure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
 
-/** Each request may occupy a handler thread of the NameNode for seconds, and it has 10 by default. */
+/** Max concurrent requests. Each may occupy a handler thread of the NameNode for seconds, and it has 10 by default. */
 export const MAX_REQUESTS = 4;
 /** Up to this number of entries, files are measured too: a listing does not show the space of an unfinished block. */
 export const MAX_MEASURED_FILES = 1_000;

@@ -10,11 +10,11 @@ export interface EntriesSnapshot extends Pick<EntryPage, "type" | "total" | "edi
   readonly takenAt: number;
   readonly query: EntryQuery;
   readonly entries: readonly Entry[];
-  /** entries before these that were dropped to make room */
+  /** number of earlier entries that were dropped to make room */
   readonly dropped: number;
   /** "end": nothing follows · "more": continues when the last row is visible · "full": continues with `nextRows` */
   readonly rest: "end" | "more" | "full";
-  /** of a search, from 0 to 1 */
+  /** how far a search has come, from 0 to 1 */
   readonly progress: number;
   readonly warning?: Text;
 }
@@ -25,7 +25,7 @@ const MAX_CHARACTERS = 32 * 1024 * 1024;
 
 const DELETED = { entries: [], total: 0, edits: {}, dropped: 0, rest: "end" } as const;
 
-/** What was read since one beginning. */
+/** The entries that were read since the last restart. */
 class Rows {
   readonly byId = new Map<string, Entry>();
   characters = 0;

@@ -1,16 +1,19 @@
 import type { Balance } from "../../core/contract/health";
 import type { JudgedBalance } from "./snapshot";
 
-/** A node stands out above this many times the mean, or below the mean divided by it. */
+/** A node is an outlier if its value is above the mean times this factor, or below the mean divided by it. */
 const OUTLIER_FACTOR = 1.5;
 
-/** Smaller differences from the mean are no imbalance: four leaders cannot be spread over three brokers. */
+/**
+ * The smallest difference from the mean that can be an imbalance: four leaders cannot be spread evenly over three
+ * brokers.
+ */
 const MIN_DIFFERENCE: Readonly<Record<Balance["unit"], number>> = { count: 1, bytes: 1 << 20, percent: 0 };
 
-/** A few connections are those of tools, including this one. */
+/** The same limit for connections, a few of which belong to tools such as this one. */
 const MIN_CONNECTIONS_DIFFERENCE = 3;
 
-/** An overloaded node is named before an idle one, since it fails first. */
+/** Finds the outlier of a balance. An overloaded node is named before an idle one, since it fails first. */
 export function judgeBalance(balance: Balance): JudgedBalance {
   const { what, shares, unit } = balance;
   const minDifference = what === "connections" ? MIN_CONNECTIONS_DIFFERENCE : MIN_DIFFERENCE[unit];

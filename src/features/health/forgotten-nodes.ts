@@ -2,7 +2,7 @@ import type { Finding, HealthSample, NodeSample } from "../../core/contract/heal
 import { text, time } from "../../core/text";
 import { nodeLabel } from "./snapshot";
 
-/** After this time, a node is assumed to have been removed on purpose. */
+/** How long a missing node is reported. After that, it is assumed to have been removed on purpose. */
 const REMEMBER_MS = 600_000;
 const MAX_FINDINGS = 20;
 
@@ -11,7 +11,10 @@ interface Sighting {
   readonly at: number;
 }
 
-/** Some clusters forget a node that fails, as a Redis master does its replica. Only earlier samples show that it is gone. */
+/**
+ * Reports nodes that the cluster no longer lists. Some clusters forget a failed node, as a Redis master does its
+ * replica, so only earlier samples show that it is gone.
+ */
 export class ForgottenNodes {
   /** by label */
   private readonly seen = new Map<string, Sighting>();
@@ -19,7 +22,7 @@ export class ForgottenNodes {
   /** Returns the sample with a finding for each node that it no longer lists. */
   check(sample: HealthSample): HealthSample {
     const { nodes, findings, missing, takenAt } = sample;
-    // Such a sample may lack nodes that the cluster still lists.
+    // An incomplete sample may lack nodes that the cluster still lists.
     if (!nodes.length || missing.some(({ hides }) => hides)) return sample;
     for (const [label, { at }] of this.seen) if (takenAt - at > REMEMBER_MS) this.seen.delete(label);
     const listed = new Set(nodes.map(nodeLabel));

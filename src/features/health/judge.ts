@@ -36,7 +36,7 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
   };
 }
 
-/** "Degraded" claims that everything works, so it needs as much evidence as "available". */
+/** Derives the state. "Degraded" claims that everything works, so it needs as much evidence as "available". */
 function judgeState({ missing }: HealthSample, findings: readonly Finding[], { min, max }: Tolerance): HealthState {
   if (max < 0 || hasImpact(findings, "unavailable")) return "unavailable";
   if (min < 0 || missing.some(({ hides }) => hides === "state")) return "unknown";
@@ -55,7 +55,7 @@ const hasImpact = (findings: readonly Finding[], state: Impact["state"]): boolea
 function toleratedFailures({ missing }: HealthSample, state: HealthState, { min, max }: Tolerance): number | undefined {
   if (state === "unavailable") return 0;
   if (state === "unknown") return undefined;
-  // What could not be read can only lower the number, and nothing is lower than 0.
+  // Missing information can only lower the number of tolerated failures, so 0 is certain.
   if (max === 0) return 0;
   const isKnown = min === max && Number.isFinite(max) && !missing.some(({ hides }) => hides);
   return isKnown ? max : undefined;

@@ -15,14 +15,17 @@ interface HealthMonitorParts extends Omit<MonitorParts<never>, "read"> {
   sample(signal: AbortSignal): Promise<HealthSample>;
 }
 
-/** What compares a sample with earlier ones. */
+/** Creates the parts that compare a sample with earlier ones. */
 const emptyHistory = () => ({
   timeline: new Timeline(),
   suddenLoss: new SuddenLoss(),
   forgotten: new ForgottenNodes(),
 });
 
-/** An unreachable cluster is a result here, not a failure: polling does not back off while the user waits for recovery. */
+/**
+ * Monitors the health of one connection. An unreachable cluster is a result, not a failure, so that polling does not
+ * back off while the user waits for recovery.
+ */
 export class HealthMonitor extends Monitor<HealthSnapshot> {
   private history = emptyHistory();
 

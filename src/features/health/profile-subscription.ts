@@ -32,7 +32,7 @@ interface Member {
   failure?: Failure;
 }
 
-/** A verdict from longer than this before the panel was shown is not presented as live. */
+/** Max age of a verdict, when the panel is shown, for it to be presented as live. */
 const MAX_AGE_MS = 30_000;
 
 /** Joins the monitors of a profile's connections. Each reads at its own pace, so a dead server delays no other row. */

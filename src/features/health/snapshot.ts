@@ -2,7 +2,7 @@ import type { Address } from "../../core/address";
 import type { Balance, Finding, HealthSample, NodeSample } from "../../core/contract/health";
 import type { Text } from "../../core/text";
 
-/** The worst comes first. */
+/** The health states, worst first. */
 export const HEALTH_STATES = ["unavailable", "degraded", "unknown", "available"] as const;
 export type HealthState = (typeof HEALTH_STATES)[number];
 
@@ -10,8 +10,8 @@ export type HealthState = (typeof HEALTH_STATES)[number];
 export interface Health extends Pick<HealthSample, "takenAt" | "quorums" | "missing"> {
   readonly state: HealthState;
   /**
-   * The state whose color, rank and notification it gets. That is a worse one if the state is unknown but a node is down,
-   * or if it is available but a node may have failed.
+   * The state that determines its color, rank and notification. It is worse than `state` if that is unknown but a node
+   * is down, or if that is available but a node may have failed.
    */
   readonly level: HealthState;
   /** further node failures, in the worst case, after which all data can still be read and written; absent: unknown */
@@ -49,7 +49,7 @@ export interface NodeHealth extends NodeSample {
 
 export const nodeLabel = ({ alias, id }: NodeSample): string => alias ?? id;
 
-/** The first few of possibly thousands. */
+/** The first few subjects of requirements, and their total number, which may be thousands. */
 export interface Subjects {
   readonly first: readonly Text[];
   readonly total: number;

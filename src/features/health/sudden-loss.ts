@@ -1,7 +1,10 @@
 import type { HealthSample, MissingHealth } from "../../core/contract/health";
 import { text } from "../../core/text";
 
-/** Longer than the default failure detection of ZooKeeper and MongoDB, whose survivors vouch for the others. */
+/**
+ * How long a sudden loss of the majority makes the state unknown. It exceeds the default failure detection of ZooKeeper
+ * and MongoDB, whose surviving nodes report the others as up until then.
+ */
 const DETECTION_MS = 30_000;
 
 const UNCONFIRMED: MissingHealth = {
@@ -11,8 +14,8 @@ const UNCONFIRMED: MissingHealth = {
 };
 
 /**
- * A node that serves normally proves that its cluster has a majority, even if the others are unreachable from here. That
- * does not hold just after they have stopped responding.
+ * Detects that most nodes have just stopped responding. Normally, a node that serves proves that its cluster has a
+ * majority, even if the others are unreachable from here. Just after they have stopped, it does not.
  */
 export class SuddenLoss {
   private hadMajority = false;

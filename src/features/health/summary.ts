@@ -52,7 +52,7 @@ function describeCause(findings: readonly Finding[], state: Impact["state"]): Te
   return formatFirst(new Set((down.length ? down : causes).flatMap(({ impact }) => impact?.clause ?? [])));
 }
 
-/** A failed node comes before the permission that would show its effect. */
+/** Explains an unknown state. A failed node is named before the missing permission that hides its effect. */
 function unknownCause(sample: HealthSample, findings: readonly Finding[]): Text {
   const hidden = sample.missing.find(({ hides }) => hides === "state");
   const degraded = describeCause(findings, "degraded");
@@ -69,7 +69,10 @@ function unknownNodes({ nodes }: HealthSample): Text | undefined {
   return formatFirst(new Set(unknown.map(({ name }) => text("the state of {0} is unknown", name))));
 }
 
-/** Without a count, which would be read as one of topics or queues: subjects also include elections and logins. */
+/**
+ * Names the first subject, without a count: that would be read as a number of topics or queues, but subjects also
+ * include elections and logins.
+ */
 function firstSubject(all: ReadonlySet<Text>): Text | undefined {
   const [first] = all;
   return first && all.size > 1 ? text("{0}, among other things", first) : first;

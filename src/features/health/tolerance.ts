@@ -2,7 +2,7 @@ import type { Requirement } from "../../core/contract/health";
 import { getOrCreate } from "../../core/group-by";
 import type { Text } from "../../core/text";
 
-/** What all requirements together allow. Nodes of unknown state make it a range. */
+/** How many failures all requirements together tolerate. Nodes of unknown state make it a range. */
 export interface Tolerance {
   /** further failures that are survived if the uncertain nodes are down; negative: something fails already */
   readonly min: number;
@@ -21,7 +21,7 @@ export interface Tolerance {
 /** Requirements between two yields. */
 const BATCH = 1_000;
 
-/** The worst case breaks the tightest requirement, so one pass is enough. Run it with `inSlices`. */
+/** Computes the tolerance in one pass, since the worst case breaks the tightest requirement. Run it with `inSlices`. */
 export function* computeTolerance(requirements: readonly Requirement[]): Generator<void, Tolerance> {
   let [min, max] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
   const [unmet, atRisk] = [new Set<Text>(), new Set<Text>()];
@@ -44,7 +44,10 @@ export function* computeTolerance(requirements: readonly Requirement[]): Generat
   return { min, max, unmet, atRisk, hasUncertainRisk, stops };
 }
 
-/** Losing the means of a failover costs nothing until the node that it would replace fails as well. */
+/**
+ * How many nodes a requirement can lose. Losing the nodes that a failover needs costs nothing until the node that it
+ * would replace fails as well.
+ */
 function spareNodes({ needed, toReplace }: Requirement, available: number): number {
   if (needed <= 0) return Number.POSITIVE_INFINITY;
   return toReplace === undefined ? available - needed : Math.max(0, available - needed + 1);

@@ -13,55 +13,58 @@ import {
 } from "./history";
 import type { TimeLag, VerdictState } from "./snapshot";
 
-/** All that a rule is given about a partition: the sample itself, and what was seen before. Times in milliseconds. */
+/** The input of a rule for one partition: the sample and its history. Times are in milliseconds. */
 export interface Facts {
   readonly group: GroupFacts;
   readonly sample: PartitionSample;
-  /** only where records wait */
+  /** present only if records are waiting */
   readonly seen?: PartitionHistory;
 }
 
 export interface GroupFacts {
   readonly sample: GroupSample;
   readonly takenAt: number;
-  /** the first sample of those in a row that had the present phase */
+  /** time of the first of the consecutive samples with the current phase */
   readonly phaseSince: number;
   readonly limits: Limits;
-  /** "none": nobody has joined · "known": who has which partition · "unknown": not told, or not asked for */
+  /**
+   * "none": the group has no members · "known": each partition's owner is known · "unknown": not reported, or not
+   * requested
+   */
   readonly owners: "none" | "known" | "unknown";
   readonly members: ReadonlyMap<string, MemberSample>;
 }
 
-/** What was seen of a partition where records wait. */
+/** The history of a partition with waiting records. Its times are those of samples. */
 export interface PartitionHistory {
   /** the first sample of the partition */
   readonly watchedSince: number;
-  /** the first sample that saw records wait behind the present commit, and the end then */
+  /** the first sample in which records waited after the current commit, and the end offset in that sample */
   readonly waitingSince: number;
   readonly endThen: bigint;
-  /** the first sample with the present commit and with the one before, where commits were seen to move forward */
+  /** the first sample with the current commit, and with the previous one; set if commits were seen to advance */
   readonly committedSince?: number;
   readonly committedBefore?: number;
   /** the last sample with lag 0 */
   readonly zeroAt?: number;
-  /** the longest that records lately waited for a commit */
+  /** the longest recent time that records waited for a commit */
   readonly gap?: number;
-  /** commits in a row that found the lag clearly grown (positive) or fallen (negative), see `GroupHistory` */
+  /** consecutive commits at which the lag had clearly grown (positive) or fallen (negative); see `GroupHistory` */
   readonly drift?: number;
   readonly rewind?: Rewind;
   readonly open?: OpenTransaction;
-  /** what was read at the present position */
+  /** the record at the group's current position, if it was read */
   readonly record?: KnownRecord;
   readonly course?: LagTrend;
   readonly timeLag?: TimeLag;
   readonly loss?: Loss;
 }
 
-/** When retention takes records that the group has not read. */
+/** A prediction of when retention deletes records that the group has not read. */
 export interface Loss {
   /** milliseconds from the sample on, at the earliest */
   readonly in: number;
-  /** "retention": the next record's time and the topic's setting · "movement": the log start comes nearer */
+  /** "retention": from the next record's time and the topic's setting · "movement": from the approaching log start */
   readonly by: "retention" | "movement";
   readonly near: boolean;
 }
@@ -77,7 +80,10 @@ export function nextReadableOffset({ committed, logStart, end, lag }: PartitionS
 /** How long records have been waiting after the current commit. */
 export const waited = ({ group, seen }: Facts): number => (seen ? group.takenAt - seen.waitingSince : 0);
 
-/** How long a consumer may be silent before it is missed. @param gap how long records waited for commits lately */
+/**
+ * How long a consumer may go without a commit before it counts as stalled.
+ * @param gap how long records recently waited for commits
+ */
 function stallTimeoutFor(gap: number | undefined, limits: Limits): number {
   if (gap === undefined) return limits.stallTimeout;
   const max = Math.max(limits.stallTimeout, gap * limits.maxStallTimeoutInCommits);
@@ -96,35 +102,40 @@ const MINUTE = 60 * SECOND;
 
 /** Thresholds of the rules, in milliseconds unless they are counts or shares. */
 export const LIMITS = {
-  /** Rates, growth and a rewound commit are judged over this period: older samples say little about the present. */
+  /** The window for rates, growth and rewound commits. Older samples say little about the present. */
   judged: 10 * MINUTE,
-  /** Growth is judged after this time, which holds a few of the commits that clients make every 5 s by themselves… */
+  /** Time of observation after which growth is judged. It covers a few automatic commits, which come every 5 s. */
   evidence: 30 * SECOND,
   /**
-   * …but never earlier than this (about two refreshes of the panel), however clear the difference between the rates is…
+   * Time of observation after which even a clear difference between the rates is judged: about two refreshes of the
+   * panel.
    */
   earliest: 8 * SECOND,
-  /** …and after this many commits: one step of a staircase has no slope. */
+  /** Commits after which growth is judged: one step of a staircase has no slope. */
   commits: 2,
   /**
-   * A silent consumer is called stalled after this, where nobody knows how often it commits: `max.poll.interval.ms`,
-   * the time that Kafka itself gives a consumer to work on what it fetched.
+   * The stall timeout if the consumer's commit interval is unknown. It is Kafka's default `max.poll.interval.ms`, the
+   * time that a consumer has to process what it fetched.
    */
   stallTimeout: 5 * MINUTE,
-  /** Where it is known how often it commits, it is missed after ten commits (as Burrow does), never sooner than this… */
+  /** If the commit interval is known, the stall timeout is ten intervals (as in Burrow), but at least this minimum. */
   minStallTimeout: MINUTE,
   stallTimeoutInCommits: 10,
-  /** …and one that commits rarely (every 10 min) is missed after three. */
+  /**
+   * The cap for a consumer that commits rarely (every 10 min): three intervals, or `stallTimeout` if that is longer.
+   */
   maxStallTimeoutInCommits: 3,
-  /** A partition may be without an owner for this long between two steps of a rebalance. */
+  /** How long a partition may have no owner between two steps of a rebalance. */
   settle: 30 * SECOND,
-  /** `transaction.timeout.ms` of Java's producer: what is open for longer was most likely forgotten. */
+  /**
+   * How long a transaction may stay open before it counts as forgotten: `transaction.timeout.ms` of Java's producer.
+   */
   transaction: MINUTE,
-  /** Samples that are further apart than this tell nothing about how often commits come. */
+  /** Max time between two samples from which the commit interval can still be measured. */
   coarse: MINUTE,
-  /** Loss is near when this share of the retention is left (one fifth, as klag warns at 80 %)… */
+  /** Loss is near when this share of the retention is left: one fifth, as klag warns at 80 %. */
   lossShare: 0.2,
-  /** …or, where only the moving log start speaks of it, when this much time is left. */
+  /** Loss is near when this much time is left, if only the moving log start predicts it. */
   lossNear: 60 * MINUTE,
 };
 export type Limits = Readonly<Record<keyof typeof LIMITS, number>>;
@@ -154,7 +165,7 @@ export interface Rule {
 export const formatPartition = ({ sample }: Facts): string =>
   sample.queue ? sample.topic : `${sample.topic}/${sample.partition}`;
 
-/** How most sentences begin: "{0}: lag {1}". */
+/** The arguments that most verdicts begin with: "{0}: lag {1}". */
 export const lagging = (facts: Facts): readonly [name: string, lag: Figure] => [
   formatPartition(facts),
   count(facts.sample.lag ?? 0n),
@@ -177,7 +188,7 @@ export function pace(perSecond: number): Figure {
   return count(value >= 10 ? Math.round(value) : Number(value.toPrecision(2)));
 }
 
-/** Who reads the partition, as far as it is told: the end of a sentence. */
+/** Says who reads the partition, as far as that is known, as the end of a sentence. */
 export function reader({ group, sample }: Facts): Text {
   const member = sample.member === undefined ? undefined : group.members.get(sample.member);
   if (sample.member !== undefined) return text("assigned to {0}", member?.clientId || sample.member);
@@ -189,7 +200,7 @@ export function reader({ group, sample }: Facts): Text {
   return text("assignment unknown");
 }
 
-/** What the history tells of a partition where records wait. */
+/** Collects the history of a partition with waiting records. */
 export function buildPartitionHistory(
   history: GroupHistory,
   row: number,
@@ -208,7 +219,7 @@ export function buildPartitionHistory(
   const record = knownRecord(history, row, sample);
   const since = Math.max(takenAt - limits.judged, zeroAt ?? 0, rewind?.at ?? 0);
   const course = trendSince(history, row, since);
-  // Where nothing waits there is no next record.
+  // Without lag, there is no next record.
   const passedAt = sample.lag ? endTime(history, row) : undefined;
   const next = record ?? (sample.queue?.oldestAt === undefined ? undefined : { timestamp: sample.queue.oldestAt });
   const timeLag = computeTimeLag(next, passedAt, takenAt);
@@ -232,7 +243,9 @@ export function buildPartitionHistory(
   };
 }
 
-/** A record never changes; that there was none is true only until the log grows. */
+/**
+ * The cached record at the group's position. A record never changes, but "no record" is valid only until the log grows.
+ */
 export function knownRecord(history: GroupHistory, row: number, sample: PartitionSample): KnownRecord | undefined {
   const record = history.records.get(row);
   if (!record || record.offset !== nextReadableOffset(sample)) return undefined;
@@ -264,10 +277,10 @@ interface LossInputs {
   readonly out?: number;
 }
 
-/** One move may be a manual deletion; two show a pace. */
+/** Moves of the log start that are needed for a prediction. One may be a manual deletion; two show a pace. */
 const MOVES = 2;
 
-/** When retention can take the next record that the group would read; undefined where nothing speaks of it. */
+/** Predicts when retention can delete the next record that the group would read; undefined without evidence. */
 function predictLoss(inputs: LossInputs): Loss | undefined {
   const { retention } = inputs;
   if (retention && !retention.deletes) return undefined;
@@ -278,8 +291,9 @@ function predictLoss(inputs: LossInputs): Loss | undefined {
 }
 
 /**
- * At the earliest: Kafka deletes whole segments, so a record goes when the last one of its segment is old enough. A group
- * that reads as fast as is written keeps its distance; one that reads half as fast has twice the time.
+ * Predicts the earliest loss from the retention time. It may come later: Kafka deletes a segment only when its last
+ * record is old enough. A group that reads as fast as is written keeps its distance; one that reads half as fast has
+ * twice the time.
  */
 function lossByRetention(inputs: LossInputs): Loss | undefined {
   const { retention, writtenAt, takenAt, limits, in: written = 0, out = 0 } = inputs;

@@ -1,14 +1,14 @@
 import type { GroupSample, PartitionSample } from "../../core/contract/lag";
 import type { Rates } from "./snapshot";
 
-/** A commit that fell, until it has got back to where it was. */
+/** A commit that moved backward. It is kept until the commit reaches its earlier offset again. */
 export interface Rewind {
   readonly from: bigint;
   readonly to: bigint;
   readonly at: number;
 }
 
-/** The first open transaction begins at `offset`, seen so since `since`. */
+/** The first open transaction of a partition: its first offset, and since when it has been seen there. */
 export interface OpenTransaction {
   readonly offset: bigint;
   readonly since: number;
@@ -21,10 +21,7 @@ export interface StartMoves {
   readonly moves: number;
 }
 
-/**
- * What was read at a position: the time of the first record from there on. Without a time, no record was left before
- * `end`.
- */
+/** The first record at or after a position, as it was read. Without a `timestamp`, no record was left before `end`. */
 export interface KnownRecord {
   readonly offset: bigint;
   readonly end: bigint;
@@ -34,8 +31,9 @@ export interface KnownRecord {
 }
 
 /**
- * The past of one group's partitions: some kept samples as numbers in typed arrays (for each row its `slots` one after the
- * other, the newest at `head`), and for each row the moments that the rules ask for. Row i is the i-th partition of the last sample.
+ * The history of one group's partitions. Samples are kept as numbers in typed arrays: each row has `slots` consecutive
+ * cells, the newest at `head`. Each row also has the times that the rules need. Row i is the i-th partition of the last
+ * sample.
  */
 export class GroupHistory {
   readonly rows: number;
@@ -49,21 +47,24 @@ export class GroupHistory {
   readonly firstEnd: BigInt64Array;
   /** the newest sample of each row in which its commit and its end were known */
   readonly known: (PartitionSample | undefined)[];
-  /** by row, milliseconds since 1970, NaN where it never happened: first known sample, */
+  /**
+   * Time of the first known sample. This and the following times are by row, in milliseconds since 1970, and NaN if the
+   * event never happened.
+   */
   readonly watchedSince: Float64Array;
-  /** the first sample with the present commit, where it was seen to move; and with the one before, */
+  /** time of the first sample with the current commit, if it was seen to move; and the same for the previous commit */
   readonly committedSince: Float64Array;
   readonly committedBefore: Float64Array;
-  /** the first sample that saw records wait behind the present commit; and the end then, */
+  /** time of the first sample in which records waited after the current commit; and the end offset in that sample */
   readonly waitingSince: Float64Array;
   readonly endThen: BigInt64Array;
-  /** the last sample with lag 0; */
+  /** time of the last sample with lag 0 */
   readonly zeroAt: Float64Array;
-  /** the longest time lately, in milliseconds, that records waited for a commit */
+  /** the longest recent time, in milliseconds, that records waited for a commit */
   readonly gap: Float64Array;
   /**
-   * Not a time: how many commits in a row found many more records written than read since the commit before. Negative
-   * where it is the other way round; NaN where neither is the case. One commit that proves it counts as several.
+   * The number of consecutive commits at which many more records had been written than read since the previous commit.
+   * Negative if many more had been read; NaN if neither. One conclusive commit counts as several.
    */
   readonly drift: Float64Array;
   readonly rewinds = new Map<number, Rewind>();
@@ -71,7 +72,7 @@ export class GroupHistory {
   readonly starts = new Map<number, StartMoves>();
   readonly records = new Map<number, KnownRecord>();
   head = -1;
-  /** the slot of the sample before, which may be the same */
+  /** the slot of the previous sample, which may equal `head` */
   lastSlot = 0;
   kept = 0;
   takenAt = Number.NaN;
@@ -100,7 +101,7 @@ export class GroupHistory {
     this.drift = byRow();
   }
 
-  /** True where row i is the i-th of these. */
+  /** Whether the history has this number of slots, and these partitions as its rows in the same order. */
   fits(partitions: readonly PartitionSample[], slots: number): boolean {
     if (partitions.length !== this.rows || slots !== this.slots) return false;
     for (let row = 0; row < this.rows; row++) {
@@ -199,27 +200,29 @@ export class GroupHistory {
   }
 }
 
-/** A topic's name holds no slash. */
+/** A unique key, since a topic's name has no slash. */
 const partitionKey = ({ topic, partition }: PartitionSample): string => `${topic}/${partition}`;
 
 export const at = (array: Float64Array, index: number): number => array[index] ?? Number.NaN;
 
 /**
- * How much of the past is kept. A point is 16 bytes (end and lag of one partition at one time), and there are never more
- * than `POINTS` of them, so the history takes some 32 MB at most, and about 60 more bytes for each partition:
- * 5,000 partitions and fewer keep an hour in steps of 10 s, 100,000 keep 12 min in steps of 37 s.
- * Only beyond 250,000 partitions does it grow further.
+ * Max points in the history. A point is 16 bytes (end and lag of one partition at one time), so the history takes at
+ * most about 32 MB, plus about 60 bytes for each partition. Up to 5,000 partitions keep an hour in steps of 10 s;
+ * 100,000 keep 12 min in steps of 37 s. It grows further only beyond 250,000 partitions.
  */
 const POINTS = 2_000_000;
-/** from few partitions to many; in steps, so that one partition more does not move everything */
+/**
+ * Possible numbers of slots, from few partitions to many. The steps are coarse, so that one more partition does not
+ * move everything.
+ */
 const SLOTS = [360, 240, 160, 120, 80, 60, 40, 30, 20, 16, 12, 8] as const;
 const FEWEST = 8;
-/** milliseconds that are kept where there is room */
+/** Milliseconds of history that are kept if there is room. */
 const SPAN = 3_600_000;
-/** milliseconds between two kept samples at most: the rules look back 10 min and need some points there */
+/** Max milliseconds between two kept samples: the rules look back 10 min and need several points there. */
 const WIDEST = 37_500;
 
-/** The number of samples kept for each of so many partitions. */
+/** The number of samples to keep for each partition, given the number of partitions. */
 export function slotsFor(partitions: number): number {
   return SLOTS.find((slots) => slots * partitions <= POINTS) ?? FEWEST;
 }
@@ -233,7 +236,7 @@ export interface LagTrend {
   /** milliseconds from the oldest point to the newest */
   readonly span: number;
   readonly points: number;
-  /** records that the lag changed by over the span: the line of least squares through the points */
+  /** change of the lag over the span in records, by a least-squares line through the points */
   readonly change: number;
   /** records per second written and read */
   readonly in: number;
@@ -281,7 +284,7 @@ export function computeRates(history: GroupHistory, row: number, oldestSlot: num
   return same ? STILL : between(history, row, oldestSlot);
 }
 
-/** The slot of the oldest sample that is not older than this; the newest one's where there is no other. */
+/** The slot of the oldest sample that is not older than `since`; the newest slot if there is no other. */
 export function oldestSlotSince(history: GroupHistory, since: number): number {
   let slot = history.head;
   for (let age = 1; age < history.kept; age++) {
@@ -298,13 +301,13 @@ function between(history: GroupHistory, row: number, oldestSlot: number): Rates 
   const written = at(history.ends, history.cell(row, head)) - at(history.ends, history.cell(row, oldestSlot));
   const read = written - at(history.lags, history.cell(row, head)) + at(history.lags, history.cell(row, oldestSlot));
   if (Number.isNaN(read) || !(seconds > 0)) return NO_RATES;
-  // A commit that went back read nothing: what was read in that time is not known.
+  // After a rewound commit, the number of records that were read is unknown.
   return read < 0 ? { in: written / seconds } : { in: written / seconds, out: read / seconds };
 }
 
 /**
- * When the offset that is read next was the end of the log: between two samples, on the line between them.
- * Undefined where it was passed before the first kept sample: nothing is guessed beyond what was seen.
+ * Estimates when the next offset to read was the end of the log, by interpolating between two samples. Undefined if
+ * that was before the first kept sample: nothing is extrapolated.
  */
 export function endTime(history: GroupHistory, row: number): number | undefined {
   const { head } = history;

@@ -13,9 +13,9 @@ import {
   type VerdictState,
 } from "./snapshot";
 
-/** rows that are judged before the event loop gets its turn */
+/** Rows that are judged before yielding to the event loop. */
 const STEP = 500;
-/** records, and records per second, below which a partition never counts as hot */
+/** The lag, and the records per second, below which a partition never counts as hot. */
 const HOT_LAG = 100;
 const HOT_RATE = 1;
 
@@ -43,7 +43,7 @@ function classifyOwners(
   return members.every(({ assigned }) => assigned) ? "known" : "unknown";
 }
 
-/** Judges a group whose sample the history holds already. Pauses (`yield`) now and then. */
+/** Judges a group whose sample is already in the history. Run it with `inSlices`. */
 export function* judgeGroup(
   group: GroupFacts,
   history: GroupHistory,
@@ -110,7 +110,7 @@ function isIdle({ phase }: GroupSample, sample: PartitionSample): boolean {
 
 /** The totals of a group over its partitions, computed in one pass. */
 class Summary {
-  /** absent where the lag of no partition is known: that is not 0 */
+  /** absent, not 0, if no partition's lag is known */
   total?: bigint;
   complete = true;
   worst = -1;
@@ -175,12 +175,12 @@ class Summary {
 }
 
 /**
- * a hot partition has this many times the median and its fair share: twice as much is common, four times means one key
- * that everybody writes
+ * A hot partition has at least these multiples of the median and of the mean. Twice the median is common; four times
+ * indicates one key that everybody writes.
  */
 const TIMES_MEDIAN = 4;
 const TIMES_MEAN = 2;
-/** With fewer partitions, none can stand out. */
+/** Min partitions for one of them to stand out. */
 const FEWEST = 3;
 
 /**
@@ -264,7 +264,7 @@ class JudgedGroup implements GroupLag {
   }
 }
 
-/** The history goes on while a snapshot is shown: what is newer than the snapshot is not part of it. */
+/** The trend up to `until`. The history keeps growing while a snapshot is shown, so newer samples are left out. */
 function buildTrend(history: GroupHistory, until: number, lagAt: (slot: number) => number): readonly TrendPoint[] {
   const points: TrendPoint[] = [];
   for (let age = history.kept - 1; age >= 0; age--) {

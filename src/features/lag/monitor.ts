@@ -26,7 +26,7 @@ interface LagMonitorParts extends Omit<MonitorParts<LagSnapshot>, "read"> {
   readonly limits?: Partial<Limits>;
 }
 
-/** milliseconds that the closer look may take: lag and verdicts must not wait long for the times of records */
+/** Timeout in milliseconds for reading details. Lag and verdicts must not wait long for the times of records. */
 const CLOSER_LOOK = 5_000;
 
 const MAX_INCLUDED = 1_000;
@@ -59,7 +59,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     if (oldest !== undefined && this.topics.size > MAX_INCLUDED) this.topics.delete(oldest);
   }
 
-  /** One read that begins after this call. @param groups are looked at closely */
+  /** Runs one read that begins after this call. @param groups their details are read as well */
   override async once(signal: AbortSignal, groups: readonly string[] = []): Promise<LagSnapshot> {
     this.requested.add(groups);
     try {
@@ -113,10 +113,10 @@ export class LagMonitor extends Monitor<LagSnapshot> {
   }
 }
 
-/** The number of slots falls at once when there are more partitions, and rises only if there is room to spare. */
+/** Headroom that is needed before the number of slots rises again. It falls at once when there are more partitions. */
 const SPARE = 1.25;
 
-/** Samples in, verdicts out: keeps the history of a connection's groups. One call at a time. */
+/** Turns samples into verdicts, and keeps the history of a connection's groups. Calls must not overlap. */
 export class LagJudge {
   private readonly histories = new Map<string, GroupHistory>();
   private readonly retentions = new Map<string, Retention>();
@@ -166,14 +166,17 @@ export class LagJudge {
 
   private getHistory({ id, partitions }: GroupSample, takenAt: number): GroupHistory {
     const known = this.histories.get(id);
-    // Where the clock was set back, "since" and "ago" mean nothing any more.
+    // If the clock was set back, the times in the history are meaningless.
     const usable = known && !(takenAt <= known.takenAt) ? known : new GroupHistory(partitions, this.slots);
     const history = usable.fits(partitions, this.slots) ? usable : usable.moved(partitions, this.slots);
     this.histories.set(id, history);
     return history;
   }
 
-  /** A group may be missing for a while (its coordinator is down); after that, its history is of no use any more. */
+  /**
+   * Drops the histories of groups that have been missing for long. A short absence is normal when a coordinator is
+   * down.
+   */
   private forget({ groups, takenAt }: LagSample): void {
     const present = new Set(groups.map(({ id }) => id));
     for (const [id, history] of this.histories) {
@@ -200,10 +203,13 @@ function worstFirst(one: GroupLag, other: GroupLag): number {
 }
 
 /**
- * most positions whose records are read at once, and most topics whose retention is: the rest waits for the next read
+ * Max positions whose records are read at once, and max topics whose retention is. The rest waits for the next read.
  */
 const MAX_LOOKUPS = 1_000;
-/** part of the time after which a consumer is called silent: it is looked at closely from then on, so that the verdict is right */
+/**
+ * The share of `quietFor` after which the details of a consumer are read, so that they are there when it counts as
+ * silent.
+ */
 const SOON = 0.5;
 
 /** The details to read before a sample can be judged. */
@@ -220,7 +226,7 @@ class DetailRequests {
     return [...new Map(this.rows.map(({ position }) => [positionKey(position), position])).values()];
   }
 
-  /** Keeps the answers in the histories. */
+  /** Stores the times of the records in the histories. */
   learn(times: readonly RecordTime[]): void {
     const byKey = new Map(times.map((time) => [positionKey(time), time]));
     for (const { history, row, position, end } of this.rows) {
@@ -237,7 +243,7 @@ class DetailRequests {
     if (this.rows.length >= 4 * MAX_LOOKUPS) this.cut(MAX_LOOKUPS);
   }
 
-  /** Leaves what is in sight, then the largest lags, where there are too many. */
+  /** Cuts the rows down to `max`, keeping the visible ones first, then those with the largest lag. */
   private cut(max: number): void {
     if (this.rows.length <= max) return;
     this.rows = this.rows.sort(firstWanted).slice(0, max);
@@ -265,8 +271,8 @@ interface RecordTimeRequest {
 const positionKey = ({ topic, partition, offset }: Position): string => `${topic}/${partition}@${offset}`;
 
 /**
- * What to look at after a sample: every lagging partition of a group in sight, and wherever a consumer has been silent
- * for so long that it will soon be called silent.
+ * Selects the details to read after a sample: every lagging partition of a visible group, and every partition whose
+ * consumer has been silent for so long that its verdict will soon say so.
  */
 function* detailsToRead(
   sample: LagSample,

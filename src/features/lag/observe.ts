@@ -2,12 +2,12 @@ import type { GroupSample, PartitionSample } from "../../core/contract/lag";
 import type { Limits } from "./facts";
 import { at, type GroupHistory } from "./history";
 
-/** rows that are processed before the event loop gets its turn: well under a millisecond */
+/** Rows that are processed before yielding to the event loop: well under a millisecond of work. */
 const STEP = 2_000;
 
 /**
- * Takes a sample into the history of its group. Pauses (`yield`) now and then; the history is whole however it ends.
- * The sample is newer than the last one, and its partitions are the history's rows.
+ * Adds a sample to the history of its group. Run it with `inSlices`; the history stays consistent if it is cancelled.
+ * The sample must be newer than the last one, and its partitions must be the history's rows.
  */
 export function* observe(history: GroupHistory, sample: GroupSample, takenAt: number, limits: Limits): Generator<void> {
   if (sample.phase !== history.phase) {
@@ -16,7 +16,7 @@ export function* observe(history: GroupHistory, sample: GroupSample, takenAt: nu
   }
   const slot = history.nextSlot(takenAt);
   const share = sample.type === "share";
-  // Not known until the lag of one partition is.
+  // The total is NaN until one partition has a known lag.
   let [total, row] = [Number.NaN, 0];
   let isWhole = true;
   try {
@@ -29,7 +29,7 @@ export function* observe(history: GroupHistory, sample: GroupSample, takenAt: nu
       if (row % STEP === 0) yield;
     }
   } finally {
-    // Where it was cancelled, the rest is not known at this time.
+    // After a cancellation, the remaining rows are unknown at this time.
     isWhole &&= row === history.rows;
     for (; row < history.rows; row++) {
       history.ends[history.cell(row, slot)] = Number.NaN;
@@ -42,7 +42,7 @@ export function* observe(history: GroupHistory, sample: GroupSample, takenAt: nu
 
 interface Moment {
   readonly takenAt: number;
-  /** the system keeps count of the lag, and records may be settled in any order */
+  /** true for a share group: the system counts the lag itself, and records may be settled in any order */
   readonly share: boolean;
   readonly limits: Limits;
 }
@@ -102,7 +102,10 @@ function observeQueue(history: GroupHistory, cell: number, row: number, sample: 
   history.known[row] = sample;
 }
 
-/** The end as it was kept last (in the slot that is written now, too); computed where the last sample did not know it. */
+/**
+ * The previous end offset in the history, whose slot may be the one that is written now. Computed from `end` if the
+ * last sample did not know it.
+ */
 function lastEnd(history: GroupHistory, row: number, end: bigint): number {
   const before = at(history.ends, history.cell(row, history.lastSlot));
   return Number.isNaN(before) ? Number(end - (history.firstEnd[row] ?? 0n)) : before;
@@ -113,7 +116,7 @@ function begin(history: GroupHistory, row: number, end: bigint, { takenAt }: Mom
   history.watchedSince[row] = takenAt;
 }
 
-/** The commit moved; of a share group, records were settled. */
+/** Records that the commit moved or, in a share group, that records were settled. */
 function commit(
   history: GroupHistory,
   row: number,
@@ -135,7 +138,7 @@ function commit(
     history.committedBefore[row] = Number.NaN;
     return;
   }
-  // How long records waited is only known where the waiting was seen to begin.
+  // The waiting time is known only if its beginning was observed.
   const seen = !Number.isNaN(since) || !Number.isNaN(at(history.zeroAt, row));
   const gap = takenAt - (Number.isNaN(waitingSince) ? history.takenAt : waitingSince);
   if (seen && takenAt - history.takenAt <= limits.coarse) {
@@ -149,10 +152,13 @@ function commit(
   if (rewind && now !== undefined && now >= rewind.from) history.rewinds.delete(row);
 }
 
-/** Written at least so many times as much as read, or the other way round, leaves no doubt about who is faster. */
+/** The ratio of written to read records, or the reverse, from which one side is clearly faster. */
 const CLEARLY = 3;
 
-/** A commit that finds the lag changed in the same direction, though less clearly, changes nothing. */
+/**
+ * Computes `GroupHistory.drift` after a commit. A less clear change of the lag in the same direction leaves it as it
+ * is.
+ */
 function computeDrift(
   history: GroupHistory,
   row: number,
@@ -163,12 +169,12 @@ function computeDrift(
   const { committed, end, logStart = 0n } = sample;
   const since = at(history.waitingSince, row);
   if (known.committed === undefined || committed === undefined || end === undefined) return Number.NaN;
-  // It was at the end, did not advance, or skipped deleted records: that says nothing about its pace.
+  // The consumer was at the end, did not advance, or skipped deleted records: that says nothing about its pace.
   if (Number.isNaN(since) || committed <= known.committed || logStart > known.committed) return Number.NaN;
   const written = Number(end - (history.endThen[row] ?? 0n));
   const read = Number(committed - known.committed);
   const before = at(history.drift, row) || 0;
-  // It had at least this time for what it has read: so one commit that was long in coming is enough.
+  // The consumer had at least this long for what it has read, so one long-delayed commit is conclusive.
   const stood = history.takenAt - since;
   if (written * stood >= CLEARLY * read * (takenAt - since)) return Math.max(before, 0) + limits.commits;
   if (written >= CLEARLY * read) return Math.max(before, 0) + 1;

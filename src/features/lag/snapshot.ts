@@ -21,12 +21,12 @@ export const VERDICTS = [
 export type VerdictState = (typeof VERDICTS)[number];
 
 /**
- * A judgement with all that is needed to check it by hand. Words and inputs are made when they are first read:
- * take them by name, a spread or `JSON.stringify` of the verdict itself does not see them.
+ * A verdict, with everything that is needed to check it by hand. Texts and inputs are getters, built on first access:
+ * read them by name, since a spread or `JSON.stringify` does not see them.
  */
 export interface Verdict {
   readonly state: VerdictState;
-  /** the partition that it speaks of; absent where it speaks of the whole group */
+  /** the partition that it is about; absent if it is about the whole group */
   readonly topic?: string;
   readonly partition?: number;
   /** the rule in one sentence: "Nothing was committed for 5 min although a member owns the partition and records wait." */
@@ -41,7 +41,7 @@ export interface Verdict {
   readonly silentFor?: number;
   /** milliseconds until unread records are deleted by retention, where the group does not keep ahead of it */
   readonly lossIn?: number;
-  /** says so where that is near */
+  /** set if that loss is near */
   readonly warning?: Text;
 }
 
@@ -82,7 +82,10 @@ export interface PartitionLag {
 export interface TimeLag {
   /** milliseconds from the time of the next record to read until now */
   readonly ms: number;
-  /** "record": the record's own timestamp was read · "interpolated": from when its offset was the end in our samples */
+  /**
+   * "record": from the record's own timestamp · "interpolated": from the time at which its offset was the end in
+   * earlier samples
+   */
   readonly method: "record" | "interpolated";
 }
 

@@ -20,13 +20,13 @@ export interface Convention {
   /** The entries to read for a lock of this convention, the decisive one first. */
   reads(name: string): Reads;
   /**
-   * How it is recognised, by the entries in the order of `reads` (those that were not read yet are "none"); undefined
-   * where that is not what this library writes.
+   * Recognises a lock of this library by its entries, in the order of `reads`; those not read yet are "none". Undefined
+   * if the library does not write such entries.
    */
   recognise(name: string, entries: readonly Entry[]): Recognised | undefined;
-  /** Of a queue: the names of the locks that should be held by now, since their jobs are being worked on. */
+  /** For a job queue: the names of the locks that should be held now, because their jobs are active. */
   expects?(name: string, entries: readonly Entry[]): readonly string[];
-  /** What the entries mean, in the order of `reads`. */
+  /** Interprets the entries, which are in the order of `reads`. */
   read(name: string, entries: readonly Entry[], around: ReadContext): InterpretedLock;
 }
 
@@ -36,7 +36,7 @@ export interface Reads {
 }
 
 export interface Recognised {
-  /** never "pattern": that is said by the profile */
+  /** never "pattern", which only the profile can establish */
   readonly confidence: Exclude<Confidence, "pattern">;
   /** "The value is 32 hexadecimal digits, as node-redlock writes it." */
   readonly how: Text;
@@ -45,11 +45,11 @@ export interface Recognised {
 export interface ReadContext {
   /** in the order of the channels of `reads`; empty where they were not counted */
   readonly subscribers: readonly (number | null)[];
-  /** milliseconds since 1970 by the master's clock, else by ours */
+  /** milliseconds since 1970 by the master's clock, or else by the local one */
   readonly now: number;
 }
 
-/** What the entries of one lock on one master say. */
+/** The state of one lock on one master, interpreted from its entries. */
 export type InterpretedLock =
   /** `why`: absent if no entry exists */
   | { readonly state: "free"; readonly why?: Text }
@@ -73,7 +73,9 @@ export interface HeldLock {
   readonly endsWithSession?: boolean;
   /** true where the library shortens the time to live when the work is done */
   readonly cools?: boolean;
-  /** what stays in the value where the library writes it anew when the work is done; absent: all of it stays */
+  /**
+   * the part of the value that stays if the library rewrites it when the work is done; absent: the whole value stays
+   */
   readonly origin?: string;
   readonly acquiredCount?: number;
   readonly fencing?: string;
@@ -93,8 +95,8 @@ export interface HeldLock {
 }
 
 /**
- * Names and values are bytes. Here they are compared and taken apart as text of one character a byte ("binary text"):
- * nothing is lost, patterns of ASCII work, and it can be the key of a map.
+ * Names and values are bytes. Here they are compared and parsed as "binary text", with one character for each byte:
+ * nothing is lost, ASCII patterns work, and it can be the key of a map.
  */
 
 export const binary = (bytes: Uint8Array): string =>
@@ -159,7 +161,7 @@ export const combinedToken = (holders: readonly Holder[]): string =>
 
 export const FREE: InterpretedLock = { state: "free" };
 
-/** The node of a queue stays when nobody is in it. */
+/** The result for an empty queue, whose node stays when nobody is in it. */
 export const QUEUE_EMPTY: InterpretedLock = {
   state: "free",
   why: text("Its queue is empty: the next client to request the lock acquires it."),
@@ -218,7 +220,7 @@ export const hashGuard = (key: string, entry: HashEntry): Guard => ({
   fields: entry.fields,
 });
 
-/** A string lock, or what stands in its place. */
+/** Reads a string lock, or says what its key holds instead. */
 export function readString(
   name: string,
   entry: Entry | undefined,

@@ -57,7 +57,7 @@ export const fallback = (masters: number): Convention => (masters > 1 ? anyRedlo
 export const ownConventions = (settings: readonly OwnConvention[]): readonly (OwnConvention & { by: Convention })[] =>
   settings.map((own) => ({ ...own, by: ownConvention(own) }));
 
-/** The lock that an entry of this name belongs to, by the name alone: with the conventions that say so. */
+/** Finds the lock that an entry belongs to by its name alone, and the conventions that claim it. */
 export function identifyLock(
   name: string,
   conventions: readonly Convention[] = CONVENTIONS,

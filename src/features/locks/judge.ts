@@ -25,7 +25,7 @@ interface Taken {
   readonly sample: LockSample;
   readonly missing: readonly Missing[];
   readonly coverage: LockSnapshot["coverage"];
-  /** reads these once more, as they are known now */
+  /** Reads these locks again, with the conventions that are known now. */
   again(asked: readonly LockToRead[]): Promise<LockSample>;
 }
 
@@ -129,7 +129,10 @@ export class LockJudge {
 
 const ENDS: ReadonlySet<TimelineEntry["what"]> = new Set(["released", "expired", "gone"]);
 
-/** Some libraries write a lock anew to extend it: a write is an acquisition only where nobody held it. */
+/**
+ * Chooses the timeline event for a notice. Some libraries rewrite a lock to extend it, so a write is an acquisition
+ * only if nobody held the lock.
+ */
 function classifyNotice(what: Notice["what"], { hold, timeline }: LockHistory): TimelineEntry["what"] {
   const last = timeline.at(-1);
   const isHeld = hold && !(last && ENDS.has(last.what));
@@ -154,9 +157,9 @@ function sorted(locks: readonly LockStatus[]): readonly LockStatus[] {
 interface SampledLock {
   readonly lock: Tracked;
   readonly reads: Reads;
-  /** the sample that it is of: when it was read, and by which masters */
+  /** the master samples that it was read in */
   readonly masters: readonly MasterSample[];
-  /** in the order of the masters; undefined where one did not answer */
+  /** in the order of the masters; undefined for one that did not respond */
   readonly found: readonly (Entries | undefined)[];
 }
 
@@ -175,7 +178,7 @@ function sampledLocks(
   }));
 }
 
-/** By key, for each master that answered. */
+/** The entries by key, for each master that responded. */
 function byKey({ reads, found }: SampledLock): readonly ReadonlyMap<string, Entry>[] {
   return found.flatMap((one) => {
     if (!one) return [];
@@ -196,7 +199,7 @@ const expectedBy = ({ lock, found }: SampledLock): readonly string[] =>
 const isHidden = ({ lock, found }: SampledLock): boolean =>
   isNamedLikeLock(lock.name) && found.some((one) => one?.entries.some(({ type }) => type === "failed"));
 
-/** True where something is there, and it is not what its convention writes: then it may be another. */
+/** Whether entries exist that the lock's convention does not recognise, so that another convention may apply. */
 function needsRecognition({ lock, found }: SampledLock): boolean {
   const there = found.filter((one) => one?.entries.some(({ type }) => type !== "none" && type !== "failed"));
   const { by } = lock;

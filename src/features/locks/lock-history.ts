@@ -4,9 +4,9 @@ import type { TimelineEntry } from "./snapshot";
 /** Timeline entries that are kept of one lock. */
 const KEPT = 50;
 
-/** What one sample says of a lock as a whole: who holds it (after the quorum was counted), and when that ends. */
+/** The state of a whole lock in one sample: who holds it (after the quorum was counted), and until when. */
 export interface Moment {
-  /** milliseconds since 1970 by our clock, and how far that may be off */
+  /** milliseconds since 1970 by the local clock, and the max error of that time */
   readonly at: number;
   readonly spread: number;
   /** "unknown" leaves everything as it was */
@@ -14,17 +14,17 @@ export interface Moment {
   /** the holders, and what identifies them all */
   readonly holders: readonly string[];
   readonly token: string;
-  /** of the masters that have the token, where it expires there: milliseconds left, and when that ends by our clock */
+  /** for each master on which the token expires: the milliseconds left, and the end by the local clock */
   readonly told: readonly { readonly master: string; readonly ttl: number; readonly end: number }[];
   /** true where the library shortens the time to live when the work is done */
   readonly cools: boolean;
   /** true where it ends with the session of its holder */
   readonly endsWithSession?: boolean;
-  /** what stays in the value when the library writes it anew then */
+  /** the part of the value that stays if the library rewrites it at that point */
   readonly origin?: string;
 }
 
-/** One holder's time, as far as it was seen. */
+/** The period in which one holder had the lock, as far as it was observed. */
 interface Hold {
   readonly holders: readonly string[];
   readonly token: string;
@@ -33,7 +33,7 @@ interface Hold {
   readonly since: number;
   /** milliseconds; 0 where it never expires */
   readonly largestTtl: number;
-  /** by master: when it ends, by our clock */
+  /** by master: when the hold ends, by the local clock */
   readonly ends: ReadonlyMap<string, number>;
   readonly endsWithSession: boolean;
   readonly renewals: number;
@@ -42,7 +42,7 @@ interface Hold {
 }
 
 export interface LockHistory {
-  /** of the last sample that said something */
+  /** of the last sample with a known state */
   readonly at: number;
   readonly spread: number;
   readonly hold?: Hold;
@@ -95,18 +95,21 @@ const begun = (now: Moment): Hold => ({
 
 const largestIn = ({ told }: Moment): number => told.reduce((max, { ttl }) => Math.max(max, ttl), 0);
 
-/** A master that stopped answering keeps its last value: it may come back. */
+/** Merges the expiry times by master. A master that stopped responding keeps its last value, since it may come back. */
 function mergeEnds({ told }: Moment, before?: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
   const ends = new Map(before);
   for (const { master, end } of told) ends.set(master, end);
   return ends;
 }
 
-/** The work is done: the same writer put another value, which ends earlier. One that begins anew ends later. */
+/**
+ * Whether the holder has rewritten the value because its work is done. The new value then expires earlier; that of a
+ * new run expires later.
+ */
 const isRewritten = (history: LockHistory | undefined, before: Hold, now: Moment): boolean =>
   now.cools && now.origin !== undefined && now.origin === before.origin && compareEnds(history, before, now) < 0;
 
-/** The same holder as before: was its time made longer, or shorter? */
+/** Updates the history for an unchanged holder, whose time to live may have been extended or shortened. */
 function kept(base: LockHistory, before: Hold, now: Moment, history: LockHistory | undefined): LockHistory {
   const ends = mergeEnds(now, before.ends);
   const comparable = before.token === now.token || isRewritten(history, before, now);
@@ -134,7 +137,10 @@ function kept(base: LockHistory, before: Hold, now: Moment, history: LockHistory
   return { ...base, hold };
 }
 
-/** 1: on a master it ends later than before, by more than the round trips leave open · −1: earlier on all · 0: neither */
+/**
+ * Compares the expiry times with the previous ones. 1: later on a master, by more than the round trips can explain ·
+ * −1: earlier on all · 0: neither
+ */
 function compareEnds(history: LockHistory | undefined, { ends }: Hold, { told, spread }: Moment): number {
   const margin = (history?.spread ?? 0) + spread + 5;
   let [known, earlier] = [0, 0];
@@ -180,7 +186,7 @@ function entry(now: Moment, history: LockHistory | undefined, what: TimelineEntr
   };
 }
 
-/** With one more entry; the renewals of one hold are one entry, the last. */
+/** Appends an entry to a timeline. Consecutive renewals are merged into one entry, the last. */
 export function noted(timeline: readonly TimelineEntry[], added: TimelineEntry): readonly TimelineEntry[] {
   const last = timeline.at(-1);
   const again = added.what === "renewed" && last?.what === "renewed" && last.source === added.source;

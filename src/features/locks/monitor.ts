@@ -30,10 +30,7 @@ export interface LockMonitorParts extends Omit<MonitorParts<LockSnapshot>, "read
   readonly budget?: Partial<Budget>;
 }
 
-/**
- * A name that somebody asks for. "lock": the caller says that it is one, such as a watched lock; "key": any key of the
- * tree.
- */
+/** A requested name. "lock": the caller says that it is a lock, such as a watched one; "key": any key of the tree. */
 interface Followed {
   readonly name: Uint8Array;
   readonly asked: "lock" | "key";
@@ -45,7 +42,7 @@ interface Followed {
 export class LockMonitor extends Monitor<LockSnapshot> {
   private judge: LockJudge;
   private search: LockSearch;
-  /** names that somebody has asked for, whatever the profile says */
+  /** requested names, which are read even if the profile does not name them */
   private readonly followed = new Map<string, Followed>();
   /** those that the tracker does not know yet */
   private added = new Map<string, Followed>();
@@ -65,7 +62,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     super.reset();
   }
 
-  /** A name to read from the next read on, whatever the profile says. */
+  /** Reads this name from the next read on, even if the profile does not name it. */
   follow(name: Uint8Array, asked: Followed["asked"] = "lock", database?: string): void {
     const key = followKey(name, database);
     const followed = { name, asked, ...(database === undefined ? {} : { database }) };
@@ -73,7 +70,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     this.added.set(key, followed);
   }
 
-  /** Lets go of a name that was followed. It stays where the profile or a scan finds it, too. */
+  /** Stops following a name. It stays if the profile names it or a scan finds it. */
   unfollow(name: Uint8Array, database?: string): void {
     this.followed.delete(followKey(name, database));
     this.added.delete(followKey(name, database));
@@ -85,7 +82,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     this.search.again();
   }
 
-  /** What a server told by itself goes into the timeline of its lock; one that was not known is followed. */
+  /** Adds a server's notification to the timeline of its lock. An unknown lock is followed from now on. */
   notice(notice: Notice): void {
     if (notice.what === "written") this.tracker?.add(notice.name);
     this.judge.notice(notice);
@@ -121,7 +118,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     const missing: Missing[] = [];
     const readers = this.readers();
     if (search.isWhole || readers.some(({ background }) => !background)) await search.step(tracker, signal, missing);
-    // Who holds a lock is looked up only where that can be seen.
+    // The clients of holders are looked up only if rows are visible.
     const clients = this.readers().some(({ visibleRows }) => visibleRows.length > 0);
     const ask = (locks: readonly LockToRead[], withClients: boolean): Promise<LockSample> =>
       this.source.run(signal, (source, inner) => {
@@ -163,9 +160,9 @@ interface Budget {
   readonly slice: number;
   /** calls with each refresh, enough for 20,000 names; a larger keyspace is continued with the next refresh */
   readonly slices: number;
-  /** calls where somebody asks for everything at once: "Refresh Now", the exports */
+  /** max calls for a full scan: "Refresh Now" and the exports */
   readonly maxSlices: number;
-  /** milliseconds after which no further call is made, for a refresh and for everything at once */
+  /** milliseconds after which no further call is made, for a refresh and for a full scan */
   readonly ms: number;
   readonly maxMs: number;
 }
@@ -207,7 +204,7 @@ class LockSearch {
     this.whole = true;
   }
 
-  /** One step: the names that it finds are followed from now on. A failure is told in `missing`. */
+  /** Runs one step, and follows the names that it finds. A failure is added to `missing`. */
   async step(tracker: Tracker, signal: AbortSignal, missing: Missing[]): Promise<void> {
     const { whole, budget } = this;
     const [slices, ms] = whole ? [budget.maxSlices, budget.maxMs] : [budget.slices, budget.ms];

@@ -4,17 +4,17 @@ import type { Convention, HeldLock, InterpretedLock } from "./convention";
 import type { Vote } from "./rules";
 import type { Holder, LockAtMaster, MasterStatus } from "./snapshot";
 
-/** `ttl`: how long it still stands there, where that is told without its value */
+/** A lock that could not be read. `ttl` is its time to live, if that is known without its value. */
 interface Unread {
   readonly state: "unreachable" | "unreadable";
   readonly problem?: Problem;
   readonly ttl?: number | null;
 }
 
-/** What one master said of one lock, read by its convention. */
+/** One lock on one master, interpreted by its convention. */
 export interface Observation {
   readonly master: string;
-  /** milliseconds since 1970 by our clock, and how far that may be off */
+  /** milliseconds since 1970 by the local clock, and the max error of that time */
   readonly at: number;
   readonly spread: number;
   readonly reading: InterpretedLock | Unread;
@@ -33,7 +33,7 @@ export function observe(by: Convention, name: string, master: MasterSample, foun
     return { master: id, at, spread: around, reading: { state: "unreachable", ...(problem ? { problem } : {}) } };
   const reading = by.read(name, found.entries, { subscribers: found.subscribers, now: timeAt(master) });
   const failed = found.entries.find((entry) => entry.type === "failed");
-  // What could be read may be enough; where it says "free" or "no lock", the rest might say otherwise.
+  // A partial read can prove that the lock is held. If it says "free" or "no lock", the rest might say otherwise.
   if (failed && (reading.state !== "held" || found.entries[0] === failed)) {
     return {
       master: id,
@@ -76,7 +76,7 @@ export function atMaster({ master, reading }: Observation, clients: readonly Loc
   }
 }
 
-/** Puts the connection to a holder that is surely its: its name has the holder's own id, or its host and pid; only one does. */
+/** Adds the holder's client connection, if exactly one client's name contains the holder's id, or its host and pid. */
 export function withClient(holder: Holder, clients: readonly LockClient[]): Holder {
   if (!clients.length) return holder;
   const part = (wanted: string) => holder.parts.find((one) => one.part === wanted)?.value;
@@ -90,7 +90,10 @@ export function withClient(holder: Holder, clients: readonly LockClient[]): Hold
   return mine.length === 1 && mine[0] ? { ...holder, client: mine[0] } : holder;
 }
 
-/** The masters and their clocks against ours: what a master says lies between the question and its answer. */
+/**
+ * A master's status, with its clock's offset from the local one. Its clock was read between the request and the
+ * response.
+ */
 export function masterStatus(sample: MasterSample): MasterStatus {
   const { id, problem, clock, clockBetween: [sent, received] = [sample.sentAt, sample.answeredAt] } = sample;
   return {
@@ -102,17 +105,19 @@ export function masterStatus(sample: MasterSample): MasterStatus {
   };
 }
 
-/** The time at a master, when its entries were read; ours where it does not tell. */
+/** The master's time when its entries were read; the local time if it reports none. */
 function timeAt(sample: MasterSample): number {
   const { clock } = masterStatus(sample);
   return readAt(sample) + (clock?.offset ?? 0);
 }
 
-/** When the entries were read, by our clock; `spread`: how far that may be off to either side. */
+/** When the entries were read, by the local clock. `spread` is the max error to either side. */
 const readAt = ({ sentAt, answeredAt: receivedAt }: MasterSample): number => (sentAt + receivedAt) / 2;
 const spread = ({ sentAt, answeredAt: receivedAt }: MasterSample): number => Math.max(1, (receivedAt - sentAt) / 2);
 
-/** The largest difference between two masters' clocks in milliseconds; undefined with fewer than two that tell. */
+/**
+ * The largest difference between two masters' clocks in milliseconds; undefined if fewer than two report their time.
+ */
 export function clockDifference(
   masters: readonly MasterStatus[],
 ): { readonly ms: number; readonly error: number } | undefined {

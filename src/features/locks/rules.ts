@@ -9,7 +9,7 @@ export interface Limits {
 
 export const LIMITS: Limits = { stuckAfter: 600_000 };
 
-/** A state with the rule that gave it, in one sentence that holds what the rule was given. */
+/** A state, and the rule that gave it as one sentence that includes the rule's inputs. */
 export interface StateWithRule {
   readonly state: LockState;
   readonly rule: Text;
@@ -89,7 +89,7 @@ export function ruleHeld(facts: HeldFacts, { stuckAfter }: Limits): StateWithRul
 
 const handed = (history: LockHistory): LockState | undefined => (history.handedOver ? "handedOver" : undefined);
 
-/** The state of a lock by its quorum alone; undefined where that is whole: then the holder's own state shows. */
+/** The state of a lock by its quorum alone. Undefined if the quorum is whole: then the holder's own state applies. */
 export function ruleQuorum({ state, have, need, of, unreachable }: Quorum, values: number): StateWithRule | undefined {
   switch (state) {
     case "whole":
@@ -139,7 +139,7 @@ export function ruleQuorum({ state, have, need, of, unreachable }: Quorum, value
 export const worse = (one: StateWithRule, other: StateWithRule | undefined): StateWithRule =>
   other && LOCK_STATES.indexOf(other.state) < LOCK_STATES.indexOf(one.state) ? other : one;
 
-/** What one master says of a lock, for the count. */
+/** One master's vote in the count of a quorum. */
 export type Vote =
   | { readonly is: "unreachable" }
   /** nothing is there, or something that is no lock: it does not vote */
@@ -148,7 +148,7 @@ export type Vote =
   | { readonly is: "held"; readonly token: string; readonly ttl: number | null };
 
 export interface Count extends Quorum {
-  /** of those that the most masters have; absent where there is none */
+  /** the token that the most masters have; absent if there is none */
   readonly token?: string;
 }
 
@@ -173,12 +173,15 @@ export function countVotes(votes: readonly Vote[], largestTtl: number): Count {
     const state = have === of ? "whole" : "fragile";
     return { ...counted, state, ...(validityMs === undefined ? {} : { validityMs }) };
   }
-  // Those that do not answer could make a quorum of what we see (or of what we do not see).
+  // The masters that do not respond could complete a quorum, for a token that was read or for another one.
   if (have + unreachable >= need) return { ...counted, state: "unknown" };
   return { ...counted, state: groups.size > 1 ? "split" : groups.size === 1 ? "residue" : "free" };
 }
 
-/** The least time to live of the holder's masters, less 1 % of what it was set to and 2 ms. */
+/**
+ * The remaining validity of a Redlock: the shortest time to live on the holder's masters, minus the allowed drift of 2
+ * ms and 1 % of the full time to live.
+ */
 function validity(votes: readonly Vote[], token: string | undefined, largestTtl: number): number | undefined {
   const ends = votes.flatMap((vote) =>
     vote.is === "held" && vote.token === token && vote.ttl !== null ? [vote.ttl] : [],

@@ -5,7 +5,9 @@ import { binary, type Convention } from "./convention";
 import { CONVENTIONS, identifyLock } from "./conventions";
 import { isActiveList } from "./conventions/job-locks";
 
-/** Milliseconds that what is no lock by its name may live: longer ones are sessions and caches. */
+/**
+ * Max time to live in milliseconds of a lock that is not named like one. Keys that live longer are sessions and caches.
+ */
 const LOCK_TTL = 3_600_000;
 const MAX_LENGTHS = { string: 256, hash: 100 };
 const LENGTHS: ReadonlySet<number> = new Set([24, 32, 36]);
@@ -79,10 +81,10 @@ function isLockShaped({ name, type, length, ttl }: Parameters<ScanFilter["shape"
   }
 }
 
-/** Conventions whose names nobody else has. */
+/** Conventions whose key names no other software uses. */
 const SURE: ReadonlySet<string> = new Set(["redbeat", "sidekiq-unique-jobs", "rueidislock"]);
 
-/** Hashes that are kept: four megabytes, however many names there are. */
+/** Number of hashes that are kept: four megabytes, however many names there are. */
 const SLOTS = 1 << 20;
 /** Rounds of a scan after which a name is looked at again: it may hold something else by then. */
 const ROUNDS = 32;
@@ -105,7 +107,7 @@ export class PassedNames {
     this.tags[slot] = tag;
   }
 
-  /** A round of the scan is over: forgets the part that was kept longest. */
+  /** Ends a round of the scan, and forgets the part of the names that was kept longest. */
   age(): void {
     const size = SLOTS / ROUNDS;
     this.tags.fill(0, this.part * size, (this.part + 1) * size);

@@ -3,7 +3,7 @@ import type { ExtendPlan, ReleasePlan } from "../../core/contract/lock-actions";
 import type { DiscoveryCoverage, LockClient } from "../../core/contract/locks";
 import type { Text } from "../../core/text";
 
-/** What is thought of a lock, worst first. "whole" of a quorum is not among them: then the lock's own state shows. */
+/** The states of a lock, worst first. A "whole" quorum is not among them: then the lock's own state applies. */
 export const LOCK_STATES = [
   /** two or more holders on different masters, and none has a quorum: nobody holds it, and everybody is kept out */
   "split",
@@ -11,7 +11,7 @@ export const LOCK_STATES = [
   "notLockShaped",
   /** held without a time to live: nothing but its holder (or a person) will ever free it */
   "leaked",
-  /** renewed for longer than the limit: a watchdog that outlived its unlock looks so */
+  /** renewed for longer than the limit, as by a watchdog that outlived its unlock */
   "stuck",
   /** its job is active, and nobody holds it: the worker is gone */
   "stalled",
@@ -19,7 +19,7 @@ export const LOCK_STATES = [
   "fragile",
   /** left on fewer masters than a quorum, by one holder: nobody holds it */
   "residue",
-  /** masters that do not answer, or entries that could not be read, decide */
+  /** the state depends on masters that do not respond, or on entries that could not be read */
   "unknown",
   "expiring",
   /** another holder than in the sample before */
@@ -36,7 +36,10 @@ export const LOCK_STATES = [
 
 export type LockState = (typeof LOCK_STATES)[number];
 
-/** How a convention was recognised. pattern: by the profile · shape: nothing else looks so · guess: other things look so too */
+/**
+ * How a convention was recognised. pattern: by the profile · shape: nothing else looks like it · guess: other values
+ * may look the same
+ */
 export type Confidence = "pattern" | "shape" | "guess";
 
 /** The state of the lock panel at one moment. */
@@ -60,7 +63,10 @@ export interface ScanCoverage extends DiscoveryCoverage {
 export interface MasterStatus {
   readonly id: string;
   readonly problem?: Problem;
-  /** its clock before (+) or behind (−) ours in milliseconds, and how far that may be off; absent where it does not tell */
+  /**
+   * its clock's offset from the local one in milliseconds (positive: ahead), and the max error; absent if it reports no
+   * time
+   */
   readonly clock?: { readonly offset: number; readonly error: number };
 }
 
@@ -73,20 +79,20 @@ export interface LockStatus {
   /** its id in `CONVENTIONS`, or `own:<pattern>`; the title is a product's name or "CAS lock" */
   readonly convention: { readonly id: string; readonly title: Text };
   readonly confidence: Confidence;
-  /** true where it is here because somebody has asked for it, and not by the profile or a scan */
+  /** true if it is listed only because it was requested, not because of the profile or a scan */
   readonly asked: boolean;
   /** how it was recognised, as a sentence */
   readonly recognised: Text;
   readonly state: LockState;
-  /** the rule of the state with what it was given, in one sentence */
+  /** the rule that gave the state, with its inputs, in one sentence */
   readonly rule: Text;
   /** what a person can check with the system's own tool: the rule first, then how it was recognised, then each fact */
   readonly evidence: readonly Text[];
   /** none: free, or nobody has a quorum (then `masters` has who holds what) */
   readonly holders: readonly Holder[];
-  /** milliseconds: the least of the holder's masters; null: never expires; absent: free or not known */
+  /** the shortest time to live on the holder's masters in milliseconds; null: never expires; absent: free or unknown */
   readonly ttlMs?: number | null;
-  /** the same as a moment of our clock, for counting down */
+  /** the same as a time of the local clock, for counting down */
   readonly expiresAt?: number;
   /** true: it has no time to live, and ends with the session of its holder */
   readonly endsWithSession?: boolean;
@@ -103,7 +109,7 @@ export interface LockStatus {
   readonly masters: readonly LockAtMaster[];
   /** oldest first, bounded */
   readonly timeline: readonly TimelineEntry[];
-  /** what could be done safely, if the profile allowed it */
+  /** the changes that would be safe, if the profile allows edits */
   readonly release?: ReleasePlan;
   /** `ttl` is a suggestion: the largest seen */
   readonly extend?: ExtendPlan;
@@ -119,7 +125,7 @@ export interface Holder {
   readonly count?: number;
   /** of its own permit or read hold, in milliseconds since 1970 by the server's clock, where that differs from the lock's */
   readonly until?: number;
-  /** the connection that is surely its (address, name or pid match) */
+  /** the holder's connection, if it is certain (address, name or pid match) */
   readonly client?: LockClient;
 }
 
@@ -141,17 +147,20 @@ export interface HolderPart {
 
 export interface Quorum {
   readonly state: "whole" | "fragile" | "split" | "residue" | "free" | "unknown";
-  /** masters that have the value that the most have */
+  /** number of masters that have the most frequent value */
   readonly have: number;
   readonly need: number;
-  /** from the profile, never from who answers */
+  /** number of masters in the profile, whether or not they respond */
   readonly of: number;
   readonly unreachable: number;
   /** milliseconds: the holder's least time to live less the drift that the algorithm allows for; absent without a quorum */
   readonly validityMs?: number;
 }
 
-/** "unknown" where the library leaves no trace of those who wait: never 0. Not `exact`: at least so many */
+/**
+ * The waiters of a lock. "unknown", never 0, if the library leaves no trace of them. Unless `exact`, `count` is a lower
+ * bound.
+ */
 export type Waiters =
   | "unknown"
   | { readonly count: number; readonly exact: boolean; readonly order?: readonly Waiter[] };
@@ -171,10 +180,10 @@ export interface LockAtMaster {
 }
 
 export interface TimelineEntry {
-  /** milliseconds since 1970; of a sampled one: it happened after the sample before (`after`) and not later than this */
+  /** milliseconds since 1970. A sampled event happened between the previous sample (`after`) and this time. */
   readonly at: number;
   readonly after?: number;
-  /** found: it was so when we first looked */
+  /** found: the state in the first sample */
   readonly what: "found" | "acquired" | "renewed" | "handedOver" | "released" | "expired" | "gone" | "state";
   /** "sampled": seen by comparing two samples · "event": told by the server */
   readonly source: "sampled" | "event";

@@ -10,9 +10,9 @@ import { redissonPermits } from "./conventions/redisson";
 import { isSideEntry, PassedNames } from "./scan-filter";
 import type { Confidence } from "./snapshot";
 
-/** Locks that are followed at most: more would make each look slow. */
+/** Max locks that are followed. More would make each read slow. */
 export const MAX_LOCKS = 20_000;
-/** Milliseconds that a lock which was only found by a scan is still shown when it is free. */
+/** How long a lock that only a scan has found stays listed after it became free, in milliseconds. */
 const KEPT_FREE = 300_000;
 
 export interface Tracked {
@@ -23,24 +23,24 @@ export interface Tracked {
   readonly id: string;
   /** absent: the connection's own */
   readonly database?: string;
-  /** the pattern (or the name itself) by which the profile or a person gives it; absent: found by a scan */
+  /** the pattern (or the name itself) by which the profile or the user names it; absent: found by a scan */
   readonly given?: string;
-  /** a person or a program has asked for it, and the profile says nothing of it: "lock" if it is said to be one */
+  /** set if it was requested and the profile does not name it: "lock" if the caller says that it is one */
   readonly asked?: "lock" | "key";
-  /** what it may be by its name */
+  /** the conventions that its name suggests */
   readonly claims: readonly Convention[];
-  /** what it is; absent until something was there to recognise */
+  /** its convention; absent until its entries were recognised */
   by?: Convention;
   confidence: Confidence;
   recognised: Text;
-  /** since when it is free, by our clock; absent: it is not, or nothing was seen yet */
+  /** since when it is free, by the local clock; absent: it is not free, or was not read yet */
   freeSince?: number;
 }
 
-/** The names of locks that are followed, and what each is taken for. */
+/** The locks that are followed, with the convention that is assumed for each. */
 export class Tracker {
   private readonly locks = new Map<string, Tracked>();
-  /** those of other databases, by their ids: only who asks for one brings it here */
+  /** locks of other databases by their ids, which are added only on request */
   private readonly elsewhere = new Map<string, Tracked>();
   private readonly own: ReturnType<typeof ownConventions>;
   private readonly globs: readonly {
@@ -50,7 +50,7 @@ export class Tracker {
   }[];
   /** true where names were left out because there are too many */
   full = false;
-  /** what a scan has found and nothing recognised */
+  /** names that a scan has found and no convention has recognised */
   readonly passed = new PassedNames();
 
   constructor(
@@ -79,7 +79,7 @@ export class Tracker {
     if (lock) lock.by = by;
   }
 
-  /** Lets go of a name that somebody has asked for; a scan may find it again. */
+  /** Stops following a requested name. A scan may find it again. */
   remove(bytes: Uint8Array, database?: string): void {
     if (database === undefined) this.locks.delete(identifyLock(binary(bytes), this.conventions).lock);
     else this.elsewhere.delete(formatLockId(bytes, database));
@@ -137,7 +137,9 @@ export class Tracker {
     });
   }
 
-  /** What to read of it: all that its convention wants, or what its name may stand for. */
+  /**
+   * The entries to read for a lock: all those of its convention, or those of each convention that its name suggests.
+   */
   reads(lock: Tracked): Reads {
     if (lock.by) return lock.by.reads(lock.name);
     const entries = new Map<string, Reads["entries"][number]>([[lock.name, { key: lock.name, as: "any" }]]);
@@ -149,8 +151,8 @@ export class Tracker {
   }
 
   /**
-   * Finds out what a lock is by what was read of it on any master. True: it is something else than was thought, and what
-   * belongs to it has to be read (again).
+   * Recognises a lock's convention by its entries on any master. Returns true if the convention has changed, so that
+   * its entries must be read again.
    */
   recognise(lock: Tracked, read: readonly ReadonlyMap<string, Entry>[]): boolean {
     const before = lock.by;
@@ -173,23 +175,26 @@ export class Tracker {
     }
     const here = read.map((entries) => entries.get(lock.name)).find((entry) => entry?.type === "string");
     if (before || lock.given === undefined || !here) return false;
-    // A key that a person only wants to see is a lock by its content, or at least one that expires.
+    // A key that the user only wants to see counts as a lock if its content is recognised, or at least if it expires.
     if (lock.asked === "key" && here.ttl === null) return false;
     lock.recognised = joined(lock, text("It is a string written by an unknown library."));
-    // A number that never expires may be the permits of a semaphore: whoever takes one will tell.
+    // A number that never expires may be the permits of a semaphore, which shows when one is taken.
     if (decimal(here) !== undefined && here.ttl === null) return false;
     lock.by = fallback(this.masters);
     return true;
   }
 
-  /** Where the profile names several masters, a string of any kind is rather one of a quorum's than of a library for one. */
+  /**
+   * Whether a convention fits the profile. With several masters, a string more likely belongs to a quorum lock than to
+   * a guessed single-server library.
+   */
   private fits({ quorum }: Convention, confidence: Confidence): boolean {
     return this.masters === 1 || quorum || confidence !== "guess";
   }
 
   /**
-   * Lets go of what was only found by a scan and turned out to be nothing, or has been free for long.
-   * @param there whether anything that could be read stands under its name; `known`: it is or may be a lock
+   * Drops a name that only a scan has found, if it is no lock or has been free for long.
+   * @param there whether a readable entry exists under its name; `known`: it is or may be a lock
    */
   settle(
     lock: Tracked,
@@ -201,16 +206,16 @@ export class Tracker {
     const long = lock.freeSince !== undefined && now - lock.freeSince > KEPT_FREE;
     if (lock.given === undefined && !known && there) this.passed.add(lock.bytes);
     if (lock.given === undefined && (!known || long)) this.locks.delete(lock.name);
-    // Names of a pattern come and go too; one that was given itself stays.
+    // A name that matches a pattern is dropped as well; one that was given literally stays.
     else if (lock.given !== undefined && long && bytesDiffer(lock)) this.locks.delete(lock.name);
     if (this.locks.size < MAX_LOCKS) this.full = false;
   }
 }
 
-/** Who only wants to see a key does not say that it is a lock. */
+/** The confidence for a given name. Asking to see a key does not claim that it is a lock. */
 const sure = (asked: Tracked["asked"]): Confidence => (asked === "key" ? "guess" : "pattern");
 
-/** A segment has no slash. */
+/** A unique id, since a segment has no slash. */
 const formatLockId = (name: Uint8Array, database: string): string => `${database}/${segment(name)}`;
 
 const bytesDiffer = ({ given = "", name }: Tracked): boolean => Buffer.from(given, "utf8").toString("latin1") !== name;
@@ -220,7 +225,7 @@ const byPattern = (given: string): Text => text("It is listed in the profile or 
 const joined = ({ given }: Tracked, how: Text): Text =>
   given === undefined ? how : text("It is listed in the profile or was added manually ({0}). {1}", given, how);
 
-/** As the source wants it: names are bytes there. */
+/** Converts the reads of a lock to the source's form, in which names are bytes. */
 export const asRequest = ({ name, bytes, database }: Tracked, { entries, channels }: Reads): LockReads => ({
   name: bytes,
   ...(database === undefined ? {} : { database }),

@@ -7,7 +7,10 @@ import { atMaster, heldIn, type Observation, withClient } from "./observe";
 import type { StateWithRule } from "./rules";
 import type { Confidence, Holder, LockAtMaster, LockStatus, Quorum } from "./snapshot";
 
-/** A status. What only the row that is open needs is worked out when it is asked for: there may be ten thousand. */
+/**
+ * The status of a lock. The details that only an open row needs are computed on access, since there may be ten thousand
+ * locks.
+ */
 export class Verdict implements LockStatus {
   readonly id;
   readonly name;
@@ -88,14 +91,14 @@ export class Verdict implements LockStatus {
   }
 }
 
-/** Of a lock on one server whose value could not be read: how long it still stands there. */
+/** The time to live of a single-server lock whose value could not be read. */
 function timesUnread([observation, ...others]: readonly Observation[]): { ttlMs?: number | null; expiresAt?: number } {
   if (others.length || observation?.reading.state !== "unreadable" || observation.reading.ttl === undefined) return {};
   const { ttl } = observation.reading;
   return ttl === null ? { ttlMs: null } : { ttlMs: ttl, expiresAt: Math.round(observation.at + ttl) };
 }
 
-/** Of the masters that have the holder's value, the least that is left. */
+/** The shortest time to live on the masters that have the holder's value. */
 function computeExpiry(winners: readonly Observation[]): { ttlMs: number | null; expiresAt?: number } {
   let [min, end]: [number | undefined, number] = [undefined, 0];
   for (const observation of winners) {
@@ -106,7 +109,10 @@ function computeExpiry(winners: readonly Observation[]): { ttlMs: number | null;
   return min === undefined ? { ttlMs: null } : { ttlMs: min, expiresAt: Math.round(end) };
 }
 
-/** What could be done: with the holder of a quorum, or with all that is left where nobody has one. */
+/**
+ * Plans the possible actions: on the masters of the quorum's holder, or on all masters with a value if nobody has a
+ * quorum.
+ */
 function planLockActions(
   { bytes: name, database, observations }: LockToJudge,
   winners: readonly Observation[],
@@ -171,7 +177,7 @@ function listEvidence({ name: bytes, rule, recognised, observations, held, quoru
   return [...facts, ...(held?.facts ?? [])];
 }
 
-/** One lock to judge: what it is taken for, and what the masters say. */
+/** One lock to judge: its assumed convention, and what was read on each master. */
 export interface LockToJudge {
   /** unique among the cases of a sample: that of the status */
   readonly id: string;
@@ -189,7 +195,7 @@ export interface LockToJudge {
   readonly expected: boolean;
   /** of all masters, or of the one that it is on */
   readonly observations: readonly Observation[];
-  /** true: one of a quorum's; false: the observations have one master */
+  /** true: the lock spans a quorum of masters; false: the observations are of one master */
   readonly quorum: boolean;
   readonly history: LockHistory | undefined;
   readonly clients: ReadonlyMap<string, readonly LockClient[]>;

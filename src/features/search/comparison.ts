@@ -70,7 +70,7 @@ export const equals: Comparison = (field, operand, zone) => {
   return anyValue(field, test, hasToOccur ? compileLiteral(operand.text, true) : undefined);
 };
 
-/** The field exists, and none of its values is equal. */
+/** The comparison `!=`: the field exists, and none of its values is equal. */
 const differs: Comparison = (field, operand, zone) =>
   allOf([not(equals(field, operand, zone)), anyValue(field, () => true)]);
 
@@ -87,7 +87,7 @@ const contains: Comparison = (field, operand) => {
   );
 };
 
-/** Numbers by value, times as times, and other text by its characters. */
+/** Builds an ordering comparison. Numbers are compared by value, times as times, and other text by its characters. */
 const ordered =
   (accepts: (order: number) => boolean): Comparison =>
   (field, operand, zone) => {
@@ -122,7 +122,7 @@ export const COMPARISONS: ReadonlyMap<string, Comparison> = new Map([
   ["contains", contains],
 ]);
 
-/** A field alone: it is there, and is not null, false or empty. */
+/** The condition for a field without an operator: it exists, and is not null, false or empty. */
 export const exists = (field: Field): Condition =>
   anyValue(field, (wrapped) => {
     const value = unwrap(wrapped);

@@ -6,7 +6,7 @@ import type { Field, FieldValues } from "./fields";
 export type Truth = boolean | Undecided;
 
 export interface Condition {
-  /** what has to be in the bytes of whatever matches */
+  /** bytes that every matching item contains */
   readonly literal?: SearchLiteral;
   /** the paths in the value that it reads */
   readonly paths: readonly (readonly string[])[];
@@ -33,7 +33,10 @@ export const allOf = (conditions: readonly Condition[]): Condition => ({
   literal: conditions.find(({ literal }) => literal)?.literal,
 });
 
-/** @param deciding the result of one operand that is also the result of all */
+/**
+ * Combines conditions with `or` (true) or `and` (false).
+ * @param deciding the result of one operand that decides the whole
+ */
 function combine(conditions: readonly Condition[], deciding: boolean): Condition {
   const [first, second] = conditions;
   if (first && !second) return first;

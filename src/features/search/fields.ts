@@ -4,9 +4,9 @@ import { count, text } from "../../core/text";
 import { unwrap } from "./unwrap";
 import { looseText, writtenValue } from "./words";
 
-/** values that are looked at for one field of one record: a value may lead back to itself */
+/** Max values that are visited for one field of one record, since a value may contain itself. */
 const MAX_STEPS = 100_000;
-/** parts of a path that may be one name with dots */
+/** Max parts of a path that may form one name with dots. */
 const MAX_NAME_PARTS = 16;
 
 const BINARY: Undecided = {
@@ -26,7 +26,7 @@ export interface FieldValues {
 
 /** `value.items.sku`: the values of a field in a record. A list stands for its items. */
 export interface Field {
-  /** where it stands; undefined for what is not part of the record's bytes, such as the offset */
+  /** the part of the record that holds it; undefined if it is not in the record's bytes, such as the offset */
   readonly part?: SearchLiteral["parts"][number];
   /** only for a field inside the value */
   readonly inValue?: { readonly path: readonly string[]; read(value: Decoded): FieldValues };
@@ -35,7 +35,9 @@ export interface Field {
 
 const FACTS: ReadonlySet<string> = new Set(["topic", "partition", "offset", "time"]);
 
-/** A path that begins with none of the known names is one into the value: `customer`, `$.customer`, `.customer`. */
+/**
+ * Parses a field path. One that begins with no known name leads into the value: `customer`, `$.customer`, `.customer`.
+ */
 export function parseField(written: string): Field {
   const path = written.trim().replace(/^\$(?=[.[])|^(?=\.)/, "value");
   if (FACTS.has(path)) return factField(path);
@@ -97,14 +99,14 @@ function innerField(role: "key" | "value", path: readonly string[]): Field {
   };
 }
 
-/** Protobuf without a schema has only field numbers, any of which may be the named field. */
+/** Whether a value is Protobuf without a schema. It has only field numbers, any of which may be the named field. */
 function isNumbered(value: Decoded): boolean {
   if (!(value instanceof Map)) return false;
   for (const name of value.keys()) if (typeof name !== "string" || !/^[1-9]\d{0,2}$/.test(name)) return false;
   return value.size > 0;
 }
 
-/** Call it after `item.decoded`. */
+/** Why the key or value could not be decoded, if so. Call it after `item.decoded`. */
 export function undecoded(item: SearchedItem, role: "key" | "value"): Undecided | undefined {
   const why = item.problem(role);
   return why && { why };

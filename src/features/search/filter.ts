@@ -23,7 +23,7 @@ interface Part {
   matches(item: SearchedItem): Promise<MatchResult>;
 }
 
-/** What a query asks for. Throws a `Failure` where its expression cannot be read. */
+/** Compiles a query into a filter. Throws a `Failure` if its expression cannot be parsed. */
 export function compileFilter(query: SearchQuery): SearchFilter {
   const { text, matchCase = false, where = [], timeZone } = query;
   const key = query.key === undefined ? undefined : keyCondition(query.key);
@@ -35,7 +35,7 @@ export function compileFilter(query: SearchQuery): SearchFilter {
   ];
   return {
     key: key?.bytes,
-    // Where there is a key, what it says costs least: the other conditions hold in few records only.
+    // The key's literal comes first because it costs least: the other conditions are then checked in few records only.
     literal: [key, ...parts, expression].find((part) => part?.literal)?.literal,
     projection: expression?.paths.length
       ? { paths: expression.paths, excludes: (value) => expression.holdsFor(value) === false }
@@ -60,7 +60,7 @@ export function compileFilter(query: SearchQuery): SearchFilter {
   };
 }
 
-/** undefined where a name alone cannot fulfil the conditions */
+/** Builds `matchesName`; undefined if a name alone cannot meet the conditions. */
 function nameFinder(
   key: KeyCondition | undefined,
   text: string | undefined,
@@ -105,7 +105,7 @@ function textPart(wanted: string, matchCase: boolean): Part {
   };
 }
 
-/** Shorter text occurs in the bytes of real numbers by chance. */
+/** Min length of a text that is searched in the bytes of numbers. Shorter text occurs there by chance. */
 const MIN_TEXT_IN_NUMBER = 4;
 
 /** Eight bytes may be shown as a Long although they hold text, such as an Avro string of seven characters. */
@@ -139,7 +139,7 @@ function fieldPart(condition: FieldCondition, matchCase: boolean): Part {
     const inner = unwrap(value);
     return holds(writtenValue(inner)) ?? (inner === value ? undefined : holds(writtenValue(value)));
   };
-  // A tombstone equals null, and has no bytes that say so.
+  // A tombstone equals null, but has no bytes in which a literal could be found.
   const next = isEqual && condition.equals === null ? undefined : compileLiteral(wanted, isEqual || matchCase);
   return {
     ...(next && field.part ? { literal: { next, parts: [field.part] } } : {}),

@@ -2,8 +2,8 @@ import type { SearchFilter } from "../../core/contract/search";
 import { parseExpression } from "./expression";
 
 /**
- * A filter without what fulfils one of the rules, and the number of matches that were hidden so far. Throws a `Failure` where
- * a rule cannot be read.
+ * Wraps a filter so that it hides the items that meet one of the rules, and counts them. Throws a `Failure` if a rule
+ * cannot be parsed.
  */
 export function hiding(
   filter: SearchFilter,

@@ -1,14 +1,14 @@
 import { bytesOf } from "../../core/bytes";
 import type { SearchLiteral } from "../../core/contract/search";
 
-/** positions of a literal, one bit each */
+/** Max bytes of a literal: each position takes one bit of a 32-bit mask. */
 const MAX_LENGTH = 31;
 /** Characters that JSON may write in another way, and the spaces around its punctuation, which only lay it out. */
 const CHANGEABLE = /\s*[{}[\]:,"\\/\p{Cc}]\s*/u;
 
 /**
- * Bytes that every plain text has that contains `text`, whatever JSON does with quotes and spaces; undefined where there are
- * none. Only `\u…` can hide them.
+ * Compiles a finder for bytes that occur in every plain text that contains `text`, however JSON writes its quotes and
+ * spaces. Undefined if there are none. Only a `\u…` escape can hide them.
  */
 export function compileLiteral(text: string, matchCase: boolean): SearchLiteral["next"] | undefined {
   const pieces = text.split(CHANGEABLE).flatMap((piece) => byteSets(piece, matchCase));
@@ -20,7 +20,7 @@ export function compileLiteral(text: string, matchCase: boolean): SearchLiteral[
 
 type ByteSet = ReadonlySet<number>;
 
-/** For each byte of a text the values that it may have. A letter whose other case takes more bytes divides the text. */
+/** The values that each byte of a text may have. The text is split at a letter whose other case takes more bytes. */
 function byteSets(text: string, matchCase: boolean): readonly (readonly ByteSet[])[] {
   const pieces: ByteSet[][] = [[]];
   for (const character of text) {
@@ -32,7 +32,10 @@ function byteSets(text: string, matchCase: boolean): readonly (readonly ByteSet[
   return pieces;
 }
 
-/** Ids have digits, names of fields hardly any: `"customer": "C-2281"` is looked for by the latter. */
+/**
+ * Estimates how rare a piece is. Ids have digits and field names hardly any, so `"customer": "C-2281"` is searched by
+ * the id.
+ */
 const rarity = (piece: readonly ByteSet[]): number =>
   piece.reduce((sum, [byte = 0]) => sum + (byte >= 0x30 && byte <= 0x39 ? 4 : 1), 0);
 

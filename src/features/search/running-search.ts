@@ -5,7 +5,7 @@ import { type Failure, isFailure, unexpected } from "../../core/failure";
 import { same } from "../../core/same";
 import { type Text, text } from "../../core/text";
 
-/** What is searched: everything of a request except how far it has come. */
+/** The parts of a request that stay the same from step to step. */
 export interface SearchPlan extends Omit<SearchRequest, "cursor" | "limit" | "follow"> {
   /** true: what is written from now on is searched as well */
   readonly live?: boolean;
@@ -31,9 +31,9 @@ export interface SearchSnapshot {
   readonly failure?: Failure;
   /** whether `more` reads on */
   readonly canContinue: boolean;
-  /** whether it waits for what is written from now on */
+  /** whether it follows new records */
   readonly live: boolean;
-  /** records per second that were written lately, whether they match or not; absent unless it is live */
+  /** recent records per second that were written, whether they match or not; absent unless it is live */
   readonly rate?: number;
   readonly records: number;
   readonly bytes: number;
@@ -53,12 +53,12 @@ export interface RunningSearchParts {
 
 /** hits after which a search waits until it is asked for more */
 export const PAGE = 200;
-/** hits that are kept, and the bytes of their records */
+/** Max hits that are kept, and max bytes of their records. */
 export const MAX_HITS = 10_000;
 export const MAX_BYTES = 64 * 1024 * 1024;
-/** milliseconds between two looks at what is new, while there is nothing new */
+/** Milliseconds between two polls for new records, while there are none. */
 const LOOK = 1_000;
-/** looks from which the rate is told */
+/** Number of polls from which the rate is computed. */
 const RATED = 10;
 
 /**
@@ -75,9 +75,9 @@ export class RunningSearch {
   private dropped = 0;
   private read = { records: 0, bytes: 0, spent: 0 };
   private past: Partial<SearchStep> = {};
-  /** undefined: what is new is not followed, or cannot be */
+  /** the state of following new records; undefined if they are not followed, or cannot be */
   private follow: Partial<Pick<SearchStep, "cursor" | "why">> | undefined;
-  /** records of the last looks at what is new, with their times */
+  /** number of records of each recent poll, with its time */
   private came: readonly { readonly at: number; readonly records: number }[] = [];
   private failure: Failure | undefined;
   /** number of hits at which the search pauses */
@@ -209,7 +209,7 @@ export class RunningSearch {
     }
   }
 
-  /** Reads what is new, up to the end. */
+  /** Polls for new records, up to the end of the log. */
   private async look(signal: AbortSignal): Promise<void> {
     const { filter, partitions } = this.plan;
     const { rate } = this;
@@ -262,7 +262,7 @@ export class RunningSearch {
   }
 }
 
-/** By time; those without one come last. */
+/** Sorts hits by time; those without a time come last. */
 export function inOrder(hits: SearchHit[], order: SearchRequest["order"]): readonly SearchHit[] {
   const sign = order === "oldest" ? 1 : -1;
   const none = sign * Number.MAX_SAFE_INTEGER;

@@ -2,7 +2,7 @@ import type { SearchedItem } from "../../core/contract/search";
 import { type Decoded, Tagged } from "../../core/decoded";
 import { looseText } from "./words";
 
-/** names that are offered, and levels that are looked into */
+/** Limits of the suggestions: names that are offered, and levels and list items that are inspected. */
 const MAX_NAMES = 300;
 const MAX_DEPTH = 4;
 const MAX_ITEMS = 3;

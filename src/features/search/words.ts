@@ -2,18 +2,16 @@ import { shown } from "../../core/bytes";
 import { Decimal, type Decoded, Tagged } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 
-/** characters before and behind what was found */
+/** Characters of context before and after a match. */
 const AROUND = 40;
 const PUNCTUATION = /([{}[\]:,])/;
 const ESCAPE = /\\(?:u([0-9a-fA-F]{4})|(["\\/bfnrt]))/g;
 const ESCAPED: Readonly<Record<string, string>> = { b: "\b", f: "\f", n: "\n", r: "\r", t: "\t" };
 
-/** Where `text` occurs, with a few words around it; undefined where it does not. */
+/** Finds words in `text`. Returns the match with a few words around it, or undefined. */
 export type FindWords = (text: string) => string | undefined;
 
-/**
- * Finds words as a reader does who sees JSON laid out: `"id": 7` is found in `{"id":7}`, and `é` in `"\u00e9"`.
- */
+/** Finds words regardless of JSON's layout and escapes: `"id": 7` is found in `{"id":7}`, and `é` in `"\u00e9"`. */
 export function wordsFinder(wanted: string, matchCase: boolean): FindWords {
   const fold = (text: string) => (matchCase ? text : text.toLowerCase());
   const plain = fold(wanted);
@@ -27,7 +25,7 @@ export function wordsFinder(wanted: string, matchCase: boolean): FindWords {
   return (text) => inText(text) ?? (text.includes("\\") ? inText(unescaped(text)) : undefined);
 }
 
-/** Without the spaces around punctuation. Not one expression, which would take too long where there are many spaces. */
+/** Removes the spaces around punctuation. A single regular expression would take too long on many spaces. */
 function compact(text: string): string {
   const parts = text.split(PUNCTUATION);
   const last = parts.length - 1;
@@ -47,11 +45,11 @@ export function excerpt(text: string, at = 0, length = 0): string {
   return `${from > 0 ? "…" : ""}${shown(part.toWellFormed())}${to < text.length ? "…" : ""}`;
 }
 
-/** For what is no text: the words in it are found, and never the signs that stand for its other bytes. */
+/** Decodes binary data as text, so that the words in it are found, but never the escapes that show its other bytes. */
 export const looseText = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
 
-/** A value as one writes it: a text without quotes, a number with all its digits, anything else as JSON. */
+/** Formats a value as a user types it: text without quotes, a number with all its digits, anything else as JSON. */
 export function writtenValue(value: Decoded, maxLength?: number): string {
   if (typeof value === "string") return value;
   if (typeof value === "number" && value !== 0 && Number.isFinite(value)) return `${value}`;

@@ -24,7 +24,7 @@ export interface Selected {
   readonly count: number;
 }
 
-/** The first entries in an order, of all that match: a heap keeps the best ones, so that a million need no sorting. */
+/** Selects the first matching entries in an order. A heap keeps the best ones, so that a million need no sorting. */
 export async function select(table: UsageTable, wanted: Selection, signal: AbortSignal): Promise<Selected> {
   const { filter, types, expiry = [], matchesLasting = false, sort, descending, limit } = wanted;
   const matches = filter.trim() ? matcher(filter) : undefined;

@@ -1,8 +1,8 @@
 import type { UsageEntry } from "../../core/contract/usage";
 
-/** things that are kept; the sums count all */
+/** Max entries that are kept. The sums include all entries. */
 export const MAX_ENTRIES = 5_000_000;
-/** distinct patterns that are counted on their own */
+/** Max distinct patterns that are counted separately. */
 const MAX_PATTERNS = 20_000;
 const BLOCK = 1024 * 1024;
 
@@ -10,7 +10,7 @@ const BLOCK = 1024 * 1024;
 export const MEASURES = ["bytes", "length", "ttl", "idle"] as const;
 export type Measure = (typeof MEASURES)[number];
 
-/** What several entries have together. */
+/** The totals of several entries. */
 export interface UsageSum {
   count: number;
   /** the sum of the known sizes */
@@ -26,7 +26,7 @@ export interface UsageSum {
 
 const emptySum = (): UsageSum => ({ count: 0, bytes: 0, withSize: 0, withTtl: 0, lasting: 0 });
 
-/** How soon something expires, in milliseconds. */
+/** The upper bounds of the expiry buckets, in milliseconds. */
 export const EXPIRY = [60_000, 3_600_000, 86_400_000, 604_800_000, Number.POSITIVE_INFINITY] as const;
 
 /** The index in `UsageTable.expiry` of a TTL. */
@@ -45,7 +45,7 @@ export const OTHER_PATTERNS = "…";
  */
 export class UsageTable {
   size = 0;
-  /** not kept, since there were too many */
+  /** number of entries that were not kept, since there were too many */
   left = 0;
   readonly total = emptySum();
   readonly types = new Map<string, UsageSum>();
@@ -99,7 +99,7 @@ export class UsageTable {
     return number === undefined || Number.isNaN(number) ? undefined : number;
   }
 
-  /** `user:42:cart` → `user:*:cart`, `user:alice` → `user:*`: what has an id is alike. */
+  /** Derives the pattern of a name by replacing its ids: `user:42:cart` → `user:*:cart`, `user:alice` → `user:*`. */
   derivePattern(name: string): string {
     const { delimiter } = this;
     const parts = delimiter ? name.split(delimiter) : [name];

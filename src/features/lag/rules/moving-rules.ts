@@ -4,8 +4,8 @@ import { type Facts, iso, lagging, pace, quiet, type Rule, reader, rounded, stal
 /** Rules for partitions with waiting records whose group commits, or did so until a moment ago. */
 
 /**
- * Records that the lag may go up and down by without any meaning: as many as are written or read from one commit to the
- * next, because a commit speaks of all that was read since the last one.
+ * The noise of the lag, in records: as many as are written or read between two commits, because a commit covers
+ * everything that was read since the last one.
  */
 function step({ group, seen }: Facts): number {
   const course = seen?.course;
@@ -14,17 +14,17 @@ function step({ group, seen }: Facts): number {
   return (Math.max(course.in, course.out) * gap) / 1000;
 }
 
-/** Commits seen in the time that is judged: 0, 1, or 2 and more. */
+/** The number of commits in the judged window: 0, 1, or 2 for two and more. */
 function commits({ group, seen }: Facts): number {
   const since = group.takenAt - (seen?.course?.span ?? 0);
   if (seen?.committedSince === undefined || seen.committedSince <= since) return 0;
   return seen.committedBefore === undefined || seen.committedBefore <= since ? 1 : 2;
 }
 
-/** Two points always lie on a line, so they show no trend. */
+/** Min points for a trend. Two points always lie on a line. */
 const FEWEST_POINTS = 3;
 
-/** 0 to 1: how much of what growth is judged by has been seen. */
+/** The share, from 0 to 1, of the evidence that is needed to judge growth. */
 function evidence(facts: Facts): number {
   const { limits } = facts.group;
   const { span = 0, points = 0 } = facts.seen?.course ?? {};
@@ -34,7 +34,7 @@ function evidence(facts: Facts): number {
   return Math.min(1, span / limits.evidence, byCommits, points / FEWEST_POINTS);
 }
 
-/** The commits leave no doubt that the lag grows (1) or falls (-1): nobody needs more evidence for that. */
+/** Whether the commits show beyond doubt that the lag grows (1) or falls (-1), so that no more evidence is needed. */
 function clearly(direction: 1 | -1, { group: { limits }, seen }: Facts): boolean {
   const { course, drift = 0 } = seen ?? {};
   if (!course || course.span < limits.earliest) return false;
@@ -66,7 +66,10 @@ export const REACHED_END: Rule = {
     text("{0}: lag {1}; it was 0 at {2}.", ...lagging(facts), time(facts.seen?.zeroAt ?? facts.group.takenAt)),
 };
 
-/** Not an alarm, since the consumer may be working on a large batch: it only states the facts. */
+/**
+ * The rule for a silent consumer. It only states the facts and is no alarm, since the consumer may be working on a
+ * large batch.
+ */
 export const SILENT: Rule = {
   state: "SILENT",
   holds: isSilent,
@@ -186,7 +189,7 @@ export const KEEPS_PACE: Rule = {
     ),
 };
 
-/** The last one: it always holds. */
+/** The last rule, which always holds. */
 export const NOT_FALLING: Rule = {
   state: "FALLING_BEHIND",
   holds: () => true,

@@ -40,7 +40,10 @@ export const NO_CONSUMERS: Rule = {
   text: (facts) => text("{0}: waiting messages: {1}; consumers: 0.", ...backlog(facts)),
 };
 
-/** A server without statistics tells neither consumers nor rates: then a steady backlog may well be read. */
+/**
+ * Whether the sample shows if the queue is read. A server without statistics reports neither consumers nor rates, so a
+ * steady backlog may well be read.
+ */
 const tellsReading = ({ group, sample }: Facts): boolean =>
   group.sample.phase !== "unknown" || sample.queue?.out !== undefined;
 
@@ -68,10 +71,10 @@ const INCOMPLETE: Rule = {
 
 const change = ({ seen }: Facts): number => Math.round(seen?.course?.change ?? 0);
 
-/** Seconds from one count to the next, as RabbitMQ counts by default. */
+/** Seconds between two updates of RabbitMQ's statistics, by default. */
 const COUNTED = 5;
 
-/** Messages that the backlog may go up and down by without any meaning: as many as come or go from one count to the next. */
+/** The noise of the backlog, in messages: as many as arrive or leave between two updates of the statistics. */
 function step({ sample: { queue }, seen }: Facts): number {
   const rates = queue?.stream ? seen?.course : queue;
   return COUNTED * Math.max(rates?.in ?? 0, rates?.out ?? 0);

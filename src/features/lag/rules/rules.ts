@@ -135,8 +135,8 @@ export const AT_END: Rule = {
 };
 
 /**
- * In the order in which they are asked; the first that holds decides. Rules about unknown data come first, then those
- * that need only one sample, then those that need the history: stalled readers before active ones.
+ * The rules in the order in which they are tried; the first that holds decides. Rules about unknown data come first,
+ * then those that need only one sample, then those that need the history: stalled readers before active ones.
  */
 export const RULES: readonly Rule[] = [
   PROBLEM,
@@ -162,7 +162,7 @@ export const RULES: readonly Rule[] = [
   moving.KEEPS_PACE,
 ];
 
-/** Of a queue without offsets, for which commits and ends say nothing. */
+/** The rules for a queue, which has no commits or end offsets. */
 const RULES_OF_QUEUES: readonly Rule[] = [PROBLEM, ...QUEUE_RULES];
 
 const RULES_OF_STREAMS: readonly Rule[] = [TRIMMED, PROBLEM, ...STREAM_RULES];
@@ -173,10 +173,10 @@ export function ruleFor(facts: Facts): Rule {
   return rules.find((rule) => rule.holds(facts)) ?? moving.NOT_FALLING;
 }
 
-/** A group that has read nearly everything gets no warning of a loss. */
+/** The verdicts that get no warning of a loss, since the group has read nearly everything. */
 const HEALTHY: ReadonlySet<VerdictState> = new Set(["OK", "TXN_TAIL"]);
 
-/** The verdict on a partition. Its words are made when they are read: nobody reads those of 100,000 partitions. */
+/** The verdict on a partition. Its texts are built on access, since nobody reads those of 100,000 partitions. */
 export class PartitionVerdict implements Verdict {
   constructor(
     private readonly decided: Rule,
@@ -244,7 +244,7 @@ export class PartitionVerdict implements Verdict {
   }
 }
 
-/** What every rule is given. */
+/** The inputs that all rules share. */
 function sampleInputs({ group, sample }: Facts): Inputs {
   if (sample.queue?.stream)
     return { group: group.sample.id, stream: sample.topic, takenAt: iso(group.takenAt), lag: offset(sample.lag) };

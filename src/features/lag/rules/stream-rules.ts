@@ -34,7 +34,10 @@ function idleFor({ group }: Facts): number {
   return members.reduce((min, { idle = 0 }) => Math.min(min, idle), members[0]?.idle ?? 0);
 }
 
-/** Redis keeps a consumer after its process has ended; only its idle time shows that. */
+/**
+ * The rule for consumers that are all idle. Redis keeps a consumer after its process has ended; only its idle time
+ * shows that.
+ */
 const IDLE_CONSUMERS: Rule = {
   state: "STALLED",
   holds: (facts) => Math.min(idleFor(facts), facts.seen?.timeLag?.ms ?? 0) >= stallTimeout(facts),

@@ -54,7 +54,7 @@ export const bullmq: Convention = {
 };
 
 const ACTIVE = /^(.+:[^:]+):active$/s;
-/** Active jobs that are looked at: a queue has as many as its workers do at a time. */
+/** Max active jobs that are read. A queue has as many as its workers process at a time. */
 const JOBS = 1_000;
 
 export const isActiveList = (name: string): boolean => ACTIVE.test(name);
@@ -73,7 +73,7 @@ export const bullmqQueue: Convention = {
     jobs?.type === "list" && isActiveList(name) ? shape("Its name matches BullMQ's list of active jobs.") : undefined,
   expects(name, [jobs, meta]) {
     const queue = ACTIVE.exec(name)?.[1];
-    // Other software has lists of that name, too: only BullMQ says in the queue's own hash that it is its.
+    // Other software has lists with this name, too. Only BullMQ identifies itself in the queue's hash.
     const own = meta?.type === "hash" && meta.fields.some(([field, value]) => isOwn(binary(field), binary(value)));
     if (queue === undefined || jobs?.type !== "list" || !own) return [];
     return jobs.items.map((job) => `${queue}:${binary(job)}:lock`);
@@ -178,7 +178,7 @@ export const sidekiqUniqueJobs: Convention = {
   },
 };
 
-/** Job id → seconds since 1970 with a fraction. */
+/** Parses the holders from a hash of job id → seconds since 1970 with a fraction. */
 function parseJobs(entry: HashEntry): readonly Holder[] | undefined {
   const holders = entry.fields.map(([field, value]) => {
     const id = binary(field);

@@ -17,8 +17,8 @@ import {
 import type { Holder, HolderPart } from "../snapshot";
 
 /**
- * Locks in ZooKeeper: below one node, everybody who wants the lock has a node that ends with its session. Their numbers
- * are the queue.
+ * Locks in ZooKeeper. Each client that wants a lock creates an ephemeral node below the lock's node, and their sequence
+ * numbers form the queue.
  */
 
 type ChildrenEntry = Extract<Entry, { type: "children" }>;
@@ -88,7 +88,7 @@ function queueLock(recipe: Recipe): Convention {
   return {
     id,
     title: verbatim(title),
-    // What is beside it has to be known before it is recognised.
+    // The sibling nodes must be read before the lock can be recognised.
     parseLockName: (name) => (beside(name).length ? name : undefined),
     reads: (name) => ({ entries: [{ key: name, as: "children" }, ...beside(name)] }),
     recognise(name, [entry, leases]) {
@@ -112,7 +112,7 @@ export const nodeQueues: readonly Convention[] = [...RECIPES, otherQueue].map(qu
 
 const isAddress = (value: string): boolean => /^(?:\d+(?:\.\d+){3}|[\da-f]*:[\da-f:.]+)(?:%\w+)?$/i.test(value);
 
-/** The first one, or the readers before the first writer. */
+/** The number of holders: the first node, or all readers before the first writer. */
 function holdersIn(children: readonly Child[], { node, reader }: Recipe): number {
   const writer = children.findIndex(({ name }) => node.exec(binary(name))?.groups?.kind !== reader);
   return Math.max(1, writer < 0 ? children.length : writer);
@@ -123,7 +123,7 @@ function heldBy({ children, length }: ChildrenEntry, holders: number, recipe: Re
   const who = children.map((child) => parseHolder(child, recipe));
   const holding = who.slice(0, holders);
   const first = children[0];
-  // Beyond those that were read, more readers may hold it as well.
+  // More readers may hold the lock beyond the nodes that were read.
   const isCut = holders === children.length && length > holders;
   // Only a LeaderSelector lets its users write something else than their address.
   const isSelector =
@@ -142,7 +142,10 @@ function heldBy({ children, length }: ChildrenEntry, holders: number, recipe: Re
   };
 }
 
-/** `10.0.0.5 #7`: what its node says, and its number. Two holders on one machine differ in the number. */
+/**
+ * Builds a holder such as `10.0.0.5 #7` from its node's data and sequence number. The number distinguishes two holders
+ * on one machine.
+ */
 function parseHolder({ name, value, session }: Child, { node, reader }: Recipe): Holder {
   const { id = binary(name), kind, number } = node.exec(binary(name))?.groups ?? {};
   const content = value.length ? shownToken(binary(value)) : undefined;
@@ -163,7 +166,7 @@ function parseHolder({ name, value, session }: Child, { node, reader }: Recipe):
 const LEASE = new RegExp(`^_c_(?<id>${UUID})-(?<kind>lease)-(?<number>-?\\d{10})$`);
 const isLease = ({ name }: Child): boolean => LEASE.test(binary(name));
 
-/** kazoo's semaphore keeps its queue beside it. */
+/** The suffix of the sibling node in which kazoo's semaphore keeps its queue. */
 const KAZOO_QUEUE = "-__lock__";
 
 /** Curator's semaphore has two nodes: `leases` with the permits, and `locks` with the queue for the next one. */
@@ -187,7 +190,7 @@ export const curatorSemaphore: Convention = {
     if (!leases || leases.type === "none" || (leases.type === "children" && !leases.length)) return QUEUE_EMPTY;
     if (leases.type !== "children") return notShaped(otherThing(leases));
     const waiting = queue?.type === "children" ? queue.children : [];
-    // Whoever is first in the queue has made its node already, and waits until there are few enough.
+    // The first client in the queue has already created its lease, and waits until few enough leases exist.
     const isLastWaiting = leases.length > 1 && waiting[0] && leases.children.at(-1)?.session === waiting[0].session;
     const taken = leases.length - (isLastWaiting ? 1 : 0);
     const held = heldBy(leases, taken, LEASES);

@@ -15,7 +15,7 @@ import {
   wholeString,
 } from "../convention";
 
-/** A convention that the profile describes: it is what it says, whatever the value looks like. */
+/** Builds a convention that the profile describes. It applies whatever the value looks like. */
 export function ownConvention(own: OwnConvention): Convention {
   const side = own.fencing?.startsWith("key:") ? own.fencing.slice("key:".length) : undefined;
   return {
@@ -100,7 +100,7 @@ function parseHashParts(own: OwnConvention, entry: Extract<Entry, { type: "hash"
     : { value, token: value, ...(fencing === undefined ? {} : { fencing: shownToken(fencing) }) };
 }
 
-/** The settings are text, names and values are bytes. */
+/** Converts a setting to binary text, in which names and values are compared. */
 const toBinary = (setting: string): string => Buffer.from(setting, "utf8").toString("latin1");
 
 function parseJsonParts(own: OwnConvention, value: string): Parts | undefined {
@@ -117,7 +117,10 @@ function parseJsonParts(own: OwnConvention, value: string): Parts | undefined {
   return { value: toBinary(holderText), token: value, ...(fencing === undefined ? {} : { fencing }) };
 }
 
-/** What stands at a path like `owner.id`; a number of 64 bits is taken from the text, where its name stands but once. */
+/**
+ * The value at a path such as `owner.id`. A 64-bit number is taken from the JSON text, if its name occurs there only
+ * once.
+ */
 function at(content: unknown, path: string, fallback: string): string | undefined {
   let here = content;
   const steps = path.split(".");
@@ -133,7 +136,10 @@ function at(content: unknown, path: string, fallback: string): string | undefine
   return pieces.length === 2 ? digits : undefined;
 }
 
-/** `{holder}:{fencing}` against a value: what stands between must be there; the last part takes the rest. */
+/**
+ * Matches a value against a template such as `{holder}:{fencing}`. The text between the parts must occur, and the last
+ * part takes the rest.
+ */
 function byTemplate(template: string, value: string): ReadonlyMap<string, string> | undefined {
   const found = new Map<string, string>();
   const pieces = toBinary(template).split(/\{(holder|fencing|\*)\}/);

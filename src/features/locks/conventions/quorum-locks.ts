@@ -34,7 +34,10 @@ export const medallion: Convention = {
   read: (name, [entry]) => readString(name, entry, parseHolderParts),
 };
 
-/** Its read-write lock: the readers in the set `<name>.readers`, the writer (or who waits to be it) in `<name>.writer`. */
+/**
+ * Medallion's read-write lock: the readers in the set `<name>.readers`, the active or waiting writer in
+ * `<name>.writer`.
+ */
 export const medallionReadWrite: Convention = {
   id: "medallion-read-write",
   title: verbatim("Medallion reader-writer lock"),
@@ -103,7 +106,7 @@ function parseHolderParts(value: string): readonly HolderPart[] {
 }
 
 const NAME = /^rueidislock:(\d+):(.*)$/s;
-/** The library's own default (KeyMajority 2); more cannot be seen from outside. */
+/** Entries per lock with the library's default (KeyMajority 2). A larger setting cannot be seen from outside. */
 const KEYS = 3;
 
 const rueidisKey = (name: string, index: number): string => `rueidislock:${index}:${NAME.exec(name)?.[2] ?? ""}`;

@@ -32,7 +32,7 @@ const tokenKey = (name: string): string => prefixed("redisson_lock_token", name)
 const wakeBy = (channel: string, message: string) =>
   ({ how: "publish", channel: bytesOfBinary(channel), message: bytesOfBinary(message) }) as const;
 
-/** `<uuid>:<thread>`: the client and its thread, as Redisson names who holds and who waits. */
+/** Parses `<uuid>:<thread>`, the client and thread by which Redisson names holders and waiters. */
 function redissonHolder(field: string, more: Partial<Holder> = {}): Holder | undefined {
   const [, uuid, thread] = HOLDER.exec(field) ?? [];
   if (uuid === undefined || thread === undefined) return undefined;
@@ -76,7 +76,7 @@ export const redissonLock: Convention = {
   },
 };
 
-/** An RLock has one holder: more than one field is another thing. */
+/** Parses the only holder of an RLock. A hash with more than one field is not an RLock. */
 function parseHolder(entry: HashEntry): Holder | undefined {
   const [first] = entry.fields;
   const count = first && decimalCount(first[1]);
@@ -88,7 +88,10 @@ function decimalCount(value: Uint8Array): number | undefined {
   return /^\d{1,9}$/.test(digits) ? Number(digits) : undefined;
 }
 
-/** One subscriber stands for a whole client, however many of its threads wait; none may as well wait elsewhere. */
+/**
+ * Counts the waiters by their subscriptions. One subscriber stands for all waiting threads of a client; without any,
+ * waiters may still exist elsewhere.
+ */
 function subscribed({ subscribers }: ReadContext): HeldLock["waiters"] {
   const [count] = subscribers;
   return count ? { count, exact: false } : "unknown";
@@ -121,7 +124,7 @@ const fairReads = (name: string): Reads["entries"] => [
   { key: prefixed(DEADLINES, name), as: "sortedSet" },
 ];
 
-/** With those who wait: in their order, and with their deadlines in milliseconds since 1970. */
+/** Adds the waiters of a fair lock, in their order and with their deadlines in milliseconds since 1970. */
 function withQueue(
   held: HeldLock,
   [queue, deadlines]: readonly (Entry | undefined)[],
@@ -145,7 +148,7 @@ function withQueue(
       text("Waiters in its queue ({0}): {1}, in this order.", QUEUE, queue.length),
       ...(late ? [text("Waiters past their deadline, to be skipped: {0}.", late)] : []),
     ],
-    // Each who waits listens to a channel of its own; only the first in the queue is told.
+    // Each waiter listens to its own channel; only the first in the queue is notified.
     ...(held.act && first !== undefined ? { act: { ...held.act, wake: [wakeBy(`${channel}:${first}`, "0")] } } : {}),
   };
 }
@@ -220,7 +223,7 @@ function parseReadWriteLock(entry: HashEntry): { mode: "read" | "write"; holders
   return holders.length ? { mode, holders } : undefined;
 }
 
-/** A reader has an entry for each of its holds; their time to live goes with the lock's. */
+/** The keys that a reader has for each of its holds. Their time to live follows the lock's. */
 function listTimeoutKeys(name: string, { id, mode, count = 0 }: Holder): readonly string[] {
   if (mode !== "read") return [];
   return Array.from({ length: Math.min(count, 100) }, (_, index) =>
@@ -288,7 +291,7 @@ function parsePermits(entry: Entry | undefined): readonly (readonly [id: string,
   return entry.members.map(([member, until]) => [Buffer.from(binary(member), "latin1").toString("hex"), until]);
 }
 
-/** Of the permits that expire, the time left of the first; null where none does. */
+/** The time left until the first permit expires; null if none expires. */
 function minTimeLeft(permits: readonly (readonly [string, number])[], { now }: ReadContext): number | null {
   const ends = permits.map(([, until]) => until).filter((until) => until < NEVER);
   return ends.length ? Math.max(0, Math.min(...ends) - now) : null;

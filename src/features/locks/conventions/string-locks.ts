@@ -35,7 +35,7 @@ const stringLock = ({ recognise, parts, ...lock }: StringLock): Convention => ({
 });
 
 const HEX32 = /^[0-9a-f]{32}$/;
-/** of uuid1: the version stands in digit 13, the variant in digit 17 */
+/** A version 1 UUID: digit 13 is the version, digit 17 the variant. */
 const UUID1_HEX = /^[0-9a-f]{12}1[0-9a-f]{3}[89ab][0-9a-f]{15}$/;
 const UUID4_HEX = /^[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}$/;
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/i;
@@ -48,7 +48,10 @@ export function timeOfUuid1(hex: string): number | undefined {
   return Number((ticks - 122_192_928_000_000_000n) / 10_000n);
 }
 
-/** One of 64 random values has the shape of a version 1 UUID, but hardly any a time at which a lock could be made. */
+/**
+ * Whether this is a version 1 UUID with a plausible time. One in 64 random values has its shape, but hardly any has
+ * such a time.
+ */
 function isUuid1(hex: string): boolean {
   const made = timeOfUuid1(hex);
   return made !== undefined && made > EARLIEST && made < LATEST;
@@ -57,12 +60,12 @@ function isUuid1(hex: string): boolean {
 const EARLIEST = Date.UTC(2009, 0, 1);
 const LATEST = Date.UTC(2100, 0, 1);
 
-/** A unique id: what all string locks of one server come down to. */
+/** The generic string lock on one server: a key whose value is a unique id. */
 export const casLock = stringLock({
   id: "cas",
   title: verbatim("CAS lock"),
   recognise(value, name, ttl) {
-    // Without a pattern of the profile, only what is named like a lock and holds something like an id is one.
+    // Without a pattern from the profile, a key counts only if it is named like a lock and its value looks like an id.
     const named = /(^|[^a-z])(lock|mutex|lease|leader)([^a-z]|$)/i.test(name);
     const token = value.length >= 8 && value.length <= 200 && /^[\x21-\x7e]+$/.test(value);
     if (!named || !token) return undefined;
@@ -149,7 +152,7 @@ export const upstash = stringLock({
   id: "upstash",
   title: verbatim("Upstash lock"),
   recognise: (value, name, ttl) =>
-    // A bare UUID is what sessions hold too: the name has to speak of a lock.
+    // Sessions hold bare UUIDs too, so the name must suggest a lock.
     UUID.test(value) && ttl !== null && /lock|mutex|lease/i.test(name)
       ? guess(
           "The value is a UUID that expires, as written by {0}; other libraries may use the same format.",
@@ -184,8 +187,9 @@ export const spring: Convention = {
 };
 
 /**
- * Until version 6 all waiters of a registry listen to one channel, since 7 to one for each lock. The registry's name may
- * have a colon too: each part that it could be is told; a channel nobody listens to is nothing.
+ * The channels that wake waiters. Until version 6, all waiters of a registry listen to one channel; since 7, each lock
+ * has its own. The registry's name may contain a colon, so each possible prefix is notified; publishing to a channel
+ * without subscribers has no effect.
  */
 function listWakeChannels(name: string) {
   const wakes = [];
@@ -270,7 +274,7 @@ export const pythonRedisLock: Convention = {
   },
 };
 
-/** A name that somebody gives, at which nothing was there yet to tell what it is. */
+/** The convention of a requested name whose key has not existed yet, so that its library is unknown. */
 export const unknownConvention: Convention = {
   id: "unknown",
   title: text("Not known yet"),
@@ -280,7 +284,7 @@ export const unknownConvention: Convention = {
   read: (name, [entry]) => readString(name, entry),
 };
 
-/** A key that a person wants to see, and that nothing shows to be a lock. */
+/** The convention of a key that the user has asked for, and that does not look like a lock. */
 export const plainKey: Convention = {
   ...unknownConvention,
   id: "plain",
