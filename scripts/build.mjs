@@ -1,56 +1,22 @@
 // Builds the extension into dist/. `--production` minifies and leaves out the source maps; `--watch` builds on change.
-import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { readdirSync, rmSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import * as esbuild from "esbuild";
+import { linkChunks } from "./link-chunks.mjs";
 import { writeNotices } from "./notices.mjs";
 
 const top = join(dirname(fileURLToPath(import.meta.url)), "..");
 const production = process.argv.includes("--production");
 
-/**
- * What is loaded when it is first needed: a dynamic import of one of these files is a bundle of its own, dist/<name>.js.
- * Systems with their client libraries, the dialer, the set-up of profiles, the features with their panels, the table of data
- * files, the decoders of values, and the drafts of records with their encoders.
- */
-const lazy = {
-  ...Object.fromEntries(
-    readdirSync(join(top, "src/systems"))
-      .map((name) => [name, `src/systems/${name}/session.ts`])
-      .filter(([, file]) => existsSync(join(top, file))),
-  ),
-  access: "src/connections/access.ts",
-  "editor-access": "src/vscode/access/editor-access.ts",
-  setup: "src/vscode/profiles/setup.ts",
-  "data-view": "src/vscode/data/data-view.ts",
-  decode: "src/decoders/decode.ts",
-  "open-table": "src/decoders/open-table.ts",
-  "packed-text": "src/observer/decoding/packed-text.ts",
-  drafts: "src/vscode/drafts/drafts.ts",
-  "record-document": "src/systems/kafka/edits/compose/record-document.ts",
-  features: "src/vscode/panels/features.ts",
-  monitors: "src/observer/monitors/monitors.ts",
-  operations: "src/observer/operations/run.ts",
-  "decode-operation": "src/observer/operations/decode.ts",
-  "run-test": "src/connections/connection-test/run-test.ts",
-};
+/** The two entry points share one copy of every module. The target of a dynamic import is loaded on first use. */
+const entryPoints = { extension: "src/extension.ts", observer: "src/standalone.ts" };
 
-/** What runs in a thread of its own. */
+/** Worker threads share no memory with the extension, so each is a bundle of its own. */
 const threads = {
   "store-worker": "src/connections/tls/store-worker.ts",
   "sort-worker": "src/systems/kit/names/sort-worker.ts",
   "json-schema-worker": "src/decoders/encode/json-schema-worker.ts",
-};
-
-const loadLazily = {
-  name: "load-lazily",
-  setup(build) {
-    const bundles = new Map(Object.entries(lazy).map(([name, file]) => [join(top, file), name]));
-    build.onResolve({ filter: /^\./ }, ({ kind, resolveDir, path }) => {
-      const name = kind === "dynamic-import" && bundles.get(`${resolve(resolveDir, path)}.ts`);
-      return name ? { path: `./${name}.js`, external: true } : undefined;
-    });
-  },
 };
 
 /** webhdfs runs on our own transport: what it brings for its own is never called and stays out of the bundle. */
@@ -72,18 +38,35 @@ const shared = {
   metafile: true,
 };
 
+const node = { ...shared, platform: "node", format: "cjs", target: "node22" };
+
+// jks-js requires node-rsa only on Node 10 and older.
+const libraries = { external: ["vscode", "node-rsa"], alias };
+
+/** Its chunks stay in memory: `linkChunks` writes the files. */
 const host = {
-  ...shared,
-  entryPoints: { extension: "src/extension.ts", observer: "src/standalone.ts", ...lazy, ...threads },
-  platform: "node",
-  format: "cjs",
-  target: "node22",
-  // jks-js requires node-rsa only on Node 10 and older.
-  external: ["vscode", "node-rsa"],
-  alias,
-  plugins: [loadLazily],
-  loader: { ".json": "json" },
+  ...node,
+  ...libraries,
+  entryPoints: Object.values(entryPoints),
+  format: "esm",
+  splitting: true,
+  entryNames: "[name]-[hash]",
+  outExtension: { ".js": ".mjs" },
+  write: false,
+  minify: false,
+  sourcemap: production ? false : "inline",
+  plugins: [
+    {
+      name: "link-chunks",
+      setup: (build) =>
+        build.onEnd(async (split) => {
+          if (split.errors.length === 0) await linkChunks(split, node, entryPoints);
+        }),
+    },
+  ],
 };
+
+const workers = { ...node, ...libraries, entryPoints: threads };
 
 /** What runs in webviews: dist/panel.js and, from the style sheets that it imports, dist/panel.css; the same for data files. */
 const panel = {
@@ -99,9 +82,9 @@ const panel = {
 
 rmSync(join(top, "dist"), { recursive: true, force: true });
 if (process.argv.includes("--watch")) {
-  for (const bundle of [host, panel]) await (await esbuild.context(bundle)).watch();
+  for (const bundle of [host, workers, panel]) await (await esbuild.context(bundle)).watch();
 } else {
-  writeNotices(top, await Promise.all([host, panel].map((bundle) => esbuild.build(bundle))));
+  writeNotices(top, await Promise.all([host, workers, panel].map((bundle) => esbuild.build(bundle))));
   if (production) {
     for (const file of readdirSync(join(top, "dist"))) {
       console.log(`dist/${file}: ${(statSync(join(top, "dist", file)).size / 1024).toFixed(1)} KB`);

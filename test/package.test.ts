@@ -40,7 +40,9 @@ describe("the vsix", () => {
       "package.json",
       "package.nls.json",
       "package.nls.zh-cn.json",
+      "dist/core.js",
       "dist/extension.js",
+      "dist/observer.js",
       "dist/json-schema-worker.js",
       "dist/sort-worker.js",
       "dist/store-worker.js",
@@ -48,6 +50,15 @@ describe("the vsix", () => {
     ];
     for (const name of [...wanted, "media/activity-bar.svg", ...systems.map(({ id }) => `dist/${id}.js`)]) {
       assert.ok(names.includes(name), name);
+    }
+  });
+
+  it("has one list of secrets to redact, and one Failure class", async () => {
+    const scripts = await readZip(vsix, (path) => /^extension\/dist\/.*(?<!-worker)\.js$/.test(path));
+    // Minifying keeps these parts of known-secrets.ts and failure.ts.
+    for (const marker of ['replaceAll("%20","+")', 'this.name="Failure"']) {
+      const copies = [...scripts].flatMap(([name, code]) => code.toString().split(marker).slice(1).fill(name));
+      assert.deepEqual(copies, ["extension/dist/core.js"], marker);
     }
   });
 

@@ -58,7 +58,7 @@ describe("imports in src", () => {
     );
   });
 
-  it("keep features and panels out of the main bundle", () => {
+  it("keep features and panels out of what activation loads", () => {
     const graph = importGraph(BUNDLED_IMPORT);
     const bundled = new Set(["extension.ts"]);
     for (const file of bundled) for (const next of graph.get(file) ?? []) bundled.add(next);
@@ -66,12 +66,6 @@ describe("imports in src", () => {
       "features/features.ts",
       "vscode/panels/feature-loader.ts",
     ]);
-  });
-
-  it("leave the reporting of a panel's errors to the main bundle, which can redact secrets", () => {
-    const panels = [...importGraph(ANY_IMPORT).keys()].filter((file) => file.startsWith("vscode/panels/"));
-    const reporting = panels.filter((file) => /\b(report|explain)\b[^;]*from "[./]+notifications"/.test(read(file)));
-    assert.deepEqual(reporting, ["vscode/panels/feature-loader.ts"]);
   });
 });
 

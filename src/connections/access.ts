@@ -10,7 +10,7 @@ export interface ConnectionAccess {
 }
 
 /**
- * This module is a bundle of its own, loaded with the first connection.
+ * This module is loaded with the first connection.
  * @param closed releases everything
  */
 export function createAccess(

@@ -18,11 +18,6 @@ export type Decoded =
 /** A number by its digits, as JSON writes one: `-12.50`, `1e400`. */
 export class Decimal {
   constructor(readonly digits: string) {}
-
-  /** `instanceof` has to work across bundles, since each has its own copy of this class. */
-  static [Symbol.hasInstance](value: unknown): boolean {
-    return typeof value === "object" && value !== null && "digits" in value;
-  }
 }
 
 /**
@@ -34,10 +29,6 @@ export class Tagged {
     readonly tag: string,
     readonly value: Decoded,
   ) {}
-
-  static [Symbol.hasInstance](value: unknown): boolean {
-    return typeof value === "object" && value !== null && "tag" in value;
-  }
 }
 
 /** A number where it is exact, else a bigint. */

@@ -40,8 +40,6 @@ export interface FailureParts {
   readonly cause?: unknown;
 }
 
-const BRAND = Symbol.for("cluster-observer.failure");
-
 /** The only kind of error that leaves a system's folder. */
 export class Failure extends Error implements FailureParts {
   readonly code: FailureCode;
@@ -51,7 +49,6 @@ export class Failure extends Error implements FailureParts {
   readonly unconfirmed: boolean;
   readonly outage: boolean;
   readonly field?: string;
-  readonly [BRAND] = true;
 
   constructor({ code, cause, field, unconfirmed = false, outage = false, ...said }: FailureParts) {
     const reader = english();
@@ -105,9 +102,8 @@ export const reasonOf = ({ what, why }: Failure): Text => (why ? joinSentences(w
 
 const ended = (said: string): string => (/[\p{P}]$/u.test(said) && !/[)\]}"'”’]$/u.test(said) ? said : `${said}.`);
 
-/** Checks a brand and not the class, because each system's bundle has its own copy of the class. */
 export function isFailure(error: unknown): error is Failure {
-  return typeof error === "object" && error !== null && BRAND in error;
+  return error instanceof Failure;
 }
 
 export function hasCode(error: unknown, code: FailureCode): boolean {

@@ -4,7 +4,7 @@ import type { Argument, Text } from "./text";
 /**
  * Error messages of servers may repeat passwords. Each secret that a system uses is registered here
  * and removed from every `Failure`, from the log and from the steps of a connection test.
- * Each bundle has its own copy of this list, which cannot be read from outside.
+ * The list is not exported, so that no other code can read the secrets.
  */
 const known = new Map<string, Cleaner>();
 

@@ -11,10 +11,6 @@ export class DecodeError extends Error {
   }
 }
 
-/** Checks the name and not the class, because each bundle has its own copy of the class. */
-export const isDecodeError = (error: unknown): error is DecodeError =>
-  error instanceof Error && error.name === "DecodeError";
-
 /** What is decoded may be of the format, but it is too much. Whoever tries several formats stops here. */
 export class LimitError extends DecodeError {}
 

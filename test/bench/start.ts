@@ -7,7 +7,7 @@ import * as esbuild from "esbuild";
 export const run = ({ smoke }: { readonly smoke: boolean }): Promise<object> => benchShipped(smoke ? 1 : 5);
 
 /**
- * Bytes that are shipped, and milliseconds until the extension is active in a real host. Of its bundles, only extension.js
+ * Bytes that are shipped, and milliseconds until the extension is active in a real host. Only extension.js and core.js
  * may be loaded by then: no decoder and no system.
  */
 export async function benchShipped(rounds: number): Promise<object> {

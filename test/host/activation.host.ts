@@ -7,10 +7,10 @@ import { api, EXTENSION } from "./profiles";
 
 // The first of the suites, by its name: the others use the systems.
 describe("activation", () => {
-  it("loads only the main bundle", async () => {
+  it("loads no system, feature or decoder", async () => {
     await api();
     const path = extensions.getExtension(EXTENSION)?.extensionPath ?? "?";
     const loaded = Object.keys(require.cache).filter((file) => file.startsWith(join(path, "dist")));
-    assert.deepEqual(loaded, [join(path, "dist", "extension.js")]);
+    assert.deepEqual(loaded.sort(), [join(path, "dist", "core.js"), join(path, "dist", "extension.js")]);
   });
 });

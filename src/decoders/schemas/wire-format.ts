@@ -90,7 +90,7 @@ const looksLikeHash = (bytes: Uint8Array): boolean =>
 /** The same with a body that can be read. */
 export function unpacked(named: NamedSchema, budget: Budget): NamedSchema {
   if (!named.compressed) return named;
-  // Not `decompress`: every system imports this file, and would get seek-bzip into its bundle.
+  // Not `decompress`: every system imports this file, and would then load seek-bzip.
   return { ...named, body: inflate(named.body, budget), begin: 0, compressed: false };
 }
 

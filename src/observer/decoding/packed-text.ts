@@ -1,7 +1,7 @@
 import { looksBinary } from "../../core/bytes";
 import type { Preview, Range } from "../../core/contract/system";
 import { count, text } from "../../core/text";
-import { isDecodeError } from "../../decoders/budget";
+import { DecodeError } from "../../decoders/budget";
 import { decompressedSource } from "../../decoders/compression/stream";
 import type { Compression } from "../../decoders/format-names";
 import type { ByteSource } from "../../decoders/table";
@@ -32,7 +32,7 @@ export async function readPackedText(
     // Damage looks like the end of the text until a read starts there.
     if (next === undefined) await unpacked.read(begin + bytes.length, 1, signal);
   } catch (error) {
-    if (!isDecodeError(error)) throw error;
+    if (!(error instanceof DecodeError)) throw error;
     return { ...preview, notice: error.why };
   }
   if (next === undefined && begin === 0) return preview;

@@ -8,10 +8,8 @@ import {
 } from "vscode";
 import type { Address } from "../../core/address";
 import type { Edit } from "../../core/contract/edit";
-import { findSystem } from "../../systems/index";
 import type { Command } from "../commands/command";
 import type { EditRunner } from "../edits/edit-runner";
-import { explain } from "../notifications";
 import type { Services } from "../services";
 import { DRAFT_SCHEME } from "./draft-uri";
 import type { Drafts } from "./drafts";
@@ -64,8 +62,7 @@ export class DraftLoader {
   private load(): Promise<Drafts> {
     const { context, services, editor } = this;
     this.drafts ??= import("./drafts").then(({ Drafts }) => {
-      const editsOf = (system: string) => findSystem(system)?.edits ?? [];
-      const drafts = new Drafts({ services, editor, explain, editsOf, storage: context.globalStorageUri.fsPath });
+      const drafts = new Drafts({ services, editor, storage: context.globalStorageUri.fsPath });
       context.subscriptions.push(drafts);
       return drafts;
     });

@@ -16,24 +16,22 @@ import { DRAFTS_FOLDER } from "../../connections/stored";
 import type { Address } from "../../core/address";
 import type { Edit, EditSource, Template } from "../../core/contract/edit";
 import { nothingAt } from "../../core/failure";
+import { findSystem } from "../../systems/index";
 import type { EditRunner } from "../edits/edit-runner";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
-import { inform } from "../notifications";
+import { explain, inform } from "../notifications";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
 import { DraftFiles } from "./draft-files";
 import { DRAFT_SCHEME, draftTarget, draftUri } from "./draft-uri";
 import { DraftValidation } from "./draft-validation";
 
-/** What the main bundle provides. Only its `explain` knows the secrets to redact. */
 export interface DraftHost {
   readonly services: Services;
   readonly editor: Pick<EditRunner, "run">;
   /** the extension's global storage folder */
   readonly storage: string;
-  explain(error: unknown): string;
-  editsOf(system: string): readonly Edit[];
 }
 
 /** The editor tabs of edits with `inEditor`. Saving keeps a draft; only `produce` writes to a server. */
@@ -46,7 +44,7 @@ export class Drafts implements Disposable {
   private readonly producing = new Set<string>();
 
   constructor(private readonly host: DraftHost) {
-    const { services, storage, explain } = host;
+    const { services, storage } = host;
     this.files = new DraftFiles(join(storage, DRAFTS_FOLDER), async (uri) => {
       try {
         return this.opening.get(uri.toString()) ?? textOf(await this.template(uri));
@@ -94,7 +92,7 @@ export class Drafts implements Disposable {
     try {
       const target = draftTarget(document.uri);
       const system = this.host.services.observer.connection(target)?.system ?? "";
-      const edit = this.host.editsOf(system).find(({ id, inEditor }) => inEditor && id === document.uri.query);
+      const edit = findSystem(system)?.edits?.find(({ id, inEditor }) => inEditor && id === document.uri.query);
       if (!edit) throw nothingAt(target);
       if (document.isDirty) await document.save();
       void this.validation.update(document);

@@ -17,10 +17,7 @@ export interface FeatureHost {
 
 export type RestorePanel = (panel: WebviewPanel, state: unknown) => void;
 
-/**
- * What the main bundle gives to the bundle of the features. Errors must go through `report` or `logError`: only the main
- * bundle knows the secrets to redact.
- */
+/** What a feature gets when it is activated. */
 export interface FeatureContext extends FeatureHost {
   report(error: unknown): void;
   logError(error: unknown): void;

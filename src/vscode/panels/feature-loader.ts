@@ -18,8 +18,7 @@ import type { ActiveFeatures } from "./features";
 export class FeatureLoader {
   private readonly commands: Record<string, Command> = {};
   private readonly restorers = new Map<FeatureId, RestorePanel>();
-  /** by id, since each bundle has its own `System` objects */
-  private readonly overlays = new Map<string, Overlays>();
+  private readonly overlays = new Map<System, Overlays>();
   private readonly context: FeatureContext;
   private loaded?: Promise<ActiveFeatures>;
 
@@ -65,7 +64,7 @@ export class FeatureLoader {
   }
 
   overlaysOf(system: System): Overlays {
-    return getOrCreate(this.overlays, system.id, () => {
+    return getOrCreate(this.overlays, system, () => {
       const lists = features.map((feature) => findTreeRows(feature, system)?.list);
       return new Overlays((expanded) => {
         if (expanded.some(({ kind }) => lists.includes(kind))) this.loadInBackground();

@@ -1,5 +1,5 @@
 import type { Services } from "../services";
 import type { Setup } from "./setup";
 
-/** The wizard, the importers and the connection test are one bundle, which is loaded on first use. */
+/** The wizard, the importers and the connection test are loaded on first use. */
 export const loadSetup = async (services: Services): Promise<Setup> => (await import("./setup")).createSetup(services);

@@ -1,6 +1,6 @@
 import { isFailure } from "../../../core/failure";
 import type { Text } from "../../../core/text";
-import { isDecodeError } from "../../budget";
+import { DecodeError } from "../../budget";
 import type { ByteSource } from "../../table";
 
 /** A file system, as far as a directory of data needs one. Paths are separated by slashes. */
@@ -21,7 +21,7 @@ export interface FileEntry {
 
 /** Why one file or folder is skipped. Rethrows errors that a retry may fix, such as a timeout. */
 export function skipReason(error: unknown): Text {
-  if (isDecodeError(error)) return error.why;
+  if (error instanceof DecodeError) return error.why;
   if (isFailure(error) && (error.code === "notFound" || error.code === "denied")) return error.what;
   throw error;
 }

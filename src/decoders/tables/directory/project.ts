@@ -1,4 +1,4 @@
-import { isDecodeError } from "../../budget";
+import { DecodeError } from "../../budget";
 import type { Rows, Table } from "../../table";
 import type { CellSource } from "./layout";
 
@@ -12,7 +12,7 @@ export async function projectRows(
 ): Promise<Rows> {
   const indexes = sources.flatMap((source) => ("index" in source ? [source.index] : []));
   const page = await file.rows(first, limit, signal, indexes).catch(async (error: unknown) => {
-    if (!isDecodeError(error) || indexes.length >= file.columns.length) throw error;
+    if (!(error instanceof DecodeError) || indexes.length >= file.columns.length) throw error;
     // The damage may be limited to these columns, and the number of rows must not depend on the choice of columns.
     const all = await file.rows(first, limit, signal);
     return { ...all, rows: all.rows.map((row) => indexes.map((index) => row[index])) };

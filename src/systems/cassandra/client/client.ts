@@ -4,7 +4,7 @@ import type { Dial, Server } from "../../../core/contract/server";
 import { throwIfAborted, withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isUnanswered } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { isDecodeError, LimitError } from "../../../decoders/budget";
+import { DecodeError, LimitError } from "../../../decoders/budget";
 import { Reader } from "../../../decoders/reader";
 import type { SecretSource } from "../../kit/connection/secret-source";
 import { formatHostPort } from "../../kit/fields";
@@ -210,7 +210,7 @@ class Link {
       if (outcome !== "refused") this.close();
       throwIfAborted(signal);
       if (error instanceof LimitError) throw tooLarge(this.socket.bytesRead - bytesRead, error.why);
-      if (isDecodeError(error)) throw unexpectedResponse(this.dialled);
+      if (error instanceof DecodeError) throw unexpectedResponse(this.dialled);
       throw requestFailure(error, this.dialled);
     } finally {
       signal.removeEventListener("abort", end);

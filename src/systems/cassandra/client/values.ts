@@ -1,5 +1,5 @@
 import { Decimal, type Decoded, exactInteger } from "../../../core/decoded";
-import { isDecodeError } from "../../../decoders/budget";
+import { DecodeError } from "../../../decoders/budget";
 import { Reader } from "../../../decoders/reader";
 import { decimalOfBytes, isoDate, isoTime, isoTimeOfDay } from "../../../decoders/times";
 import { uuidText } from "../../../decoders/uuid";
@@ -12,7 +12,7 @@ export function decodeCell(cell: Cell, type: CqlType, own: OwnTypes): Decoded {
   try {
     return decode(new Reader(cell), type, own);
   } catch (error) {
-    if (!isDecodeError(error)) throw error;
+    if (!(error instanceof DecodeError)) throw error;
     return cell;
   }
 }

@@ -1,9 +1,9 @@
-import { Failure } from "../../../core/failure";
-import { text } from "../../../core/text";
-
-/** Replaces the package `request` in the bundle. webhdfs imports it, but never uses it with our transport. */
+/**
+ * Replaces the package `request` in the bundle. webhdfs requires it, but never calls it with our transport.
+ * This file imports nothing: esbuild would initialize those modules lazily, and could not share them between files.
+ */
 function request(): never {
-  throw new Failure({ code: "forbidden", what: text("HDFS is read through its own transport only.") });
+  throw new Error("webhdfs has bypassed its transport.");
 }
 
 export = request;

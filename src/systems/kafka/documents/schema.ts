@@ -1,4 +1,4 @@
-import { isDecodeError } from "../../../decoders/budget";
+import { DecodeError } from "../../../decoders/budget";
 import { laidOut } from "../../../decoders/schemas/schema-layout";
 import type { SubjectVersion } from "../registry/subjects";
 
@@ -8,7 +8,7 @@ export function schemaDocument(schema: SubjectVersion) {
   try {
     return { bytes: Buffer.from(laidOut(schema)), language };
   } catch (error) {
-    if (!isDecodeError(error)) throw error;
+    if (!(error instanceof DecodeError)) throw error;
     return { bytes: Buffer.from(schema.text), language, missing: error.why };
   }
 }

@@ -14,8 +14,7 @@ export interface ForwardProxy {
   readonly authorization?: string;
 }
 
-/** A registered symbol, because the dialer and the HTTP client are in different bundles. */
-const PROXY = Symbol.for("cluster-observer.forward-proxy");
+const PROXY = Symbol("forward proxy");
 
 export const withForwardProxy = (socket: Socket, proxy: ForwardProxy): Socket =>
   Object.assign(socket, { [PROXY]: proxy });

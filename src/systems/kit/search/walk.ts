@@ -8,7 +8,7 @@ import { coverageOf, gap, IN_PROGRESS, pendingGap, searchStatus } from "../../..
 import { TimeSlice } from "../../../core/deadline";
 import { hasCode, isFailure, isUnanswered, nothingAt } from "../../../core/failure";
 import { count, joinSentences, size, type Text, text } from "../../../core/text";
-import { isDecodeError } from "../../../decoders/budget";
+import { DecodeError } from "../../../decoders/budget";
 import type { ByteList } from "../names/byte-list";
 import { keyValue } from "../names/name-address";
 import { type KeyPage, LONG_NAME, type NameTree } from "../names/name-tree";
@@ -383,7 +383,7 @@ export class Walk {
 
 /** Why one folder or content cannot be read. Throws if the step has to end, because the server does not respond. */
 function explainError(error: unknown, signal: AbortSignal): Text {
-  const why = isFailure(error) ? error.what : isDecodeError(error) ? error.why : undefined;
+  const why = isFailure(error) ? error.what : error instanceof DecodeError ? error.why : undefined;
   if (signal.aborted || !why || isUnanswered(error)) throw error;
   // The failure's message names the key, which would make each expired key a separate gap.
   return hasCode(error, "notFound") ? GONE : why;

@@ -3,7 +3,7 @@ import { inSlices } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { isDecodeError } from "../../../decoders/budget";
+import { DecodeError } from "../../../decoders/budget";
 import { parseJson } from "../../../decoders/values/json";
 import type { HttpClient, RequestOptions } from "../../kit/http/client";
 import type { RabbitRequest } from "../allowed";
@@ -61,7 +61,7 @@ export class Api {
     try {
       return parseJson(response.text);
     } catch (error) {
-      if (!isDecodeError(error)) throw error;
+      if (!(error instanceof DecodeError)) throw error;
       throw this.http.unexpected(response.text);
     }
   }

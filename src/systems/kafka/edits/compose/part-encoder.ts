@@ -5,7 +5,7 @@ import { bytesOf } from "../../../../core/bytes";
 import type { RegisteredSchema } from "../../../../core/contract/decoding";
 import { hasCode, isFailure } from "../../../../core/failure";
 import { joinSentences, type Text, text } from "../../../../core/text";
-import { DecodeError, isDecodeError } from "../../../../decoders/budget";
+import { DecodeError } from "../../../../decoders/budget";
 import { BYTES_EXAMPLE, type Example, UUID_EXAMPLE } from "../../../../decoders/encode/example";
 import { isBytes, requireBinary, requireText } from "../../../../decoders/encode/input-values";
 import { compactJson, type Input } from "../../../../decoders/encode/json-input";
@@ -53,7 +53,7 @@ export async function partEncoder(format: PartFormat, source: PartSource): Promi
 /** Why a format or its schema is unusable. Rethrows anything else, and everything after a cancellation. */
 export function reasonOf(error: unknown, { signal }: PartSource): Text {
   if (signal.aborted) throw error;
-  if (isDecodeError(error)) return error.why;
+  if (error instanceof DecodeError) return error.why;
   if (!isFailure(error)) throw error;
   return error.fix ? joinSentences(error.what, error.fix) : error.what;
 }

@@ -2,7 +2,7 @@ import { readDocument } from "./read-document";
 import { encodeScalarText } from "./scalar-text";
 import { copyDocument, newDocument } from "./write-document";
 
-/** The entry of the bundle with the encoders. It is loaded for the first document or text that needs them. */
+/** Imports the encoders, so it is loaded only for the first document or text that needs them. */
 export const recordDocuments = {
   create: newDocument,
   copy: copyDocument,
