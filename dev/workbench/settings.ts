@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 export type Settings = Readonly<Record<string, unknown>>;
 
 /** Settings without welcome pages, questions and network access. */
-const QUIET: Settings = {
+export const QUIET: Settings = {
   "chat.commandCenter.enabled": false,
   "chat.disableAIFeatures": true,
   "extensions.autoCheckUpdates": false,
@@ -44,13 +44,15 @@ export function writeSettings(userData: string, settings: Settings): void {
       return; // Do not change a file with comments.
     }
   }
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, `${JSON.stringify({ ...QUIET, ...settings, ...present }, undefined, 2)}\n`);
+  writeSettingsFile(file, { ...QUIET, ...settings, ...present });
 }
 
 /** Writes the remote machine's settings, as a dev container does with its `customizations.vscode.settings`. */
 export function writeMachineSettings(userData: string, settings: Settings): void {
-  const file = join(userData, "Machine", "settings.json");
+  writeSettingsFile(join(userData, "Machine", "settings.json"), settings);
+}
+
+export function writeSettingsFile(file: string, settings: Settings): void {
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, JSON.stringify(settings));
+  writeFileSync(file, `${JSON.stringify(settings, undefined, 2)}\n`);
 }

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
 
 /** How long a test waits for a state. It only ends what hangs: a busy machine is many times slower than an idle one. */
-const TIMEOUT_MS = 120_000;
+export const TIMEOUT_MS = 120_000;
 const INTERVAL_MS = 100;
 
 /** Runs `assertions` until they pass. Rejects with their last error. */

@@ -1,22 +1,22 @@
-// @needs redis own:redis
+// @needs redis own:redis @window:redis
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { repeatUntil } from "../workbench/repeat";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 
 const DB = 12;
 
 // The user types into a value of an observe-only profile, then allows editing, with auto-save switched on.
-describe("from observing to editing in the workbench", function () {
-  this.timeout(400_000);
+describe("from observing to editing in the workbench", () => {
   const { redis } = servers();
   const client: Redis = writer(redis, DB);
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
@@ -26,12 +26,11 @@ describe("from observing to editing in the workbench", function () {
     const connections = [{ system: "redis", url: `redis://127.0.0.1:${redis.port}/${DB}` }];
     const settings = {
       "clusterObserver.profiles": [{ name: "shop", connections }],
-      "workbench.hover.delay": 600_000,
       "editor.autoClosingBrackets": "never",
       "files.autoSave": "afterDelay",
       "files.autoSaveDelay": 200,
     };
-    workbench = await openWorkbench({ settings, viewport: { width: 1280, height: 800 }, theme: "dark" });
+    workbench = await useSharedWindow({ settings, viewport: { width: 1280, height: 800 } });
     view = await workbench.view("Redis", { alone: true });
   });
 
@@ -61,14 +60,14 @@ describe("from observing to editing in the workbench", function () {
     await message.waitFor();
     assert.match((await message.allInnerTexts()).join(), /This profile is observe-only/);
     assert.match((await workbench.statusBar()).join(), /Observe-Only Profile/);
-    await workbench.screenshot("access-observes");
+    await workbench.picture("access-observes");
     await message.getByText("Allow Editing…").click();
     assert.match(await workbench.dialog("Allow Editing"), /Allow editing in the profile “shop”\?/);
-    const editable = async () => {
-      await rewrite("hello world");
-      return dirty();
-    };
-    await eventually("the open value to be editable", editable, (count) => count === 1);
+    const status = async () => (await workbench.statusBar()).join();
+    await eventually("the status bar to follow", status, (text) => !text.includes("Observe-Only Profile"));
+    // The editor becomes writable a moment later, which it does not show.
+    const isDirty = async () => (await dirty()) === 1;
+    await repeatUntil("typing into the value", () => rewrite("hello world"), isDirty);
     assert.doesNotMatch((await workbench.statusBar()).join(), /Observe-Only Profile|Read-Only/);
   });
 
@@ -82,14 +81,14 @@ describe("from observing to editing in the workbench", function () {
     assert.equal(await dirty(), 1);
     assert.deepEqual(await workbench.notifications(), []);
     assert.equal(await workbench.page.locator(".monaco-dialog-box").count(), 0);
-    await workbench.screenshot("access-waits");
+    await workbench.picture("access-waits");
     // VS Code restores unsaved text with the window, and auto-saves it before the extension can prevent that.
     await workbench.reload();
     await view.expand("shop", `db${DB}`);
     await workbench.editorText("hello, world");
     await workbench.dismiss("Save this value manually");
     await new Promise((resolve) => setTimeout(resolve, 3_000));
-    await workbench.screenshot("access-restored");
+    await workbench.picture("access-restored");
     assert.equal(await client.get("greeting"), "hello");
     assert.equal(await dirty(), 1);
     assert.deepEqual(await workbench.notifications(), []);
@@ -114,7 +113,7 @@ describe("from observing to editing in the workbench", function () {
     await workbench.dismiss("Save this value manually");
     await new Promise((resolve) => setTimeout(resolve, 2_000));
     assert.deepEqual(await workbench.notifications(), []);
-    await workbench.screenshot("access-edit");
+    await workbench.picture("access-edit");
     await workbench.page.keyboard.press("Control+S");
     await workbench.dialog("Save");
     await eventually(
@@ -131,7 +130,7 @@ describe("from observing to editing in the workbench", function () {
     const part = /Bytes 1 to 1,048,572 of 1,800,000/;
     const status = async () => (await workbench.statusBar()).join();
     await eventually("the part in the status bar", status, (said) => part.test(said));
-    await workbench.screenshot("access-part");
+    await workbench.picture("access-part");
     await workbench.page.locator(".statusbar-item").filter({ hasText: "Bytes 1 to" }).click();
     await eventually("the next part", status, (said) => /Bytes 1,048,573 to 1,800,000/.test(said));
     assert.match(await workbench.editorText("a line"), /^a line of the log\n/);

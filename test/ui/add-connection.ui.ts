@@ -1,23 +1,22 @@
-// @needs redis
+// @needs redis @window:redis
 
 import assert from "node:assert/strict";
 import { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 
-describe("“Add Connection…” in the workbench", function () {
-  this.timeout(300_000);
+describe("“Add Connection…” in the workbench", () => {
   const user = `pasted-${process.pid}`;
   const password = "p@ss/w#rd";
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let redis: Redis;
 
   before(async () => {
     redis = new Redis(servers().redis.port, "127.0.0.1");
     await redis.call("ACL", "SETUSER", user, "on", `>${password}`, "~*", "+@all");
-    workbench = await openWorkbench({ theme: "dark" });
+    workbench = await useSharedWindow();
   });
 
   afterEach(screenshotOnFailure(() => workbench));
@@ -39,7 +38,7 @@ describe("“Add Connection…” in the workbench", function () {
     const { quickInput } = workbench;
     await paste(`export REDIS_URL="redis://${user}:${password}@127.0.0.1:${servers().redis.port}?timeout=5"`);
     await quickInput.says("Passwords go to secret storage · Ignored options: timeout");
-    await workbench.screenshot("paste-dark");
+    await workbench.picture("paste");
     await quickInput.accept();
     await quickInput.asks("Add Profile");
     await quickInput.answer("staging");
@@ -65,10 +64,10 @@ describe("“Add Connection…” in the workbench", function () {
     await quickInput.asks("Edit Profile “staging”: Kafka › Password");
     await quickInput.answer(password);
     await quickInput.says("SSH host");
-    await workbench.screenshot("paste-review-dark");
+    await workbench.picture("paste-review");
     await quickInput.pick("More Fields…");
     await quickInput.says("hostMap");
-    await workbench.screenshot("more-fields-dark");
+    await workbench.picture("more-fields");
     await quickInput.pick("Key store", "keyStore");
     await quickInput.asks("Edit Profile “staging”: Kafka › Key store");
     await quickInput.answer("/client.jks");
@@ -83,7 +82,7 @@ describe("“Add Connection…” in the workbench", function () {
     await paste("https://127.0.0.1:1");
     await quickInput.says("Which system is this?");
     assert.deepEqual((await quickInput.choices()).slice(1), ["HDFS", "RabbitMQ"]);
-    await workbench.screenshot("paste-ambiguous-dark");
+    await workbench.picture("paste-ambiguous");
     await quickInput.type("postgres://localhost/shop");
     await quickInput.says("No server address was recognized");
     await quickInput.cancel();

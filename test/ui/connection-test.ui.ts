@@ -1,4 +1,4 @@
-// @needs redis openssl
+// @needs redis openssl @window:redis
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -7,17 +7,16 @@ import { createServer as createSecureServer } from "node:tls";
 import { Authority } from "../../dev/servers/certificates";
 import { freePort } from "../../dev/servers/process";
 import { servers } from "../../dev/servers/shared";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 
 // Connections that fail at different steps are tested and corrected in the workbench.
-describe("the test of a connection in the workbench", function () {
-  this.timeout(400_000);
+describe("the test of a connection in the workbench", () => {
   const open = new Set<Socket>();
   const listening: Server[] = [];
   let authority: Authority;
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
 
   const keep = (socket: Socket): Socket => {
     open.add(socket);
@@ -60,11 +59,11 @@ describe("the test of a connection in the workbench", function () {
       redis("dead", `redis://localhost:${deadPort}`),
     ];
     const profiles = [{ name: "staging", color: "green", connections }];
-    workbench = await openWorkbench({
+    workbench = await useSharedWindow({
       settings: {
         "clusterObserver.profiles": profiles,
-        "clusterObserver.timeout": 5,
-        "workbench.hover.delay": 600_000,
+        // Longer than a test waits, so that only canceling can close the socket to the mute server.
+        "clusterObserver.timeout": 300,
       },
     });
   });
@@ -100,7 +99,7 @@ describe("the test of a connection in the workbench", function () {
       labels,
       /DNS lookup of localhost[\s\S]*Connection to localhost:\d+[\s\S]*Login and protocol[\s\S]*Done/,
     );
-    await workbench.screenshot("connection-test-well-light");
+    await workbench.picture("connection-test-well");
     await workbench.quickInput.accept();
     await workbench.quickInput.closed();
   });
@@ -110,20 +109,20 @@ describe("the test of a connection in the workbench", function () {
     const labels = (await ended()).join("\n");
     assert.match(labels, /Start it, or correct the port/);
     assert.doesNotMatch(labels, /Login/);
-    await workbench.screenshot("connection-test-dead-light");
+    await workbench.picture("connection-test-dead");
     await workbench.quickInput.cancel();
   });
 
   it("leads to the field that mends it, and tests again with what was confirmed", async () => {
     await test("secured");
     assert.match((await ended()).join("\n"), /set its PEM file/);
-    await workbench.screenshot("connection-test-authority-light");
+    await workbench.picture("connection-test-authority");
     await workbench.quickInput.accept();
     await workbench.quickInput.asks("Edit Profile “staging”: Redis › Certificate authority");
     await workbench.quickInput.answer(authority.file("ca.crt"));
     await workbench.quickInput.asks("Test Connection: staging › secured");
     assert.match((await ended()).join("\n"), /TLS with[\s\S]*Login and protocol[\s\S]*Done/);
-    await workbench.screenshot("connection-test-mended-light");
+    await workbench.picture("connection-test-mended");
     await workbench.quickInput.accept();
     await workbench.quickInput.closed();
   });
@@ -131,13 +130,13 @@ describe("the test of a connection in the workbench", function () {
   it("asks for the password of a key store, and connects with it", async () => {
     await test("store");
     assert.match((await ended()).join("\n"), /Certificate files[\s\S]*Change “Key store password”/);
-    await workbench.screenshot("connection-test-store-light");
+    await workbench.picture("connection-test-store");
     await workbench.quickInput.accept();
     await workbench.quickInput.asks("Edit Profile “staging”: Redis › Key store password");
     await workbench.quickInput.answer("store-pw-71c");
     await workbench.quickInput.asks("Test Connection: staging › store");
     assert.match((await ended()).join("\n"), /Certificate files[\s\S]*Login and protocol[\s\S]*Done/);
-    await workbench.screenshot("connection-test-store-opened-light");
+    await workbench.picture("connection-test-store-opened");
     await workbench.quickInput.accept();
     await workbench.quickInput.closed();
   });
@@ -145,7 +144,7 @@ describe("the test of a connection in the workbench", function () {
   it("sets one secret at a time, so that the others are kept", async () => {
     await (await workbench.view("Profiles")).menu(["staging", "store"], "Set Password…");
     await workbench.quickInput.says("keyStorePassword");
-    await workbench.screenshot("set-password-light");
+    await workbench.picture("set-password");
     await workbench.quickInput.pick("Password");
     await workbench.quickInput.asks("staging › store: Password");
     await workbench.quickInput.accept();
@@ -159,7 +158,7 @@ describe("the test of a connection in the workbench", function () {
     await test("unsaid");
     const labels = (await ended()).join("\n");
     assert.match(labels, /Turn on TLS in the field “url”[\s\S]*Change “URL”/);
-    await workbench.screenshot("connection-test-unsaid-light");
+    await workbench.picture("connection-test-unsaid");
     await workbench.quickInput.cancel();
   });
 
@@ -170,7 +169,7 @@ describe("the test of a connection in the workbench", function () {
       () => workbench.quickInput.choices(),
       (labels) => labels.some((label) => /Login/.test(label)),
     );
-    await workbench.screenshot("connection-test-running-light");
+    await workbench.picture("connection-test-running");
     await workbench.quickInput.cancel();
     await eventually(
       "the sockets to be closed",
@@ -182,7 +181,7 @@ describe("the test of a connection in the workbench", function () {
   it("stands in the row that failed, too", async () => {
     const view = await workbench.view("Redis");
     await view.expand("staging › dead");
-    await workbench.screenshot("connection-test-rows-light");
+    await workbench.picture("connection-test-rows");
     await view.menu(["staging › dead"], "Test Connection");
     await ended();
     await workbench.quickInput.cancel();

@@ -1,4 +1,4 @@
-// @needs redis hdfs
+// @needs redis hdfs @window:mixed
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -6,11 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { servers } from "../../dev/servers/shared";
 import { dfsOf } from "../../dev/servers/toolbox/toolbox";
+import { eventually } from "../support/eventually";
 import { Files } from "../systems/hdfs/files";
 import { writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { repeatUntil } from "../workbench/repeat";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 import { SearchPanel } from "./search-panel";
 
@@ -20,12 +21,11 @@ const ORDER = '{"id":9007199254740993,"total":1.50,"note":"caf\\u00e9","items":[
 const lines = (from: number, to: number) =>
   Array.from({ length: to - from + 1 }, (_, index) => `line ${from + index} ${"·".repeat(20)}\n`).join("");
 
-describe("everyday jobs in the workbench", function () {
-  this.timeout(300_000);
+describe("everyday jobs in the workbench", () => {
   const { redis, hdfs } = servers();
   const client = writer(redis, DB);
   const files = new Files(hdfs);
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
@@ -40,9 +40,8 @@ describe("everyday jobs in the workbench", function () {
     const settings = {
       "clusterObserver.profiles": [{ name: "shop", access: "edit", connections }],
       "clusterObserver.previewSize": 16,
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings });
+    workbench = await useSharedWindow({ settings });
     view = await workbench.view("Redis", { alone: true });
     await view.expand("shop", `db${DB}`);
   });
@@ -90,7 +89,7 @@ describe("everyday jobs in the workbench", function () {
     await workbench.editorText("43");
     await client.del("counter");
     await statusSays(/Following failed/);
-    await workbench.screenshotInBothThemes("following-failed");
+    await workbench.picture("following-failed");
     await client.set("counter", "100");
     await workbench.editorText("100");
 
@@ -122,7 +121,7 @@ describe("everyday jobs in the workbench", function () {
       /\n {2}"total": 1\.50,\n {2}"note": "caf\\u00e9"/,
     );
     await lens("Show Exact Text").waitFor();
-    await workbench.screenshotInBothThemes("json");
+    await workbench.picture("json");
     await workbench.runCommand("View: Keep Editor");
     await workbench.openDocument(view, at("note"));
     await client.set("order", ORDER.replace("tea", "rice"));
@@ -130,11 +129,8 @@ describe("everyday jobs in the workbench", function () {
     await workbench.editorText('"sku": "rice"');
 
     // A link that is being redrawn after the read ignores clicks.
-    const showExact = async () => {
-      if (await lens("Show Exact Text").isVisible()) await lens("Show Exact Text").click({ timeout: 2_000 });
-      await lens("Show Formatted").waitFor({ timeout: 3_000 });
-    };
-    await eventually("the exact text", showExact, () => true);
+    const isExact = () => lens("Show Formatted").isVisible();
+    await repeatUntil("clicking Show Exact Text", () => lens("Show Exact Text").click(), isExact);
     await statusSays(/^JSON$/);
     await workbench.page.locator(".editor-instance .view-lines").click();
     for (const key of ["ControlOrMeta+Home", "ArrowRight", "Space", "ControlOrMeta+S"])
@@ -177,7 +173,7 @@ describe("everyday jobs in the workbench", function () {
     await append(lines(201, 900));
     await workbench.editorText("line 900 ");
     await statusSays(/Following/);
-    await workbench.screenshotInBothThemes("tail");
+    await workbench.picture("tail");
     await press("Stop Following");
     await statusSays(/Read /);
     await tree.menu(["shop", TOP], "Add to Favorites");
@@ -197,7 +193,7 @@ describe("everyday jobs in the workbench", function () {
       .dblclick({ position: { x: 30, y: 8 }, delay: 100 });
     await workbench.editorText("line 22000 ");
     await statusSays(/\(10 selected\)/);
-    await workbench.screenshotInBothThemes("match");
+    await workbench.picture("match");
   });
 
   it("offers to run a comparison as a condition, and opens the hit at its row", async () => {
@@ -212,7 +208,7 @@ describe("everyday jobs in the workbench", function () {
     await panel.frame.locator("main .list tbody td").first().dblclick();
     await workbench.panelFrame().locator(".details pre, .details .code").getByText('"O-2345"').waitFor();
     await workbench.panelFrame().locator(".data-grid").getByText("O-2345").waitFor();
-    await workbench.screenshotInBothThemes("row");
+    await workbench.picture("row");
     const filter = () => workbench.panelFrame().locator(".filter input").first();
     await filter().fill("total > 2997");
     await filter().press("Enter");
@@ -223,7 +219,7 @@ describe("everyday jobs in the workbench", function () {
     assert.equal(await filter().inputValue(), "total > 2997");
   });
 
-  it("keeps rows and searches as favorites across a reload", async () => {
+  it("keeps rows and searches as favorites across a restart", async () => {
     view = await workbench.view("Redis", { alone: true });
     await view.expand("shop", `db${DB}`);
     for (let time = 0; time < 2; time++) await view.menu(at("counter"), "Add to Favorites");
@@ -234,7 +230,7 @@ describe("everyday jobs in the workbench", function () {
     await press("Add Search to Favorites…");
     await workbench.quickInput.answer("Orders");
     await workbench.runCommand("View: Close All Editors");
-    await workbench.reload();
+    await workbench.restartExtension();
 
     const favorites = await workbench.view("Favorites");
     await favorites.find(["Orders"]);
@@ -246,7 +242,7 @@ describe("everyday jobs in the workbench", function () {
     await workbench.editorText("100");
     await workbench.runCommand("Cluster Observer: Go to Favorite…", "Orders");
     await panel.has("the hit again", (rows) => rows.length === 1 && rows.join().includes("order"));
-    await workbench.screenshotInBothThemes("favorites");
+    await workbench.picture("favorites");
     await favorites.action("counter", "Remove from Favorites");
     await eventually(
       "two favorites",

@@ -1,41 +1,33 @@
-// @needs nothing
+// @needs nothing @window:standalone
 
 import assert from "node:assert/strict";
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { saveLakeTable } from "../decoders/tables/lake-tables";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
 import { chooseFromMenu } from "../workbench/pointer";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 
 const ROWS = 150_000;
 const vectors = join(__dirname, "../decoders/vectors/tables");
 
 // Files of this machine, opened as VS Code opens any file.
-describe("data files as tables", function () {
-  this.timeout(300_000);
-  const folder = mkdtempSync(join(tmpdir(), "cluster-observer-data-"));
-  let workbench: OpenedWorkbench;
+describe("data files as tables", () => {
+  let workbench: SharedWorkbench;
 
   before(async () => {
-    copyFileSync(join(vectors, "zlib.orc"), join(folder, "orders.orc"));
+    copyFileSync(join(vectors, "zlib.orc"), join(WORKSPACE, "orders.orc"));
     const rows = Array.from({ length: ROWS }, (_, n) => `{"id":${n},"sku":"P-${n * 7}","tags":["a",${n}]}`);
-    writeFileSync(join(folder, "events.jsonl"), `${rows.join("\n")}\n`);
-    writeFileSync(join(folder, "stock"), "Stock report\n\nitem;price\nGröße 1;2,50\nCafé;4,00\n", "latin1");
+    writeFileSync(join(WORKSPACE, "events.jsonl"), `${rows.join("\n")}\n`);
+    writeFileSync(join(WORKSPACE, "stock"), "Stock report\n\nitem;price\nGröße 1;2,50\nCafé;4,00\n", "latin1");
     const settings = { "workbench.editorAssociations": { "*.jsonl": "clusterObserver.table" } };
-    workbench = await openWorkbench({ folder, settings });
-    // At its very first start, VS Code shows an extension's icon before it knows its editors.
-    await (await workbench.view("Profiles")).pane.getByText("Find Local Servers").waitFor();
+    workbench = await useSharedWindow({ settings });
   });
 
   afterEach(screenshotOnFailure(() => workbench));
 
-  after(async () => {
-    await workbench?.close();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  after(() => workbench?.close());
 
   const open = async (name: string) => {
     await workbench.page.keyboard.press("Control+P");
@@ -50,6 +42,7 @@ describe("data files as tables", function () {
   const frame = () => workbench.panelFrame();
   const numbers = async () =>
     (await frame().locator(".data-row .data-number").allInnerTexts()).map((number) => Number(number));
+  const button = (name: string) => frame().getByRole("button", { name });
   const cell = (text: string) => frame().locator(".data-cell").filter({ hasText: text }).first();
 
   it("shows rows, nested values folded, and a row as a whole", async () => {
@@ -60,9 +53,31 @@ describe("data files as tables", function () {
     assert.deepEqual((await numbers()).slice(0, 3), [1, 2, 3]);
     await cell("order 7919").dblclick();
     await frame().locator(".code", { hasText: '"text": "order 7919"' }).waitFor();
-    await workbench.screenshot("data-orc");
+    await workbench.picture("data-orc");
     await frame().getByRole("button", { name: "Schema" }).click();
     await frame().locator(".data-schema").getByText("decimal(30,2)").waitFor();
+  });
+
+  it("opens a folder of the Explorer as the current snapshot of its table", async () => {
+    await saveLakeTable("iceberg-deletes", WORKSPACE);
+    await workbench.page.getByRole("treeitem", { name: "iceberg-deletes" }).click({ button: "right" });
+    await chooseFromMenu(workbench.page, "Open as Table");
+    await cell("Oslo").waitFor();
+    await frame()
+      .getByText(/Iceberg delete files/)
+      .waitFor();
+  });
+
+  it("opens a text file from the Explorer, and takes other options than the detected ones", async () => {
+    const { page, quickInput } = workbench;
+    await page.getByRole("treeitem", { name: "stock" }).click({ button: "right" });
+    await chooseFromMenu(page, "Open as Table");
+    await cell("Größe 1").waitFor();
+    await frame().getByText("above the detected header").waitFor();
+    await workbench.picture("data-text-detected");
+    await button("Header Row: Line 3").click();
+    await quickInput.pick("None");
+    await cell("Stock report").waitFor();
   });
 
   it("scrolls through all rows of a large file, and goes to one", async () => {
@@ -85,7 +100,7 @@ describe("data files as tables", function () {
     await frame().getByPlaceholder("Search All Rows").fill("P-999999");
     await frame().getByText("Found: 1 in rows 1 to 150,000").waitFor();
     assert.deepEqual(await numbers(), [142_858]);
-    await workbench.screenshot("data-search");
+    await workbench.picture("data-search");
   });
 
   it("filters by a condition, and sorts by clicks on a header", async () => {
@@ -100,48 +115,23 @@ describe("data files as tables", function () {
     assert.deepEqual(await numbers(), [15, 14, 16]);
     await frame().getByRole("button", { name: "More Actions" }).click();
     await frame().getByText("Export as CSV (Unfiltered, Unsorted)…").waitFor();
-    await workbench.screenshot("data-sort");
+    await workbench.picture("data-sort");
     await workbench.page.keyboard.press("Escape");
     await header.click();
     await frame().getByText("Found: 3 in rows 1 to 150,000").waitFor();
     assert.deepEqual(await numbers(), [14, 15, 16]);
   });
 
-  it("opens a folder of the Explorer as the current snapshot of its table", async () => {
-    await saveLakeTable("iceberg-deletes", folder);
-    await workbench.page
-      .locator(".activitybar")
-      .getByRole("tab", { name: /^Explorer/ })
-      .click();
-    // The tooltip of the icon would cover the folder.
-    await workbench.page.mouse.move(600, 400);
-    await workbench.page.getByRole("treeitem", { name: "iceberg-deletes" }).click({ button: "right" });
-    await chooseFromMenu(workbench.page, "Open as Table");
-    await cell("Oslo").waitFor();
-    await frame()
-      .getByText(/Iceberg delete files/)
-      .waitFor();
-  });
-
-  it("opens a text file from the Explorer, keeps its options over a reload, and saves them as a rule", async () => {
+  it("has kept the options of the text file over the reload, and saves them as a rule", async () => {
     const { page, quickInput } = workbench;
-    const button = (name: string) => frame().getByRole("button", { name });
-    await page.getByRole("treeitem", { name: "stock" }).click({ button: "right" });
-    await chooseFromMenu(page, "Open as Table");
-    await cell("Größe 1").waitFor();
-    await frame().getByText("above the detected header").waitFor();
-    await workbench.screenshot("data-text-detected");
-    await button("Header Row: Line 3").click();
-    await quickInput.pick("None");
+    await page.locator('.tab[data-resource-name="stock"]').click();
     await cell("Stock report").waitFor();
-    await workbench.reload();
-    await cell("Stock report").waitFor();
-    await workbench.screenshot("data-text-chosen");
+    await workbench.picture("data-text-chosen");
     await button("Remember as Rule…").click();
     await quickInput.asks();
     await quickInput.accept();
     await button("Remember as Rule…").waitFor({ state: "hidden" });
     await button("Header Row: None").waitFor();
-    assert.match(readFileSync(join(folder, ".vscode", "settings.json"), "utf8"), /stock": "csv\(header=none\)"/);
+    assert.match(readFileSync(join(WORKSPACE, ".vscode", "settings.json"), "utf8"), /stock": "csv\(header=none\)"/);
   });
 });

@@ -7,21 +7,20 @@ import { servers } from "../../dev/servers/shared";
 import caches from "../decoders/vectors/caches.json";
 import { Tools } from "../systems/kafka/tools";
 import { writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { repeatUntil } from "../workbench/repeat";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 
 const DB = 5;
 const TOPIC = "decoded.ui-values";
 
 // What libraries write into Redis, as a person finds it.
-describe("values of Redis that are no text", function () {
-  this.timeout(300_000);
+describe("values of Redis that are no text", () => {
   const { redis, kafka } = servers();
   const tools = new Tools(kafka);
   const client: Redis = writer(redis, DB);
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
@@ -40,9 +39,8 @@ describe("values of Redis that are no text", function () {
     ];
     const settings = {
       "clusterObserver.profiles": [{ name: "shop", connections }],
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings, viewport: { width: 1280, height: 800 } });
+    workbench = await useSharedWindow({ settings, viewport: { width: 1280, height: 800 } });
     view = await workbench.view("Redis", { alone: true });
     await view.expand("shop", `db${DB}`);
   });
@@ -65,7 +63,7 @@ describe("values of Redis that are no text", function () {
     await open("cart");
     assert.match(await text('"total"'), /"items": \[ ?"tea", "中" ?\]/);
     await lens("Python pickle, auto-detected").waitFor();
-    await workbench.screenshot("decoded-light");
+    await workbench.picture("decoded");
     await lens("Show Bytes").click();
     assert.match(await text("00000000"), /80 04 95/);
   });
@@ -73,36 +71,28 @@ describe("values of Redis that are no text", function () {
   it("are decoded inside of collections, whose exact content stays a click away", async () => {
     await open("job");
     assert.match(await text("zlib > pickle"), /"shop\.send_mail"/);
-    await workbench.screenshot("decoded-members-light");
+    await workbench.picture("decoded-members");
     await lens("Show Exact Text").click();
     await text('"base64"');
     // VS Code draws the lenses of a new document anew, and loses a click in that moment.
-    const follow = async () => {
-      if (await lens("Show Decoded").count()) await lens("Show Decoded").click();
-      await workbench.page.waitForTimeout(1_000);
-      return text("");
-    };
-    await eventually("the decoded members", follow, (shown) => shown.includes("zlib > pickle"));
+    const isDecoded = async () => (await text("")).includes("zlib > pickle");
+    await repeatUntil("clicking Show Decoded", () => lens("Show Decoded").click(), isDecoded);
   });
 
   it("are decoded as they are asked to be, which can be remembered", async () => {
     await open("counter");
     await text("00000000");
     // The lenses are drawn anew when their text is known, perhaps during the click.
-    const ask = async () => {
-      await lens("Decode As…").click();
-      await workbench.page.waitForTimeout(1_000);
-      return workbench.quickInput.title();
-    };
-    await eventually("the question", ask, (title) => title === "Decode As…");
-    await workbench.screenshot("decode-as");
+    const asks = async () => (await workbench.quickInput.title()) === "Decode As…";
+    await repeatUntil("clicking Decode As…", () => lens("Decode As…").click(), asks);
+    await workbench.picture("decode-as");
     await workbench.quickInput.pick("int64, big-endian", "int64");
     await text("1001");
     await lens("int64, big-endian, selected manually").waitFor();
     await lens("Remember…").click();
     await workbench.quickInput.pick("counter");
     await lens("int64, big-endian, from the rule counter").waitFor();
-    await workbench.screenshot("decoded-by-rule");
+    await workbench.picture("decoded-by-rule");
   });
 
   it("are text where that was only packed", async () => {
@@ -115,7 +105,7 @@ describe("values of Redis that are no text", function () {
     await view.menu(at("cart"), "Select for Compare");
     await view.menu(at("cart.json"), "Compare with Selected");
     await workbench.page.locator(".monaco-diff-editor .modified").getByText('"total"').waitFor();
-    await workbench.screenshot("decoded-compare");
+    await workbench.picture("decoded-compare");
   });
 
   it("are compared and decoded alone where they are in a record of Kafka", async () => {
@@ -125,27 +115,11 @@ describe("values of Redis that are no text", function () {
     const record = ["shop", "Topics", TOPIC, "0", "cart"];
     await topics.menu(record, "Compare with Selected");
     await workbench.page.locator(".monaco-diff-editor .modified").getByText('"中"').waitFor();
-    await workbench.screenshot("decoded-compare-record");
+    await workbench.picture("decoded-compare-record");
     await topics.menu(record, "Decode As…");
     await workbench.quickInput.pick("Hex", "hex");
     await text("2180059537");
     await lens("Show Bytes").click();
     assert.match(await text("00000000"), /21 80 05 95/);
-  });
-
-  it("look right in the dark", async () => {
-    await workbench.runCommand("Preferences: Color Theme");
-    await workbench.quickInput.asks();
-    await workbench.quickInput.pick("Dark Modern", "Dark Modern");
-    await workbench.runCommand("View: Close All Editors");
-    view = await workbench.view("Redis", { alone: true });
-    await open("job");
-    await text("zlib > pickle");
-    await eventually(
-      "the lens",
-      () => lens("Show Exact Text").count(),
-      (shown) => shown > 0,
-    );
-    await workbench.screenshot("decoded-members-dark");
   });
 });

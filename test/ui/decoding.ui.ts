@@ -1,14 +1,14 @@
-// @needs kafka
+// @needs kafka @window:kafka
 
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { Tools } from "../systems/kafka/tools";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { TOOLTIPS } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 
 const TOPIC = "decoding.ui-orders";
@@ -26,18 +26,16 @@ const schemaOf = (state: string) => ({
 });
 
 // Values that a rule of the profile decodes, with a schema file of the opened folder.
-describe("decoded values in the workbench", function () {
-  this.timeout(400_000);
+describe("decoded values in the workbench", () => {
   const { kafka } = servers();
   const tools = new Tools(kafka);
-  const folder = mkdtempSync(join(tmpdir(), "decoding-ui-"));
-  const file = join(folder, "schemas", "order.avsc");
+  const file = join(WORKSPACE, "schemas", "order.avsc");
   const write = (state: string) => writeFileSync(file, JSON.stringify(schemaOf(state), undefined, 2));
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
-    mkdirSync(join(folder, "schemas"));
+    mkdirSync(join(WORKSPACE, "schemas"));
     write("state");
     await tools.createTopics({ topic: TOPIC, numPartitions: 1 });
     await tools.produce(TOPIC, [{ key: "k-1", value: ORDER }]);
@@ -45,8 +43,8 @@ describe("decoded values in the workbench", function () {
     await tools.produce(REGISTERED, [{ key: "k-2", value: Buffer.concat([Buffer.of(0, 0, 0, 0, 7), ORDER]) }]);
     const decode = { "decoding.*": "schemas/order.avsc" };
     const profiles = [{ name: "shop", decode, connections: [{ system: "kafka", brokers: kafka.brokers }] }];
-    const settings = { "clusterObserver.profiles": profiles };
-    workbench = await openWorkbench({ settings, folder, viewport: { width: 1440, height: 900 } });
+    const settings = { "clusterObserver.profiles": profiles, ...TOOLTIPS };
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     view = await workbench.view("Kafka", { alone: true });
     await view.expand("shop", "Topics", TOPIC, "0");
   });
@@ -56,7 +54,6 @@ describe("decoded values in the workbench", function () {
   after(async () => {
     await workbench?.close();
     await tools.cleanUp();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   /** above the text of the document */
@@ -69,10 +66,10 @@ describe("decoded values in the workbench", function () {
     await workbench.openDocument(view, record, "0");
     await workbench.page.locator(".tab.active").getByText(`${TOPIC}/0@0`).waitFor();
     assert.match(await workbench.editorText('"state"'), /"value": \{ "id": 21, "state": "new" \}/);
-    await workbench.screenshot("kafka-decoded");
+    await workbench.picture("kafka-decoded");
     await link("Schema schemas/order.avsc").click();
     assert.match(await workbench.editorText('"record"'), /"name": "Order"/);
-    await workbench.screenshot("kafka-decoded-schema");
+    await workbench.picture("kafka-decoded-schema");
   });
 
   it("are a click away from their bytes, and from other formats", async () => {
@@ -84,7 +81,7 @@ describe("decoded values in the workbench", function () {
 
   it("are in the tooltip, with what they were decoded from", async () => {
     assert.match(await view.hover(...record), /"id": 21[\s\S]*Format: Avro schemas\/order\.avsc, from the rule/);
-    await workbench.screenshot("kafka-decoded-tooltip");
+    await workbench.picture("kafka-decoded-tooltip");
   });
 
   it("are copied as what they mean", async () => {
@@ -96,7 +93,7 @@ describe("decoded values in the workbench", function () {
     await view.expand("shop", "Topics", REGISTERED, "0");
     await workbench.openDocument(view, ["shop", "Topics", REGISTERED, "0", "k-2"], "0");
     await workbench.editorText("Add “registry” to the connection");
-    await workbench.screenshot("kafka-needs-registry");
+    await workbench.picture("kafka-needs-registry");
     await link("Schema registry is not set. Add it…").click();
     await workbench.quickInput.asks("Edit Profile “shop”: Kafka › Schema registry");
     await workbench.page.keyboard.press("Escape");

@@ -6,8 +6,7 @@ import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 
 // The devcontainer.json of a repository sets the machine's settings.
-describe("the settings of a dev container", function () {
-  this.timeout(300_000);
+describe("the settings of a dev container", () => {
   let workbench: OpenedWorkbench;
 
   before(async () => {
@@ -37,7 +36,7 @@ describe("the settings of a dev container", function () {
       .map((row) => `${row.label}: ${row.description}`);
     assert.deepEqual(described.slice(0, 2), ["prod: editable · production", "theirs: observe only · from the machine"]);
     assert.ok(described.some((line) => /^prod: name “prod” is already the name of another profile/.test(line)));
-    await workbench.screenshot("dev-container-profiles");
+    await workbench.picture("dev-container-profiles");
   });
 
   it("are asked about before anything of them is connected to", async () => {
@@ -54,7 +53,7 @@ describe("the settings of a dev container", function () {
     await quickInput.answer("renamed");
     await quickInput.pick("Save");
     await workbench.notification("Your profiles are not saved yet");
-    await workbench.screenshot("dev-container-save");
+    await workbench.picture("dev-container-save");
     const copied = await workbench.page.evaluate<string>("navigator.clipboard.readText()");
     assert.match(copied, /"name": "renamed",\s+"access": "edit"/);
     assert.doesNotMatch(copied, /evil/);

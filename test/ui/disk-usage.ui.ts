@@ -3,17 +3,16 @@
 import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";
 import { Files } from "../systems/hdfs/files";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
 
 const TOP = "disk-usage";
 
-describe("the Disk Usage panel", function () {
-  this.timeout(300_000);
+describe("the Disk Usage panel", () => {
   const { hdfs } = servers();
   const files = new Files(hdfs);
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let panel: SearchPanel;
 
   before(async () => {
@@ -23,8 +22,8 @@ describe("the Disk Usage panel", function () {
     await files.write([TOP, "readme.txt"], Buffer.alloc(2_000));
     await files.set("SETPERMISSION", [TOP, "shop", "payroll"], { permission: "700" });
     const connections = [{ system: "hdfs", url: hdfs.url, user: "stranger" }];
-    const settings = { "clusterObserver.profiles": [{ name: "mine", connections }], "workbench.hover.delay": 600_000 };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    const settings = { "clusterObserver.profiles": [{ name: "mine", connections }] };
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new SearchPanel(workbench);
   });
 
@@ -48,7 +47,7 @@ describe("the Disk Usage panel", function () {
     await view.menu(["mine", TOP], "Disk Usage…");
     await shows("shop/", "logs/", "readme.txt");
     await row("≥ 879 KB").getByText(`Permission denied to read /${TOP}/shop/payroll.`).waitFor();
-    await workbench.screenshot("disk-usage-light");
+    await workbench.picture("disk-usage");
   });
 
   it("goes into a directory and up in the same tab, without measuring again until Refresh", async () => {

@@ -1,34 +1,30 @@
 // @needs hdfs
 
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { servers } from "../../dev/servers/shared";
 import { dfsOf } from "../../dev/servers/toolbox/toolbox";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
+import { repeatUntil } from "../workbench/repeat";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 
 const TOP = "exports";
 
 // Changes data from the tree, with questions and confirmation. Rows that cannot be changed offer no edits.
-describe("edits in the workbench", function () {
-  this.timeout(400_000);
+describe("edits in the workbench", () => {
   const { hdfs } = servers();
   const dfs = (...args: string[]) => dfsOf(hdfs, args);
-  const scratch = mkdtempSync(join(tmpdir(), "edits-ui-"));
-  const folder = join(scratch, "shop");
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
-    mkdirSync(folder);
     await dfs("-mkdir", "-p", `/${TOP}`);
     await dfs("-chmod", "777", `/${TOP}`);
-    writeFileSync(join(folder, "orders.csv"), "1,2\n");
-    await dfs("-put", join(folder, "orders.csv"), `/${TOP}/orders.csv`);
+    writeFileSync(join(WORKSPACE, "orders.csv"), "1,2\n");
+    await dfs("-put", join(WORKSPACE, "orders.csv"), `/${TOP}/orders.csv`);
     const profile = (name: string, more: object) => ({
       name,
       ...more,
@@ -38,8 +34,8 @@ describe("edits in the workbench", function () {
       profile("looks", { color: "blue" }),
       profile("shop", { color: "red", access: "edit", production: true }),
     ];
-    const settings = { "clusterObserver.profiles": profiles, "workbench.hover.delay": 600_000 };
-    workbench = await openWorkbench({ settings, folder, viewport: { width: 1440, height: 900 } });
+    const settings = { "clusterObserver.profiles": profiles };
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     view = await workbench.view("HDFS", { alone: true });
   });
 
@@ -48,7 +44,6 @@ describe("edits in the workbench", function () {
   after(async () => {
     await workbench?.close();
     await dfs("-rm", "-r", "-f", "-skipTrash", `/${TOP}`);
-    rmSync(scratch, { recursive: true, force: true });
   });
 
   it("offers no change in a profile that observes, and a download", async () => {
@@ -63,17 +58,16 @@ describe("edits in the workbench", function () {
   });
 
   it("saves a directory, and asks before it replaces what is here", async () => {
-    const saved = join(folder, TOP, "orders.csv");
+    const saved = join(WORKSPACE, TOP, "orders.csv");
     const download = async () => {
       await view.menu(["looks", TOP], "Download…");
       await workbench.quickInput.asks("Download: Destination folder");
       // The dialog completes the typed path, and may insert its own folder while it loads.
-      const typed = async () => {
-        if ((await workbench.quickInput.text()) !== `${folder}/`) await workbench.quickInput.type(`${folder}/`);
+      const stays = async () => {
         await workbench.page.waitForTimeout(1_000);
-        return workbench.quickInput.text();
+        return (await workbench.quickInput.text()) === `${WORKSPACE}/`;
       };
-      await eventually("the folder to stay in the dialog", typed, (path) => path === `${folder}/`);
+      await repeatUntil("typing the destination folder", () => workbench.quickInput.type(`${WORKSPACE}/`), stays);
       await workbench.quickInput.widget.getByRole("button", { name: "Destination folder" }).click();
     };
     await view.expand("looks");
@@ -104,11 +98,11 @@ describe("edits in the workbench", function () {
     await workbench.quickInput.answer("shop");
     await view.find(["shop", TOP, "报告 100%"]);
     assert.match(await dfs("-ls", `/${TOP}`), /报告 100%/);
-    await workbench.screenshot("edits-directory");
+    await workbench.picture("edits-directory");
   });
 
   it("uploads what is dropped onto a directory", async () => {
-    writeFileSync(join(folder, "returns.csv"), "3,4\n");
+    writeFileSync(join(WORKSPACE, "returns.csv"), "3,4\n");
     const { page, quickInput } = workbench;
     await page.keyboard.press("Control+P");
     await quickInput.pick("returns.csv", "returns.csv");
@@ -144,7 +138,7 @@ describe("edits in the workbench", function () {
     await workbench.quickInput.pick("To the trash");
     const box = workbench.page.locator(".monaco-dialog-box");
     await box.waitFor();
-    await workbench.screenshot("edits-question");
+    await workbench.picture("edits-question");
     await workbench.dialog("Move to Trash");
     await workbench.quickInput.answer("shop");
     await eventually(

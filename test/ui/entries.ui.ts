@@ -1,21 +1,20 @@
-// @needs own:redis
+// @needs own:redis @window:standalone
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
+import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 import { SearchPanel } from "./search-panel";
 
 const user = (n: number) => `{"id":${n},"plan":"free","total":1.50,"active":true}`;
 
-describe("the table of a collection, in the single tree", function () {
-  this.timeout(300_000);
+describe("the table of a collection, in the single tree", () => {
   let server: OwnServer;
   let client: Redis;
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
   let panel: SearchPanel;
 
@@ -30,9 +29,8 @@ describe("the table of a collection, in the single tree", function () {
     const settings = {
       "clusterObserver.profiles": [{ name: "shop", access: "edit", connections }],
       "clusterObserver.singleTree": true,
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new SearchPanel(workbench);
     view = await workbench.view("Clusters");
     await view.expand("shop", "Redis", "db0");
@@ -76,7 +74,7 @@ describe("the table of a collection, in the single tree", function () {
     await panel.frame.locator(".details .json-number", { hasText: "1.50" }).waitFor();
     await panel.button("Exact Text").click();
     assert.equal(await panel.frame.locator(".details pre").last().textContent(), user(41_234));
-    await workbench.screenshotInBothThemes("entries");
+    await workbench.picture("entries");
   });
 
   it("changes that field twice, and refuses to overwrite what it has not shown", async () => {
@@ -107,6 +105,8 @@ describe("the table of a collection, in the single tree", function () {
   });
 
   it("keeps the search over a reload, deletes the field and adds it again", async () => {
+    await click("board");
+    await panel.frame.getByText("zset · Entries: 5,000").waitFor();
     await click("users");
     await starts("user:41234");
     await workbench.reload();
@@ -122,14 +122,24 @@ describe("the table of a collection, in the single tree", function () {
     await starts("user:41234", "back");
   });
 
-  it("shows a sorted set highest first, from a score or a rank", async () => {
+  it("opens no second tab for a table that was hidden during that reload", async () => {
     await view.expand("shop", "Redis", "db0");
     await click("board");
+    await panel.frame.getByText("zset · Entries: 5,000").waitFor();
+    const tabs = workbench.page.getByRole("tab", { name: /^Table: shop › board/ });
+    await eventually(
+      "one tab",
+      () => tabs.count(),
+      (count) => count === 1,
+    );
+  });
+
+  it("shows a sorted set highest first, from a score or a rank", async () => {
     await starts("0", "4999", "player4999");
     await panel.button("Go to Score…").click();
     await workbench.quickInput.answer("1000.5");
     await starts("3,999", "1000", "player1000");
-    await workbench.screenshotInBothThemes("sorted-set");
+    await workbench.picture("sorted-set");
     await panel.button("First Rows").click();
     await panel.frame.getByRole("combobox", { name: "View" }).selectOption("Lowest First");
     await starts("0", "0", "player0");
@@ -149,20 +159,7 @@ describe("the table of a collection, in the single tree", function () {
     await starts("1700000000250-0", "2023-11-14 22:13:20.250", 'order: {"id":7} · state: paid');
     await firstRow().locator("td").first().click();
     await panel.frame.locator(".details .json-name").waitFor();
-    await workbench.screenshotInBothThemes("stream");
-  });
-
-  it("opens no second tab for a table that was hidden during a reload", async () => {
-    await workbench.reload();
-    await view.expand("shop", "Redis", "db0");
-    await click("board");
-    await panel.frame.getByText("zset · Entries: 5,000").waitFor();
-    const tabs = workbench.page.getByRole("tab", { name: /^Table: shop › board/ });
-    await eventually(
-      "one tab",
-      () => tabs.count(),
-      (count) => count === 1,
-    );
+    await workbench.picture("stream");
   });
 
   it("has the system's menus in the single tree, and switches back to a view for each system", async () => {

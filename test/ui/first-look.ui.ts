@@ -1,17 +1,16 @@
-// @needs redis kafka hdfs @core
+// @needs redis kafka hdfs @core @window:core
 
 import { FIRST_LOOK } from "../../dev/demo/window";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { localSettings } from "./local-profile";
 import { SearchPanel } from "./search-panel";
 
-describe("the window that npm start opens", function () {
-  this.timeout(300_000);
-  let workbench: OpenedWorkbench;
+describe("the window that npm start opens", () => {
+  let workbench: SharedWorkbench;
 
   before(async () => {
-    workbench = await openWorkbench({
+    workbench = await useSharedWindow({
       companion: FIRST_LOOK,
       settings: localSettings(),
       viewport: { width: 1440, height: 900 },
@@ -29,6 +28,6 @@ describe("the window that npm start opens", function () {
     await page.locator(".sidebar .monaco-list-row").filter({ hasText: "db0" }).first().waitFor();
     await new SearchPanel(workbench).has("records", (rows) => rows.some((row) => /O-\d+/.test(row.join())));
     await page.getByText("Find an ID everywhere").first().waitFor();
-    await workbench.screenshotInBothThemes("first-look");
+    await workbench.picture("first-look");
   });
 });

@@ -1,15 +1,15 @@
-// @needs redis kafka hdfs @core
+// @needs redis kafka hdfs @core @window:core
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { Files } from "../systems/hdfs/files";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { chooseFromMenu } from "../workbench/pointer";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 import { localSettings } from "./local-profile";
 
@@ -17,10 +17,9 @@ const FOLDER = "data-files";
 const WAREHOUSE = ["local", "data", "shop", "warehouse"];
 const PART = "part-00000-c000.snappy.parquet";
 
-describe("data files of HDFS", function () {
-  this.timeout(300_000);
+describe("data files of HDFS", () => {
   const files = new Files(servers().hdfs);
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
@@ -28,7 +27,7 @@ describe("data files of HDFS", function () {
     await files.write([FOLDER, "part-00000"], orc);
     const log = Array.from({ length: 200_000 }, (_, line) => `line ${line} of the log\n`).join("");
     await files.write([FOLDER, "app.log.gz"], gzipSync(log));
-    workbench = await openWorkbench({ settings: { ...localSettings(), "workbench.hover.delay": 600_000 } });
+    workbench = await useSharedWindow({ settings: localSettings() });
     view = await workbench.view("HDFS", { alone: true });
     await view.expand("local", FOLDER);
     await view.expand(...WAREHOUSE);
@@ -53,7 +52,7 @@ describe("data files of HDFS", function () {
     await view.menu([...WAREHOUSE, "orders"], "Open as Table");
     await heading(/Columns: 9 · directory › Parquet/);
     await workbench.panelFrame().locator(".data-cell", { hasText: "2026-08" }).first().waitFor();
-    await workbench.screenshot("data-hdfs");
+    await workbench.picture("data-hdfs");
   });
 
   it("are known by their first bytes where their names say nothing", async () => {
@@ -79,6 +78,6 @@ describe("data files of HDFS", function () {
       () => workbench.page.locator(".monaco-diff-editor .view-lines").allInnerTexts(),
       ([left = "", right = ""]) => /newsletter/.test(left) && /order_id/.test(right),
     );
-    await workbench.screenshot("data-schemas");
+    await workbench.picture("data-schemas");
   });
 });

@@ -1,4 +1,4 @@
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
 import type { WorkbenchPage } from "../workbench/page";
 
 /** Reads the visible parts of the Cluster Health panel. */

@@ -12,8 +12,7 @@ import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { HealthPanel } from "./health-panel";
 
-describe("Cluster Health of replicated servers", function () {
-  this.timeout(400_000);
+describe("Cluster Health of replicated servers", () => {
   let dir: string;
   let master: number;
   let workbench: OpenedWorkbench;
@@ -35,7 +34,6 @@ describe("Cluster Health of replicated servers", function () {
     const settings = {
       "clusterObserver.profiles": [{ name: "staging", connections }],
       "clusterObserver.health.interval": 2,
-      "workbench.hover.delay": 600_000,
     };
     workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
     panel = new HealthPanel(workbench);
@@ -69,7 +67,7 @@ describe("Cluster Health of replicated servers", function () {
     const finding = panel.details.locator(".sentences li", { hasText: "at-min-isr" }).filter({ hasText: "orders" });
     await finding.getByRole("button", { name: "Show in Tree" }).click();
     await workbench.page.locator(".monaco-list-row.selected", { hasText: "orders" }).waitFor();
-    await workbench.screenshotInBothThemes("health");
+    await workbench.picture("health");
   });
 
   it("puts a failover on the timeline", async () => {
@@ -80,6 +78,6 @@ describe("Cluster Health of replicated servers", function () {
       .getByText(new RegExp(`the leader (changed from 127.0.0.1:${master} to|is) `))
       .waitFor();
     await panel.shows(/^Kafka/, new RegExp(`^Redis \\| Degraded: .*${master} is down; tolerates 1 failure`));
-    await workbench.screenshotInBothThemes("health-sentinel");
+    await workbench.picture("health-sentinel");
   });
 });

@@ -1,22 +1,21 @@
-// @needs own:redis @core
+// @needs own:redis @core @window:core
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePort } from "../../dev/servers/process";
 import { redisCli } from "../../dev/servers/redis";
+import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { HealthPanel } from "./health-panel";
 
 const AVAILABLE = "Available, tolerates 0 failures";
 const FULL = "Unavailable: Redis is out of memory and refuses writes";
 
-describe("Cluster Health", function () {
-  this.timeout(300_000);
+describe("Cluster Health", () => {
   let redis: OwnServer;
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let panel: HealthPanel;
 
   before(async () => {
@@ -29,9 +28,8 @@ describe("Cluster Health", function () {
       "clusterObserver.profiles": [{ name: "mine", connections }],
       "clusterObserver.health.interval": 1,
       "clusterObserver.health.watchInterval": 5,
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new HealthPanel(workbench);
   });
 
@@ -78,7 +76,7 @@ describe("Cluster Health", function () {
     await panel.shows(new RegExp(`^cache \\| ${FULL}`), /^away \| Unknown: unreachable from here/);
     await panel.frame.getByRole("heading", { name: `cache · ${FULL}` }).waitFor();
     await panel.details.getByText("out-of-memory").waitFor();
-    await workbench.screenshotInBothThemes("health-unavailable");
+    await workbench.picture("health-unavailable");
   });
 
   it("keeps its verdicts and sends nothing while paused", async () => {

@@ -1,14 +1,13 @@
-// @needs redis
+// @needs redis @window:redis
 
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 
 const USER = `imported-${process.pid}`;
 const PASSWORD = "s3cret-of-the-shop";
@@ -20,75 +19,70 @@ const projectFiles = (port: number) => ({
   "src/main/resources/application.yml": "spring:\n  kafka: [unclosed\n",
 });
 
-for (const theme of ["light", "dark"] as const)
-  describe(`“Import Connections…” in the ${theme} workbench`, function () {
-    this.timeout(300_000);
-    let parent: string;
-    let workbench: OpenedWorkbench;
-    let redis: Redis;
+describe("“Import Connections…” in the workbench", () => {
+  let workbench: SharedWorkbench;
+  let redis: Redis;
 
-    before(async () => {
-      parent = mkdtempSync(join(tmpdir(), "import-"));
-      const folder = join(parent, "shop");
-      for (const [name, content] of Object.entries(projectFiles(servers().redis.port))) {
-        mkdirSync(dirname(join(folder, name)), { recursive: true });
-        writeFileSync(join(folder, name), content);
-      }
-      redis = new Redis(servers().redis.port, "127.0.0.1");
-      await redis.call("ACL", "SETUSER", USER, "on", `>${PASSWORD}`, "~*", "+@all");
-      workbench = await openWorkbench({ theme, folder, settings: { "workbench.editor.useModal": "off" } });
-    });
-
-    afterEach(screenshotOnFailure(() => workbench));
-
-    after(async () => {
-      await workbench?.close();
-      await redis?.call("ACL", "DELUSER", USER);
-      redis?.disconnect();
-      rmSync(parent, { recursive: true, force: true });
-    });
-
-    const isLoggedIn = async () => String(await redis.call("CLIENT", "LIST")).includes(`user=${USER}`);
-    const redisLabel = () => `Redis redis://127.0.0.1:${servers().redis.port}`;
-
-    it("lists what the welcome view's button finds, and connects only after the import", async () => {
-      const { quickInput } = workbench;
-      const { pane } = await workbench.view("Profiles");
-      const button = pane.getByRole("button", { name: "Import Connections" });
-      await button.waitFor();
-      await workbench.screenshot(`welcome-${theme}`);
-      await button.click();
-      await quickInput.says("Includes a password.");
-      assert.deepEqual((await quickInput.choices()).sort(), [
-        "Kafka 127.0.0.1:1",
-        "MongoDB mongodb://127.0.0.1:2",
-        redisLabel(),
-      ]);
-      await workbench.notification(/Skipped src.main.resources.application\.yml: Invalid YAML/);
-      await workbench.screenshot(`import-${theme}`);
-      await quickInput.pick(redisLabel());
-      await quickInput.accept();
-      await quickInput.pick("New profile “shop”");
-      await workbench.notification("Imported into the profile “shop”: redis.");
-      assert.equal(await isLoggedIn(), false);
-
-      await (await workbench.view("Redis")).expand("shop");
-      await eventually("the login", isLoggedIn, Boolean);
-      await workbench.runCommand("Preferences: Open User Settings (JSON)");
-      assert.doesNotMatch(await workbench.editorText(USER), new RegExp(PASSWORD));
-    });
-
-    it("marks what was imported after a reload, and asks before a connection gets a key file", async () => {
-      const { quickInput } = workbench;
-      await workbench.reload();
-      await workbench.runCommand("Cluster Observer: Import Connections…");
-      await quickInput.says("Already in the profile “shop”.");
-      await quickInput.pick("Kafka 127.0.0.1:1");
-      await quickInput.accept();
-      await quickInput.pick("shop");
-      await workbench.page.locator(".monaco-dialog-box").waitFor();
-      await workbench.screenshot(`import-confirm-${theme}`);
-      assert.match(await workbench.dialog("Import"), /Uses the file .*config.me\.jks/);
-      await workbench.notification("Imported into the profile “shop”: kafka.");
-    });
+  before(async () => {
+    for (const [name, content] of Object.entries(projectFiles(servers().redis.port))) {
+      mkdirSync(dirname(join(WORKSPACE, name)), { recursive: true });
+      writeFileSync(join(WORKSPACE, name), content);
+    }
+    redis = new Redis(servers().redis.port, "127.0.0.1");
+    await redis.call("ACL", "SETUSER", USER, "on", `>${PASSWORD}`, "~*", "+@all");
+    workbench = await useSharedWindow({ settings: { "workbench.editor.useModal": "off" } });
   });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    await redis?.call("ACL", "DELUSER", USER);
+    redis?.disconnect();
+  });
+
+  const isLoggedIn = async () => String(await redis.call("CLIENT", "LIST")).includes(`user=${USER}`);
+  const redisLabel = () => `Redis redis://127.0.0.1:${servers().redis.port}`;
+
+  it("lists what the welcome view's button finds, and connects only after the import", async () => {
+    const { quickInput } = workbench;
+    const { pane } = await workbench.view("Profiles");
+    const button = pane.getByRole("button", { name: "Import Connections" });
+    await button.waitFor();
+    await workbench.picture("welcome");
+    await button.click();
+    await quickInput.says("Includes a password.");
+    assert.deepEqual((await quickInput.choices()).sort(), [
+      "Kafka 127.0.0.1:1",
+      "MongoDB mongodb://127.0.0.1:2",
+      redisLabel(),
+    ]);
+    await workbench.notification(/Skipped src.main.resources.application\.yml: Invalid YAML/);
+    await workbench.picture("import");
+    await quickInput.pick(redisLabel());
+    await quickInput.accept();
+    await quickInput.pick("New profile “shop”");
+    await workbench.notification("Imported into the profile “shop”: redis.");
+    assert.equal(await isLoggedIn(), false);
+
+    await (await workbench.view("Redis")).expand("shop");
+    await eventually("the login", isLoggedIn, Boolean);
+    await workbench.runCommand("Preferences: Open User Settings (JSON)");
+    assert.doesNotMatch(await workbench.editorText(USER), new RegExp(PASSWORD));
+  });
+
+  it("marks what was imported after a restart, and asks before a connection gets a key file", async () => {
+    const { quickInput } = workbench;
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.restartExtension();
+    await workbench.runCommand("Cluster Observer: Import Connections…");
+    await quickInput.says("Already in the profile “shop”.");
+    await quickInput.pick("Kafka 127.0.0.1:1");
+    await quickInput.accept();
+    await quickInput.pick("shop");
+    await workbench.page.locator(".monaco-dialog-box").waitFor();
+    await workbench.picture("import-confirm");
+    assert.match(await workbench.dialog("Import"), /Uses the file .*config.me\.jks/);
+    await workbench.notification("Imported into the profile “shop”: kafka.");
+  });
+});

@@ -1,13 +1,13 @@
-// @needs kafka python
+// @needs kafka python @window:kafka
 
 import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { Librdkafka } from "../systems/kafka/librdkafka";
 import { ANY_JSON, avroRecord, type FixedRegistry, fixedRegistry } from "../systems/kafka/registry/fixed-registry";
 import { Tools } from "../systems/kafka/tools";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 
 const [ORDERS, NEW, GROUP] = ["edits.ui-orders", "edits.ui-new", "edits.ui-group"];
@@ -18,12 +18,11 @@ const FRAMED = Buffer.concat([Buffer.of(0, 0, 0, 0, 2), Buffer.from('{"id":1}')]
 
 // Changes topics, records and offsets from the tree and from the palette. Each change is confirmed with the profile's
 // name, since it is production.
-describe("edits of Kafka in the workbench", function () {
-  this.timeout(400_000);
+describe("edits of Kafka in the workbench", () => {
   const { kafka } = servers();
   const tools = new Tools(kafka);
   const admin = tools.client.admin();
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
   let registry: FixedRegistry;
 
@@ -49,8 +48,8 @@ describe("edits of Kafka in the workbench", function () {
       { name: "looks", connections },
       { name: "shop", access: "edit", production: true, connections },
     ];
-    const settings = { "clusterObserver.profiles": profiles, "workbench.hover.delay": 600_000 };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    const settings = { "clusterObserver.profiles": profiles };
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     view = await workbench.view("Kafka", { alone: true });
   });
 
@@ -92,7 +91,7 @@ describe("edits of Kafka in the workbench", function () {
     assert.match(said, /Create the topic edits\.ui-new\?[\s\S]*cleanup\.policy=compact[\s\S]*Profile shop, kafka\./);
     await workbench.quickInput.answer("shop");
     await view.find(["shop", "Topics", NEW]);
-    await workbench.screenshot("kafka-edits-created");
+    await workbench.picture("kafka-edits-created");
   });
 
   it("writes a record with the schema of the newest ones, and shows it", async () => {
@@ -110,7 +109,7 @@ describe("edits of Kafka in the workbench", function () {
     await workbench.quickInput.answer("1");
     const box = workbench.page.locator(".monaco-dialog-box");
     await box.waitFor();
-    await workbench.screenshot("kafka-edits-question");
+    await workbench.picture("kafka-edits-question");
     const said = await workbench.dialog("Produce");
     assert.match(
       said,
@@ -121,7 +120,7 @@ describe("edits of Kafka in the workbench", function () {
     assert.equal((await tools.offsets(ORDERS, -1))[`${ORDERS}:1`], "2");
     await workbench.quickInput.answer("shop");
     await view.find(["shop", "Topics", ORDERS, "1", "@2"]);
-    await workbench.screenshot("kafka-edits-written");
+    await workbench.picture("kafka-edits-written");
     assert.equal((await tools.offsets(ORDERS, -1))[`${ORDERS}:1`], "3");
   });
 
@@ -148,7 +147,7 @@ describe("edits of Kafka in the workbench", function () {
     // Reading the review takes time, so the question must stay open.
     const lines = workbench.page.locator(".monaco-editor .view-lines").first();
     await lines.click({ position: { x: 200, y: 300 } });
-    await workbench.screenshot("kafka-edits-review");
+    await workbench.picture("kafka-edits-review");
     await workbench.quickInput.asks(question);
     await workbench.quickInput.pick("Continue…");
     assert.match(await workbench.dialog("Reset Offsets"), /offsets to overwrite[\s\S]*Profile shop, kafka\./);
@@ -163,7 +162,7 @@ describe("edits of Kafka in the workbench", function () {
   it("changes the retention, and adds a partition", async () => {
     await view.menu(["shop", "Topics", ORDERS], "Change Configuration…");
     await workbench.quickInput.says("retention.bytes");
-    await workbench.screenshot("kafka-edits-settings");
+    await workbench.picture("kafka-edits-settings");
     await workbench.quickInput.pick("retention.ms");
     await workbench.quickInput.asks("Change Configuration: retention.ms");
     await workbench.quickInput.answer("1 d");
@@ -189,7 +188,7 @@ describe("edits of Kafka in the workbench", function () {
     await view.menu(["shop", "Topics", ORDERS, "1"], "Delete Records…");
     await workbench.quickInput.pick("All records");
     await workbench.page.locator(".monaco-dialog-box").waitFor();
-    await workbench.screenshot("kafka-edits-delete-records");
+    await workbench.picture("kafka-edits-delete-records");
     assert.match(await workbench.dialog("Delete Records"), /up to 3 of 3[\s\S]*read them all: edits\.ui-group/);
     await workbench.quickInput.answer("shop");
     await isGone("@2");
@@ -215,7 +214,7 @@ describe("edits of Kafka in the workbench", function () {
     const diff = workbench.page.locator(".monaco-diff-editor");
     await diff.locator(".line-insert").first().waitFor();
     assert.match((await diff.textContent()) ?? "", /"name":\s"coupon"/);
-    await workbench.screenshot("kafka-schema-diff");
+    await workbench.picture("kafka-schema-diff");
   });
 
   describe("a draft", () => {
@@ -257,7 +256,7 @@ describe("edits of Kafka in the workbench", function () {
       await errors().waitFor();
       await workbench.runCommand("Cluster Observer: Produce This Record…");
       await workbench.notification("Line 6: Expected an integer");
-      await workbench.screenshot("kafka-draft-problem");
+      await workbench.picture("kafka-draft-problem");
       await workbench.dismiss("Line 6: Expected an integer");
       await replace("1.5", "21");
       await errors().waitFor({ state: "hidden" });
@@ -295,10 +294,9 @@ describe("edits of Kafka in the workbench", function () {
       await replace("21", "24");
       await produce();
       assert.deepEqual((await values()).slice(3), ["0\0"]);
-      await workbench.runCommand("Preferences: Toggle between Light/Dark Themes");
       await view.menu(record, "Edit and Resend…");
       await workbench.notification("your earlier draft");
-      await workbench.screenshot("kafka-draft-resend");
+      await workbench.picture("kafka-draft-resend");
       await workbench.dismiss("your earlier draft", "Reset Draft");
       await workbench.editorText('"id": 21');
     });

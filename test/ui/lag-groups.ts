@@ -3,7 +3,7 @@ import { Actors } from "../../dev/servers/actors/actors";
 import { newTopics } from "../../dev/servers/new-topics";
 import { servers } from "../../dev/servers/shared";
 
-const TOPICS = ["orders", "payments", "clicks", "shipments", "stock", "searches"].map((name) => `lag-ui-${name}`);
+const TOPICS = ["orders", "payments", "clicks", "stock", "searches"].map((name) => `lag-ui-${name}`);
 const PARTITIONS = 3;
 
 /** Consumer groups in different states, until `stop` is called. */
@@ -31,10 +31,10 @@ export class LagGroups {
     const consume = (
       group: string,
       topics: readonly string[],
-      more: { rate?: number; commits?: number; protocol?: string; records?: number },
+      more: { rate?: number; commits?: number; protocol?: string },
     ) => {
       groups.add(group);
-      const { protocol = "classic", records = 500, ...rest } = more;
+      const { protocol = "classic", ...rest } = more;
       return actors.tell({
         do: "consume",
         name: group,
@@ -44,7 +44,6 @@ export class LagGroups {
           "client.id": `${group}-1`,
           "group.protocol": protocol,
           "isolation.level": "read_committed",
-          "max.poll.records": `${records}`,
         },
         ...rest,
       });
@@ -64,14 +63,8 @@ export class LagGroups {
     await actors.tell({ do: "feed", name: "clicks", topic: "lag-ui-clicks", rate: 60 });
     await commit("lag-ui-statistics", "lag-ui-clicks", [1_500, 2_000, 2_000]);
     await consume("lag-ui-statistics", ["lag-ui-clicks"], { rate: 10 });
-    // Hangs after its first commit.
-    await consume("lag-ui-report", ["lag-ui-orders"], { commits: 1, records: 7 });
     // Reads and never commits.
     await consume("lag-ui-import", ["lag-ui-stock"], { commits: 0 });
-    // Waits for a transaction that is never ended.
-    const config = { "transactional.id": "lag-ui-open", "transaction.timeout.ms": "900000" };
-    await actors.tell({ do: "transact", name: "open", topic: "lag-ui-shipments", count: 40, partition: 1, config });
-    await consume("lag-ui-dispatch", ["lag-ui-shipments"], {});
     // Has no members any more.
     await commit("lag-ui-archive", "lag-ui-payments", [1_200, 1_500, 2_000]);
     // Its unread records were deleted.

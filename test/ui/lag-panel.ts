@@ -1,5 +1,5 @@
 import type { FrameLocator, Locator } from "playwright-core";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
 import type { WorkbenchPage } from "../workbench/page";
 
 /** Reads the visible parts of the Consumer Lag panel. */

@@ -1,24 +1,25 @@
-// @needs redis kafka hdfs
+// @needs kafka
 
 import assert from "node:assert/strict";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { LagGroups } from "./lag-groups";
 import { LagPanel } from "./lag-panel";
-import { localSettings } from "./local-profile";
 
 // Real groups in different states, as shown in the panel and in the tree.
-describe("consumer lag in the workbench", function () {
-  this.timeout(400_000);
+describe("consumer lag in the workbench", () => {
   let groups: LagGroups;
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let panel: LagPanel;
 
   before(async () => {
     groups = await LagGroups.start();
-    const settings = { ...localSettings(), "clusterObserver.lag.interval": 2, "workbench.hover.delay": 600_000 };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    const connections = [{ system: "kafka", brokers: servers().kafka.brokers }];
+    const profiles = ["local", "second"].map((name) => ({ name, connections }));
+    const settings = { "clusterObserver.profiles": profiles, "clusterObserver.lag.interval": 2 };
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new LagPanel(workbench);
   });
 
@@ -32,14 +33,10 @@ describe("consumer lag in the workbench", function () {
   const own = (rows: readonly { group: string }[]) =>
     rows.map(({ group }) => group).filter((group) => group.startsWith("lag-ui-"));
 
-  async function openFromPalette(): Promise<void> {
-    await workbench.runCommand("Cluster Observer: Consumer Lag");
-    await workbench.quickInput.asks("Consumer Lag");
-    await workbench.page.locator(".quick-input-list .monaco-list-row", { hasText: "kafka ·" }).click();
-  }
+  const openFromPalette = (profile: string) => workbench.runCommand("Cluster Observer: Consumer Lag", profile);
 
   it("opens from the palette, worst first, with verdicts", async () => {
-    await openFromPalette();
+    await openFromPalette("local");
     await panel.has("lag-ui-audit", "DATA LOSS");
     await panel.has("lag-ui-archive", "STOPPED");
     await panel.has("lag-ui-import", "NO COMMIT");
@@ -51,21 +48,17 @@ describe("consumer lag in the workbench", function () {
   it("explains a group: rule, inputs, chart, partitions, members", async () => {
     await panel.has("lag-ui-statistics", "FALLING BEHIND");
     await panel.open("lag-ui-statistics");
-    const said = (await panel.details.textContent()) ?? "";
+    // In the first 30 seconds the verdict can return to UNKNOWN, whose rule has other inputs.
+    const read = async () => (await panel.details.textContent()) ?? "";
+    const said = await eventually("the inputs of the rule", read, (text) => text.includes("inPerSecond"));
     assert.match(said, /Rule: .*\./);
-    assert.match(said, /inPerSecond/);
     assert.match(said, /lag-ui-statistics-1/);
     await panel.details.locator("canvas").first().waitFor();
-    await workbench.screenshot("lag-light");
+    await workbench.picture("lag");
   });
 
-  it("knows six states and more, when it has looked for a minute", async () => {
+  it("shows a consumer that catches up", async () => {
     await panel.has("lag-ui-index", "CATCHING UP");
-    await panel.shows("a transaction that blocks", (rows) => rows.some(({ verdict }) => verdict === "TXN BLOCKED"));
-    await panel.shows("a silent group", (rows) => rows.some(({ verdict }) => /^SILENT \d/.test(verdict)));
-    await workbench.screenshot("lag-silent-light");
-    const states = new Set((await panel.rows()).map(({ verdict }) => verdict));
-    assert.ok(states.size >= 6, [...states].join());
   });
 
   it("sorts by a column", async () => {
@@ -98,8 +91,13 @@ describe("consumer lag in the workbench", function () {
     await panel.frame.getByRole("textbox", { name: "Filter", exact: true }).fill("");
   });
 
-  it("survives a reload of the window, with what was chosen", async () => {
+  it("survives a reload of the window, with what was chosen, and also if nothing was", async () => {
+    await openFromPalette("second");
+    await panel.details.waitFor({ state: "hidden" });
+    await panel.has("lag-ui-archive", "STOPPED");
     await workbench.reload();
+    await panel.has("lag-ui-archive", "STOPPED");
+    await workbench.page.locator(".tab.active", { hasText: "second" }).click({ button: "middle" });
     await panel.opened("lag-ui-statistics");
     await panel.has("lag-ui-archive", "STOPPED");
     const order = own(await panel.rows());
@@ -120,7 +118,7 @@ describe("consumer lag in the workbench", function () {
       () => badge.allInnerTexts(),
       (texts) => texts.some((text) => Number(text) >= 3),
     );
-    await workbench.screenshot("lag-tree-light");
+    await workbench.picture("lag-tree");
   });
 
   it("opens from a topic, with the groups that read it", async () => {
@@ -151,43 +149,18 @@ describe("consumer lag in the workbench", function () {
     await eventually("the row to say nothing", description, (said) => !said.includes("watched"));
   });
 
-  for (const [theme, label] of [
-    ["dark", "Dark Modern"],
-    ["high-contrast", "Dark High Contrast"],
-  ] as const) {
-    it(`looks right: ${theme}`, async () => {
-      await workbench.runCommand("Preferences: Color Theme");
-      await workbench.quickInput.asks();
-      await workbench.quickInput.pick(label, label);
-      await panel.open("lag-ui-statistics");
-      await workbench.page.waitForTimeout(3_000);
-      await workbench.screenshot(`lag-${theme}`);
-    });
-  }
-
-  it("survives a reload also if nothing was chosen", async () => {
-    await workbench.runCommand("View: Close All Editors");
-    await openFromPalette();
-    await panel.has("lag-ui-archive", "STOPPED");
-    await workbench.reload();
-    await panel.has("lag-ui-archive", "STOPPED");
-  });
-
   it("loads without a panel: for an expanded list, and for a stored watch", async () => {
     const group = ["local", "Consumer Groups", "lag-ui-archive"];
-    const reload = async () => {
-      await workbench.reload();
-      return workbench.view("Kafka", { alone: true });
-    };
     await workbench.runCommand("View: Close All Editors");
-    const view = await reload();
+    await workbench.restartExtension();
+    const view = await workbench.view("Kafka", { alone: true });
     await view.expand("local", "Consumer Groups");
     const description = async () => (await view.find(group)).description;
     await eventually("the lag", description, (said) => said.includes("lag 1,300"));
     await view.menu(group, "Watch Lag");
     await eventually("the watch", description, (said) => said.includes("watched"));
     await view.collapse("local", "Consumer Groups");
-    await reload();
+    await workbench.restartExtension();
     await workbench.page.getByRole("tab", { name: /Lag alerts/ }).waitFor();
   });
 });

@@ -1,30 +1,28 @@
 // @needs kafka
 
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { servers } from "../../dev/servers/shared";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
+import { TOOLTIPS } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 
 // What a program prints leads to what it speaks of: in the example shop, this order is the eighth of its partition.
-describe("links in logs and terminals", function () {
-  this.timeout(300_000);
+describe("links in logs and terminals", () => {
   const { kafka } = servers();
-  const folder = mkdtempSync(join(tmpdir(), "cluster-observer-links-"));
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
 
   before(async () => {
     writeFileSync(
-      join(folder, "app.log"),
+      join(WORKSPACE, "app.log"),
       "WARN retry orders-1@7\nINFO see cluster://shop/kafka/topics/payments.\nticket #1\n",
     );
-    workbench = await openWorkbench({
-      folder,
+    workbench = await useSharedWindow({
       settings: {
+        ...TOOLTIPS,
         "clusterObserver.profiles": [{ name: "shop", connections: [{ system: "kafka", brokers: kafka.brokers }] }],
         "clusterObserver.links": [{ pattern: "#(\\d+)", address: "cluster://shop/kafka/topics/orders/2/$1" }],
         // Its text is then in the page.
@@ -35,10 +33,7 @@ describe("links in logs and terminals", function () {
 
   afterEach(screenshotOnFailure(() => workbench));
 
-  after(async () => {
-    await workbench?.close();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  after(() => workbench?.close());
 
   /** Clicks with Ctrl, which draws a link anew while it is pressed. */
   const follow = async (text: Locator, right = 3) => {

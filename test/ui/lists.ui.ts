@@ -1,22 +1,21 @@
-// @needs redis own:redis
+// @needs redis own:redis @window:redis
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 
 const DB = 8;
 const LABEL = `db${DB}`;
 
-describe("lists", function () {
-  this.timeout(300_000);
+describe("lists", () => {
   const { redis } = servers();
   const client: Redis = writer(redis, DB);
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
@@ -27,9 +26,8 @@ describe("lists", function () {
     const connection = { system: "redis", url: `redis://127.0.0.1:${redis.port}/${DB}` };
     const settings = {
       "clusterObserver.profiles": [{ name: "mine", connections: [connection] }],
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings });
+    workbench = await useSharedWindow({ settings });
     view = await workbench.view("Redis", { alone: true });
   });
 
@@ -66,7 +64,7 @@ describe("lists", function () {
       () => workbench.quickInput.choices(),
       (choices) => choices.join() === [`${DB}/app:us`, `${user}1`, `${user}2`].join(),
     );
-    await workbench.screenshot("lists-suggestions");
+    await workbench.picture("lists-suggestions");
     await workbench.quickInput.pick(`${user}2`);
     assert.equal(await workbench.editorText("Bo"), "Bo");
     await view.find(["mine", LABEL, "app:", "user:", "2"]);

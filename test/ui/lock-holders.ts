@@ -1,5 +1,5 @@
 import type { Redis } from "ioredis";
-import { casLock, type NodeHolder, redlock4, redlock5 } from "../../dev/servers/locks/node";
+import { casLock, type Held, type NodeHolder, redlock4, redlock5 } from "../../dev/servers/locks/node";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 
 const MASTERS = 5;
@@ -102,8 +102,14 @@ export class LockHolders {
     const orders = await five.acquire("locks:orders:42", 10_000);
     this.every(2_000, () => orders.extend(10_000));
     await four.acquire("locks:reports", 60 * MINUTE);
-    const short = await five.acquire("locks:heartbeat", 900);
-    this.every(250, () => short.extend(900));
+    let short: Held | undefined;
+    // On a busy machine the lock may expire between two extensions.
+    this.every(250, async () => {
+      const held = short;
+      short = undefined;
+      await held?.extend(900);
+      short = held ?? (await five.acquire("locks:heartbeat", 900));
+    });
     let turn = 0;
     let held = await five.acquire("locks:leader", 30_000);
     this.every(900, async () => {

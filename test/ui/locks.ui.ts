@@ -1,24 +1,23 @@
-// @needs own:redis
+// @needs own:redis @window:standalone
 
 import assert from "node:assert/strict";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { LockHolders } from "./lock-holders";
 import { LocksPanel } from "./locks-panel";
 
 // Real locks in all states over five masters, as shown in the panel and in the tree, and released in a profile with
 // edit access.
-describe("locks in the workbench", function () {
-  this.timeout(400_000);
+describe("locks in the workbench", () => {
   let holders: LockHolders;
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let panel: LocksPanel;
 
   before(async () => {
     holders = await LockHolders.start();
-    const settings = { ...holders.settings(), "workbench.hover.delay": 600_000 };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    const settings = { ...holders.settings() };
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new LocksPanel(workbench);
   });
 
@@ -66,9 +65,8 @@ describe("locks in the workbench", function () {
     await panel.says(/±/);
     await panel.says(/Sampled:/);
     await workbench.view("Redis", { alone: true });
-    await workbench.page.waitForTimeout(1_000);
     await panel.has("locks:leader", "HANDED OVER");
-    await workbench.screenshot("locks-light");
+    await workbench.picture("locks");
   });
 
   it("counts down between two samples", async () => {
@@ -120,28 +118,10 @@ describe("locks in the workbench", function () {
   });
 
   it("survives a reload of the window, with what was open", async () => {
-    // VS Code saves the webview's state before a reload by command. A reload of the page would lose the last minute.
-    const loaded = workbench.page.waitForEvent("load");
-    await workbench.runCommand("Developer: Reload Window");
-    await loaded;
-    await workbench.ready();
+    await workbench.reload();
     await panel.opened("locks:reports");
     await panel.has("locks:stock:7", "SPLIT");
   });
-
-  for (const [theme, label] of [
-    ["dark", "Dark Modern"],
-    ["high-contrast", "Dark High Contrast"],
-  ] as const) {
-    it(`looks right: ${theme}`, async () => {
-      await workbench.runCommand("Preferences: Color Theme");
-      await workbench.quickInput.asks();
-      await workbench.quickInput.pick(label, label);
-      await panel.open("locks:stock:7");
-      await workbench.page.waitForTimeout(5_000);
-      await workbench.screenshot(`locks-${theme}`);
-    });
-  }
 
   it("opens from a key in the tree, and marks locks there with their state", async () => {
     await show("shop");
@@ -153,13 +133,13 @@ describe("locks in the workbench", function () {
     await eventually("the state in the tree", description, (said) => said.startsWith("LEAKED"));
     await view.menu(path, "Lock Status");
     await panel.opened("shop:lock:refunds");
-    await workbench.screenshot("locks-tree");
+    await workbench.picture("locks-tree");
   });
 
   it("shows a lock that a program takes while the panel is open", async () => {
     await holders.takeAtShop("shop:order:7");
     await panel.has("shop:order:7", "HELD");
-    await workbench.screenshot("locks-later");
+    await workbench.picture("locks-later");
   });
 
   it("opens for the connection by the icon of the view, whatever key is selected there", async () => {
@@ -173,7 +153,7 @@ describe("locks in the workbench", function () {
     await view.menu(inbox, "Lock Status");
     await panel.opened("shop:inbox");
     await panel.has("shop:inbox", "PLAIN KEY");
-    await workbench.screenshot("locks-plain");
+    await workbench.picture("locks-plain");
     await panel.press("Remove from List");
     await panel.shows("no plain key", (rows) => rows.length > 0 && !rows.some(({ lock }) => lock === "shop:inbox"));
   });
@@ -215,7 +195,7 @@ describe("locks in the workbench", function () {
     assert.notEqual(await holders.atShop("shop:lock:checkout"), null);
     await workbench.quickInput.answer("shop");
     await panel.says(/released/);
-    await workbench.screenshot("locks-released");
+    await workbench.picture("locks-released");
     assert.equal(await holders.atShop("shop:lock:checkout"), null);
   });
 

@@ -7,8 +7,8 @@ import { mongodb, mongodbProblem } from "../../dev/servers/neighbours/mongodb";
 import { type Neighbour, type OwnNeighbour, startOwn } from "../../dev/servers/neighbours/neighbour";
 import { rabbitmq } from "../../dev/servers/neighbours/rabbitmq";
 import { zookeeper } from "../../dev/servers/neighbours/zookeeper";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { LagPanel } from "./lag-panel";
 import { LocksPanel } from "./locks-panel";
 
@@ -22,10 +22,9 @@ const SHOWN: readonly Neighbour[] = [
   ...(cassandraProblem() ? [] : [cassandra]),
 ];
 
-describe("other systems in the workbench", function () {
-  this.timeout(400_000);
+describe("other systems in the workbench", () => {
   const own: OwnNeighbour[] = [];
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
 
   before(async () => {
     const connections = await Promise.all(
@@ -38,7 +37,7 @@ describe("other systems in the workbench", function () {
       }),
     );
     const settings = { "clusterObserver.profiles": [{ name: "shop", color: "green", connections }] };
-    workbench = await openWorkbench({ settings: { ...settings, "workbench.hover.delay": 600_000 }, theme: "dark" });
+    workbench = await useSharedWindow({ settings });
   });
 
   afterEach(screenshotOnFailure(() => workbench));
@@ -64,7 +63,7 @@ describe("other systems in the workbench", function () {
     await view.expand("shop", "shop", "customers");
     await (await view.row("shop", "shop", "customers", "C-2001")).click();
     await workbench.editorText("9007199254740993");
-    await workbench.screenshot("mongodb-dark");
+    await workbench.picture("mongodb");
   });
 
   it("show a row of Cassandra with its blob decoded", async function () {
@@ -73,7 +72,7 @@ describe("other systems in the workbench", function () {
     await view.expand("shop", "shop", "products");
     await (await view.row("shop", "shop", "products", "P-1002")).click();
     await workbench.editorText('"weight"');
-    await workbench.screenshot("cassandra-dark");
+    await workbench.picture("cassandra");
   });
 
   it("show queues in Consumer Lag, the worst first", async () => {
@@ -83,7 +82,7 @@ describe("other systems in the workbench", function () {
     await panel.has("payments.failed", "STOPPED");
     assert.equal((await panel.rows())[0]?.verdict, "STOPPED");
     await panel.open("payments.failed");
-    await workbench.screenshot("queues-dark");
+    await workbench.picture("queues");
   });
 
   it("show locks of Curator in Lock Status, with who waits", async () => {
@@ -93,6 +92,6 @@ describe("other systems in the workbench", function () {
     await panel.shows("the elected leader", (rows) => rows.some(({ lock }) => lock === "/shop/leader"));
     await panel.open("/shop/leader");
     await panel.says(/orders-\d/);
-    await workbench.screenshot("znode-locks-dark");
+    await workbench.picture("znode-locks");
   });
 });

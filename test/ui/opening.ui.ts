@@ -1,22 +1,21 @@
-// @needs redis own:redis
+// @needs redis own:redis @window:redis
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 
 const DB = 7;
 
 // Rows open like files in VS Code's Explorer: previewed with the keyboard, kept open with Enter or a double click.
-describe("opening rows", function () {
-  this.timeout(300_000);
+describe("opening rows", () => {
   const { redis } = servers();
   const client: Redis = writer(redis, DB);
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
@@ -26,9 +25,8 @@ describe("opening rows", function () {
     const connection = { system: "redis", url: `redis://127.0.0.1:${redis.port}/${DB}` };
     const settings = {
       "clusterObserver.profiles": [{ name: "mine", connections: [connection] }],
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings });
+    workbench = await useSharedWindow({ settings });
     view = await workbench.view("Redis", { alone: true });
     await view.expand("mine", `db${DB}`);
   });
@@ -104,6 +102,6 @@ describe("opening rows", function () {
     // VS Code requests size and content together, and the first failure is shown.
     await workbench.notification(/The key e no longer exists\.|Nothing was found at \S+\/e\./);
     await shows("list", "d", "a", "z binary");
-    await workbench.screenshot("opening-gone");
+    await workbench.picture("opening-gone");
   });
 });

@@ -3,16 +3,16 @@
 import assert from "node:assert/strict";
 import { isListening } from "../../dev/servers/process";
 import { servers } from "../../dev/servers/shared";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
+import { TOOLTIPS } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 
-describe("profiles in the workbench", function () {
-  this.timeout(300_000);
-  let workbench: OpenedWorkbench;
+describe("profiles in the workbench", () => {
+  let workbench: SharedWorkbench;
 
   before(async () => {
-    workbench = await openWorkbench();
+    workbench = await useSharedWindow({ settings: TOOLTIPS });
   });
 
   afterEach(screenshotOnFailure(() => workbench));
@@ -31,7 +31,7 @@ describe("profiles in the workbench", function () {
     const buttons = workbench.page.locator(".sidebar .welcome-view-content .monaco-button");
     await buttons.first().waitFor();
     assert.deepEqual(await buttons.allInnerTexts(), ["Find Local Servers", "Import Connections", "Add a Profile"]);
-    await workbench.screenshot("welcome-light");
+    await workbench.picture("welcome");
   });
 
   it("“Look on localhost” finds what answers there, or says that nothing does", async () => {
@@ -57,7 +57,7 @@ describe("profiles in the workbench", function () {
     await says(/^URL /);
     await quickInput.answer(servers().hdfs.url);
     await quickInput.asks("Add Profile: HDFS › User");
-    await workbench.screenshot("wizard-light");
+    await workbench.picture("wizard");
     await quickInput.answer("hadoop");
     // The connection test starts without being asked for.
     await quickInput.asks("Test Connection: staging › hdfs");
@@ -73,7 +73,7 @@ describe("profiles in the workbench", function () {
       // "connected" is shown only until the first verdict.
       (said) => /^Available, .* · localhost:\d+$/.test(said),
     );
-    await workbench.screenshot("profiles-light");
+    await workbench.picture("profiles");
   });
 
   it("a wrong password, a dead port: the reason stands in the row, the sentence in the tooltip", async () => {
@@ -102,7 +102,7 @@ describe("profiles in the workbench", function () {
       (said) => said === "localhost:1 · connection refused",
     );
     assert.match(await view.hover("dead", "HDFS"), /localhost:1\srefused/);
-    await workbench.screenshot("failed-light");
+    await workbench.picture("failed");
   });
 
   it("removes a profile after asking", async () => {

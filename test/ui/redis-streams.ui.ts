@@ -1,19 +1,18 @@
-// @needs own:redis
+// @needs own:redis @window:standalone
 
 import assert from "node:assert/strict";
 import { redisCli } from "../../dev/servers/redis";
+import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 import { LagPanel } from "./lag-panel";
 import { SearchPanel } from "./search-panel";
 
-describe("Redis streams, reports and channels in the workbench", function () {
-  this.timeout(200_000);
+describe("Redis streams, reports and channels in the workbench", () => {
   let server: OwnServer;
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
   let panel: LagPanel;
 
@@ -39,9 +38,8 @@ describe("Redis streams, reports and channels in the workbench", function () {
     ];
     const settings = {
       "clusterObserver.profiles": [{ name: "mine", connections }],
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new LagPanel(workbench);
     view = await workbench.view("Redis", { alone: true });
   });
@@ -60,7 +58,7 @@ describe("Redis streams, reports and channels in the workbench", function () {
     await panel.open("0/jobs/mailers");
     await panel.details.getByText("worker-1").waitFor({ state: "attached" });
     assert.match((await panel.details.textContent()) ?? "", /Undelivered\s*160\s*Pending\s*40/);
-    await workbench.screenshot("streams-light");
+    await workbench.picture("streams");
   });
 
   it("offers it on streams only, and shows their groups", async () => {
@@ -68,25 +66,24 @@ describe("Redis streams, reports and channels in the workbench", function () {
     assert.ok(!(await view.entries("mine", "db0", "visitors")).includes("Consumer Lag"));
     await view.menu(["mine", "db0", "capped"], "Consumer Lag");
     await panel.shows("one stream", (rows) => rows.map(({ group }) => group).join() === "0/capped/mailers");
-    await workbench.runCommand("Preferences: Toggle between Light/Dark Themes");
     await panel.open("0/capped/mailers");
-    await workbench.screenshot("streams-dark");
+    await workbench.picture("streams");
   });
 
   it("opens the slow log, and a HyperLogLog as its estimate", async () => {
     await workbench.openDocument(view, ["mine", "Slow Log"], "slowlog");
     await workbench.editorText("microseconds");
-    await workbench.screenshot("slow-log-dark");
+    await workbench.picture("slow-log");
     await (await view.row("mine", "db0", "visitors")).click();
     await workbench.editorText('"estimatedCount": 3');
-    await workbench.screenshot("hyperloglog-dark");
+    await workbench.picture("hyperloglog");
   });
 
   it("decodes a bitmap as its set bits", async () => {
     await view.menu(["mine", "db0", "seen"], "Decode As…");
     await workbench.quickInput.pick("Bits (Redis bitmap)", "bit");
     assert.match(await workbench.editorText("setBits"), /"setBits": 2,[\s\S]*"offsets": \[7, 1042\]/);
-    await workbench.screenshot("bits-dark");
+    await workbench.picture("bits");
   });
 
   describe("a channel", () => {
@@ -118,7 +115,7 @@ describe("Redis streams, reports and channels in the workbench", function () {
         await shows("while hidden");
         await search.frame.locator("main .list table tbody tr", { hasText: "first" }).locator("td").first().click();
         await search.frame.locator("section.details").getByText('"title":', { exact: true }).waitFor();
-        await workbench.screenshot("channel-dark");
+        await workbench.picture("channel");
         await search.frame.locator("section.details").getByRole("button", { name: "Open Document" }).click();
         await workbench.editorText('"first"');
         await workbench.runCommand("View: Close All Editors");
@@ -130,12 +127,11 @@ describe("Redis streams, reports and channels in the workbench", function () {
 
     it("is heard by a typed pattern, stays paused after a reload, and shows the gap of a pause", async () => {
       const search = new SearchPanel(workbench);
-      await workbench.runCommand("Preferences: Toggle between Light/Dark Themes");
       await workbench.runCommand("Redis: Listen to Channel as a Subscriber…");
       await workbench.quickInput.asks("Listen to Channel as a Subscriber: mine › redis");
       await workbench.quickInput.type("orders.*");
       await workbench.quickInput.says("PSUBSCRIBE · counts as a subscriber");
-      await workbench.screenshot("channel-prompt-light");
+      await workbench.picture("channel-prompt");
       await workbench.quickInput.accept();
       await subscribers(1, "NUMPAT");
       await search.button("Pause").click();
@@ -155,7 +151,7 @@ describe("Redis streams, reports and channels in the workbench", function () {
         await shows(channel);
       }
       await search.frame.getByText(/Messages between .* may be missing/).waitFor();
-      await workbench.screenshot("channel-light");
+      await workbench.picture("channel");
     });
   });
 });

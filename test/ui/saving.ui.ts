@@ -1,23 +1,22 @@
-// @needs redis own:redis @core
+// @needs redis own:redis @core @window:core
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 
 const DB = 13;
 
 // Opens, changes and saves values, and creates and deletes keys with the tree's menus.
-describe("saving and deleting in the workbench", function () {
-  this.timeout(400_000);
+describe("saving and deleting in the workbench", () => {
   const { redis } = servers();
   const client: Redis = writer(redis, DB);
   const connections = [{ system: "redis", url: `redis://127.0.0.1:${redis.port}/${DB}` }];
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
@@ -32,10 +31,9 @@ describe("saving and deleting in the workbench", function () {
     ];
     const settings = {
       "clusterObserver.profiles": profiles,
-      "workbench.hover.delay": 600_000,
       "editor.autoClosingBrackets": "never",
     };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     view = await workbench.view("Redis", { alone: true });
   });
 
@@ -64,7 +62,7 @@ describe("saving and deleting in the workbench", function () {
     assert.equal(await workbench.editorText("hello"), "hello");
     assert.equal(await dirty(), 0);
     assert.match((await workbench.statusBar()).join(), /Observe-Only Profile/);
-    await workbench.screenshot("saving-read-only");
+    await workbench.picture("saving-read-only");
     // The document of the other profile has the same title. Close this one, so that the text does not go into it.
     await workbench.runCommand("View: Close All Editors");
     await eventually(
@@ -105,10 +103,10 @@ describe("saving and deleting in the workbench", function () {
     await client.set("note:1", "theirs");
     await save();
     await workbench.notification("newer");
-    await workbench.screenshot("saving-conflict");
+    await workbench.picture("saving-conflict");
     await workbench.dismiss("newer", "Compare");
     await workbench.page.locator(".monaco-diff-editor").first().waitFor();
-    await workbench.screenshot("saving-compare");
+    await workbench.picture("saving-compare");
     assert.equal(await client.get("note:1"), "theirs");
     await workbench.runCommand("File: Revert File");
     await eventually("the editor to be clean", dirty, (count) => count === 0);
@@ -146,7 +144,7 @@ describe("saving and deleting in the workbench", function () {
       () => workbench.editorText('"city"'),
       (text) => text.split("\n").length > 2,
     );
-    await workbench.screenshot("saving-hash");
+    await workbench.picture("saving-hash");
   });
 
   it("states what replacing a large hash deletes, and keeps the input until it is written", async () => {
@@ -171,7 +169,7 @@ describe("saving and deleting in the workbench", function () {
     await workbench.dismiss("is not JSON", "Correct Input…");
     await enter('{ u7: "pro" }', '{ "u7": "pro" }');
     await workbench.page.locator(".monaco-dialog-box").waitFor();
-    await workbench.screenshot("saving-replace");
+    await workbench.picture("saving-replace");
     assert.match(await workbench.dialog("Cancel"), /plans\?\s+Deletes 1,999 of 2,000 fields\./);
     assert.equal(await client.hlen("plans"), 2_000);
     await view.menu(path, "Replace Value…");
@@ -179,6 +177,7 @@ describe("saving and deleting in the workbench", function () {
     await workbench.dialog("Replace");
     await workbench.dismiss("Saved plans");
     assert.deepEqual(await client.hgetall("plans"), { u7: "max" });
+    await view.pane.locator(".monaco-list-row.selected", { hasText: "plans" }).waitFor();
   });
 
   it("sets a key, and deletes by a pattern after its matches were read", async () => {
@@ -200,7 +199,7 @@ describe("saving and deleting in the workbench", function () {
       await workbench.editorText("tmp:a"),
       /^Delete the 2 keys that match tmp:\[ab\]\?\nProfile shop, redis\.\n *\ntmp:a\ntmp:b\n?$/,
     );
-    await workbench.screenshot("saving-review");
+    await workbench.picture("saving-review");
     await workbench.quickInput.asks("Delete the 2 keys that match tmp:[ab]?");
     await workbench.quickInput.pick("Continue…");
     assert.match(await workbench.dialog("Delete"), /Delete the 2 keys that match/);

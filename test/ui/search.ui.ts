@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { Tools } from "../systems/kafka/tools";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
 
 const TOPIC = "search-ui";
@@ -13,11 +13,10 @@ const NEEDLE = "O-700596";
 /** an order of the example shop: customer 42 has it in a list */
 const ORDER = "O-700099";
 
-describe("searching in the workbench", function () {
-  this.timeout(400_000);
+describe("searching in the workbench", () => {
   const { redis, kafka, hdfs } = servers();
   const tools = new Tools(kafka);
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let panel: SearchPanel;
 
   before(async () => {
@@ -41,9 +40,8 @@ describe("searching in the workbench", function () {
     const search = ["kafka/topics/orders", "kafka/topics/payments", "redis/0", "hdfs/data/shop/export"];
     const settings = {
       "clusterObserver.profiles": [{ name: "shop", access: "edit", search, connections }],
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new SearchPanel(workbench);
   });
 
@@ -65,7 +63,7 @@ describe("searching in the workbench", function () {
       (lines) => /Load More/.test(lines.join()),
     );
     assert.match(said, /of 900 offsets/);
-    await workbench.screenshot("search-light");
+    await workbench.picture("search");
   });
 
   it("finds one record among all, and says that everything was read", async () => {
@@ -86,7 +84,7 @@ describe("searching in the workbench", function () {
     await panel.frame.getByRole("checkbox", { name: "value.amount" }).check();
     await panel.frame.locator("main thead th").filter({ hasText: "value.amount" }).waitFor();
     await panel.has("amounts", ([first]) => /^\d+$/.test(first?.[3] ?? ""));
-    await workbench.screenshot("search-conditions-light");
+    await workbench.picture("search-conditions");
   });
 
   it("opens a record as its document, and compares it with the value before", async () => {
@@ -131,7 +129,7 @@ describe("searching in the workbench", function () {
     await time.fill("03/04/2020");
     await time.press("Tab");
     await panel.frame.getByText("“03/04/2020” is not a time").first().waitFor();
-    await workbench.screenshot("search-invalid-time");
+    await workbench.picture("search-invalid-time");
     await time.fill("2020/3/4 10：30");
     await time.press("Tab");
     await workbench.page.keyboard.press("Escape");
@@ -139,7 +137,7 @@ describe("searching in the workbench", function () {
     await panel.frame.getByRole("textbox", { name: /expression/i }).fill("order＜30 and amount＞1k");
     await panel.button("Add").click();
     await panel.frame.getByText("Records skipped: 10. A value cannot be compared with “1k”").first().waitFor();
-    await workbench.screenshot("search-undecided");
+    await workbench.picture("search-undecided");
   });
 
   it("follows an order from topic to key to file", async () => {
@@ -160,21 +158,8 @@ describe("searching in the workbench", function () {
       () => panel.progress(),
       (lines) => lines.length === 4,
     );
-    await workbench.screenshot("find-everywhere-light");
+    await workbench.picture("find-everywhere");
   });
-
-  for (const [theme, label] of [
-    ["dark", "Dark Modern"],
-    ["high-contrast", "Dark High Contrast"],
-  ] as const) {
-    it(`looks right: ${theme}`, async () => {
-      await workbench.runCommand("Preferences: Color Theme");
-      await workbench.quickInput.asks();
-      await workbench.quickInput.pick(label, label);
-      await workbench.page.waitForTimeout(1_000);
-      await workbench.screenshot(`search-${theme}`);
-    });
-  }
 
   it("tails a topic from the palette", async () => {
     await workbench.runCommand("View: Close All Editors");

@@ -1,18 +1,19 @@
-// @needs redis kafka hdfs @core
+// @needs redis kafka hdfs @core @window:core
 
 import assert from "node:assert/strict";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
+import { TOOLTIPS } from "../workbench/browser";
+import { repeatUntil } from "../workbench/repeat";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { localSettings } from "./local-profile";
 
 // Opens each view and expands it down to the tutorial's data.
-describe("the trees in the workbench", function () {
-  this.timeout(300_000);
-  let workbench: OpenedWorkbench;
+describe("the trees in the workbench", () => {
+  let workbench: SharedWorkbench;
 
   before(async () => {
-    workbench = await openWorkbench({ settings: localSettings() });
+    workbench = await useSharedWindow({ settings: { ...localSettings(), ...TOOLTIPS } });
   });
 
   afterEach(screenshotOnFailure(() => workbench));
@@ -36,7 +37,7 @@ describe("the trees in the workbench", function () {
     assert.match(await workbench.unfoldTooltip(), /Block\ssize:\s128\sMB/);
     await workbench.openDocument(view, ["local", "user", "hadoop", "test", "test.txt"]);
     assert.match(await workbench.editorText("hello"), /^hello world/);
-    await workbench.screenshot("hdfs-light");
+    await workbench.picture("hdfs");
   });
 
   it("Redis: a namespace, a key, a hash as JSON", async () => {
@@ -55,7 +56,7 @@ describe("the trees in the workbench", function () {
       `shop:session:${session.label}`,
     );
     assert.match(await workbench.editorText('"agent"'), /"city": /);
-    await workbench.screenshot("redis-light");
+    await workbench.picture("redis");
     await view.collapse("local", "db0", "shop:");
   });
 
@@ -75,7 +76,7 @@ describe("the trees in the workbench", function () {
     assert.match(await workbench.editorText('"value"'), /"value": "hello world"/);
     await view.expand("local", "Consumer Groups");
     await view.expand("local", "Brokers");
-    await workbench.screenshot("kafka-light");
+    await workbench.picture("kafka");
   });
 
   it("filters a view, and shows everything again", async () => {
@@ -87,7 +88,7 @@ describe("the trees in the workbench", function () {
       async () => (await view.rows()).map((row) => row.label),
       (labels) => labels.includes("orders") && !labels.includes("test_topic"),
     );
-    await workbench.screenshot("kafka-filtered");
+    await workbench.picture("kafka-filtered");
     await view.press("Clear Filter");
     await view.find(["local", "Topics", "test_topic"]);
   });
@@ -120,11 +121,9 @@ describe("the trees in the workbench", function () {
     await view.expand("local", "db0");
     await view.collapse("local", "db0", "shop:");
     // Expanding redraws the database, and a command in that moment asks to be repeated.
-    const copy = async () => {
-      await view.menu(["local", "db0", "key"], "Copy Address");
-      return workbench.page.evaluate<string>("navigator.clipboard.readText()");
-    };
-    await eventually("an address to be copied", copy, (held) => held.startsWith("cluster:"));
+    const copy = () => view.menu(["local", "db0", "key"], "Copy Address");
+    const isCopied = () => workbench.page.evaluate<boolean>("navigator.clipboard.readText().then(Boolean)");
+    await repeatUntil("Copy Address", copy, isCopied);
     await workbench.clipboard("cluster://local/redis/0/key");
     await workbench.runCommand("Cluster Observer: Go to Address…");
     await workbench.quickInput.asks("Go to Address");
@@ -149,6 +148,6 @@ describe("the trees in the workbench", function () {
     await files.expand("local", "user", "hadoop", "test");
     await files.menu(["local", "user", "hadoop", "test", "test.txt"], "Compare with Selected");
     await workbench.page.locator(".diffEditor, .monaco-diff-editor").first().waitFor();
-    await workbench.screenshot("diff-light");
+    await workbench.picture("diff");
   });
 });

@@ -5,14 +5,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import type { TreeView } from "../workbench/tree-view";
 
 // A folder for which the user has not yet told VS Code whether to trust its authors.
-describe("a workspace that is not trusted", function () {
-  this.timeout(400_000);
+describe("a workspace that is not trusted", () => {
   const { redis } = servers();
   const folder = mkdtempSync(join(tmpdir(), "untrusted-ui-"));
   let workbench: OpenedWorkbench;
@@ -27,7 +26,6 @@ describe("a workspace that is not trusted", function () {
       "clusterObserver.profiles": [{ name: "mine", connections }],
       "security.workspace.trust.enabled": true,
       "security.workspace.trust.startupPrompt": "never",
-      "workbench.hover.delay": 600_000,
     };
     workbench = await openWorkbench({ settings, folder, asksForTrust: true, viewport: { width: 1440, height: 900 } });
     view = await workbench.view("Redis", { alone: true });
@@ -50,7 +48,7 @@ describe("a workspace that is not trusted", function () {
       (await labels()).filter((label) => label.includes("theirs")),
       [],
     );
-    await workbench.screenshot("untrusted");
+    await workbench.picture("untrusted");
   });
 
   it("is read once it is trusted, and still asks before it connects", async () => {

@@ -1,21 +1,20 @@
-// @needs redis own:redis
+// @needs redis own:redis @window:redis
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
 
 const DB = 6;
 
-describe("the Keys panel", function () {
-  this.timeout(300_000);
+describe("the Keys panel", () => {
   const { redis } = servers();
   const client: Redis = writer(redis, DB);
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let panel: SearchPanel;
 
   before(async () => {
@@ -27,9 +26,8 @@ describe("the Keys panel", function () {
     const connection = { system: "redis", url: `redis://127.0.0.1:${redis.port}/${DB}` };
     const settings = {
       "clusterObserver.profiles": [{ name: "mine", access: "edit", connections: [connection] }],
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new SearchPanel(workbench);
   });
 
@@ -46,7 +44,7 @@ describe("the Keys panel", function () {
     await view.expand("mine");
     await view.menu(["mine", "db0"], "Analyze Keys…");
     await panel.has("the latest orders", (rows) => rows.some(([name]) => name === "shop:events"));
-    await workbench.screenshot("keys-shop-light");
+    await workbench.picture("keys-shop");
     await workbench.runCommand("View: Close Editor");
   });
 
@@ -56,7 +54,7 @@ describe("the Keys panel", function () {
     await panel.has("the biggest key", ([first]) => first?.[0] === "report");
     await panel.frame.getByRole("heading", { name: /^5,301 keys/ }).waitFor();
     await panel.frame.getByText("Showing 2,000 of 5,301").waitFor();
-    await workbench.screenshot("keys-light");
+    await workbench.picture("keys");
   });
 
   it("finds any of them by its name, also one that was not shown", async () => {
@@ -69,10 +67,10 @@ describe("the Keys panel", function () {
     await panel.frame.getByRole("combobox", { name: "View" }).selectOption("expiry");
     await panel.has("the buckets by time", (rows) => rows[0]?.[0] === "within 1 min" && rows[5]?.[0] === "never");
     await panel.frame.locator("main tbody tr").last().locator("td").first().click();
-    await workbench.screenshot("keys-expiry-light");
+    await workbench.picture("keys-expiry");
     await panel.frame.locator("section.details").getByRole("button", { name: "Show Keys" }).click();
     await panel.frame.getByText("Rows: 301", { exact: true }).waitFor();
-    await workbench.screenshot("keys-never-light");
+    await workbench.picture("keys-never");
     await panel.button("Close").click();
   });
 
@@ -86,7 +84,7 @@ describe("the Keys panel", function () {
           .sort()
           .join() === "report,session:*,user:*",
     );
-    await workbench.screenshot("keys-patterns-light");
+    await workbench.picture("keys-patterns");
     await panel.frame.locator("main tbody tr").filter({ hasText: "user:*" }).locator("td").first().click();
     await panel.button("Show Keys").click();
     await panel.has("users", (rows) => rows.length > 5 && rows.every(([name]) => name?.startsWith("user:")));

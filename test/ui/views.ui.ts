@@ -1,9 +1,9 @@
-// @needs nothing
+// @needs nothing @window:standalone
 
 import assert from "node:assert/strict";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
+import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 
 // No server listens on these ports: which views are shown depends only on the profiles.
 const PROFILES = [
@@ -19,12 +19,11 @@ const PROFILES = [
   },
 ];
 
-describe("the views of the sidebar", function () {
-  this.timeout(300_000);
-  let workbench: OpenedWorkbench;
+describe("the views of the sidebar", () => {
+  let workbench: SharedWorkbench;
 
   before(async () => {
-    workbench = await openWorkbench({ settings: { "clusterObserver.profiles": PROFILES }, theme: "dark" });
+    workbench = await useSharedWindow({ settings: { "clusterObserver.profiles": PROFILES } });
   });
 
   afterEach(screenshotOnFailure(() => workbench));
@@ -45,7 +44,7 @@ describe("the views of the sidebar", function () {
     await shows("Profiles", "Redis", "Kafka", "Memcached", "ZooKeeper");
     await (await workbench.view("Kafka")).find(["local"]);
     assert.equal(await workbench.page.locator(".sidebar .welcome-view-content .monaco-button").count(), 0);
-    await workbench.screenshot("four-systems-dark");
+    await workbench.picture("four-systems");
   });
 
   it("start expanded for the first three systems in use, and only once", async () => {
@@ -55,7 +54,7 @@ describe("the views of the sidebar", function () {
     await are("Profiles", "Redis", "Kafka", "Memcached");
     await workbench.view("Kafka", { alone: true });
     await workbench.view("Profiles");
-    await workbench.reload();
+    await workbench.restartExtension();
     await (await workbench.view("Profiles")).find(["local", "ZooKeeper"]);
     await are("Profiles", "Kafka");
   });
@@ -96,6 +95,6 @@ describe("the views of the sidebar", function () {
       () => add.allInnerTexts(),
       (texts) => texts.join() === "Add a Profile",
     );
-    await workbench.screenshot("shown-by-hand-dark");
+    await workbench.picture("shown-by-hand");
   });
 });

@@ -4,8 +4,9 @@ import { type Browser, type BrowserContext, chromium, type Page } from "playwrig
 import { makeScratch, removeScratch } from "../../dev/workbench/cleanup";
 import type { FromPanel, ToPanel } from "../../src/webview/panel/protocol";
 import { page as html } from "../../src/webview/shared/page";
+import { eventually } from "../support/eventually";
 import { chromiumOptions } from "../workbench/chromium";
-import { eventually } from "../workbench/eventually";
+import { PICTURE_THEMES, saveScreenshot } from "../workbench/pictures";
 import themes from "./themes.json";
 
 const ORIGIN = "https://panel.test";
@@ -163,8 +164,9 @@ export class OpenedPanel {
       violations.flatMap(({ id, nodes }) => nodes.map(({ target, failureSummary }) => id + " " + target + ": " + failureSummary)))`);
   }
 
-  async screenshot(name: string): Promise<void> {
-    await this.page.screenshot({ path: join(REPOSITORY, "screenshots", `${name}.png`) });
+  /** Saves a picture in the current theme if any pictures were requested. */
+  async picture(name: string): Promise<void> {
+    if (PICTURE_THEMES.length > 0) await saveScreenshot(this.page, name);
   }
 
   close(): Promise<void> {

@@ -2,24 +2,47 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type BrowserContext, chromium } from "playwright-core";
 import { freePort } from "../../dev/servers/process";
+import { tally } from "../../dev/servers/tally";
 import { atExit, exitOnSignals, makeScratch, removeScratch } from "../../dev/workbench/cleanup";
 import { REPOSITORY } from "../../dev/workbench/install";
-import { type Settings, writeMachineSettings } from "../../dev/workbench/settings";
+import { type Settings, settingsFile, writeMachineSettings } from "../../dev/workbench/settings";
 import { type RunningWorkbench, startWorkbench } from "../../dev/workbench/workbench";
+import { TIMEOUT_MS } from "../support/eventually";
 import { chromiumOptions } from "./chromium";
-import { TIMEOUT } from "./eventually";
 import { WorkbenchPage } from "./page";
 
-const THEMES = {
-  light: "Default Light Modern",
-  dark: "Default Dark Modern",
-  "hc-light": "Default High Contrast Light",
-  "hc-dark": "Default High Contrast",
-} as const;
+/** The title of the extension's icon in the activity bar. */
+export const CONTAINER = "Cluster Observer";
+export const VIEWPORT = { width: 1280, height: 900 };
+
+/** The user's settings in every test window, unless a file sets others. */
+export const TEST_SETTINGS: Settings = {
+  // The theme follows the browser, which prefers a light one except for pictures.
+  "window.autoDetectColorScheme": true,
+  "clusterObserver.timeout": 60,
+  // No tooltips: a late one would cover the next target of a click.
+  "workbench.hover.delay": 600_000,
+  // Without a graphics card, each frame costs processor time.
+  "editor.cursorBlinking": "solid",
+  "editor.minimap.enabled": false,
+  "workbench.experimental.modernUI": false,
+  "workbench.reduceMotion": "on",
+  "workbench.shadows": false,
+};
+
+/** The settings of a file that reads tooltips. */
+export const TOOLTIPS: Settings = { "workbench.hover.delay": 500 };
 
 /** A window lives for a minute: optimising its code and collecting its garbage early would cost more than they save. */
 const SHORT_LIVED =
   "--js-flags=--max-optimized-bytecode-size=0 --no-maglev --min-semi-space-size=32 --initial-old-space-size=256";
+
+/** Spinners ignore `reducedMotion`, and would take processor time from the work that they wait for. */
+const STOP_SPINNERS = `{
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync(".progress-bit, .codicon, .codicon::before { animation: none !important }");
+  document.adoptedStyleSheets.push(sheet);
+}`;
 
 /** The languages of our documents, and the themes. The other ninety take a fifth of each start. */
 const BUILT_IN = ["json", "log", "markdown-basics", "sql", "theme-defaults", "theme-seti", "xml"];
@@ -32,27 +55,26 @@ export interface BrowserWorkbench {
   readonly folder?: string;
   /** whether VS Code asks if a folder is trusted; default: every folder is trusted */
   readonly asksForTrust?: boolean;
-  readonly theme?: keyof typeof THEMES;
   /** the display language: `zh-cn` */
   readonly locale?: string;
   /** the folder of a built extension or a .vsix; default: this project */
   readonly extension?: string;
   /** the folder of a second extension */
   readonly companion?: string;
-  /** title of its icon in the activity bar */
-  readonly container?: string;
   readonly viewport?: { readonly width: number; readonly height: number };
 }
 
 /** The workbench in its own browser, with a new profile. */
 export interface OpenedWorkbench extends WorkbenchPage {
+  /** the path of the user's settings.json */
+  readonly settingsFile: string;
   close(): Promise<void>;
 }
 
-/** Opens VS Code with the extension in a headless browser; `close` it in `after`. Takes 10 s on a quiet machine. */
+/** Opens VS Code with the extension in a headless browser; `close` it in `after`. Prefer `useSharedWindow`. */
 export async function openWorkbench(options: BrowserWorkbench = {}): Promise<OpenedWorkbench> {
-  const { theme = "light", locale, asksForTrust, extension = REPOSITORY, container = "Cluster Observer" } = options;
-  const { companion } = options;
+  const { locale, asksForTrust, extension = REPOSITORY, companion } = options;
+  tally("window");
   const scratch = makeScratch();
   let server: RunningWorkbench | undefined;
   let browser: BrowserContext | undefined;
@@ -73,7 +95,7 @@ export async function openWorkbench(options: BrowserWorkbench = {}): Promise<Ope
     const chromiumStart = chromiumOptions(scratch);
     const folder = options.folder ?? join(scratch, "workspace");
     mkdirSync(folder, { recursive: true });
-    const settings = { "workbench.colorTheme": THEMES[theme], ...options.settings };
+    const settings = { ...TEST_SETTINGS, ...options.settings };
     if (options.machineSettings) writeMachineSettings(join(scratch, "user-data"), options.machineSettings);
     const port = await freePort();
     server = await startWorkbench({
@@ -83,7 +105,7 @@ export async function openWorkbench(options: BrowserWorkbench = {}): Promise<Ope
     });
     browser = await chromium.launchPersistentContext(join(scratch, "chromium"), {
       ...chromiumStart,
-      viewport: options.viewport ?? { width: 1280, height: 900 },
+      viewport: options.viewport ?? VIEWPORT,
       locale: "en-US",
       args: [...(chromiumStart.args ?? []), SHORT_LIVED],
       // Animations would be drawn without a graphics card, and the server would compress 20 MB of script.
@@ -94,12 +116,13 @@ export async function openWorkbench(options: BrowserWorkbench = {}): Promise<Ope
     // Playwright closes the browser when the process exits, and only then can the folder be deleted.
     forgetEnd();
     forgetEnd = atExit(end);
-    browser.setDefaultTimeout(TIMEOUT);
+    browser.setDefaultTimeout(TIMEOUT_MS);
     const page = browser.pages()[0] ?? (await browser.newPage());
+    await page.addInitScript(STOP_SPINNERS);
     await page.goto(server.url, { waitUntil: "commit" });
-    const workbench = new WorkbenchPage(page, container);
+    const workbench = new WorkbenchPage(page, CONTAINER);
     await workbench.ready();
-    return Object.assign(workbench, { close });
+    return Object.assign(workbench, { close, settingsFile: settingsFile(join(scratch, "user-data")) });
   } catch (error) {
     await close();
     throw error;

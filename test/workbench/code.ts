@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { chromium } from "playwright-core";
 import { freePort } from "../../dev/servers/process";
+import { tally } from "../../dev/servers/tally";
 import { atExit, interruption, makeScratch, removeScratch } from "../../dev/workbench/cleanup";
 import { startCodeServer } from "../../dev/workbench/code-server";
 import { installWorkbench } from "../../dev/workbench/install";
@@ -36,6 +37,7 @@ export async function runAsCode(argv: readonly string[]): Promise<number> {
 }
 
 async function run(asked: CodeArguments, tests: string, scratch: string, interrupted: AbortSignal): Promise<number> {
+  tally("window");
   const options = chromiumOptions(scratch);
   const installation = await installWorkbench({ signal: interrupted, log: console.error });
   const { userData = join(scratch, "user-data"), extensions = join(scratch, "extensions"), locale } = asked;

@@ -1,15 +1,12 @@
-import { join } from "node:path";
-import { errors, type FrameLocator, type Locator, type Page } from "playwright-core";
-import { REPOSITORY } from "../../dev/workbench/install";
-import { eventually, toggleUntil } from "./eventually";
+import type { FrameLocator, Locator, Page } from "playwright-core";
+import { tally } from "../../dev/servers/tally";
+import { eventually } from "../support/eventually";
+import { savePictures } from "./pictures";
 import { restPointer, tooltipOf } from "./pointer";
 import { QuickInput } from "./quick-input";
+import { repeatUntil } from "./repeat";
 import { TreeView } from "./tree-view";
 
-/** Milliseconds after which the palette is opened again. */
-const ATTEMPT = 10_000;
-/** Milliseconds for one attempt to click something that may move. */
-const GRASP = 3_000;
 /** VS Code shows at most three toasts in this many milliseconds; further ones only reach the notification center. */
 const TOAST_INTERVAL_MS = 800;
 
@@ -35,6 +32,7 @@ export class WorkbenchPage {
 
   /** Reloads the window and waits for the workbench. */
   async reload(): Promise<void> {
+    tally("reload");
     // Uses the command, because then the workbench saves its state before it reloads.
     await this.page.evaluate("globalThis.beforeReload = true");
     await this.runCommand("Developer: Reload Window");
@@ -46,14 +44,10 @@ export class WorkbenchPage {
   async showContainer(): Promise<void> {
     const item = this.page.locator(".activitybar .action-item").filter({ has: this.page.locator(this.icon) });
     const views = this.page.locator(".sidebar .pane-header");
-    const isShown = async () => {
-      // A click on the icon of the visible container would hide it. After a reload the side bar reappears, perhaps
-      // during the click: then the next attempt clicks again.
-      if ((await item.getAttribute("aria-selected")) !== "true") await item.click();
-      await this.page.waitForTimeout(200);
-      return (await item.getAttribute("aria-selected")) === "true" && (await views.count()) > 0;
-    };
-    await eventually("the extension's views", isShown, (shown) => shown);
+    const isSelected = async () => (await item.getAttribute("aria-selected")) === "true";
+    // A click on the icon of the visible container would hide it.
+    if (!(await isSelected())) await repeatUntil("showing the side bar", () => item.click(), isSelected);
+    await views.first().waitFor({ state: "attached" });
     // Otherwise the icon's tooltip would cover the rows.
     await restPointer(this.page);
   }
@@ -81,7 +75,8 @@ export class WorkbenchPage {
     const isOpen = async () => (await header.getAttribute("aria-expanded")) === "true";
     // Clicks at the left end: there may be buttons in the middle.
     const click = () => header.click({ position: { x: 30, y: 8 } });
-    await toggleUntil("the view to fold", click, async () => (await isOpen()) === open);
+    const isDone = async () => (await isOpen()) === open;
+    if (!(await isDone())) await repeatUntil(`${open ? "expanding" : "collapsing"} a view`, click, isDone);
   }
 
   /**
@@ -89,22 +84,17 @@ export class WorkbenchPage {
    * @param choice the item to choose in the box that the command opens
    */
   async runCommand(title: string, choice?: string): Promise<void> {
-    const palette = async () => {
-      await this.page.keyboard.press("F1");
-      // The box closes again if something else takes the focus while it opens. Then it is opened once more.
-      try {
-        await this.quickInput.type(`>${title}`, ATTEMPT);
-        await this.quickInput.pick(title, undefined, ATTEMPT);
-        if (choice !== undefined) await this.quickInput.pick(choice, undefined, ATTEMPT);
-        return true;
-      } catch (error) {
-        if (!(error instanceof errors.TimeoutError)) throw error;
-        // An open palette does not list commands that were registered after it opened, as after a reload.
-        await this.page.keyboard.press("Escape");
-        return false;
-      }
+    const { page, quickInput } = this;
+    // The palette closes if something else takes the focus, and does not list commands that are registered after it
+    // opened. Then it is opened again, which is safe: `tryPick` reports whether it has run the command.
+    let attempts = 0;
+    const open = async () => {
+      if (attempts++ > 0) await page.keyboard.press("Escape");
+      await page.keyboard.press("F1");
     };
-    await eventually(`the command ${title}`, palette, (ran) => ran);
+    const run = async () => (await quickInput.tryFilterCommands(title)) && quickInput.tryPick(title);
+    await repeatUntil(`opening the palette for ${title}`, open, run);
+    if (choice !== undefined) await quickInput.pick(choice);
   }
 
   /** Clicks a row and waits for the editor it opens. @param title of its tab; default: the row's label */
@@ -117,15 +107,6 @@ export class WorkbenchPage {
       () => this.activeTab(),
       (tab) => tab === expected,
     );
-  }
-
-  /** Takes a screenshot in the light theme, which must be the current one, and one in the dark theme. */
-  async screenshotInBothThemes(name: string): Promise<void> {
-    for (const theme of ["light", "dark"]) {
-      await this.screenshot(`${name}-${theme}`);
-      await this.runCommand("Preferences: Toggle between Light/Dark Themes");
-      await this.page.locator(`.monaco-workbench.${theme === "light" ? "vs-dark" : "vs"}`).waitFor();
-    }
   }
 
   /** The title of the active tab; empty if none is open. */
@@ -188,21 +169,9 @@ export class WorkbenchPage {
     const toast = await this.notification(containing);
     // A test is faster than a user, so the toast of its next step could be suppressed.
     await this.page.waitForTimeout(TOAST_INTERVAL_MS);
-    const target = button
-      ? toast.getByRole("button", { name: button, exact: true })
-      : toast.locator(".codicon-notifications-clear");
-    // A notification moves when the one below it closes, and shows its buttons only while the pointer is over it.
-    const press = async () => {
-      try {
-        await toast.hover({ timeout: GRASP });
-        await target.click({ timeout: GRASP });
-        return true;
-      } catch (error) {
-        if (error instanceof errors.TimeoutError) return false;
-        throw error;
-      }
-    };
-    await eventually(`the notification “${containing}” to be pressed`, press, (pressed) => pressed);
+    if (button) await toast.getByRole("button", { name: button, exact: true }).click();
+    // This icon is only visible under the pointer, and a notification moves away when the one below it closes.
+    else await toast.locator(".codicon-notifications-clear").dispatchEvent("click");
     await toast.waitFor({ state: "hidden" });
   }
 
@@ -229,10 +198,8 @@ export class WorkbenchPage {
     return this.page.locator(".statusbar .statusbar-item").allInnerTexts();
   }
 
-  /** Saves a screenshot in `screenshots/`, which git ignores. Returns its path. */
-  async screenshot(name: string): Promise<string> {
-    const path = join(REPOSITORY, "screenshots", `${name}.png`);
-    await this.page.screenshot({ path });
-    return path;
+  /** Saves pictures of the window if they were requested (see pictures.ts). Does nothing in a normal run. */
+  picture(name: string): Promise<void> {
+    return savePictures(this.page, name);
   }
 }

@@ -1,5 +1,5 @@
 import type { Locator, Page } from "playwright-core";
-import { eventually } from "./eventually";
+import { eventually } from "../support/eventually";
 
 /** The visible tooltip. */
 export function tooltipOf(page: Page): Locator {
@@ -19,22 +19,22 @@ export async function restPointer(page: Page): Promise<void> {
   await eventually("the last tooltip to go", count, (shown) => shown === 0);
 }
 
-/**
- * Chooses an entry of the open menu and waits until the menu is closed.
- *
- * A menu ignores clicks within its first 100 ms (`enableMouseUp` in VS Code's menu.ts), so the click is
- * repeated until it works.
- */
+/** Chooses an entry of the open menu and waits until the menu is closed. */
 export async function chooseFromMenu(page: Page, entry: string): Promise<void> {
+  await eventually(`the menu entry ${entry}`, () => tryChooseFromMenu(page, entry));
+}
+
+/** Like `chooseFromMenu`, but returns false, having chosen nothing, if no open menu has the entry. */
+export async function tryChooseFromMenu(page: Page, entry: string): Promise<boolean> {
   const menus = page.locator(".monaco-menu");
-  const name = page.locator(".action-label").getByText(entry, { exact: true });
-  const item = menus.locator(".action-item").filter({ has: name }).first();
-  await item.hover();
-  const press = async () => {
-    await page.waitForTimeout(150);
-    // The menu may close between the check and the next click.
-    if ((await item.count()) > 0) await item.click({ timeout: 2_000 }).catch(() => undefined);
-    return menus.count();
-  };
-  await eventually(`the menu to close after “${entry}”`, press, (open) => open === 0);
+  const isChosen = await menus.locator(".action-item .action-label").evaluateAll(async (labels, wanted) => {
+    // A menu ignores clicks until a timer of 100 ms has fired (`enableMouseUp` in VS Code's menu.ts). A later timer in
+    // the same page fires after it, however slow the machine is.
+    await new Promise((resolve) => setTimeout(resolve, 110));
+    const label = labels.find((one) => one.isConnected && one.textContent === wanted);
+    label?.dispatchEvent(new label.ownerDocument.defaultView.MouseEvent("mouseup", { bubbles: true }));
+    return label !== undefined;
+  }, entry);
+  if (isChosen) await menus.first().waitFor({ state: "detached" });
+  return isChosen;
 }

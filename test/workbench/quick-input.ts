@@ -1,5 +1,5 @@
 import type { Locator, Page } from "playwright-core";
-import { eventually } from "./eventually";
+import { eventually } from "../support/eventually";
 
 /** Excludes the box that is just fading out. */
 const WIDGET = ".quick-input-widget:not(.quick-input-widget-closing)";
@@ -55,8 +55,8 @@ export class QuickInput {
   }
 
   /** Replaces the text in the box. */
-  async type(text: string, timeout?: number): Promise<void> {
-    await this.input.fill(text, { timeout });
+  async type(text: string): Promise<void> {
+    await this.input.fill(text);
   }
 
   async accept(): Promise<void> {
@@ -70,10 +70,29 @@ export class QuickInput {
   }
 
   /** Chooses the item with exactly this label. `typed` filters a long list first. */
-  async pick(label: string, typed?: string, timeout?: number): Promise<void> {
-    if (typed !== undefined) await this.type(typed, timeout);
+  async pick(label: string, typed?: string): Promise<void> {
+    if (typed !== undefined) await this.type(typed);
     const name = this.page.locator(".label-name").getByText(label, { exact: true });
-    await this.entries.filter({ has: name }).first().click({ timeout });
+    await this.entries.filter({ has: name }).first().click();
+  }
+
+  /** Filters the palette by a text, without waiting. Returns false if the palette is not open. */
+  tryFilterCommands(text: string): Promise<boolean> {
+    return this.input.evaluateAll(([input], typed) => {
+      if (!input?.value.startsWith(">")) return false;
+      if (input.value === typed) return true;
+      input.value = typed;
+      return input.dispatchEvent(new Event("input", { bubbles: true }));
+    }, `>${text}`);
+  }
+
+  /** Chooses the item with exactly this label if it is listed now. Looking and clicking are one step in the page. */
+  tryPick(label: string): Promise<boolean> {
+    return this.entries.evaluateAll((rows, wanted) => {
+      const row = rows.find((one) => one.querySelector(".label-name")?.textContent === wanted);
+      row?.click();
+      return row !== undefined;
+    }, label);
   }
 
   /** Clicks a button in the title, such as "Back". Its label may also contain a keyboard shortcut. */

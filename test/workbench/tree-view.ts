@@ -1,6 +1,7 @@
 import type { Locator, Page } from "playwright-core";
-import { eventually, toggleUntil } from "./eventually";
-import { chooseFromMenu, restPointer, tooltipOf } from "./pointer";
+import { eventually } from "../support/eventually";
+import { restPointer, tooltipOf, tryChooseFromMenu } from "./pointer";
+import { repeatUntil } from "./repeat";
 import { follow, type Row } from "./rows";
 
 /** A tree view in the side bar. A row is named by its label, or by the labels from the root down to it. */
@@ -83,10 +84,11 @@ export class TreeView {
 
   private async fold(path: readonly string[], open: boolean): Promise<void> {
     const state = async () => (await this.find(path)).expanded;
-    if ((await state()) === undefined) throw new Error(`${path.join(" › ")} cannot be expanded.`);
+    const before = await state();
+    if (before === undefined) throw new Error(`${path.join(" › ")} cannot be expanded.`);
     const click = async () => (await this.row(...path)).locator(".monaco-tl-twistie").click();
-    const what = `${path.join(" › ")} to be ${open ? "open" : "closed"}`;
-    await toggleUntil(what, click, async () => (await state()) === open);
+    const what = `${open ? "expanding" : "collapsing"} ${path.join(" › ")}`;
+    if (before !== open) await repeatUntil(what, click, async () => (await state()) === open);
     await this.idle();
   }
 
@@ -102,50 +104,53 @@ export class TreeView {
 
   /** Hovers over a row and returns the text of its tooltip once it is loaded. */
   async hover(...path: string[]): Promise<string> {
-    const row = await this.row(...path);
     const tooltip = tooltipOf(this.page);
-    await restPointer(this.page);
-    await row.locator(".monaco-icon-label").hover();
-    const text = async () => {
-      // A row that is rendered again under a resting pointer shows no tooltip until the mouse moves.
-      if ((await tooltip.count()) === 0) {
-        await this.page.mouse.move(2, 2);
-        await row.locator(".monaco-icon-label").hover();
-        await this.page.waitForTimeout(1_500);
-      }
-      return (await tooltip.allInnerTexts()).join();
+    const hover = async () => {
+      await restPointer(this.page);
+      await (await this.row(...path)).locator(".monaco-icon-label").hover();
     };
-    return eventually(`the tooltip of ${path.join(" › ")}`, text, (said) => said !== "" && !/^Loading\.*$/.test(said));
+    let text = "";
+    const isLoaded = async () => {
+      text = (await tooltip.allInnerTexts()).join();
+      return text !== "" && !/^Loading\.*$/.test(text);
+    };
+    // A row that is rendered again loses its tooltip, and shows none until the pointer moves.
+    await repeatUntil(`hovering over ${path.join(" › ")}`, hover, isLoaded);
+    return text;
   }
 
   /** Chooses an entry of a row's context menu. */
   async menu(path: string | readonly string[], entry: string): Promise<void> {
-    await this.openMenu([path].flat());
-    await chooseFromMenu(this.page, entry);
+    await this.openMenu([path].flat(), () => tryChooseFromMenu(this.page, entry));
   }
 
-  /** A row that is being redrawn ignores the click, or its element is reused for another row, which then gets it. */
-  private async openMenu(path: readonly string[]): Promise<void> {
+  /**
+   * VS Code reuses the elements of rows when it redraws a tree. If that happens after Playwright has found the element
+   * and before it clicks, the menu is missing or that of another row. A menu also closes when an edit reveals its row.
+   *
+   * @param use returns false if the menu had closed before it could be used
+   */
+  private async openMenu(path: readonly string[], use: () => Promise<boolean>): Promise<void> {
     const menu = this.page.locator(".monaco-menu").first();
     const open = async () => {
       if (await menu.isVisible()) {
         await this.page.keyboard.press("Escape");
-        await menu.waitFor({ state: "hidden", timeout: 5_000 });
+        await menu.waitFor({ state: "hidden" });
       }
-      const row = await this.row(...path);
-      await row.locator(".monaco-icon-label").click({ button: "right" });
-      await menu.waitFor({ timeout: 5_000 });
-      return row.and(this.page.locator(".focused")).count();
+      await (await this.row(...path)).locator(".monaco-icon-label").click({ button: "right" });
     };
-    await eventually(`the menu of ${path.join(" › ")}`, open, (focused) => focused === 1);
+    const focused = this.painted.and(this.page.locator(".focused")).locator(".label-name");
+    const isOpen = async () => (await menu.isVisible()) && (await focused.allTextContents()).join() === path.at(-1);
+    await repeatUntil(`opening the menu of ${path.join(" › ")}`, open, async () => (await isOpen()) && use());
   }
 
   /** Opens a row's context menu, returns its entries and closes it. */
   async entries(...path: string[]): Promise<string[]> {
-    await this.openMenu(path);
-    const labels = this.page.locator(".monaco-menu .action-label:visible");
-    await labels.first().waitFor();
-    const entries = await labels.allInnerTexts();
+    let entries: string[] = [];
+    await this.openMenu(path, async () => {
+      entries = await this.page.locator(".monaco-menu .action-label:visible").allInnerTexts();
+      return entries.length > 0;
+    });
     await this.page.keyboard.press("Escape");
     await eventually(
       "the menu to close",

@@ -5,7 +5,7 @@ import { coverageOf } from "../../../src/core/coverage";
 import { english, text } from "../../../src/core/text";
 import type { Column, Table } from "../../../src/decoders/table";
 import { DataConversation } from "../../../src/vscode/data/conversation";
-import { eventually } from "../../workbench/eventually";
+import { eventually } from "../../support/eventually";
 import { type OpenedPanel, type PanelOptions, Panels } from "../opened-panel";
 
 /** A table of any size, each of whose values tells its place. */
@@ -35,8 +35,7 @@ const columnsOf = (count: number): Column[] =>
   }));
 
 // The built Data view in a browser of its own, with the extension's side of the conversation.
-describe("the Data view", function () {
-  this.timeout(300_000);
+describe("the Data view", () => {
   const panels = new Panels();
   let panel: OpenedPanel;
   let conversation: DataConversation;
@@ -162,11 +161,11 @@ describe("the Data view", function () {
     for (const theme of ["light", "dark"] as const) {
       await panel.theme(theme);
       assert.deepEqual(await panel.accessibility(), [], theme);
-      await panel.screenshot(`data-sorted-${theme}`);
+      await panel.picture(`data-sorted-${theme}`);
     }
     await panel.page.getByPlaceholder("Search All Rows").fill("c0 >");
     await panel.page.getByRole("alert").getByText("a value is missing").waitFor();
-    await panel.screenshot("data-invalid-condition");
+    await panel.picture("data-invalid-condition");
   });
 
   it("shows the progress of a sort and cancels it, and does not sort when a column is resized", async () => {
@@ -202,7 +201,7 @@ describe("the Data view", function () {
     for (const theme of ["light", "dark", "hc-light", "hc-dark"] as const) {
       await panel.theme(theme);
       assert.deepEqual(await panel.accessibility(), [], theme);
-      await panel.screenshot(`data-view-${theme}`);
+      await panel.picture(`data-view-${theme}`);
     }
   });
 });

@@ -2,13 +2,12 @@
 
 import assert from "node:assert/strict";
 import type { Locator } from "playwright-core";
-import { eventually } from "../../workbench/eventually";
+import { eventually } from "../../support/eventually";
 import { type OpenedPanel, type PanelOptions, Panels } from "../opened-panel";
 import { choices, detailsMessage, frame, groupRow, groupRows, partitionSection, rowsMessage, words } from "./example";
 
 // The built panel in a browser of its own, with the host's messages put in: what it draws, costs and says.
-describe("a panel", function () {
-  this.timeout(300_000);
+describe("a panel", () => {
   const panels = new Panels();
   let panel: OpenedPanel;
 
@@ -328,7 +327,7 @@ describe("a panel", function () {
       const clean = async (when: string) => assert.deepEqual(await panel.accessibility(), [], when);
       await panel.receive(detailsMessage("group-1"));
       await clean("details beside");
-      await panel.screenshot(`panel-${theme}`);
+      await panel.picture(`panel-${theme}`);
       await find(".section-head .icon-button").click();
       await table().focus();
       await press("Home");
@@ -346,7 +345,7 @@ describe("a panel", function () {
       await press("Escape");
       await panel.page.setViewportSize({ width: 640, height: 720 });
       await clean("details below");
-      await panel.screenshot(`panel-${theme}-narrow`);
+      await panel.picture(`panel-${theme}-narrow`);
     });
   }
 
@@ -359,6 +358,6 @@ describe("a panel", function () {
       '[...new Set([...element.querySelectorAll(".spark path, .list .icon")].map((one) => getComputedStyle(one).stroke))]',
     );
     assert.deepEqual(strokes, ["rgb(0, 0, 0)"]);
-    await panel.screenshot("panel-forced-colors");
+    await panel.picture("panel-forced-colors");
   });
 });

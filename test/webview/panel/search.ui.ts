@@ -32,8 +32,7 @@ const search: SearchView = {
 };
 
 // The search bar without a host: what it asks for, by keyboard and pointer.
-describe("the search of a panel", function () {
-  this.timeout(120_000);
+describe("the search of a panel", () => {
   const panels = new Panels();
   let panel: OpenedPanel;
 

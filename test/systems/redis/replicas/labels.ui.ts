@@ -1,17 +1,16 @@
-// @needs own:redis
+// @needs own:redis @window:standalone
 
 import { SearchPanel } from "../../../ui/search-panel";
-import { type OpenedWorkbench, openWorkbench } from "../../../workbench/browser";
 import { screenshotOnFailure } from "../../../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../../../workbench/shared-window";
 import type { TreeView } from "../../../workbench/tree-view";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { fromReplica, QUICK, replicaOf, stopAll, synced } from "./replicated";
 
-describe("the label of a replica's answer", function () {
-  this.timeout(300_000);
+describe("the label of a replica's answer", () => {
   let primary: OwnServer;
   let replica: OwnServer;
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
   let panel: SearchPanel;
 
@@ -27,10 +26,8 @@ describe("the label of a replica's answer", function () {
     const settings = {
       "clusterObserver.profiles": [{ name: "shop", connections }],
       "clusterObserver.singleTree": true,
-      "clusterObserver.timeout": 60,
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings, viewport: { width: 1440, height: 900 } });
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new SearchPanel(workbench);
     view = await workbench.view("Clusters");
     await view.expand("shop", "Redis", "db0");
@@ -67,13 +64,13 @@ describe("the label of a replica's answer", function () {
       await page.locator(".codelens-decoration", { hasText: fromReplica(replica) }).waitFor();
       await page.locator(".statusbar-item", { hasText: /Read .* · replica/ }).waitFor();
     }
-    await workbench.screenshot("replica-document");
+    await workbench.picture("replica-document");
   });
 
   it("is in a table", async () => {
     await click("events");
     await inPanel("stream · Entries: 1 · ");
-    await workbench.screenshot("replica-table");
+    await workbench.picture("replica-table");
     await afterCopy("1 line");
   });
 
@@ -81,7 +78,7 @@ describe("the label of a replica's answer", function () {
     await workbench.runCommand("View: Close All Editors");
     await view.menu(DATABASE, "Analyze Keys…");
     await inPanel(" · ");
-    await workbench.screenshot("replica-analysis");
+    await workbench.picture("replica-analysis");
     await afterCopy("\\d+ lines");
   });
 
@@ -89,7 +86,7 @@ describe("the label of a replica's answer", function () {
     await workbench.runCommand("View: Close All Editors");
     await view.menu(DATABASE, "Search…");
     await inPanel("", " · Names: 4");
-    await workbench.screenshot("replica-search");
+    await workbench.picture("replica-search");
     await afterCopy("\\d+ lines");
   });
 });

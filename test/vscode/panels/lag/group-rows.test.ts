@@ -56,6 +56,10 @@ describe("a group as a row of the lag panel", () => {
     assert.equal(said(row(group("g", [], { verdict: far })).cells.eta), "2 min");
   });
 
+  it("names an open transaction as the verdict", () => {
+    assert.equal(said(row(group("g", [], { verdict: verdict("TXN_BLOCKED") })).cells.verdict), "TXN BLOCKED");
+  });
+
   it("says for how long nothing was committed, and that it is no trouble", async () => {
     const silent = group("g", [partition({ lag: 1n })], { verdict: verdict("SILENT", { silentFor: 69_000 }) });
     assert.equal(said(row(silent).cells.verdict), "SILENT 1 min 9 s");

@@ -1,15 +1,12 @@
-// @needs redis own:redis
+// @needs redis own:redis @window:redis
 
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
-import { eventually } from "../workbench/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 
 const DB = 9;
@@ -27,13 +24,10 @@ const NAMES = [
 /** Removes the characters that keep a name from being rendered as a link or an icon. */
 const visible = (said: string): string => said.replaceAll("\u200b", "");
 
-// A workspace and names from an untrusted source.
-describe("strangers in the workbench", function () {
-  this.timeout(400_000);
+describe("profiles and names from untrusted sources", () => {
   const { redis } = servers();
   const client: Redis = writer(redis, DB);
-  const folder = mkdtempSync(join(tmpdir(), "strangers-ui-"));
-  let workbench: OpenedWorkbench;
+  let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
@@ -42,15 +36,13 @@ describe("strangers in the workbench", function () {
     const url = `redis://127.0.0.1:${redis.port}/${DB}`;
     const elsewhere = { system: "redis", name: "sneaky", url, natMap: { "10.0.0.1:6379": "evil.example:1" } };
     const theirs = { name: "theirs", access: "edit", connections: [{ system: "redis", url }, elsewhere] };
-    mkdirSync(join(folder, ".vscode"));
-    writeFileSync(join(folder, ".vscode", "settings.json"), JSON.stringify({ "clusterObserver.profiles": [theirs] }));
+    const workspaceSettings = { "clusterObserver.profiles": [theirs] };
     const settings = {
       "clusterObserver.profiles": [
         { name: "mine", access: "edit", connections: [{ system: "redis", url, delimiter: "\u0000" }] },
       ],
-      "workbench.hover.delay": 600_000,
     };
-    workbench = await openWorkbench({ settings, folder, viewport: { width: 1440, height: 900 } });
+    workbench = await useSharedWindow({ settings, workspaceSettings, viewport: { width: 1440, height: 900 } });
     view = await workbench.view("Redis", { alone: true });
   });
 
@@ -60,7 +52,6 @@ describe("strangers in the workbench", function () {
     await workbench?.close();
     await client.flushdb();
     client.disconnect();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   /** connections to this database; other tests have others */
@@ -76,16 +67,16 @@ describe("strangers in the workbench", function () {
     assert.match(said, /Connect to Redis at 127\.0\.0\.1:\d+\?/);
     assert.match(said, /the settings of this workspace/);
     assert.equal(await ours(), 0);
-    await workbench.screenshot("strangers-refused");
+    await workbench.picture("hostile-refused");
   });
 
   it("show in the question where they lead to", async () => {
     await (await view.row("theirs › sneaky")).click();
     await workbench.page.locator(".monaco-dialog-box").waitFor();
-    await workbench.screenshot("strangers-elsewhere");
+    await workbench.picture("hostile-elsewhere");
     const said = await workbench.dialog("Cancel");
     assert.match(said, /10\.0\.0\.1:6379 → evil\.example:1/);
-    // An expanded row connects again after a reload of the window, which asks for consent.
+    // An expanded row may connect again after a restart, which asks for consent.
     await view.collapse("theirs › sneaky");
   });
 
@@ -108,7 +99,7 @@ describe("strangers in the workbench", function () {
     assert.equal(visible(said), "“[x](command:workbench.action.quit) $(trash)” is not an address.");
     const message = workbench.page.locator(".quick-input-message:visible");
     assert.equal(await message.locator("a, .codicon").count(), 0);
-    await workbench.screenshot("strangers-box");
+    await workbench.picture("hostile-box");
     await quickInput.cancel();
   });
 
@@ -117,10 +108,10 @@ describe("strangers in the workbench", function () {
     await row.hover();
     await row.locator(".codicon-refresh").click();
     await workbench.page.locator(".monaco-dialog-box").waitFor();
-    await workbench.screenshot("strangers-question");
+    await workbench.picture("hostile-question");
     await workbench.dialog("Allow");
     await view.find(["theirs", `db${DB}`]);
-    await workbench.reload();
+    await workbench.restartExtension();
     view = await workbench.view("Redis", { alone: true });
     await view.expand("theirs");
     await view.find(["theirs", `db${DB}`]);
@@ -144,7 +135,7 @@ describe("strangers in the workbench", function () {
       async () => (await view.rows()).map(({ label }) => label),
       (labels) => shown.every((name) => labels.includes(name)),
     );
-    await workbench.screenshot("strangers-names");
+    await workbench.picture("hostile-names");
   });
 
   for (const name of NAMES.slice(0, 2)) {
@@ -158,7 +149,7 @@ describe("strangers in the workbench", function () {
         new RegExp(`Delete ${name.replace(/[$()[\]]/g, "\\$&")}\\?`),
       );
       const toast = await workbench.notification("was deleted");
-      await workbench.screenshot("strangers-told");
+      await workbench.picture("hostile-told");
       assert.equal(
         await toast.locator(".notification-list-item-message a, .notification-list-item-message .codicon").count(),
         0,
@@ -182,7 +173,7 @@ describe("strangers in the workbench", function () {
     await workbench.page.keyboard.press("Control+S");
     await workbench.dialog("Cancel");
     const toast = await workbench.notification("Nothing was saved");
-    await workbench.screenshot("strangers-save");
+    await workbench.picture("hostile-save");
     assert.ok((await toast.textContent())?.includes(title));
     assert.equal(await links(), 0);
     await workbench.dismiss("Nothing was saved");

@@ -1,0 +1,73 @@
+// The entry point of the extension in a shared window (see driver.ts). It activates the built extension, and on request
+// deactivates it, clears its stored data and activates it again, which costs far less than a reload of the window.
+const { rmSync } = require("node:fs");
+const { connect } = require("node:net");
+const { createInterface } = require("node:readline");
+const { pathToFileURL } = require("node:url");
+const { commands, ConfigurationTarget, window, workspace } = require("vscode");
+
+/** VS Code keeps context keys and the badges of views after their owner has disposed of everything. */
+const contextKeys = new Set();
+const treeViews = new Set();
+const { executeCommand } = commands;
+const { createTreeView } = window;
+commands.executeCommand = (id, ...args) => {
+  if (id === "setContext") contextKeys.add(args[0]);
+  return executeCommand(id, ...args);
+};
+window.createTreeView = (...args) => {
+  const view = createTreeView(...args);
+  treeViews.add(view);
+  return view;
+};
+
+exports.activate = async (context) => {
+  const { main, socket } = context.extension.packageJSON.driver;
+  const loaded = await import(pathToFileURL(context.asAbsolutePath(main)).href);
+  const extension = loaded.default ?? loaded;
+  const subscriptions = [];
+
+  const requests = {
+    execute: executeCommand,
+    activate: () => extension.activate(Object.create(context, { subscriptions: { value: subscriptions } })),
+    async deactivate() {
+      for (const view of treeViews) Object.assign(view, { badge: undefined, description: undefined });
+      treeViews.clear();
+      const closing = extension.deactivate();
+      for (const subscription of subscriptions.splice(0)) subscription.dispose();
+      await closing;
+    },
+    async clearState() {
+      await Promise.all([...contextKeys].map((key) => executeCommand("setContext", key, undefined)));
+      for (const memento of [context.workspaceState, context.globalState])
+        for (const key of memento.keys()) await memento.update(key, undefined);
+      for (const key of await context.secrets.keys()) await context.secrets.delete(key);
+      rmSync(context.globalStorageUri.fsPath, { recursive: true, force: true });
+    },
+    async configure(target, key, value) {
+      await workspace.getConfiguration().update(key, value, ConfigurationTarget[target]);
+    },
+    async closeEditors() {
+      // One at a time and only while some are unsaved: closing all at once would ask about them.
+      const tabs = () => window.tabGroups.all.flatMap((group) => group.tabs);
+      for (let left = tabs().length; left > 0 && tabs().some(({ isDirty }) => isDirty); left--)
+        await executeCommand("workbench.action.revertAndCloseActiveEditor");
+      await executeCommand("workbench.action.closeAllGroups");
+      for (const terminal of window.terminals) terminal.dispose();
+    },
+  };
+
+  const api = await requests.activate();
+  exports.deactivate = requests.deactivate;
+  const test = connect(socket);
+  createInterface(test).on("line", async (line) => {
+    const [name, ...args] = JSON.parse(line);
+    try {
+      await requests[name](...args);
+      test.write("{}\n");
+    } catch (error) {
+      test.write(`${JSON.stringify({ error: String(error?.stack ?? error) })}\n`);
+    }
+  });
+  return api;
+};

@@ -1,0 +1,176 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { atExit, makeScratch, removeScratch } from "../../dev/workbench/cleanup";
+import { QUIET, type Settings, writeSettingsFile } from "../../dev/workbench/settings";
+import manifest from "../../package.json";
+import {
+  type BrowserWorkbench,
+  CONTAINER,
+  type OpenedWorkbench,
+  openWorkbench,
+  TEST_SETTINGS,
+  VIEWPORT,
+} from "./browser";
+import { Driver } from "./driver";
+import { WorkbenchPage } from "./page";
+
+export interface SharedWindowOptions extends Pick<BrowserWorkbench, "settings" | "viewport" | "companion"> {
+  /** the settings of the open folder */
+  readonly workspaceSettings?: Settings;
+}
+
+const COLLAPSED_VIEWS = manifest.contributes.views.clusterObserver
+  .filter(({ visibility }) => visibility === "collapsed")
+  .map(({ name }) => name);
+
+const scratch = makeScratch();
+atExit(() => removeScratch(scratch));
+
+/** The folder that is open in the shared window. A file fills it in `before`; `close` empties it. */
+export const WORKSPACE = join(scratch, "shop");
+mkdirSync(WORKSPACE);
+
+/** The window that the test files of this process use one after another. */
+export class SharedWorkbench extends WorkbenchPage {
+  constructor(
+    private readonly window: OpenedWorkbench,
+    private readonly driver: Driver,
+  ) {
+    super(window.page, CONTAINER);
+  }
+
+  override async ready(): Promise<void> {
+    await super.ready();
+    await this.driver.connected();
+  }
+
+  override async reload(): Promise<void> {
+    this.driver.disconnect();
+    await super.reload();
+  }
+
+  /** Activates the extension again with its stored data. Unlike `reload`, this restores no editors: close them first. */
+  async restartExtension(): Promise<void> {
+    await this.driver.send("deactivate");
+    // Otherwise a test could mistake the old rows for new ones.
+    await this.page.locator(".sidebar .customview-tree .monaco-list-row").first().waitFor({ state: "detached" });
+    await this.driver.send("activate");
+  }
+
+  /** Activates the extension for the next file, as in a new window with these settings. */
+  async start({ settings, workspaceSettings = {}, viewport = VIEWPORT }: SharedWindowOptions): Promise<void> {
+    await this.page.setViewportSize(viewport);
+    await this.configure("Global", this.window.settingsFile, { ...QUIET, ...TEST_SETTINGS, ...settings });
+    await this.configure("Workspace", WORKSPACE_SETTINGS, workspaceSettings);
+    await this.driver.send("activate");
+  }
+
+  /** Ends a file's use of the window. After a failed test the state is unknown, so the next file gets a new window. */
+  async close(): Promise<void> {
+    if (this.page.url() === "about:blank") isSpoiled = true;
+    try {
+      if (!isSpoiled) await this.reset();
+    } catch (error) {
+      isSpoiled = true;
+      throw error;
+    } finally {
+      if (isSpoiled) await closeSharedWindow();
+      for (const name of readdirSync(WORKSPACE)) rmSync(join(WORKSPACE, name), { recursive: true });
+    }
+  }
+
+  private async reset(): Promise<void> {
+    const { driver, page } = this;
+    const execute = (command: string) => driver.send("execute", command);
+    if (await page.locator(".monaco-dialog-box, .monaco-menu").count()) await page.keyboard.press("Escape");
+    await execute("workbench.action.closeQuickOpen");
+    await driver.send("closeEditors");
+    await this.resetViews();
+    await execute("workbench.view.explorer");
+    await driver.send("deactivate");
+    await execute("workbench.action.closePanel");
+    await execute("notifications.clearAll");
+    await driver.send("clearState");
+    await this.configure("Workspace", WORKSPACE_SETTINGS, {});
+    await page.evaluate("navigator.clipboard.writeText('')");
+  }
+
+  /** Gives the views their initial expansion and their initial shares of the height. */
+  private async resetViews(): Promise<void> {
+    await this.driver.send("execute", "workbench.view.extension.clusterObserver");
+    await this.page.locator(".sidebar .pane-header").evaluateAll((headers, collapsed) => {
+      for (const header of headers) {
+        const isCollapsed = collapsed.includes(header.querySelector(".title")?.textContent ?? "");
+        if (header.getAttribute("aria-expanded") === `${isCollapsed}`) header.click();
+      }
+    }, COLLAPSED_VIEWS);
+    // A double click on the border between two views divides their height, so the second round evens out the first.
+    const borders = await this.page.locator(".sidebar .monaco-pane-view .monaco-sash:not(.disabled)").all();
+    for (const border of [...borders, ...borders]) await border.dispatchEvent("dblclick");
+  }
+
+  /** Changes the settings of a scope to exactly these. Through the API, which resolves when they are in effect. */
+  private async configure(target: "Global" | "Workspace", file: string, wanted: Settings): Promise<void> {
+    const present = readSettings(file);
+    for (const key of Object.keys({ ...present, ...wanted })) {
+      if (isDeepStrictEqual(present[key], wanted[key])) continue;
+      if (key in wanted) await this.driver.send("configure", target, key, wanted[key]);
+      else await this.driver.send("configure", target, key);
+    }
+  }
+}
+
+const WORKSPACE_SETTINGS = join(WORKSPACE, ".vscode", "settings.json");
+
+const readSettings = (file: string): Settings => (existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {});
+
+let shared: { workbench: SharedWorkbench; window: OpenedWorkbench; driver: Driver } | undefined;
+/** whether the window is in an unknown state, or a test has left it */
+let isSpoiled = false;
+
+/**
+ * Returns the window of this process in the state of a new one; `close` it in `after`. A `companion` is only loaded at
+ * the start of a window, so a file that has one should be the first of its `@window`.
+ */
+export async function useSharedWindow(options: SharedWindowOptions = {}): Promise<SharedWorkbench> {
+  if (options.companion) await closeSharedWindow();
+  isSpoiled = false;
+  try {
+    if (shared) await shared.workbench.start(options);
+    else shared = await openSharedWindow(options);
+    return shared.workbench;
+  } catch (error) {
+    await closeSharedWindow();
+    throw error;
+  }
+}
+
+async function openSharedWindow({ workspaceSettings, ...options }: SharedWindowOptions) {
+  if (workspaceSettings) writeSettingsFile(WORKSPACE_SETTINGS, workspaceSettings);
+  const driver = new Driver(scratch);
+  let window: OpenedWorkbench | undefined;
+  try {
+    window = await openWorkbench({ ...options, folder: WORKSPACE, extension: driver.extension });
+    await driver.connected();
+    return { workbench: new SharedWorkbench(window, driver), window, driver };
+  } catch (error) {
+    driver.close();
+    await window?.close();
+    throw error;
+  }
+}
+
+async function closeSharedWindow(): Promise<void> {
+  const closing = shared;
+  shared = undefined;
+  closing?.driver.close();
+  await closing?.window.close();
+}
+
+// Hooks of Mocha's root suite, since test files import this module while they are loaded.
+afterEach(function () {
+  if (this.currentTest?.state === "failed") isSpoiled = true;
+});
+
+after(closeSharedWindow);
