@@ -25,6 +25,8 @@ public final class Toolbox {
   private static final Redirected ERR = new Redirected();
   /** The exit code of the running tool. If the tool catches the exit and exits again, the first code counts. */
   private static Integer ended;
+  /** The shutdown hook of the console producer, which sends its last records. */
+  private static Runnable closeProducer;
 
   /** Thrown in place of an exit. An Error, since few tools catch those. */
   private static final class Left extends Error {
@@ -71,6 +73,8 @@ public final class Toolbox {
       ERR.to(complained);
       System.setIn(new ByteArrayInputStream(command.path("stdin").asText().getBytes(StandardCharsets.UTF_8)));
       int code = run(command);
+      if (closeProducer != null) closeProducer.run();
+      closeProducer = null;
       fallSilent();
       var answer = JSON.createObjectNode().put("code", code);
       answer.put("out", printed.toString(StandardCharsets.UTF_8));
@@ -110,7 +114,7 @@ public final class Toolbox {
     }
   }
 
-  /** Kafka's tools exit through a method that can be replaced. */
+  /** Kafka's tools exit and add shutdown hooks through methods that can be replaced. */
   private static void keepAlive() throws ReflectiveOperationException {
     Class<?> exit = find("org.apache.kafka.common.utils.Exit");
     if (exit == null) return;
@@ -126,6 +130,16 @@ public final class Toolbox {
             });
     exit.getMethod("setExitProcedure", procedure).invoke(null, leave);
     exit.getMethod("setHaltProcedure", procedure).invoke(null, leave);
+    Class<?> adder = Class.forName("org.apache.kafka.common.utils.Exit$ShutdownHookAdder");
+    Object keep =
+        Proxy.newProxyInstance(
+            adder.getClassLoader(),
+            new Class<?>[] {adder},
+            (proxy, method, values) -> {
+              if ("producer-shutdown-hook".equals(values[0])) closeProducer = (Runnable) values[1];
+              return null;
+            });
+    exit.getMethod("setShutdownHookAdder", adder).invoke(null, keep);
   }
 
   /** Hadoop's tools are started by a method that does not exit the JVM. */

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { ITopicConfig, Kafka } from "kafkajs";
-import { kafkaTool } from "../../../dev/servers/kafka";
 import { kafkaClient } from "../../../dev/servers/kafka-client";
 import { newTopics } from "../../../dev/servers/new-topics";
 import type { KafkaServer } from "../../../dev/servers/shared";
@@ -98,8 +97,6 @@ export class Tools {
 
   /** What `kafka-console-producer` writes, with the codec of Java's own client. */
   async produceByTool(topic: string, lines: readonly string[], ...args: readonly string[]): Promise<void> {
-    const where = ["--bootstrap-server", this.bootstrap, "--topic", topic, ...args];
-    // It sends the last records when its process ends: a process of its own.
-    await kafkaTool(this.server, "org.apache.kafka.tools.ConsoleProducer", where, `${lines.join("\n")}\n`);
+    await this.tool("ConsoleProducer", ["--topic", topic, ...args], `${lines.join("\n")}\n`);
   }
 }
