@@ -39,6 +39,7 @@ describe("the health of a single Redis", () => {
       findings: [],
       balance: [],
       missing: [],
+      complete: true,
     });
   });
 
