@@ -19,7 +19,7 @@ export const CORE_WEIGHT = 2;
 
 /** Rough seconds per file on an idle machine. They only decide the size and the order of batches. */
 const STAGE_SECONDS: Readonly<Record<Stage, number>> = {
-  unit: 0.5,
+  unit: 1,
   servers: 8,
   host: 6,
   ui: 40,
