@@ -8,7 +8,9 @@ export interface HealthBench {
 
 export async function run({ smoke }: { readonly smoke: boolean }): Promise<HealthBench> {
   const refresh = await measureRefresh(
-    smoke ? { topics: 10, partitions: 4, rounds: 1 } : { topics: 1_000, partitions: 10, rounds: 5 },
+    smoke
+      ? { brokers: 1, topics: 10, partitions: 4, rounds: 1 }
+      : { brokers: 3, topics: 1_000, partitions: 10, rounds: 5 },
   );
   return { refresh, rules: await measureRules(smoke ? 2_000 : 200_000, smoke ? 1 : 7) };
 }

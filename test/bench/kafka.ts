@@ -1,15 +1,14 @@
-import { dirname, join } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
-import { kafkaTool, startKafka, stopKafka } from "../../dev/servers/kafka";
-import { freePort } from "../../dev/servers/process";
+import { kafkaTool } from "../../dev/servers/kafka";
 import type { KafkaServer } from "../../dev/servers/shared";
+import { kafkaToolOf } from "../../dev/servers/toolbox/toolbox";
 import { child, root } from "../../src/core/address";
 import type { Page } from "../../src/core/contract/system";
 import { kafka } from "../../src/systems/kafka/system";
 import { sessionContext } from "../support/session";
+import { withBroker } from "./broker";
 import { median, tenths, timed } from "./figures";
 
-const TOP = join(dirname(__filename), "..", "..");
 const TOPIC = "bench";
 const LAST = 500;
 const AIM = 1 / 20;
@@ -35,14 +34,11 @@ export interface KafkaBench {
 
 export async function run({ smoke }: { readonly smoke: boolean }): Promise<KafkaBench> {
   const messages = smoke ? 2_000 : 1_000_000;
-  const dir = join(TOP, ".local", "bench", `kafka-${messages}`);
-  try {
-    const ports = { port: await freePort(), controllerPort: await freePort() };
-    const server = await startKafka({ libs: join(TOP, ".local", "lib"), dir, ...ports });
+  return withBroker({ name: `kafka-${messages}`, smoke }, async (server) => {
     await fill(server, messages);
     const consoleConsumer = await timed(() => readByTool(server, messages));
     // The first group of a cluster waits for its topic of commits to be made: the second one counts.
-    await throwaway(server, messages);
+    if (!smoke) await throwaway(server, messages);
     const throwawayConsumer = await throwaway(server, messages);
     const { session, page, values } = await ours(server);
     compare(values, consoleConsumer.result);
@@ -57,18 +53,16 @@ export async function run({ smoke }: { readonly smoke: boolean }): Promise<Kafka
       ratio,
       aim: { ratio: AIM, met: ratio <= AIM },
     };
-  } finally {
-    await stopKafka(dir);
-  }
+  });
 }
 
 async function fill(server: KafkaServer, messages: number): Promise<void> {
   if ((await endOffset(server)) === messages) return;
   const [bootstrap = ""] = server.brokers;
-  await kafkaTool(server, "org.apache.kafka.tools.TopicCommand", [
+  await kafkaToolOf(server, "org.apache.kafka.tools.TopicCommand", [
     ...["--bootstrap-server", bootstrap, "--create", "--if-not-exists", "--topic", TOPIC, "--partitions", "1"],
   ]);
-  await kafkaTool(server, "org.apache.kafka.tools.ProducerPerformance", [
+  await kafkaToolOf(server, "org.apache.kafka.tools.ProducerPerformance", [
     ...["--topic", TOPIC, "--num-records", String(messages), "--record-size", "100", "--throughput", "-1"],
     ...["--producer-props", `bootstrap.servers=${bootstrap}`],
   ]);
@@ -78,7 +72,7 @@ async function fill(server: KafkaServer, messages: number): Promise<void> {
 
 async function endOffset(server: KafkaServer): Promise<number> {
   const args = ["--bootstrap-server", server.brokers[0] ?? "", "--topic-partitions", `${TOPIC}:0`];
-  const output = await kafkaTool(server, "org.apache.kafka.tools.GetOffsetShell", args).catch(() => "");
+  const output = await kafkaToolOf(server, "org.apache.kafka.tools.GetOffsetShell", args).catch(() => "");
   return Number(/:(\d+)\s*$/.exec(output)?.[1] ?? -1);
 }
 

@@ -1,4 +1,5 @@
 import { availableParallelism, totalmem } from "node:os";
+import { stopSmokeBroker } from "./broker";
 
 interface Benchmark {
   /** Starts and stops its own servers. `smoke`: a small run that only shows that the benchmark works. */
@@ -32,9 +33,14 @@ async function main(args: readonly string[]): Promise<void> {
     throw new Error(`Usage: npm run bench -- ${Object.keys(BENCHMARKS).join("|")} [--smoke]`);
   }
   const results: Record<string, object> = {};
-  for (const name of names) {
-    const benchmark = await BENCHMARKS[name]?.();
-    if (benchmark) results[name] = await benchmark.run({ smoke });
+  try {
+    for (const name of names) {
+      console.error(`Running ${name}`);
+      const benchmark = await BENCHMARKS[name]?.();
+      if (benchmark) results[name] = await benchmark.run({ smoke });
+    }
+  } finally {
+    await stopSmokeBroker();
   }
   const machine = { node: process.version, cores: availableParallelism(), memoryGiB: Math.round(totalmem() / 2 ** 30) };
   console.log(JSON.stringify({ machine, smoke, ...results }, undefined, 2));

@@ -6,17 +6,24 @@ import { promisify } from "node:util";
 
 // The benchmarks work, whatever their figures are: those are read by people, from a quiet machine.
 describe("npm run bench", function () {
-  this.timeout(600_000);
+  this.timeout(1_800_000);
 
   // Not "decode" and "neighbours": installing and starting what they need takes a minute, and their parts have tests of their own.
-  for (const name of ["redis", "hdfs", "kafka", "lag", "locks", "search", "tunnel", "streams", "entries", "health"]) {
-    it(`${name} --smoke prints its figures as JSON`, async () => {
-      const args = ["scripts/bench.mjs", name, "--smoke"];
-      const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 16 * 1024 * 1024 });
-      const result = JSON.parse(stdout.slice(stdout.indexOf("{"))) as Record<string, object>;
+  const names = ["redis", "hdfs", "kafka", "lag", "locks", "search", "tunnel", "streams", "entries", "health"];
+  let result: Record<string, unknown>;
+
+  // In one process, which loads the sources once and lets benchmarks share a broker.
+  before(async () => {
+    const args = ["scripts/bench.mjs", ...names, "--smoke"];
+    const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 16 * 1024 * 1024 });
+    result = JSON.parse(stdout.slice(stdout.indexOf("{")));
+  });
+
+  for (const name of names) {
+    it(`${name} --smoke prints its figures as JSON`, () => {
       assert.equal(result.smoke, true);
       const figures = JSON.stringify(result[name]).match(/:\d+(\.\d+)?/g) ?? [];
-      assert.ok(figures.length > 3, JSON.stringify(result));
+      assert.ok(figures.length > 3, JSON.stringify(result[name]));
     });
   }
 

@@ -1,12 +1,10 @@
-import { join } from "node:path";
 import { type SshServers, startSshServers } from "../../dev/servers/access/sshd";
-import { LIBS, LOCAL } from "../../dev/servers/folders";
-import { startKafka, stopKafka } from "../../dev/servers/kafka";
 import { freePort, isListening, launch, stop, waitUntil } from "../../dev/servers/process";
 import type { Session } from "../../src/core/contract/system";
 import { compileFilter } from "../../src/features/search/filter";
 import { withSession } from "../systems/kafka/opened";
 import { searchAll } from "../systems/kafka/search/search-all";
+import { withBroker } from "./broker";
 import { median, thousandths, timed } from "./figures";
 import { NEEDLE, orderOf } from "./search";
 import { fill } from "./search/broker";
@@ -15,17 +13,16 @@ const TOPIC = "orders";
 
 /** A Kafka search through the field `ssh`, against the same search through `ssh -L` and a host map. */
 export async function run({ smoke }: { readonly smoke: boolean }): Promise<object> {
-  const dir = join(LOCAL, "bench", `tunnel-${smoke}`);
   const records = smoke ? 20_000 : 1_000_000;
   const sshd = await startSshServers();
   try {
-    const port = await freePort();
-    const server = await startKafka({ libs: LIBS, dir, port, controllerPort: await freePort() });
-    const lines = Array.from({ length: 20_000 }, (_, number) => orderOf(number, false));
-    await fill({ server, topic: TOPIC, records, needle: NEEDLE }, dir, 4, lines);
-    return { records, ...(await compare(sshd, `localhost:${port}`, smoke ? 1 : 9)) };
+    return await withBroker({ name: "tunnel", smoke }, async (server) => {
+      const lines = Array.from({ length: 20_000 }, (_, number) => orderOf(number, false));
+      await fill({ server, topic: TOPIC, records, needle: NEEDLE }, 4, lines);
+      return { records, ...(await compare(sshd, server.brokers.join(), smoke ? 1 : 9)) };
+    });
   } finally {
-    await Promise.all([stopKafka(dir), sshd.stop()]);
+    await sshd.stop();
   }
 }
 

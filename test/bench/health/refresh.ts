@@ -18,12 +18,12 @@ import { median, tenths, thousandths, timed } from "../figures";
 import { TOOL_OPTIONS } from "../lag/tool";
 
 const AIM = 1 / 20;
-const BROKERS = 3;
 const WARM_UP = 10;
 /** of ours in each round */
 const REFRESHES = 5;
 
 interface Scene {
+  readonly brokers: number;
   readonly topics: number;
   /** of each topic */
   readonly partitions: number;
@@ -46,11 +46,12 @@ export interface RefreshBench {
 }
 
 export async function measureRefresh(scene: Scene): Promise<RefreshBench> {
+  const { brokers } = scene;
   // The data outlast the run, since filling takes its time.
-  const dir = join(LOCAL, "bench", `health-${scene.topics}-${scene.partitions}`);
+  const dir = join(LOCAL, "bench", `health-${brokers}-${scene.topics}-${scene.partitions}`);
   try {
     const ports = { port: await freePort(), controllerPort: await freePort() };
-    const server = await startKafka({ libs: LIBS, dir, ...ports, nodes: BROKERS, controllers: BROKERS, heap: "1g" });
+    const server = await startKafka({ libs: LIBS, dir, ...ports, nodes: brokers, controllers: brokers, heap: "1g" });
     await fill(server, scene);
     return await withSession({ brokers: server.brokers }, {}, (session) => race(server, session, scene));
   } finally {
@@ -113,7 +114,7 @@ async function race(server: KafkaServer, session: Session, scene: Scene): Promis
   }
   const tools = median(topicsTool) + median(quorumTool);
   return {
-    brokers: BROKERS,
+    brokers: scene.brokers,
     partitions,
     refresh: tenths(median(warm)),
     firstRefresh: tenths(median(first)),

@@ -1,15 +1,14 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { LIBS, LOCAL } from "../../../dev/servers/folders";
-import { kafkaTool, startKafka, stopKafka } from "../../../dev/servers/kafka";
-import { freePort } from "../../../dev/servers/process";
+import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import type { Session } from "../../../src/core/contract/system";
 import { compileFilter } from "../../../src/features/search/filter";
 import { NEVER } from "../../support/session";
 import { at, withSession } from "../../systems/kafka/opened";
 import { searchAll } from "../../systems/kafka/search/search-all";
+import { withBroker } from "../broker";
 import { type Haystack, peers } from "./peers";
 
 const KEY = "the customer";
@@ -22,15 +21,12 @@ const PROPERTIES = { "log.index.size.max.bytes": "65536", "num.partitions": "1" 
  * @param lines the values, which are repeated
  */
 export async function searchAtBroker(smoke: boolean, lines: readonly string[], needle: string): Promise<object> {
-  const dir = join(LOCAL, "bench", `search-2-${smoke}`);
   const records = smoke ? 20_000 : 1_000_000;
-  try {
-    const ports = { port: await freePort(), controllerPort: await freePort() };
-    const server = await startKafka({ libs: LIBS, dir, ...ports, heap: "1500m", properties: PROPERTIES });
+  return withBroker({ name: "search", smoke, heap: "1500m", properties: PROPERTIES }, async (server) => {
     const results: Record<string, object> = {};
-    for (const [topic, partitions] of [["few", 4] as const, ["many", smoke ? 100 : 10_000] as const]) {
+    for (const [topic, partitions] of [["few", 4] as const, ["many", smoke ? 20 : 10_000] as const]) {
       const haystack = { server, topic, records, needle };
-      await fill(haystack, dir, partitions, lines);
+      await fill(haystack, partitions, lines);
       const ours = await withSession({ brokers: server.brokers }, {}, async (session) => {
         const search = (query: SearchQuery, limit?: number) => measure(session, topic, query, limit);
         await search({ text: needle });
@@ -46,20 +42,17 @@ export async function searchAtBroker(smoke: boolean, lines: readonly string[], n
       results[topic] = { partitions, records, ours, ...(smoke ? {} : { others: await peers(haystack) }) };
     }
     return results;
-  } finally {
-    await stopKafka(dir);
-  }
+  });
 }
 
 export async function fill(
   { server, topic, records, needle }: Haystack,
-  dir: string,
   partitions: number,
   lines: readonly string[],
 ): Promise<void> {
   const [bootstrap = ""] = server.brokers;
   const tool = (name: string, args: readonly string[], input?: string) =>
-    kafkaTool(server, `org.apache.kafka.tools.${name}`, args, input);
+    kafkaToolOf(server, `org.apache.kafka.tools.${name}`, args, input);
   const ends = await tool("GetOffsetShell", ["--bootstrap-server", bootstrap, "--topic", topic]).catch(() => "");
   if (ends.includes(`${topic}:`)) return;
   // The controller refuses to make 10,000 partitions at once.
@@ -68,8 +61,7 @@ export async function fill(
     made = Math.min(partitions, made + 5_000);
     await tool("TopicCommand", ["--bootstrap-server", bootstrap, change, "--topic", topic, "--partitions", `${made}`]);
   }
-  mkdirSync(dir, { recursive: true });
-  const file = join(dir, "orders.txt");
+  const file = join(server.dir, "orders.txt");
   writeFileSync(file, lines.join("\n"));
   const produce = (count: number) =>
     tool("ProducerPerformance", [
