@@ -18,7 +18,7 @@ export const cassandra: Neighbour = {
   id: NAME,
   title: "Cassandra",
   port: 9042,
-  start: (place) => startCassandra(place),
+  start: (place) => startCassandra(place, { isDurable: true }),
   fill: ({ port }) => withCql(port, fillShop),
   connection: (port) => ({
     servers: [`localhost:${port}`],
@@ -34,12 +34,14 @@ export interface CassandraStart {
   readonly jvm?: readonly string[];
   /** false: it is ready when it listens, for a node that may be unable to check a login yet */
   readonly awaitsLogin?: boolean;
+  /** true: it can be started again with its data. Otherwise, its start and its schema changes are faster. */
+  readonly isDurable?: boolean;
 }
 
 /** Starts one node, as small as it can be. */
 export async function startCassandra(
   { dir, libs, port, log }: Place,
-  { version = LATEST, settings, jvm = [], awaitsLogin = true }: CassandraStart = {},
+  { version = LATEST, settings, jvm = [], awaitsLogin = true, isDurable = false }: CassandraStart = {},
 ): Promise<void> {
   let daemon = running(NAME, dir);
   if (!daemon) {
@@ -63,6 +65,7 @@ export async function startCassandra(
       ...OPTIONS,
       ...manager,
       ...options,
+      ...(isDurable ? [] : NO_FLUSHES),
       ...jvm,
       "-cp",
       join(jars, "*"),
@@ -124,6 +127,9 @@ const OPTIONS: readonly string[] = [
   ...opened("opens", "java.base", ["jdk.internal.module", "jdk.internal.ref", "jdk.internal.reflect"]),
 ];
 
+/** System tables and schema changes are not flushed to the disk. */
+const NO_FLUSHES = ["-Dcassandra.unsafesystem=true", "-Dcassandra.test.flush_local_schema_changes=false"];
+
 const configurationOf = (dir: string, port: number, storagePort: number): Readonly<Record<string, unknown>> => ({
   cluster_name: "Cluster Observer",
   num_tokens: 4,
@@ -153,6 +159,9 @@ const configurationOf = (dir: string, port: number, storagePort: number): Readon
   concurrent_writes: 4,
   concurrent_counter_writes: 4,
   materialized_views_enabled: true,
+  // A busy machine exceeds the defaults of 2 and 5 seconds.
+  write_request_timeout: "30s",
+  counter_write_request_timeout: "30s",
 });
 
 const LOGGING = `<configuration>
@@ -169,7 +178,7 @@ export async function withCql<T>(port: number, use: (client: Client) => Promise<
     contactPoints: [`127.0.0.1:${port}`],
     localDataCenter: "datacenter1",
     credentials: { username: "cassandra", password: "cassandra" },
-    socketOptions: { readTimeout: 60_000 },
+    socketOptions: { readTimeout: 60_000, connectTimeout: 60_000 },
   });
   try {
     await client.connect();

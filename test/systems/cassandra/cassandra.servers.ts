@@ -24,6 +24,7 @@ import { LockMonitor, type LockMonitorParts } from "../../../src/features/locks/
 import { compileFilter } from "../../../src/features/search/filter";
 import { cassandra } from "../../../src/systems/cassandra/system";
 import { keepsTheContract } from "../../support/contract";
+import { eventually } from "../../support/eventually";
 import { healthOf } from "../../support/health";
 import { pagedLabels } from "../../support/pages";
 import { facts, NEVER, openSystem, type SessionOptions, say, using } from "../../support/session";
@@ -34,8 +35,7 @@ const ROOT = root("p", "cassandra");
 const ZOO = child(ROOT, "Zoo");
 const ALL = { offset: 0, length: 10_000_000 };
 
-describe("a real Cassandra", function () {
-  this.timeout(300_000);
+describe("a real Cassandra", () => {
   let authority: Authority;
   let server: OwnNeighbour;
   let session: Session;
@@ -58,7 +58,9 @@ describe("a real Cassandra", function () {
         ssl_context_factory: { class_name: "org.apache.cassandra.security.PEMBasedSslContextFactory" },
       },
     };
-    server = await startOwn({ id: cassandraServer.id, start: (place) => startCassandra(place, { settings }) });
+    // Durable, because a test expects the node to have data on its disk.
+    const options = { settings, isDurable: true };
+    server = await startOwn({ id: cassandraServer.id, start: (place) => startCassandra(place, options) });
     await tell(fillZoo);
     session = await open();
   });
@@ -278,7 +280,9 @@ describe("a real Cassandra", function () {
         };
       });
     await session.close();
-    const before = await state();
+    // The server notices a closed connection a moment later.
+    const disconnected = () => eventually("no connection", state, ({ clients }) => clients.length === 0);
+    const before = await disconnected();
     const sent = new SentLog();
     await using(open({}, { sent }), async (looking) => {
       for (const address of [ROOT, ZOO, child(ZOO, "names"), child(ZOO, "sorted"), child(ZOO, "sorted", ",-5")]) {
@@ -288,7 +292,7 @@ describe("a real Cassandra", function () {
       await looking.read(child(ZOO, "Values", "1"), { ...ALL, decoded: true }, NEVER);
       assert.equal((await state()).clients.length > 0, true);
     });
-    const after = await state();
+    const after = await disconnected();
     assert.deepEqual(after, before);
     assert.deepEqual([after.clients, after.traces], [[], []]);
     const operations = new Set(sent.after(0).map(({ operation }) => operation));

@@ -33,6 +33,7 @@ const SETTINGS = {
   // Every query needs the user's role. Cached, it lets open connections work after system_auth has lost its quorum.
   roles_validity: "1h",
   phi_convict_threshold: 6,
+  auto_snapshot: false,
 };
 
 const simple = (factor: number) => `{ 'class': 'SimpleStrategy', 'replication_factor': ${factor} }`;
@@ -57,7 +58,7 @@ describe("a real Cassandra ring", function () {
     const client = new Client({
       contactPoints: [node.id],
       credentials: { username: "cassandra", password: "cassandra" },
-      socketOptions: { readTimeout: 60_000 },
+      socketOptions: { readTimeout: 60_000, connectTimeout: 60_000 },
       isMetadataSyncEnabled: false,
       policies: {
         loadBalancing: new policies.loadBalancing.AllowListPolicy(new policies.loadBalancing.RoundRobinPolicy(), [
@@ -82,6 +83,19 @@ describe("a real Cassandra ring", function () {
   /** For what fails until the nodes have met, or have the same schema. */
   const soon = <T>(what: string, action: () => Promise<T>) => eventually(what, action, () => true);
 
+  /** Runs a schema change, and waits until each live node has it and knows that the others have it. */
+  async function changeSchema(statement: string, live = ring.nodes): Promise<void> {
+    await run(statement);
+    const versionsAt = async (node: RingNode) => {
+      const peers = await run("SELECT peer_port, schema_version FROM system.peers_v2", node);
+      const livePeers = peers.filter((row) => live.some(({ storagePort }) => storagePort === row.get("peer_port")));
+      const local = await run("SELECT schema_version FROM system.local", node);
+      return [...local, ...livePeers].map((row) => String(row.get("schema_version")));
+    };
+    const versions = async () => (await Promise.all(live.map(versionsAt))).flat();
+    await eventually("one schema version", versions, (all) => new Set(all).size === 1);
+  }
+
   /** The keys reach all replica sets. */
   async function write(keyspace: string, consistency = types.consistencies.quorum): Promise<void> {
     for (let id = 0; id < ROWS; id++) await run(`INSERT INTO ${keyspace}.items (id) VALUES (${id})`, a, consistency);
@@ -89,7 +103,7 @@ describe("a real Cassandra ring", function () {
 
   async function createKeyspace(name: string, replication: string): Promise<void> {
     await run(`CREATE KEYSPACE ${name} WITH replication = ${replication}`);
-    await run(`CREATE TABLE ${name}.items (id int PRIMARY KEY)`);
+    await changeSchema(`CREATE TABLE ${name}.items (id int PRIMARY KEY)`);
     await soon(`all replicas of ${name}`, () => write(name, types.consistencies.all));
   }
 
@@ -146,7 +160,7 @@ describe("a real Cassandra ring", function () {
     assert.deepEqual(health.critical, [a.id, b.id, c.id].sort());
     assert.equal(health.balance[0]?.shares.find(({ node }) => node === c.id)?.value, 2 ** 64);
     await assertStatus(health, "pairs");
-    await run("DROP KEYSPACE pairs");
+    await changeSchema("DROP KEYSPACE pairs");
   });
 
   it("tolerates one failure with replication factor 3, although system_traces has only 2", async () => {
@@ -162,12 +176,12 @@ describe("a real Cassandra ring", function () {
   });
 
   it("names the node that has the only replica of the user's role", async () => {
-    await run(`ALTER KEYSPACE system_auth WITH replication = ${simple(1)}`);
+    await changeSchema(`ALTER KEYSPACE system_auth WITH replication = ${simple(1)}`);
     const holder = await a.nodetool("-pp", "getendpoints", "system_auth", "roles", "cassandra");
     const health = await until("the change", (one) => rulesOf(one).join() === "low-auth-replication");
     const expected = ring.nodes.filter(({ storagePort }) => holder.trim().endsWith(`:${storagePort}`));
     assert.deepEqual([health.state, health.tolerates, health.critical], ["available", 0, [expected[0]?.id]]);
-    await run(`ALTER KEYSPACE system_auth WITH replication = ${simple(3)}`);
+    await changeSchema(`ALTER KEYSPACE system_auth WITH replication = ${simple(3)}`);
     await healthy();
   });
 
@@ -300,7 +314,7 @@ describe("a real Cassandra ring", function () {
   });
 
   it("says which permission is missing where counts do not tell the nodes apart", async () => {
-    await run(`ALTER KEYSPACE system_traces WITH replication = ${simple(3)}`);
+    await changeSchema(`ALTER KEYSPACE system_traces WITH replication = ${simple(3)}`, [a, b]);
     const expected = { [a.id]: true, [b.id]: true, [c.id]: false };
     assert.deepEqual(upOf(await using(open([a, b], { user: "guest" }), healthOf)), expected);
     await using(open([a], { user: "guest" }), async (guest) => {
