@@ -4,8 +4,9 @@ import { pathToFileURL } from "node:url";
 import { LIBS } from "./folders";
 import { DATANODE, daemon, hadoopJars, javaOptions, NAMENODE, runHadoop } from "./hdfs";
 import { writeConfiguration } from "./hdfs-configuration";
-import { daemonsIn, freePort, isListening, running, signalGroup, stop, waitUntil } from "./process";
+import { daemonsIn, freePort, isListening, kill, running, signalGroup, waitUntil } from "./process";
 import type { HdfsServer } from "./shared";
+import { dfsAdmin, haAdmin } from "./toolbox/toolbox";
 
 const JOURNALNODE = "org.apache.hadoop.hdfs.qjournal.server.JournalNode";
 const NAMESERVICE = "ha";
@@ -62,8 +63,7 @@ export class HaHdfs {
   /** Ends nodes as a crash does. */
   async kill(...nodes: readonly HaNode[]): Promise<void> {
     const found = nodes.flatMap((node) => running(node, this.server.dir) ?? []);
-    for (const { pid } of found) signalGroup(pid, "SIGKILL");
-    await Promise.all(found.map((one) => stop(one)));
+    await Promise.all(found.map(kill));
   }
 
   signal(node: HaNode, signal: NodeJS.Signals): void {
@@ -72,15 +72,15 @@ export class HaHdfs {
   }
 
   async stopAll(): Promise<void> {
-    await Promise.all(daemonsIn(this.server.dir).map((one) => stop(one, 0)));
+    await Promise.all(daemonsIn(this.server.dir).map(kill));
   }
 
   haAdmin(...args: readonly string[]): Promise<string> {
-    return runHadoop(this.server, "org.apache.hadoop.hdfs.tools.DFSHAAdmin", args);
+    return haAdmin(this.server, ...args);
   }
 
   dfsAdmin(...args: readonly string[]): Promise<string> {
-    return runHadoop(this.server, "org.apache.hadoop.hdfs.tools.DFSAdmin", args);
+    return dfsAdmin(this.server, ...args);
   }
 
   private programOf(node: HaNode): string[] {

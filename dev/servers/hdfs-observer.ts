@@ -2,9 +2,10 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { LIBS } from "./folders";
-import { daemon, javaOptions, NAMENODE, prepareHdfs, runHadoop } from "./hdfs";
+import { daemon, javaOptions, NAMENODE, prepareHdfs } from "./hdfs";
 import { freePort, isListening, waitUntil } from "./process";
 import type { HdfsServer } from "./shared";
+import { haAdmin } from "./toolbox/toolbox";
 
 /** Starts an active NameNode and an observer that lags an hour behind, without DataNodes. `stopHdfs` stops them. */
 export async function startWithObserver(dir: string): Promise<{ active: HdfsServer; observerUrl: string }> {
@@ -29,6 +30,6 @@ export async function startWithObserver(dir: string): Promise<{ active: HdfsServ
   const second = await daemon("observer", dir, [...args, "-D", "dfs.ha.namenode.id=observer", "-observer"]);
   await waitUntil(first, () => isListening(rpcPort));
   await waitUntil(second, () => isListening(observerRpc));
-  await runHadoop(active, "org.apache.hadoop.hdfs.tools.DFSHAAdmin", ["-transitionToActive", "active"]);
+  await haAdmin(active, "-transitionToActive", "active");
   return { active, observerUrl: `http://localhost:${observerHttp}` };
 }

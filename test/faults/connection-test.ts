@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { findSystem } from "../../src/systems/index";
 import { fieldsOf, said, tested } from "../connections/connection-test/tested";
+import type { LaneTest } from "../support/lanes";
 import type { FaultCluster } from "./fault-cluster";
-import type { LaneTest } from "./lanes";
 import { NAMES, SECURED } from "./subjects";
 import { LONG_TIMEOUT, PARTIAL_TIMEOUT, SHORT_TIMEOUT, type Subject, withinDeadlines } from "./trial";
 

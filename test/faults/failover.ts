@@ -8,9 +8,9 @@ import { hdfs } from "../../src/systems/hdfs/system";
 import { kafka } from "../../src/systems/kafka/system";
 import { computeSlot } from "../../src/systems/redis/client/cluster";
 import { redis } from "../../src/systems/redis/system";
+import type { LaneTest } from "../support/lanes";
 import { type OwnServer, writer } from "../systems/redis/own-server";
 import type { FaultCluster } from "./fault-cluster";
-import type { LaneTest } from "./lanes";
 import { watchedMaster } from "./watched-master";
 
 /** One server takes the place of another. The one of Kafka stays away. */

@@ -1,11 +1,11 @@
 // @needs own:redis own:kafka own:hdfs own:cassandra own:memcached own:mongodb own:rabbitmq own:zookeeper openssl
 
 import assert from "node:assert/strict";
+import { describeInLanes } from "../support/lanes";
 import { absurdAnswers } from "./absurd-answers";
 import { connectionTests } from "./connection-test";
 import { failover } from "./failover";
 import { FaultCluster } from "./fault-cluster";
-import { describeInLanes } from "./lanes";
 import { oneIsAway, oneIsDead } from "./one-of-several";
 import { oneServer } from "./one-server";
 import { underWay } from "./under-way";

@@ -5,8 +5,8 @@ import type { Session } from "../../src/core/contract/system";
 import { hdfs } from "../../src/systems/hdfs/system";
 import { kafka } from "../../src/systems/kafka/system";
 import { redis } from "../../src/systems/redis/system";
+import type { LaneTest } from "../support/lanes";
 import type { FaultCluster } from "./fault-cluster";
-import type { LaneTest } from "./lanes";
 import { PARTIAL_TIMEOUT } from "./trial";
 
 const keys = (session: Session, signal: AbortSignal) =>

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import type { LaneTest } from "../support/lanes";
 import { valuesAt } from "../support/values";
 import type { FaultCluster } from "./fault-cluster";
-import type { LaneTest } from "./lanes";
 import type { Mode } from "./proxy";
 import { NAMES, SECURED } from "./subjects";
 import { LONG_TIMEOUT, PooledConnection, type Seen, SHORT_TIMEOUT } from "./trial";

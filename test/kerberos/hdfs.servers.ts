@@ -9,6 +9,7 @@ import { hdfs } from "../../src/systems/hdfs/system";
 import type { NativeKerberos } from "../../src/systems/kit/kerberos/native";
 import { SessionEditor } from "../support/editor";
 import { facts, NEVER, openSystem, using } from "../support/session";
+import { untilSummary } from "../systems/hdfs/health/verdicts";
 import { at } from "../systems/hdfs/opened";
 import { SETUP_TIMEOUT, useRealm } from "./realm";
 
@@ -67,6 +68,22 @@ describe("HDFS with Kerberos", () => {
       assert.equal((await session.servers?.(NEVER))?.length, 1);
     };
     assert.equal(await countEdits(() => using(open(), browse)), 0);
+  });
+
+  it("reads health with the ticket, which only the NameNodes of the profile get", async () => {
+    const { standbyUrl } = cluster;
+    for (const [standby, role, doubt] of [
+      [[standbyUrl], "standby", ""],
+      [[], "unknown", `; the state of NameNode ${new URL(standbyUrl).host} is unknown`],
+    ] as const) {
+      await using(open({ standby: [...standby] }), async (session) => {
+        const { quorums } = await untilSummary(session, `Available, tolerates 0 failures${doubt}`);
+        assert.deepEqual(
+          quorums[0]?.members.map((member) => member.role),
+          ["active", role],
+        );
+      });
+    }
   });
 
   it("uses one delegation token for parallel reads and downloads", () =>

@@ -94,7 +94,7 @@ describe("a gateway with TLS in front of a real HDFS", () => {
     }
     assert.deepEqual(await files.names(TOP), ["ca.pem", "x"]);
     await files.remove(TOP);
-  }).timeout(60_000);
+  });
 
   it("is not asked when the authority's file is missing or holds none", async () => {
     const missing = await failureOf({ url, ca: join(dir, "none.pem") });

@@ -140,9 +140,12 @@ describe("a NameNode that is frozen", () => {
 
   it("is given up after the time allowed, every call for itself, and answers again when it is well", async () => {
     assert.ok(namenode);
-    await withSession({ url: hdfs.url }, { timeout: 700 }, async (session) => {
+    let timeout = 60_000;
+    await withSession({ url: hdfs.url }, { timeout: () => timeout }, async (session) => {
       assert.ok(isComplete((await session.children(at(), PAGE, NEVER)).coverage));
       signalGroup(namenode.pid, "SIGSTOP");
+      await silence(hdfs.url);
+      timeout = 700;
       const failures = await Promise.all(
         [
           session.children(at(), { ...PAGE, refresh: true }, NEVER),
@@ -157,6 +160,7 @@ describe("a NameNode that is frozen", () => {
         assert.equal(failure.code, "timeout");
         assert.match(failure.message, /HDFS at localhost:\d+ did not respond within 700 ms/);
       }
+      timeout = 60_000;
       signalGroup(namenode.pid, "SIGCONT");
       const { nodes } = await withSession({ url: hdfs.url }, {}, (fresh) => fresh.children(at(), PAGE, NEVER));
       assert.ok(nodes.length > 0);

@@ -7,17 +7,19 @@ import type { HdfsServer } from "../../../../dev/servers/shared";
 import type { Access, Session, Values } from "../../../../src/core/contract/system";
 import { openSession } from "../../../../src/systems/hdfs/session";
 import { SessionEditor } from "../../../support/editor";
-import { NEVER, sessionContext } from "../../../support/session";
+import { NEVER, type SessionOptions, sessionContext } from "../../../support/session";
+
+type Timeout = SessionOptions["timeout"];
 
 /** A session of a profile that may edit. */
-export function openedToEdit(values: Values, timeout = 10_000, access: Access = "edit"): Promise<Session> {
+export function openedToEdit(values: Values, timeout: Timeout = 60_000, access: Access = "edit"): Promise<Session> {
   const profile = { id: "p", name: "P", access };
   const context = sessionContext(values, { timeout });
   return openSession({ profile, name: "hdfs", system: "hdfs", values }, context, NEVER);
 }
 
 export class Editor extends SessionEditor {
-  static async open(server: HdfsServer, more: Values = {}, timeout?: number): Promise<Editor> {
+  static async open(server: HdfsServer, more: Values = {}, timeout?: Timeout): Promise<Editor> {
     return new Editor(await openedToEdit({ url: server.url, user: SUPERUSER, ...more }, timeout));
   }
 }

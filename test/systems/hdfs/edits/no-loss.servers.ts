@@ -8,18 +8,14 @@ import { startHdfs, stopHdfs } from "../../../../dev/servers/hdfs";
 import { HTTP_FS_SETTINGS, HTTP_FS_VERSION, startHttpFs } from "../../../../dev/servers/hdfs-http-fs";
 import { freePort } from "../../../../dev/servers/process";
 import { type HdfsServer, servers } from "../../../../dev/servers/shared";
+import { describeInLanes } from "../../../support/lanes";
 import { changeCases } from "./no-loss/change-cases";
 import { cutCases } from "./no-loss/cut-cases";
-import { useFixture } from "./no-loss/fixture";
+import { type Route, useFixture } from "./no-loss/fixture";
 import { replaceCases } from "./no-loss/replace-cases";
 
-describe("edits through a NameNode with a trash", () => {
+describe("HDFS edits lose nothing", () => {
   const { hdfs } = servers();
-  const fixture = useFixture(() => [hdfs, hdfs.url]);
-  for (const cases of [changeCases, replaceCases, cutCases]) cases(fixture);
-});
-
-describe("edits of an HDFS whose fs.trash.interval is 0", () => {
   const dir = mkdtempSync(join(tmpdir(), "hdfs-no-trash-"));
   let server: HdfsServer;
   let gateway: string;
@@ -42,11 +38,23 @@ describe("edits of an HDFS whose fs.trash.interval is 0", () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  describe("through the NameNode", () => cutCases(useFixture(() => [server, server.url])));
+  const withTrash: Route = () => [hdfs, hdfs.url];
+  const throughHttpFs: Route = () => [server, gateway];
 
-  describe("through HttpFS", () => {
-    const fixture = useFixture(() => [server, gateway]);
-    for (const cases of [changeCases, replaceCases, cutCases]) cases(fixture);
-    cutCases(fixture, { staysDown: false });
+  for (const [title, route] of [
+    ["through a NameNode with a trash", withTrash],
+    ["through HttpFS, with an fs.trash.interval of 0", throughHttpFs],
+  ] as const) {
+    describe(title, () => {
+      const fixture = useFixture(route);
+      for (const cases of [changeCases, replaceCases]) cases(fixture);
+    });
+  }
+
+  describeInLanes("if the connection is cut at each step", (inLane) => {
+    cutCases(inLane, "to a NameNode with a trash", withTrash);
+    cutCases(inLane, "to a NameNode without a trash", () => [server, server.url]);
+    cutCases(inLane, "to HttpFS", throughHttpFs);
+    cutCases(inLane, "to HttpFS", throughHttpFs, { staysDown: false });
   });
 });

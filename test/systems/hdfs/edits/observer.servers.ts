@@ -1,4 +1,4 @@
-// @needs hdfs own:hdfs
+// @needs own:hdfs
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stopHdfs } from "../../../../dev/servers/hdfs";
 import { startWithObserver } from "../../../../dev/servers/hdfs-observer";
-import { type HdfsServer, servers } from "../../../../dev/servers/shared";
+import type { HdfsServer } from "../../../../dev/servers/shared";
 import { dfsOf } from "../../../../dev/servers/toolbox/toolbox";
 import { Files } from "../files";
 import { at } from "../opened";
@@ -17,7 +17,7 @@ describe("editing an HDFS whose first NameNode is an observer", () => {
   const dir = mkdtempSync(join(tmpdir(), "hdfs-observer-"));
   let active: HdfsServer;
   let observerUrl: string;
-  const typeOf = (path: string) => dfsOf({ ...servers().hdfs, fs: active.fs }, ["-stat", "%F", path]);
+  const typeOf = (path: string) => dfsOf(active, ["-stat", "%F", path]);
 
   before(async () => {
     ({ active, observerUrl } = await startWithObserver(dir));

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runHadoop } from "../../../../dev/servers/hdfs";
+import { SUPERUSER } from "../../../../dev/servers/hdfs-configuration";
 import { DATANODES, HaHdfs, type HaNode, JOURNALNODES, NAMENODES } from "../../../../dev/servers/hdfs-ha";
 import { dfsOf } from "../../../../dev/servers/toolbox/toolbox";
 import { formatAddress } from "../../../../src/core/address";
@@ -14,6 +14,7 @@ import { NEVER } from "../../../support/session";
 import { at, opened, withSession } from "../opened";
 import { alarmsOf, memberOf, PATIENT, rulesOf, until, untilSummary } from "./verdicts";
 
+const EC_POLICY = "XOR-2-1-1024k";
 const SETTINGS = {
   "dfs.namenode.stale.datanode.interval": "5000",
   // A DataNode is dead after twice this time and ten heartbeats.
@@ -22,7 +23,7 @@ const SETTINGS = {
   "dfs.ha.log-roll.period": "3600s",
   "dfs.ha.tail-edits.period": "1s",
   "dfs.namenode.redundancy.considerLoad": "false",
-  "dfs.namenode.ec.system.default.policy": "XOR-2-1-1024k",
+  "dfs.namenode.ec.system.default.policy": EC_POLICY,
   "ipc.client.connect.max.retries": "1",
   "dfs.client.failover.max.attempts": "3",
   "dfs.client.retry.window.base": "10",
@@ -30,8 +31,7 @@ const SETTINGS = {
 
 const HEALTHY = "Available, tolerates 1 failure";
 
-describe("the health of HDFS with two NameNodes, three JournalNodes and three DataNodes", function () {
-  this.timeout(300_000);
+describe("the health of HDFS with two NameNodes, three JournalNodes and three DataNodes", () => {
   const dir = mkdtempSync(join(tmpdir(), "hdfs-health-"));
   const local = join(dir, "content");
   let cluster: HaHdfs;
@@ -166,7 +166,8 @@ describe("the health of HDFS with two NameNodes, three JournalNodes and three Da
   });
 
   it("does not promise the default replication if a file has one replica", async () => {
-    await runHadoop(cluster.server, "org.apache.hadoop.fs.FsShell", ["-D", "dfs.replication=1", "-put", local, "/one"]);
+    // A cached client would keep the default replication.
+    await dfs("-D", "fs.hdfs.impl.disable.cache=true", "-D", "dfs.replication=1", "-put", local, "/one");
     await untilSummary(session, "Available, failure tolerance unknown");
     await dfs("-rm", "-skipTrash", "/first");
     const { critical } = await untilSummary(session, "Available, tolerates 0 failures");
@@ -180,7 +181,8 @@ describe("the health of HDFS with two NameNodes, three JournalNodes and three Da
 
   it("tolerates the parity of erasure-coded files", async () => {
     await dfs("-mkdir", "/striped");
-    await runHadoop(cluster.server, "org.apache.hadoop.hdfs.tools.ECAdmin", ["-setPolicy", "-path", "/striped"]);
+    const setPolicy = `${urlOf("nn1")}/webhdfs/v1/striped?op=SETECPOLICY&ecpolicy=${EC_POLICY}&user.name=${SUPERUSER}`;
+    assert.equal((await fetch(setPolicy, { method: "PUT" })).status, 200);
     writeFileSync(join(dir, "stripes"), "x".repeat(2 ** 21));
     await dfs("-put", join(dir, "stripes"), "/striped/file");
     await untilSummary(session, HEALTHY);

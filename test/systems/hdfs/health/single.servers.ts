@@ -12,16 +12,17 @@ import {
   javaOptions,
   NAMENODE,
   prepareHdfs,
-  runHadoop,
   startHdfs,
   stopHdfs,
 } from "../../../../dev/servers/hdfs";
 import { HTTP_FS_SETTINGS, HTTP_FS_VERSION, startHttpFs } from "../../../../dev/servers/hdfs-http-fs";
 import { freePort, isListening, waitUntil } from "../../../../dev/servers/process";
 import type { HdfsServer } from "../../../../dev/servers/shared";
+import { dfsAdmin, dfsOf } from "../../../../dev/servers/toolbox/toolbox";
 import { healthOf } from "../../../support/health";
+import { NEVER } from "../../../support/session";
 import { Files } from "../files";
-import { withSession } from "../opened";
+import { at, withSession } from "../opened";
 import { alarmsOf, PATIENT, rulesOf, until, untilSummary } from "./verdicts";
 
 const startIn = async (dir: string) => ({ libs: LIBS, dir, httpPort: await freePort(), rpcPort: await freePort() });
@@ -35,8 +36,7 @@ function useFolder(): string {
   return dir;
 }
 
-describe("the health of a development HDFS 3.3 with the default replication of 3", function () {
-  this.timeout(300_000);
+describe("a development HDFS 3.3 with the default replication of 3", () => {
   const dir = useFolder();
   const excluded = join(dir, "excluded");
   let server: HdfsServer;
@@ -56,6 +56,19 @@ describe("the health of a development HDFS 3.3 with the default replication of 3
       assert.deepEqual([alarmsOf(health), health.missing], [[], []]);
     }));
 
+  it("is opened, listed and read", async () => {
+    await new Files(server).write(["folder", "greeting.txt"], Buffer.from("hello"));
+    await withSession({ url: server.url, user: "hdfs" }, {}, async (session) => {
+      const { nodes } = await session.children(at("folder"), { limit: 10 }, NEVER);
+      assert.deepEqual(
+        nodes.map(({ label }) => label),
+        ["greeting.txt"],
+      );
+      const { bytes } = await session.read(at("folder", "greeting.txt"), { offset: 0, length: 100 }, NEVER);
+      assert.equal(Buffer.from(bytes).toString(), "hello");
+    });
+  });
+
   it("is unknown through HttpFS", async () => {
     await withSession({ url: await startHttpFs(server), user: "hdfs" }, PATIENT, async (session) => {
       const { summary, tolerates, critical, quorums } = await healthOf(session);
@@ -67,16 +80,15 @@ describe("the health of a development HDFS 3.3 with the default replication of 3
   it("takes no writes while its DataNode is being decommissioned", () =>
     withSession({ url: server.url }, PATIENT, async (session) => {
       writeFileSync(excluded, "127.0.0.1\n");
-      await runHadoop(server, "org.apache.hadoop.hdfs.tools.DFSAdmin", ["-refreshNodes"]);
+      await dfsAdmin(server, "-refreshNodes");
       const health = await untilSummary(session, "Unavailable: too few DataNodes are in service");
       assert.ok(rulesOf(health).includes("decommissioning"));
       const put = ["-put", excluded, "/second"];
-      await assert.rejects(runHadoop(server, "org.apache.hadoop.fs.FsShell", put), /could only be written to 0/);
+      await assert.rejects(dfsOf(server, put), /could only be written to 0/);
     }));
 });
 
-describe("the health of an HDFS with bad disks, whose JMX is for administrators", function () {
-  this.timeout(300_000);
+describe("the health of an HDFS with bad disks, whose JMX is for administrators", () => {
   const dir = useFolder();
   const folders = (...names: string[]) => names.map((name) => pathToFileURL(join(dir, name)).href).join(",");
   let server: HdfsServer;
@@ -113,9 +125,9 @@ describe("the health of an HDFS with bad disks, whose JMX is for administrators"
     withSession({ url: server.url, user: "operator" }, PATIENT, async (session) => {
       await untilSummary(session, "Unavailable: the DataNodes are full");
       const put = ["-put", join(dir, "conf", "core-site.xml"), "/file"];
-      await assert.rejects(runHadoop(server, "org.apache.hadoop.fs.FsShell", put), /could only be written to 0/);
+      await assert.rejects(dfsOf(server, put), /could only be written to 0/);
       rmSync(join(dir, "second", "current"), { recursive: true });
-      await runHadoop(server, "org.apache.hadoop.hdfs.tools.DFSAdmin", ["-rollEdits"]);
+      await dfsAdmin(server, "-rollEdits");
       const health = await until(session, (one) => alarmsOf(one).length === 3);
       assert.deepEqual(alarmsOf(health).sort(), ["datanodes-full", "failed-name-directory", "failed-volumes"]);
     }));

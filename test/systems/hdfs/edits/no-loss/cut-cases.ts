@@ -1,28 +1,34 @@
 import assert from "node:assert/strict";
 import { CutProxy } from "../../../../support/cut-proxy";
 import { told } from "../../../../support/editor";
+import type { LaneTest } from "../../../../support/lanes";
 import { NEVER } from "../../../../support/session";
 import { at } from "../../opened";
 import { Editor } from "../editing";
-import type { Fixture } from "./fixture";
+import { createDirectory, type Route } from "./fixture";
 
-export function cutCases(fixture: () => Fixture, { staysDown = true } = {}): void {
-  describe(`with a connection that is cut at each step and ${staysDown ? "stays down" : "comes back"}`, () => {
-    let proxy: CutProxy;
-    let editor: Editor;
+type Setup = Awaited<ReturnType<typeof createDirectory>> & { readonly proxy: CutProxy; readonly editor: Editor };
 
-    beforeEach(async () => {
-      const { server, url } = fixture();
-      proxy = await new CutProxy(Number(new URL(url).port)).start();
-      editor = await Editor.open(server, { url: `http://127.0.0.1:${proxy.port}` });
+/** Each test has a lane of its own, because edits wait before they continue after a cut. */
+export function cutCases(inLane: LaneTest, name: string, route: Route, { staysDown = true } = {}): void {
+  const suite = `${name}, and ${staysDown ? "stays down" : "comes back"}`;
+  const cutTest = (title: string, test: (setup: Setup) => Promise<void>) =>
+    inLane(`${suite}: ${title}`, title, async () => {
+      const [server, url] = route();
+      const directory = await createDirectory(server);
+      const proxy = await new CutProxy(Number(new URL(url).port)).start();
+      try {
+        const editor = await Editor.open(server, { url: `http://127.0.0.1:${proxy.port}` });
+        await test({ ...directory, proxy, editor }).finally(() => editor.close());
+      } finally {
+        await Promise.all([proxy.stop(), directory.remove()]);
+      }
     });
 
-    afterEach(() => Promise.all([editor.close(), proxy.stop()]));
-
-    it("an upload replaces the file, keeps it, or says where it is", () =>
+  describe(suite, () => {
+    cutTest("an upload replaces the file, keeps it, or says where it is", ({ top, local, files, dfs, proxy, editor }) =>
       proxy.atEachStep(
         async (arm, step) => {
-          const { top, local, files, dfs } = fixture();
           const directory = [top, String(step)];
           await files.write([...directory, "x"], Buffer.from("old"));
           const plan = await editor.plan("upload", at(...directory), { files: [local] });
@@ -41,12 +47,12 @@ export function cutCases(fixture: () => Fixture, { staysDown = true } = {}): voi
           );
         },
         { staysDown },
-      ));
+      ),
+    );
 
-    it("a move leaves each file in the source or the target, as reported", () =>
+    cutTest("a move leaves each file in the source or the target, as reported", ({ top, files, dfs, proxy, editor }) =>
       proxy.atEachStep(
         async (arm, step) => {
-          const { top, files, dfs } = fixture();
           const [from, to] = [`from${step}`, `to${step}`];
           await files.mkdir(top, to);
           for (const name of ["a", "b"]) await files.write([top, from, name], Buffer.alloc(0));
@@ -62,6 +68,7 @@ export function cutCases(fixture: () => Fixture, { staysDown = true } = {}): voi
           assert.ok(unreported === 0 || (unreported === 1 && outcome.failed[0]?.unconfirmed), report);
         },
         { staysDown },
-      ));
+      ),
+    );
   });
 }

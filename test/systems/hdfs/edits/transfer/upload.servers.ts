@@ -38,17 +38,23 @@ describe("uploading to a real HDFS", () => {
   let editor: Editor;
   /** whose DataNode is behind the proxy */
   let slow: Editor;
+  let slowTimeout = 60_000;
 
   before(async () => {
     await proxy.start();
     await files.mkdir(TOP);
     editor = await Editor.open(hdfs);
-    slow = await Editor.open(hdfs, { hostMap: { [`localhost:${dataPort(hdfs)}`]: `127.0.0.1:${proxy.port}` } }, 3_000);
+    slow = await Editor.open(
+      hdfs,
+      { hostMap: { [`localhost:${dataPort(hdfs)}`]: `127.0.0.1:${proxy.port}` } },
+      () => slowTimeout,
+    );
   });
 
   beforeEach(() => {
     proxy.rate = Number.POSITIVE_INFINITY;
     proxy.cuts = [];
+    slowTimeout = 60_000;
   });
 
   after(async () => {
@@ -242,6 +248,7 @@ describe("uploading to a real HDFS", () => {
       const file = join(folder, "still");
       await writeFile(file, randomBytes(MB * 3));
       await files.mkdir(TOP, "still");
+      slowTimeout = 3_000;
       proxy.rate = MB / 2;
       // At this rate the file needs six seconds, which is longer than the timeout.
       const outcome = await slow.do("upload", at(TOP, "still"), { files: [file] });
