@@ -76,6 +76,9 @@ async function chooseNode({ dir, port }: Place, bin: string, member?: Member): P
   return { amqp, epmd: member?.epmd.port ?? (await freePort()), node: await freePort(), bin, member };
 }
 
+/** Erlang options: one scheduler thread, which does not spin while it waits. */
+const SMALL_VM = "+S 1:1 +SDio 1 +A 4 +sbwt none +sbwtdcpu none +sbwtdio none";
+
 /** All that belongs to a node is in its folder, also its port mapper: otherwise, Erlang leaves one running for ever. */
 function environment(dir: string, { epmd, node, bin, member }: Node): NodeJS.ProcessEnv {
   const { PATH, LANG = "C.UTF-8" } = process.env;
@@ -96,9 +99,9 @@ function environment(dir: string, { epmd, node, bin, member }: Node): NodeJS.Pro
     RABBITMQ_PID_FILE: join(dir, "node-id"),
     // Runs the node itself, not a shell that waits for it.
     RUNNING_UNDER_SYSTEMD: "true",
-    // One thread, which does not spin while it waits; other nodes may only come from this machine.
-    RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS:
-      "+S 1:1 +SDio 1 +A 4 +sbwt none +sbwtdcpu none +sbwtdio none -kernel inet_dist_use_interface {127,0,0,1}",
+    // Other nodes may only come from this machine.
+    RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: `${SMALL_VM} -kernel inet_dist_use_interface {127,0,0,1}`,
+    RABBITMQ_CTL_ERL_ARGS: SMALL_VM,
   };
 }
 

@@ -7,7 +7,8 @@ export async function connected<T>(
   { dir }: Pick<OwnNeighbour, "dir">,
   use: (channel: ConfirmChannel) => Promise<T>,
 ): Promise<T> {
-  const options = { clientProperties: { connection_name: "test program" } };
+  // With Nagle's algorithm, each request that follows one without a response would wait 40 ms.
+  const options = { noDelay: true, clientProperties: { connection_name: "test program" } };
   const connection = await connect({ hostname: "127.0.0.1", port: amqpPort(dir), ...LOGIN }, options);
   try {
     return await use(await connection.createConfirmChannel());

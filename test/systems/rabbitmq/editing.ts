@@ -107,8 +107,7 @@ export function edits(server: () => OwnNeighbour): void {
     assert.equal((await look())?.tone, "muted", "the row shows at once that nothing is left");
   });
 
-  it("loses no message when the connection breaks at any moment", async function () {
-    this.timeout(120_000);
+  it("loses no message when the connection breaks at any moment", async () => {
     const all = Array.from({ length: 60 }, (_, index) => `${index}`);
     for (const bytes of [700, 1_500, 2_500, 4_000]) {
       await connected(server(), async (channel) => {
@@ -127,9 +126,17 @@ export function edits(server: () => OwnNeighbour): void {
           .finally(() => broken.close());
       });
       assert.match(outcome.join("\n"), /closed the connection/, `${bytes}`);
-      const [left, moved] = [await messagesOf("from"), await messagesOf("to")];
-      const found = new Set([...left, ...moved].map(({ content }) => content.toString()));
-      assert.deepEqual([...found].sort(), [...all].sort(), `${bytes}`);
+      // The server requeues unacknowledged messages only when it has noticed the broken connection.
+      const read = async () => {
+        const messages = [...(await messagesOf("from")), ...(await messagesOf("to"))];
+        return [...new Set(messages.map(({ content }) => content.toString()))];
+      };
+      const found = await eventually(
+        `all messages after a break at ${bytes}`,
+        read,
+        ({ length }) => length >= all.length,
+      );
+      assert.deepEqual(found.sort(), [...all].sort(), `${bytes}`);
       await purge("from");
       await purge("to");
     }

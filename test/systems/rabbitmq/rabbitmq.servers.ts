@@ -28,6 +28,8 @@ for (const version of [undefined, "4.2.5"]) {
       const configuration = [
         // Milliseconds: new counts come sooner than with the usual 5,000, but the server then tells most rates as 0.
         "collect_statistics_interval = 1000",
+        // Seconds: the API collects the counts at the shortest interval of these policies, usually 5.
+        ...["global", "basic", "detailed"].map((name) => `management.sample_retention_policies.${name}.minute = 1`),
         `listeners.ssl.1 = 127.0.0.1:${await freePort()}`,
         "management.ssl.ip = 127.0.0.1",
         `management.ssl.port = ${tlsPort}`,

@@ -142,8 +142,11 @@ export function predictsFailures(findBin: () => Promise<string | undefined>): vo
     connected(third, async (channel) => {
       await channel.assertQueue("replies", { exclusive: true });
       await channel.assertQueue("notifications", { autoDelete: true });
-      const health = await untilHealthy();
-      assert.equal(health.balance[0]?.shares[2]?.value, 2);
+      const health = await until(
+        "both queues",
+        ({ balance, missing }) => balance[0]?.shares[2]?.value === 2 && !missing.length,
+      );
+      assert.equal(health.summary, "Available, tolerates 1 failure");
       await channel.deleteQueue("notifications");
     }));
 
@@ -211,7 +214,9 @@ export function predictsFailures(findBin: () => Promise<string | undefined>): vo
     await second.kill();
     await untilConfirmed("orders");
     await untilConfirmed("events");
-    const health = await until("the failover", ({ state }) => state === "degraded");
+    // The statistics may name the old leader for a moment longer.
+    const hasNewLeader = (one: Verdict) => [first, third].map(idOf).includes(quorumOf(one, "orders")?.leader ?? "");
+    const health = await until("the failover", (one) => one.state === "degraded" && hasNewLeader(one));
     assert.match(health.summary, /^Degraded: node rabbit-2@localhost is down; the next failure stops writes to /);
     assert.deepEqual([health.tolerates, health.critical], [0, [first, third].map(idOf)]);
     const orders = quorumOf(health, "orders");
@@ -247,8 +252,10 @@ export function predictsFailures(findBin: () => Promise<string | undefined>): vo
     const before = await until("the classic queue", ({ critical }) => critical.length > 0);
     assert.deepEqual([before.summary, before.critical], ["Available, tolerates 0 failures", [idOf(third)]]);
 
-    await using(opened(first, { timeout: 4_000 }), async (impatient) => {
+    let timeout = 60_000;
+    await using(opened(first, { timeout: () => timeout }), async (impatient) => {
       third.signal("SIGSTOP");
+      timeout = 4_000;
       const waiting = await healthOf(impatient);
       assert.equal(waiting.state, "unknown");
       assert.match(waiting.summary, /may be waiting for a node that does not respond/);
