@@ -1,4 +1,5 @@
 // @needs own:kafka own:hdfs @alone
+// Alone, because `npm start` deletes and rebuilds dist/, from which the windows of other tests load the extension.
 
 import assert from "node:assert/strict";
 import { type ChildProcess, execFile, spawn } from "node:child_process";

@@ -52,14 +52,14 @@ export async function startMongodb(place: Place, args: readonly string[] = [], v
 export async function startMongos({ dir, port, libs }: Place, configServers: string): Promise<void> {
   const command = join(dirname(await program(libs, "8.0")), "mongos");
   const args = [
-    ...["--configdb", configServers, "--port", `${port}`, "--bind_ip", "127.0.0.1"],
+    ...["--configdb", configServers, "--port", `${port}`, "--bind_ip", "127.0.0.1", "--nounixsocket"],
     ...["--setParameter", "mongosShutdownTimeoutMillisForSignaledShutdown=0"],
   ];
   await waitUntil(await launch({ name: "mongos", dir, command, args }), () => isListening(port));
 }
 
 const options = ({ dir, port }: Place): readonly string[] => [
-  ...["--dbpath", dir, "--port", `${port}`, "--bind_ip", "127.0.0.1"],
+  ...["--dbpath", dir, "--port", `${port}`, "--bind_ip", "127.0.0.1", "--nounixsocket"],
   // By default, it would take half of the machine's memory.
   ...["--wiredTigerCacheSizeGB", "0.25"],
 ];

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Values } from "../../../src/core/contract/system";
 import { LIBS } from "../folders";
-import { daemonsIn, freePort, stop } from "../process";
+import { daemonsIn, freePort, kill, stop } from "../process";
 
 /**
  * A real server beside Redis, Kafka and HDFS. `npm start -- --with <id>` adds it to the local cluster; tests start one of
@@ -49,7 +49,8 @@ export async function startOwn(neighbour: Pick<Neighbour, "id" | "start">): Prom
   const dir = mkdtempSync(join(tmpdir(), `observer-${neighbour.id}-`));
   const place = { libs: LIBS, dir, port: await freePort() };
   const end = async () => {
-    await stopIn(dir);
+    // A clean shutdown takes seconds, and only saves data that are removed anyway.
+    for (const folder of [join(dir, "living"), dir]) await Promise.all(daemonsIn(folder).map(kill));
     rmSync(dir, { recursive: true, force: true });
   };
   try {

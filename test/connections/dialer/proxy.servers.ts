@@ -15,8 +15,7 @@ const dialerFor = (proxy: string, password?: string, editor?: EditorProxy) =>
   new Dialer({ proxy }, async () => password, { timeout: () => 30_000, editorProxy: async () => editor }, NEVER);
 
 for (const protocol of ["http", "socks5"] as const)
-  describe(`a ${protocol} proxy`, function () {
-    this.timeout(60_000);
+  describe(`a ${protocol} proxy`, () => {
     let proxy: RunningProxy;
     let far: FarServer;
 

@@ -18,8 +18,7 @@ import { NEVER } from "../../support/session";
 import { eventually } from "../../workbench/eventually";
 import { exchange, type FarServer, startFarServer } from "./far-server";
 
-describe("SSH routes", function () {
-  this.timeout(120_000);
+describe("SSH routes", () => {
   let sshd: SshServers;
   let far: FarServer;
   const pools: SessionPool[] = [];

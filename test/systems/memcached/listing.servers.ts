@@ -18,8 +18,7 @@ const KEYS = 200_000;
 describe("a Memcached with many keys", () => {
   let server: OwnNeighbour;
 
-  before(async function () {
-    this.timeout(60_000);
+  before(async () => {
     server = await startOwn(memcachedServer);
     const lines = Array.from({ length: KEYS }, (_, index) => `set app:${index % 7}:${index} 0 0 1 noreply\r\nx`);
     await tellMemcached(server.port, lines);
@@ -39,8 +38,7 @@ describe("a Memcached with many keys", () => {
     return page;
   }
 
-  it("shows some of them at once, and then all", async function () {
-    this.timeout(60_000);
+  it("shows some of them at once, and then all", async () => {
     await using(open(), async (session) => {
       const first = await session.children(ROOT, { limit: 10 }, NEVER);
       assert.match(say(first.coverage.gaps[0]?.why), /^Scanned [\d,]+ of about 200,000 keys$/);
@@ -49,8 +47,7 @@ describe("a Memcached with many keys", () => {
     });
   });
 
-  it("pauses at the limit, and begins again where the user goes on", async function () {
-    this.timeout(60_000);
+  it("pauses at the limit, and begins again where the user goes on", async () => {
     await using(open({ scanLimit: 50_000 }), async (session) => {
       const paused = await whole(session, await session.children(ROOT, { limit: 10 }, NEVER));
       assert.equal(paused.coverage.gaps[0]?.state, "resume");

@@ -20,8 +20,7 @@ describeMongodb("changes of a real MongoDB", () => {
   let server: OwnNeighbour;
   let session: Session;
 
-  before(async function () {
-    this.timeout(180_000);
+  before(async () => {
     server = await startReplicaSet();
     const values = { url: `mongodb://127.0.0.1:${server.port}` };
     session = await openSystem(mongodb, "mongodb", values, { access: "edit" });

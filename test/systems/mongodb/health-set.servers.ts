@@ -53,8 +53,7 @@ function replicaSet(...settings: readonly Document[]): OwnSet {
   return set;
 }
 
-describeMongodb("the health of a MongoDB replica set of three", function () {
-  this.timeout(240_000);
+describeMongodb("the health of a MongoDB replica set of three", () => {
   const set = replicaSet({}, {}, {});
   const roles = async () => {
     const { primary } = await set.settled();
@@ -105,7 +104,10 @@ describeMongodb("the health of a MongoDB replica set of three", function () {
     const closed = await new CutProxy(0).start();
     await closed.stop();
     const hostMap = { [primary]: `127.0.0.1:${closed.port}`, [second]: `127.0.0.1:${closed.port}` };
-    const health = await using(open(first, { hostMap }), healthOf);
+    // A secondary learns the states of the others a heartbeat later.
+    const health = await using(open(first, { hostMap }), (own) =>
+      until(own, "its view", ({ tolerates }) => tolerates === 1),
+    );
     assert.deepEqual([health.summary, health.quorums[0]?.leader], ["Available, tolerates 1 failure", primary]);
   });
 
@@ -203,15 +205,16 @@ describeMongodb("the health of a MongoDB replica set of three", function () {
   });
 });
 
-describeMongodb("the health of a MongoDB with a secondary, an arbiter and a delayed member", function () {
-  this.timeout(240_000);
+describeMongodb("the health of a MongoDB with a secondary, an arbiter and a delayed member", () => {
   const delayed = { priority: 0, votes: 0, hidden: true, secondaryDelaySecs: 3_600 };
   const set = replicaSet({}, { priority: 0 }, { arbiterOnly: true }, delayed);
 
   it("has no failure to spare, since the arbiter acknowledges no writes", async () => {
     const [primary = "", secondary = "", arbiter = "", last = ""] = set.ids;
     await using(open(arbiter), async (session) => {
-      const health = await healthOf(session);
+      // The arbiter learns the states of the others a heartbeat later.
+      const isKnown = (one: Health) => one.state === "available" && members(one).every(({ up }) => up);
+      const health = await until(session, "all members", isKnown);
       assert.deepEqual([health.summary, health.critical], ["Available, tolerates 0 failures", [primary, secondary]]);
       assert.deepEqual(
         members(health).map(({ role }) => role),

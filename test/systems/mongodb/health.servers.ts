@@ -18,8 +18,7 @@ const open = (server: OwnNeighbour) => openSystem(mongodb, "mongodb", { url: `mo
 const health = (server: OwnNeighbour) => using(open(server), healthOf);
 const rules = async (server: OwnNeighbour) => (await health(server)).findings.map(({ rule }) => rule);
 
-describeMongodb("the health of MongoDB", function () {
-  this.timeout(240_000);
+describeMongodb("the health of MongoDB", () => {
   const servers: OwnNeighbour[] = [];
   const own = async (starting: Promise<OwnNeighbour>) => {
     const server = await starting;
@@ -49,6 +48,7 @@ describeMongodb("the health of MongoDB", function () {
       findings: [],
       balance: [],
       missing: [],
+      complete: true,
     });
     await assert.rejects(session.health?.sample(NEVER) ?? Promise.resolve(), { code: "cancelled" });
     assert.equal(await status("logicalSessionRecordCache", "activeSessionsCount"), 0);

@@ -37,8 +37,7 @@ for (const version of ["4.2", "8.0"])
       return (await total()) - before;
     }
 
-    before(async function () {
-      this.timeout(180_000);
+    before(async () => {
       server = await startOwn({ id: "mongodb", start: (place) => startMongodb(place, [], version) });
       await tell({ create: "people", collation: { locale: "en", strength: 1 } });
       await tell({ insert: "people", documents: Array.from({ length: 2_000 }, (_, id) => person(id)) });

@@ -31,10 +31,14 @@ describeMongodb("many documents in a real MongoDB", () => {
     return answer;
   };
 
-  before(async function () {
-    this.timeout(180_000);
+  before(async () => {
     // Sessions of clients would be written to the log every second.
-    server = await startReplicaSet("--setParameter", "logicalSessionRefreshMillis=1000");
+    server = await startReplicaSet(
+      "--setParameter",
+      "logicalSessionRefreshMillis=1000",
+      "--setParameter",
+      "enableTestCommands=1",
+    );
     await tell("large", {
       aggregate: 1,
       pipeline: [
@@ -123,15 +127,16 @@ describeMongodb("many documents in a real MongoDB", () => {
   });
 
   it("are not searched for longer than a call may take", async () => {
-    const hurried = await openSystem(
-      mongodb,
-      "mongodb",
-      { url: `mongodb://127.0.0.1:${server.port}` },
-      { timeout: 50 },
-    );
-    const slow = hurried.children(MANY, { limit: 3, filter: "{ nothing: /^(a+)+$/, rest: 99 }" }, NEVER);
-    await assert.rejects(slow, { code: "tooLarge", message: /took too long.*index/ });
-    await hurried.close();
+    // The query stalls until its own time limit ends it, which must come before the timeout of the call.
+    const stall = (mode: string) =>
+      tell("admin", {
+        configureFailPoint: "shardWaitInFindBeforeMakingBatch",
+        mode,
+        data: { shouldCheckForInterrupt: true },
+      });
+    await stall("alwaysOn");
+    const slow = session.children(MANY, { limit: 3, filter: "{ rest: 99 }" }, NEVER);
+    await assert.rejects(slow, { code: "tooLarge", message: /took too long.*index/ }).finally(() => stall("off"));
   });
 
   it("show the beginning of a time series, and say that it is one", async () => {

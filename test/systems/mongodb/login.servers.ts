@@ -30,8 +30,7 @@ describeMongodb("a MongoDB with users and TLS", () => {
   let authority: Authority;
   let url = "";
 
-  before(async function () {
-    this.timeout(180_000);
+  before(async () => {
     authority = new Authority();
     for (const name of ["localhost", "reader"]) authority.sign(name);
     const both = authority.file("both.pem");

@@ -17,8 +17,7 @@ const ITEMS = child(root("p", "mongodb"), "shop", "items");
 describeMongodb("a replica set of real MongoDBs", () => {
   const servers: OwnNeighbour[] = [];
 
-  before(async function () {
-    this.timeout(180_000);
+  before(async () => {
     for (let index = 0; index < 3; index++)
       servers.push(await startOwn({ id: "mongodb", start: (place) => startMongodb(place, MEMBER) }));
     const [first, second, third] = servers.map(({ port }) => port);

@@ -46,8 +46,7 @@ describeMongodb("a real MongoDB", () => {
     documents: documents.map(parseDocument),
   });
 
-  before(async function () {
-    this.timeout(180_000);
+  before(async () => {
     await python(PYMONGO);
     server = await startReplicaSet("--setParameter", "logicalSessionRefreshMillis=1000");
     await tell("shop", ...shopCommands(1_800_000_000_000));
@@ -232,5 +231,5 @@ print("same")`;
     writeFileSync(file, JSON.stringify(written));
     const url = `mongodb://127.0.0.1:${server.port}/?directConnection=true`;
     assert.equal((await runPython(program, { URL: url, FILE: file }, PYMONGO)).trim(), "same");
-  }).timeout(60_000);
+  });
 });

@@ -19,8 +19,7 @@ suite("MongoDB 4.2", () => {
   let server: OwnNeighbour;
   let session: Session;
 
-  before(async function () {
-    this.timeout(180_000);
+  before(async () => {
     server = await startOwn({ id: "mongodb", start: (place) => startMongodb(place, [], "4.2") });
     await tellMongodb(server.port, "shop", ...shopCommands(1_800_000_000_000));
     session = await openSystem(mongodb, "mongodb", { url: `mongodb://127.0.0.1:${server.port}` }, { access: "edit" });

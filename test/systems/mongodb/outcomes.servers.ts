@@ -21,8 +21,7 @@ describeMongodb("outcomes of edits on a replica set whose secondary is stalled",
     tellMongodb(primary.port, "shop", { insert, documents: ids.map((_id) => ({ _id })), writeConcern: { w } });
   const stored = (name: string) => pymongo(primary.port, `list(db.${name}.find().sort("_id"))`);
 
-  before(async function () {
-    this.timeout(180_000);
+  before(async () => {
     const failPoints = ["--setParameter", "enableTestCommands=1"];
     primary = await startReplicaSet(...failPoints);
     secondary = await startOwn({ id: "mongodb", start: (place) => startMongodb(place, [...MEMBER, ...failPoints]) });
@@ -39,8 +38,7 @@ describeMongodb("outcomes of edits on a replica set whose secondary is stalled",
     proxy = await new CutProxy(primary.port).start();
   });
 
-  after(async function () {
-    this.timeout(120_000);
+  after(async () => {
     await proxy?.stop();
     if (secondary) await tellMongodb(secondary.port, "admin", { configureFailPoint: "stopReplProducer", mode: "off" });
     await secondary?.stop();
@@ -51,8 +49,10 @@ describeMongodb("outcomes of edits on a replica set whose secondary is stalled",
 
   it("reports a missed default write concern as unconfirmed", async () => {
     await add("plain", 1, 1);
-    const editor = await open(primary.port, "", { timeout: 3_000 });
-    await assert.rejects(apply(editor.save("plain", 1, "n: 1")), { unconfirmed: true });
+    let timeout = 60_000;
+    const plan = await (await open(primary.port, "", { timeout: () => timeout })).save("plain", 1, "n: 1");
+    timeout = 5_000;
+    await assert.rejects(apply(plan), { unconfirmed: true });
     assert.deepEqual(await stored("plain"), [{ _id: 1, n: 1 }]);
   });
 
@@ -99,9 +99,11 @@ describeMongodb("outcomes of edits on a replica set whose secondary is stalled",
   });
 
   it("stops waiting for a frozen server", async () => {
-    const plan = await (await open(primary.port, "w=1", { timeout: 2_000 })).insert("frozen", "{}");
+    let timeout = 60_000;
+    const plan = await (await open(primary.port, "w=1", { timeout: () => timeout })).insert("frozen", "{}");
     const data = { failCommands: ["insert"], appName: "Cluster Observer", blockConnection: true, blockTimeMS: 6_000 };
     await tellMongodb(primary.port, "admin", { configureFailPoint: "failCommand", mode: { times: 1 }, data });
+    timeout = 2_000;
     await assert.rejects(apply(plan), { unconfirmed: true });
   });
 
@@ -137,5 +139,5 @@ describeMongodb("outcomes of edits on a replica set whose secondary is stalled",
         assert.ok(actual[step] >= done && actual[step] <= done + unconfirmed, `step ${step}`);
       // Only the request and the response of a write leave doubt.
       assert.equal(reports.filter(({ unconfirmed }) => unconfirmed).length, edit === "delete" ? 4 : 2);
-    }).timeout(120_000);
+    });
 });

@@ -12,8 +12,7 @@ describeMongodb("edits on a sharded MongoDB", () => {
   const open = shopEditors();
   let port = 0;
 
-  before(async function () {
-    this.timeout(180_000);
+  before(async () => {
     const config = await startNamedSet("first", "--configsvr");
     servers.push(config);
     const shard = await startNamedSet("second", "--shardsvr");
@@ -37,8 +36,7 @@ describeMongodb("edits on a sharded MongoDB", () => {
     );
   });
 
-  after(async function () {
-    this.timeout(120_000);
+  after(async () => {
     for (const server of servers.reverse()) await server.stop();
   });
 

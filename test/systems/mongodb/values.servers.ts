@@ -19,8 +19,7 @@ describeMongodb("what MongoDB edits write and destroy", () => {
   const add = (insert: string, fields: string) => tell({ insert, documents: [parseDocument(`{ _id: 1, ${fields} }`)] });
   const read = (expression: string) => pymongo(server.port, expression);
 
-  before(async function () {
-    this.timeout(180_000);
+  before(async () => {
     server = await startOwn(mongodb);
   });
   beforeEach(async () => {
@@ -156,5 +155,5 @@ describeMongodb("what MongoDB edits write and destroy", () => {
     assert.match(report, /^Not deleted: 1. Your user is not authorized to/);
     assert.doesNotMatch(report, /private/);
     assert.match(planned(plan), /is not authorized to check whether this collection is capped.*whether a TTL index/);
-  }).timeout(120_000);
+  });
 });

@@ -17,8 +17,7 @@ import { open, transactions, zkCli } from "./tools";
 
 const ROOT = root("p", "zookeeper");
 
-describe("edits of ZooKeeper", function () {
-  this.timeout(60_000);
+describe("edits of ZooKeeper", () => {
   let server: OwnNeighbour;
   let session: Session;
   let holder: Holder;

@@ -55,6 +55,7 @@ describe("the health of a standalone ZooKeeper", () => {
           findings: [],
           balance: [],
           missing: [],
+          complete: true,
         });
         assert.deepEqual(
           (await transactions(server)).map(({ type }) => type),
@@ -65,8 +66,7 @@ describe("the health of a standalone ZooKeeper", () => {
   }
 });
 
-describe("the health of three ZooKeepers and an observer that allow mntr", function () {
-  this.timeout(240_000);
+describe("the health of three ZooKeepers and an observer that allow mntr", () => {
   const ensemble = new OwnEnsemble({
     voters: 3,
     observers: 1,
@@ -190,8 +190,7 @@ describe("the health of three ZooKeepers and an observer that allow mntr", funct
   });
 });
 
-describe("the health of three ZooKeepers with the default whitelist and no client ports in their configuration", function () {
-  this.timeout(240_000);
+describe("the health of three ZooKeepers with the default whitelist and no client ports in their configuration", () => {
   const ensemble = new OwnEnsemble({ voters: 3 });
 
   before(() => ensemble.start());

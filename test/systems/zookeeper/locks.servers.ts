@@ -10,11 +10,11 @@ import { child, root } from "../../../src/core/address";
 import { events, evidenceOf, holdersOf, titleOf, Watching } from "../../features/locks/watching";
 import { open } from "./tools";
 
-/** milliseconds after which a session ends whose program was killed */
-const SESSION = 2_000;
+/** Session timeouts in milliseconds: the longest that the server allows, and that of the program that is killed. */
+const LONG_SESSION = 20_000;
+const SHORT_SESSION = 6_000;
 
-describe("locks in ZooKeeper", function () {
-  this.timeout(60_000);
+describe("locks in ZooKeeper", () => {
   let server: OwnNeighbour;
   let watching: Watching;
   let curator: Holder;
@@ -22,7 +22,7 @@ describe("locks in ZooKeeper", function () {
 
   before(async () => {
     server = await startOwn(zookeeper);
-    [curator, kazoo] = await Promise.all([curatorHolder(server, SESSION), kazooHolder(server.port)]);
+    [curator, kazoo] = await Promise.all([curatorHolder(server, LONG_SESSION), kazooHolder(server.port)]);
     watching = Watching.on(await open(server));
   });
 
@@ -34,7 +34,7 @@ describe("locks in ZooKeeper", function () {
 
   /** Waits until so many wait for a lock, and returns its status. */
   async function waited(name: string, count: number) {
-    for (const end = Date.now() + 20_000; Date.now() < end; await sleep(50)) {
+    for (const end = Date.now() + 120_000; Date.now() < end; await sleep(50)) {
       const { locks } = await watching.all();
       const lock = locks.find((one) => Buffer.from(one.name).toString() === name);
       if (lock && lock.waiters !== "unknown" && lock.waiters.count === count && lock.state !== "free") return lock;
@@ -124,7 +124,7 @@ describe("locks in ZooKeeper", function () {
   });
 
   it("go to the next leader when the program of the first one is killed", async () => {
-    const other = await curatorHolder(server, SESSION);
+    const other = await curatorHolder(server, SHORT_SESSION);
     await other.ask("a", "latch", "/shop/leader", "orders-1");
     await waited("/shop/leader", 0);
     await curator.ask("z", "latch", "/shop/leader", "orders-2");

@@ -12,8 +12,7 @@ import { open, zkCli } from "./tools";
 
 const many = child(root("p", "zookeeper"), "many");
 
-describe("a znode with 100,000 children", function () {
-  this.timeout(60_000);
+describe("a znode with 100,000 children", () => {
   let server: OwnNeighbour;
   let session: Session;
   let holder: Holder;

@@ -19,8 +19,7 @@ import { zkCli } from "./tools";
 const ROOT = root("p", "zookeeper");
 const EDIT = { access: "edit", secrets: { password: "s3cret-观察" } } as const;
 
-describe("a ZooKeeper with TLS and logins", function () {
-  this.timeout(60_000);
+describe("a ZooKeeper with TLS and logins", () => {
   const authority = new Authority();
   let server: OwnNeighbour;
   let secure = 0;

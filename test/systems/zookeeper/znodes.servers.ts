@@ -41,8 +41,7 @@ const NASTY = [
   "$(x)",
 ];
 
-describe("a real ZooKeeper", function () {
-  this.timeout(60_000);
+describe("a real ZooKeeper", () => {
   let server: OwnNeighbour;
   let session: Session;
   let holder: Holder;
