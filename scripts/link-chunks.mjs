@@ -7,6 +7,10 @@ import * as esbuild from "esbuild";
 
 /** Has the chunks of activation that also run outside the editor. It does not import `vscode`. */
 const CORE = "core.js";
+/** Has the small chunks that lazy imports share, because loading a file costs more than their code. No `vscode`, either. */
+const SHARED = "shared.js";
+/** before minifying */
+const MAX_SMALL_CHUNK_BYTES = 8_000;
 
 /**
  * @param {import("esbuild").BuildResult<{ metafile: true, write: false }>} split
@@ -16,10 +20,11 @@ const CORE = "core.js";
 export async function linkChunks({ metafile, outputFiles }, options, entryPoints) {
   const code = new Map(outputFiles.map(({ path, text }) => [basename(path), text]));
   const chunks = new Map(
-    Object.entries(metafile.outputs).map(([path, { entryPoint, exports, imports }], index) => {
+    Object.entries(metafile.outputs).map(([path, { entryPoint, exports, imports, inputs }], index) => {
       const name = basename(path);
       const internal = imports.filter(({ external }) => !external);
-      return [name, { name, index, entryPoint, exports, imports: internal, code: code.get(name) }];
+      const bytes = Object.values(inputs).reduce((sum, { bytesInOutput }) => sum + bytesInOutput, 0);
+      return [name, { name, index, entryPoint, bytes, exports, imports: internal, code: code.get(name) }];
     }),
   );
   assignFiles(chunks, entryPoints);
@@ -34,7 +39,7 @@ export async function linkChunks({ metafile, outputFiles }, options, entryPoints
   });
 }
 
-/** Sets the `file` of each chunk. A chunk that activation does not need is a file of its own. */
+/** Sets the `file` of each chunk. A chunk that is neither small nor needed for activation is a file of its own. */
 function assignFiles(chunks, { extension, observer }) {
   const reachable = (source, follows) => {
     const found = new Set([...chunks.values()].filter(({ entryPoint }) => entryPoint === source));
@@ -44,13 +49,22 @@ function assignFiles(chunks, { extension, observer }) {
   };
   const atActivation = reachable(extension, (kind) => kind !== "dynamic-import");
   const withoutEditor = reachable(observer, () => true);
+  // What a small chunk imports must be small too, or in the core. Otherwise files could require each other.
+  const isSmall = (chunk) =>
+    chunk.bytes <= MAX_SMALL_CHUNK_BYTES &&
+    chunk.imports
+      .filter(({ kind }) => kind !== "dynamic-import")
+      .map(({ path }) => chunks.get(basename(path)))
+      .every((imported) => atActivation.has(imported) || isSmall(imported));
   const owners = new Map([
     [CORE, "the core"],
+    [SHARED, "the small chunks"],
     ["extension.js", extension],
   ]);
   for (const chunk of chunks.values()) {
     if (atActivation.has(chunk)) chunk.file = withoutEditor.has(chunk) ? CORE : "extension.js";
-    else if (!chunk.entryPoint) chunk.file = chunk.name.replace(".mjs", ".js");
+    else if (!chunk.entryPoint)
+      chunk.file = withoutEditor.has(chunk) && isSmall(chunk) ? SHARED : chunk.name.replace(".mjs", ".js");
     else {
       chunk.file = chunk.entryPoint === observer ? "observer.js" : nameLazyFile(chunk.entryPoint);
       if (owners.has(chunk.file))

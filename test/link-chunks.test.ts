@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";
@@ -68,6 +68,22 @@ describe("the files of the build", () => {
   it("run the observer and its lazy imports without vscode", async () => {
     await link();
     assert.deepEqual(evaluate('await require("./dist/observer").connect()'), ["session"]);
+  });
+
+  it("join small shared chunks, but not one that imports a large chunk", async () => {
+    const session = (name: string) => `export { open } from "../${name}";`;
+    await link({
+      "src/small.ts": "export const open = () => 1;",
+      "src/large.ts": `import { open as one } from "./small"; export const open = () => one() + "${"x".repeat(9_000)}".length;`,
+      "src/above.ts": 'import { open as large } from "./large"; export const open = () => large() + 1;',
+      ...{ "src/a/session.ts": session("small"), "src/b/session.ts": session("large") },
+      ...{ "src/c/session.ts": session("above"), "src/d/session.ts": session("above") },
+      "src/observer/observer.ts": `export const connect = async () =>
+        [await import("../a/session"), await import("../b/session"), await import("../c/session"), await import("../d/session")]
+          .map(({ open }) => open());`,
+    });
+    assert.deepEqual(evaluate('await require("./dist/observer").connect()'), [1, 9_001, 9_002, 9_002]);
+    assert.ok(existsSync(join(work, "dist/shared.js")));
   });
 
   it("are refused if a shared export is assigned later, which its importers would miss", async () => {
