@@ -1,4 +1,4 @@
-// @needs redis kafka own:redis
+// @needs redis kafka own:redis @window:mixed
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";

@@ -1,4 +1,4 @@
-// @needs hdfs
+// @needs hdfs @window:mixed
 
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// @needs kafka
+// @needs kafka @window:kafka
 
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

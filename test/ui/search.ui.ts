@@ -1,4 +1,4 @@
-// @needs redis kafka hdfs
+// @needs redis kafka hdfs @window:mixed
 
 import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";

@@ -1,4 +1,4 @@
-// @needs redis sshd
+// @needs redis sshd @window:mixed
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
