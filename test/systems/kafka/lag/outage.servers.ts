@@ -29,7 +29,12 @@ describe("the lag of groups while brokers go away", () => {
   let whole: LagSample;
 
   before(async () => {
-    const properties = { "offsets.topic.replication.factor": "1", "offsets.topic.num.partitions": "12" };
+    const properties = {
+      "offsets.topic.replication.factor": "1",
+      "offsets.topic.num.partitions": "12",
+      // The frozen broker must keep its partitions for two samples.
+      "broker.session.timeout.ms": "20000",
+    };
     const ports = { port: await freePort(), controllerPort: await freePort() };
     start = { libs: ".local/lib", dir, nodes: 3, heap: "320m", properties, ...ports };
     tools = new Tools(await startKafka(start));
