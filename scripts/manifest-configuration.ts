@@ -1,7 +1,7 @@
 // The settings of the manifest: the schema of profiles, written from the systems' fields, and plain values.
 
 import { isDeepStrictEqual } from "node:util";
-import { groupsOf, nested } from "../src/connections/profile";
+import { listFieldGroups, nested } from "../src/connections/profile";
 import { decodeSchema, PROFILE_FIELDS } from "../src/connections/profile-fields";
 import type { Field, System, SystemSetting } from "../src/core/contract/system";
 import { type LocaleContext, render, type Text } from "../src/core/text";
@@ -62,7 +62,7 @@ function fieldSchemas(fields: readonly Field[]): Record<string, Entry> {
 function connectionSchema(system: System): Entry {
   const schemas = fieldSchemas(system.fields);
   schemas.tls ??= TLS_SCHEMA;
-  const groups = groupsOf(Object.keys(schemas));
+  const groups = listFieldGroups(Object.keys(schemas));
   const properties = Object.fromEntries(
     Object.entries(nested(schemas)).map(([name, schema]): [string, Entry] =>
       groups.has(name) ? [name, { type: "object", properties: schema, additionalProperties: false }] : [name, schema],

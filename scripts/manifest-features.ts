@@ -113,7 +113,7 @@ export function rowItems(feature: Feature, system: System): Entry[] {
     ...(polling ? [item(showRow, profileConnection, `2_panel@${menuOrder}`)] : []),
     ...listShortcuts(feature, [system]).flatMap(({ id: command, rows }) =>
       (rows ? ["inline@1", `1_panel@${menuOrder}`] : []).map((group) =>
-        item(command, on(`node ${rowPattern([...(rows?.places ?? []), ...(rows?.lists ?? [])])}\\b`), group),
+        item(command, on(`node ${rowPattern([...(rows?.locations ?? []), ...(rows?.lists ?? [])])}\\b`), group),
       ),
     ),
     ...marked(watches?.watch, "unwatched", "1_panel@2"),

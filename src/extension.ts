@@ -61,7 +61,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     editor.run(edit, [addressOfRow(row)], answers).catch((error) => report(error, log));
   const views = systems.map((system) => {
     const drop = system.edits?.some((edit) => edit.drop) && new FileDrop(system, dropped);
-    return new ClusterView(system, services, features.overlaysOf(system), drop || undefined);
+    return new ClusterView(system, services, features.getOverlays(system), drop || undefined);
   });
   const favorites = new Favorites(context.globalState);
   const sent = new SentView(observer);

@@ -10,7 +10,7 @@ import { HASHED_DEFAULTS } from "./stored";
  * any of them changes, it is a new connection, which needs consent again and gets no stored secret.
  * Fields at their default are left out, so that adding a field to a system changes no fingerprint.
  */
-export function fingerprintOf(
+export function computeFingerprint(
   { system, values, foreign }: Connection,
   fields: readonly Field[],
   format: keyof typeof HASHED_DEFAULTS = "current",
@@ -20,13 +20,14 @@ export function fingerprintOf(
   const sorted = Object.entries(values)
     .filter(([name, value]) => hashed.includes(`${system}.${name}`) || !isDeepStrictEqual(value, defaults.get(name)))
     .sort(([one], [other]) => (one < other ? -1 : 1));
-  const said = JSON.stringify([system, sorted, foreign?.variables ?? []]);
-  return createHash("sha256").update(said).digest("base64url");
+  const serialized = JSON.stringify([system, sorted, foreign?.variables ?? []]);
+  return createHash("sha256").update(serialized).digest("base64url");
 }
 
 /** Whether the fingerprints that this or an earlier version has stored include the connection's. */
 export const hasConsent = (allowed: readonly string[], connection: Connection, fields: readonly Field[]): boolean =>
-  allowed.includes(fingerprintOf(connection, fields)) || allowed.includes(fingerprintOf(connection, fields, "legacy"));
+  allowed.includes(computeFingerprint(connection, fields)) ||
+  allowed.includes(computeFingerprint(connection, fields, "legacy"));
 
 /** The question before a connection from untrusted settings is opened. */
 export interface Question {
@@ -38,17 +39,17 @@ export interface Question {
  * Lists all fields of the connection, since each of them may lead to another server than the one in the question: a
  * host map, another NameNode, a certificate authority. Of a secret it only says that there is one.
  */
-export function questionOf(connection: Connection, system: System): Question {
+export function buildConsentQuestion(connection: Connection, system: System): Question {
   const { profile, values, foreign } = connection;
   const variables = foreign?.variables ?? [];
   return {
-    question: text("Connect to {0} at {1}?", system.title, clip(system.endpoint(values), MOST)),
+    question: text("Connect to {0} at {1}?", system.title, clip(system.endpoint(values), MAX_LINE_LENGTH)),
     detail: [
       text(
         "The profile “{0}” comes from the settings of this workspace or machine, which someone else may have written.",
-        clip(profile.name, MOST),
+        clip(profile.name, MAX_LINE_LENGTH),
       ),
-      ...system.fields.flatMap((field) => saidOf(field, values[field.name])).map(lineOf),
+      ...system.fields.flatMap((field) => describeField(field, values[field.name])).map(formatFact),
       ...(variables.length ? [text("It reads these environment variables: {0}.", whole(variables.join(", ")))] : []),
       ...(values.auth === "kerberos" || values.sasl === "gssapi"
         ? [text("It logs in with your Kerberos ticket.")]
@@ -58,15 +59,15 @@ export function questionOf(connection: Connection, system: System): Question {
   };
 }
 
-function saidOf(field: Field, value: Value | undefined): readonly Fact[] {
+function describeField(field: Field, value: Value | undefined): readonly Fact[] {
   const { label } = field;
   if (value === undefined || value === field.fallback) return [];
   if (field.type === "secret") return [{ label, value: text("from your environment") }];
-  const entered = writtenOf(value);
+  const entered = formatValue(value);
   return entered === "" ? [] : [{ label, value: whole(entered) }];
 }
 
-function writtenOf(value: Value): string {
+function formatValue(value: Value): string {
   if (Array.isArray(value)) return value.join(", ");
   if (typeof value !== "object") return String(value);
   return Object.entries(value)
@@ -74,14 +75,14 @@ function writtenOf(value: Value): string {
     .join(", ");
 }
 
-const lineOf = ({ label, value }: Fact): Text => text("{0}: {1}", label, value);
+const formatFact = ({ label, value }: Fact): Text => text("{0}: {1}", label, value);
 
 /** longest line in characters, so that the question stays readable */
-const MOST = 300;
+const MAX_LINE_LENGTH = 300;
 
 /** Says how much is left out, since the omitted part may matter. */
 function whole(value: string): Text {
-  const left = value.length - MOST;
+  const left = value.length - MAX_LINE_LENGTH;
   if (left <= 0) return verbatim(value);
-  return text("{0} and {1} more characters (see the settings)", clip(value, MOST), count(left));
+  return text("{0} and {1} more characters (see the settings)", clip(value, MAX_LINE_LENGTH), count(left));
 }

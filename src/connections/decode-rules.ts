@@ -21,11 +21,11 @@ export function checkSharedRules(sources: readonly Source[]): SharedRules {
   }));
   const rulesIn = (isWorkspace: boolean) =>
     checked.filter(({ origin }) => (origin === "workspace") === isWorkspace).map(({ rules }) => rules);
-  return { problems, with: (own) => firstOf([...rulesIn(true), own, ...rulesIn(false)]) };
+  return { problems, with: (own) => mergeRules([...rulesIn(true), own, ...rulesIn(false)]) };
 }
 
 /** One list of rules, in which those of the first count before those of the others. */
-function firstOf(all: readonly DecodeRules[]): DecodeRules {
+function mergeRules(all: readonly DecodeRules[]): DecodeRules {
   const rules = new Map<string, string>();
   for (const [pattern, chain] of all.flatMap(Object.entries<string>))
     if (!rules.has(pattern)) rules.set(pattern, chain);

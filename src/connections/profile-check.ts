@@ -7,10 +7,10 @@ import { ROUTE_FIELDS } from "../systems/kit/connection/route-fields";
 import {
   type Checked,
   type Environment,
-  type Origin,
   type Problem,
   type Profile,
   profileId,
+  type SettingsScope,
   type Source,
 } from "./profile";
 import { ASKED_FIELDS, PROFILE_FIELDS, type ProfileValues } from "./profile-fields";
@@ -60,7 +60,7 @@ export function checkProfiles(sources: readonly Source[], systems: readonly Syst
 
 interface Entry {
   readonly name: string;
-  readonly origin: Origin;
+  readonly origin: SettingsScope;
   readonly raw: unknown;
 }
 
@@ -70,11 +70,11 @@ const FIELDS = Object.entries(PROFILE_FIELDS);
 /** The properties of a profile, as the message about an unknown one lists them: the basic ones first. */
 const KNOWN = [...new Set(["name", ...ASKED_FIELDS, ...Object.keys(PROFILE_FIELDS), ...INHERITED, "connections"])];
 
-const lettersOf = (word: string): string => [...new Set(word.toLowerCase())].sort().join("");
+const sortLetters = (word: string): string => [...new Set(word.toLowerCase())].sort().join("");
 
 /** Another case, or swapped or doubled letters: `Proxy`, `porxy`, `shh`. */
 const isMisspelledRoute = (key: string): boolean =>
-  ["ssh", "proxy"].some((field) => key !== field && lettersOf(key) === lettersOf(field));
+  ["ssh", "proxy"].some((field) => key !== field && sortLetters(key) === sortLetters(field));
 
 const findInvalidFields = (entry: Readonly<Record<string, unknown>>) =>
   FIELDS.flatMap(([name, { check, isCritical }]) => {
@@ -89,7 +89,7 @@ class ProfileCheck {
   constructor(
     private readonly entry: unknown,
     index: number,
-    private readonly origin: Origin,
+    private readonly origin: SettingsScope,
     private readonly systems: readonly System[],
     private readonly env: Environment,
   ) {

@@ -9,7 +9,7 @@ export interface Profile extends ProfileValues {
   /** the authority in its addresses; see `profileId` */
   readonly id: string;
   readonly name: string;
-  readonly origin: Origin;
+  readonly origin: SettingsScope;
   readonly connections: readonly Connection[];
 }
 
@@ -17,13 +17,13 @@ export interface Profile extends ProfileValues {
  * The settings that a profile comes from. Only the user's own are trusted: those of a workspace and of a remote machine
  * (which a repository can write with the `customizations` of its dev container) may come from somebody else.
  */
-export type Origin = "user" | "machine" | "workspace";
+export type SettingsScope = "user" | "machine" | "workspace";
 
 /** A problem in one profile. The other profiles stay usable. */
 export interface Problem {
   /** the profile's name, or "number 3" where it has none */
   readonly profile: Text;
-  readonly origin: Origin;
+  readonly origin: SettingsScope;
   /** as in the settings: `connections[1].url` */
   readonly field: string;
   readonly why: Text;
@@ -35,7 +35,7 @@ export interface Checked {
 }
 
 export interface Source {
-  readonly origin: Origin;
+  readonly origin: SettingsScope;
   /** the raw value of the setting */
   readonly value: unknown;
 }
@@ -56,7 +56,7 @@ interface InspectedSetting {
  * Splits a setting by its origin.
  * @param isRemote whether the extension runs on another machine than the window
  */
-export function sourcesOf(found: InspectedSetting, isRemote: boolean): readonly Source[] {
+export function splitByScope(found: InspectedSetting, isRemote: boolean): readonly Source[] {
   const { globalValue, globalLocalValue, globalRemoteValue, workspaceValue, workspaceFolderValue } = found;
   // Without a machine's value, the merged one is the user's own.
   // If the editor does not distinguish the two, the value is trusted only without a remote machine.
@@ -83,7 +83,7 @@ export function profileId(name: string): string {
  * like any other: `{ locks: { masters: [] } }` → `{ "locks.masters": [] }`, for the objects that `names` has.
  */
 export function flattened(names: readonly string[], raw: Readonly<Record<string, unknown>>): Record<string, unknown> {
-  const groups = groupsOf(names);
+  const groups = listFieldGroups(names);
   const flat: [string, unknown][] = [];
   for (const [key, value] of Object.entries(raw)) {
     if (!groups.has(key) || !isRecord(value)) flat.push([key, value]);
@@ -97,14 +97,14 @@ export function nested<T>(flat: Readonly<Record<string, T>>): Record<string, T |
   const fields = Object.entries(flat);
   const groups = groupBy(
     fields.filter(([name]) => name.includes(".")),
-    ([name]) => groupOf(name),
+    ([name]) => parseFieldGroup(name),
   );
   return Object.fromEntries(
     fields.map(([name, value]): [string, T | Record<string, T>] => {
-      const parts = name.includes(".") ? groups.get(groupOf(name)) : undefined;
+      const parts = name.includes(".") ? groups.get(parseFieldGroup(name)) : undefined;
       if (!parts) return [name, value];
       return [
-        groupOf(name),
+        parseFieldGroup(name),
         Object.fromEntries(parts.map(([part, inner]) => [part.slice(part.indexOf(".") + 1), inner])),
       ];
     }),
@@ -112,10 +112,10 @@ export function nested<T>(flat: Readonly<Record<string, T>>): Record<string, T |
 }
 
 /** The names of the objects: `locks`. */
-export const groupsOf = (names: readonly string[]): ReadonlySet<string> =>
-  new Set(names.filter((name) => name.includes(".")).map(groupOf));
+export const listFieldGroups = (names: readonly string[]): ReadonlySet<string> =>
+  new Set(names.filter((name) => name.includes(".")).map(parseFieldGroup));
 
-const groupOf = (name: string): string => name.slice(0, name.indexOf("."));
+const parseFieldGroup = (name: string): string => name.slice(0, name.indexOf("."));
 
 /** What is wrong with the type of a field's value, or nothing. */
 export function typeProblem(field: Field, raw: unknown): Text | undefined {

@@ -2,7 +2,7 @@ import type { Server } from "../core/contract/server";
 import type { Connection, System, Values } from "../core/contract/system";
 import { type Text, text } from "../core/text";
 import { fieldText, formatHostPort } from "../systems/kit/fields";
-import { fingerprintOf } from "./consent";
+import { computeFingerprint } from "./consent";
 import { type SecretOwner, secretKey } from "./stored";
 
 /**
@@ -14,7 +14,7 @@ import { type SecretOwner, secretKey } from "./stored";
  * - all fields of a connection from untrusted settings: they may lead to another server at the same endpoint.
  */
 export function secretKeys(system: System, connection: Connection, field: string, at: Machine): readonly string[] {
-  const owner = ownerOf(system, connection, field);
+  const owner = buildSecretOwner(system, connection, field);
   // One password serves all connections through a proxy, whose URL has the user.
   if (field === "proxyPassword") return [secretKey({ ...owner, system: "", endpoint: "", user: "" }, at.id, "")];
   const security = securityOf(system, connection.values);
@@ -23,7 +23,7 @@ export function secretKeys(system: System, connection: Connection, field: string
     // A secret that was sent in plain text may also be sent over TLS.
     ...(security ? [secretKey(owner, at.id, "")] : []),
     // Early builds stored secrets without security and machine.
-    ...(security === TLS && !at.isRemote ? [secretKey(ownerOf(system, connection, field, "legacy"))] : []),
+    ...(security === TLS && !at.isRemote ? [secretKey(buildSecretOwner(system, connection, field, "legacy"))] : []),
   ];
 }
 
@@ -39,29 +39,29 @@ export async function orphanedKey(
   at: Machine,
   isStored: (key: string) => Promise<boolean>,
 ): Promise<string | undefined> {
-  const legacy = secretKey(ownerOf(system, connection, field, "legacy"));
+  const legacy = secretKey(buildSecretOwner(system, connection, field, "legacy"));
   // A fingerprint covers the TLS settings, so all connections with this key have the same security.
   if (connection.foreign && securityOf(system, connection.values) !== TLS) return legacy;
   if (at.isRemote) return undefined;
-  const owner = ownerOf(system, connection, field);
+  const owner = buildSecretOwner(system, connection, field);
   for (const security of [TLS, ""]) if (await isStored(secretKey(owner, at.id, security))) return legacy;
   return undefined;
 }
 
-function ownerOf(system: System, connection: Connection, field: string, format?: "legacy"): SecretOwner {
+function buildSecretOwner(system: System, connection: Connection, field: string, format?: "legacy"): SecretOwner {
   const { values, foreign } = connection;
   return {
     system: system.id,
     endpoint: system.secretEndpoint?.(field, values) ?? system.endpoint(values),
     user: typeof values.user === "string" ? values.user : "",
     field,
-    fingerprint: foreign && fingerprintOf(connection, system.fields, format),
-    route: routeOf(values),
+    fingerprint: foreign && computeFingerprint(connection, system.fields, format),
+    route: pickRouteFields(values),
   };
 }
 
 /** The fields that choose the route; undefined for a direct connection. */
-export function routeOf(values: Values): SecretOwner["route"] {
+export function pickRouteFields(values: Values): SecretOwner["route"] {
   const fields = ["ssh", "sshConfig", "proxy"].filter((name) => fieldText(values[name]));
   return fields.length ? Object.fromEntries(fields.map((name) => [name, String(values[name]).trim()])) : undefined;
 }

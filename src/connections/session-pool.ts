@@ -3,7 +3,7 @@ import type { SchemaRegistry, ValueDecoder } from "../core/contract/decoding";
 import { SentLog } from "../core/contract/sent";
 import type { Connection, Session, SessionContext, System } from "../core/contract/system";
 import { endable, timedOut } from "../core/deadline";
-import { Failure, hasCode, isFailure, isUnanswered, messageOf, unexpected } from "../core/failure";
+import { errorMessage, Failure, hasCode, isFailure, isUnanswered, unexpected } from "../core/failure";
 import { getOrCreate } from "../core/group-by";
 import { remembered, withoutSecrets } from "../core/known-secrets";
 import { Listeners } from "../core/listeners";
@@ -46,7 +46,7 @@ class Entry {
     readonly connection: Connection,
     readonly system: System | undefined,
   ) {
-    this.key = keyOf(connection);
+    this.key = entryKey(connection);
     this.server = system ? text("{0} at {1}", system.title, system.endpoint(connection.values)) : title(connection);
   }
 }
@@ -70,7 +70,7 @@ export class SessionPool {
 
   /** Takes the connections of the current settings. Closes the sessions of those that were removed or changed. */
   configure(connections: readonly Connection[]): void {
-    const wanted = new Map(connections.map((connection) => [keyOf(connection), connection]));
+    const wanted = new Map(connections.map((connection) => [entryKey(connection), connection]));
     for (const [key, entry] of this.entries) {
       const connection = wanted.get(key);
       if (connection && JSON.stringify(connection) === JSON.stringify(entry.connection)) continue;
@@ -95,12 +95,12 @@ export class SessionPool {
   }
 
   state(connection: Connection): ConnectionState {
-    return this.entries.get(keyOf(connection))?.state ?? { state: "closed" };
+    return this.entries.get(entryKey(connection))?.state ?? { state: "closed" };
   }
 
   /** What was sent over a connection, by all of its sessions. */
   sent(connection: Connection): SentLog {
-    const key = keyOf(connection);
+    const key = entryKey(connection);
     return getOrCreate(this.sentLogs, key, () => new SentLog());
   }
 
@@ -118,7 +118,7 @@ export class SessionPool {
 
   /** The dialer and the credentials that the sessions of a connection use. Connects to nothing. */
   async access(address: Address): Promise<ConnectionAccess> {
-    return this.accessOf(this.allowedEntry(address));
+    return this.getAccess(this.allowedEntry(address));
   }
 
   /** Lets the next calls repeat rejected or canceled logins to routes. For actions of the user, never for polls. */
@@ -132,7 +132,7 @@ export class SessionPool {
 
   /** Closes the session; the next call opens a new one. */
   async close(connection: Connection): Promise<void> {
-    const entry = this.entries.get(keyOf(connection));
+    const entry = this.entries.get(entryKey(connection));
     if (!entry) return;
     this.entries.set(entry.key, this.newEntry(entry.connection));
     this.listeners.fire(entry.connection);
@@ -165,7 +165,7 @@ export class SessionPool {
   }
 
   private async openTunnel(entry: Entry): Promise<void> {
-    const { dialer } = await this.accessOf(entry);
+    const { dialer } = await this.getAccess(entry);
     const wasClosed = entry.state.state === "closed";
     if (wasClosed) this.setState(entry, { state: "connecting" });
     try {
@@ -194,7 +194,7 @@ export class SessionPool {
     this.setState(entry, { state: "connecting" });
     const begin = performance.now();
     try {
-      const context = this.context(entry, system, await this.accessOf(entry));
+      const context = this.context(entry, system, await this.getAccess(entry));
       const session = await this.within(1, entry, entry.closing.signal, (signal) => {
         const opening = system.open(connection, context, signal);
         // A session that opens after the timeout is closed, so that no socket is left.
@@ -215,7 +215,7 @@ export class SessionPool {
     }
   }
 
-  private accessOf(entry: Entry): Promise<ConnectionAccess> {
+  private getAccess(entry: Entry): Promise<ConnectionAccess> {
     entry.access ??= this.loadAccess(entry, requireSystem(entry));
     return entry.access;
   }
@@ -240,7 +240,7 @@ export class SessionPool {
       sent: this.sent(connection),
       ...(decoder ? { decoder: (registry) => decoder(connection.profile.id, registry) } : {}),
       lost: (reason) => {
-        this.log(`${name}: lost: ${messageOf(reason)}`);
+        this.log(`${name}: lost: ${errorMessage(reason)}`);
         this.drop(entry, this.asFailure(reason, connection));
       },
     };
@@ -300,7 +300,7 @@ export class SessionPool {
     try {
       await (await session)?.close();
     } catch (error) {
-      if (!hasCode(error, "cancelled")) this.log(`${keyOf(entry.connection)}: while closing: ${String(error)}`);
+      if (!hasCode(error, "cancelled")) this.log(`${entryKey(entry.connection)}: while closing: ${String(error)}`);
     }
   }
 
@@ -312,7 +312,7 @@ export class SessionPool {
   /** Anything but a `Failure` is a bug of this extension, so the log gets its stack. */
   private asFailure(error: unknown, connection: Connection): Failure {
     if (isFailure(error)) return blamePasswordCommand(error, connection.values);
-    this.log(`${keyOf(connection)}: unexpected: ${error instanceof Error ? error.stack : String(error)}`);
+    this.log(`${entryKey(connection)}: unexpected: ${error instanceof Error ? error.stack : String(error)}`);
     return unexpected(error, text("{0}: an unexpected error occurred.", title(connection)));
   }
 
@@ -333,7 +333,7 @@ const isBroken = (failure: Failure): boolean =>
 export const connectionKey = ({ profile, connection }: Pick<Address, "profile" | "connection">): string =>
   `${profile}/${connection}`;
 
-const keyOf = ({ profile, name }: Connection): string => connectionKey({ profile: profile.id, connection: name });
+const entryKey = ({ profile, name }: Connection): string => connectionKey({ profile: profile.id, connection: name });
 const title = (connection: Connection): Verbatim => verbatim(`${connection.profile.name} › ${connection.name}`);
 
 function requireSystem({ system, connection }: Entry): System {

@@ -1,7 +1,7 @@
 import type { Field, System, Value, Values } from "../core/contract/system";
 import { type Text, text } from "../core/text";
 import { checkRoute } from "../systems/kit/connection/route-fields";
-import { type Environment, flattened, groupsOf, typeProblem } from "./profile";
+import { type Environment, flattened, listFieldGroups, typeProblem } from "./profile";
 import { mixedSecurity } from "./secret-keys";
 import { isVariable, splitLogin } from "./url-login";
 
@@ -33,7 +33,7 @@ export class ValuesCheck {
     const { system, names, values } = this;
     const written = this.resolveAliases(flattened(names, raw));
     for (const key of Object.keys(written)) {
-      if (groupsOf(names).has(key)) this.report(key, text("must be an object"));
+      if (listFieldGroups(names).has(key)) this.report(key, text("must be an object"));
       else if (key !== "tls" && !names.includes(key)) this.report(key, unknownField(["system", "name", ...names]));
     }
     for (const field of system.fields) {

@@ -1,4 +1,4 @@
-import { bytesOf, shown, utf8 } from "./bytes";
+import { encodeUtf8, shown, utf8 } from "./bytes";
 
 /**
  * The address of anything that a connection holds: `cluster://<profile's id>/<connection>/<segment>/…[?<part>]`.
@@ -24,9 +24,9 @@ export function segment(name: string | Uint8Array): string {
   const decoded = typeof name !== "string" ? utf8(name) : name.isWellFormed() ? name : undefined;
   if (decoded === "") return "~";
   if (decoded !== undefined && PLAIN.test(decoded)) return decoded;
-  if (decoded === undefined) return withoutLinks(escapeBytes(typeof name === "string" ? bytesOf(name) : name));
+  if (decoded === undefined) return withoutLinks(escapeBytes(typeof name === "string" ? encodeUtf8(name) : name));
   if (decoded === "." || decoded === "..") return decoded.replaceAll(".", "~2E");
-  return withoutLinks(decoded.replace(UNSAFE, (character) => [...bytesOf(character)].map(escapeByte).join("")));
+  return withoutLinks(decoded.replace(UNSAFE, (character) => [...encodeUtf8(character)].map(escapeByte).join("")));
 }
 
 /** Fast path for most names: every row needs its address, and searching for characters to escape takes longer. */
@@ -58,7 +58,9 @@ export function segmentBytes(escaped: string): Uint8Array {
   if (escaped === "~") return new Uint8Array();
   const pieces: Uint8Array[] = [];
   for (const piece of escaped.split(/(~[0-9A-Fa-f]{2})/)) {
-    pieces.push(/^~[0-9A-Fa-f]{2}$/.test(piece) ? Uint8Array.of(Number.parseInt(piece.slice(1), 16)) : bytesOf(piece));
+    pieces.push(
+      /^~[0-9A-Fa-f]{2}$/.test(piece) ? Uint8Array.of(Number.parseInt(piece.slice(1), 16)) : encodeUtf8(piece),
+    );
   }
   return new Uint8Array(Buffer.concat(pieces));
 }
@@ -78,7 +80,7 @@ export function child(parent: Address, ...names: readonly (string | Uint8Array)[
 }
 
 /** The address one level up; undefined for a connection. A namespace counts as one level. */
-export function parentOf(address: Address): Address | undefined {
+export function toParentAddress(address: Address): Address | undefined {
   const path = address.path.at(-1) === "" ? address.path.slice(0, -1) : address.path;
   return path.length ? { ...address, path: path.slice(0, -1), part: undefined } : undefined;
 }
@@ -105,7 +107,7 @@ export interface UriParts {
 }
 
 /** Undefined if the URI is not an address. */
-export function addressOf(uri: UriParts): Address | undefined {
+export function addressFromUriParts(uri: UriParts): Address | undefined {
   if (uri.scheme !== SCHEME || !uri.authority) return undefined;
   const [connection, ...path] = uri.path.replace(/^\//, "").split("/");
   if (!connection) return undefined;
@@ -129,7 +131,7 @@ export function formatAddress(address: Address): string {
 
 export function parseAddress(text: string): Address | undefined {
   const parts = splitUri(text);
-  return parts && addressOf(parts);
+  return parts && addressFromUriParts(parts);
 }
 
 /** Undefined if the text is not a URI. */

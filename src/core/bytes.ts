@@ -19,10 +19,11 @@ export function isReadable(bytes: Uint8Array): boolean {
 
 const CONTROL = /[^\P{Cc}\t\n\r\x80-\x9f]/u;
 
-export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
+export const encodeUtf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** A view of the same memory, without a copy. */
-export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+export const toDataView = (bytes: Uint8Array): DataView =>
+  new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
 // Control characters, and marks that reorder or hide text: a name must not disguise itself.
 const UNSHOWABLE = /[\p{Cc}\u061c\u200b\u200e\u200f\u2028\u2029\u202a-\u202e\u2060\u2066-\u2069\ufeff]/gu;
@@ -73,13 +74,13 @@ function sequenceLength(bytes: Uint8Array, at: number): number {
 }
 
 /** Shortens a text to at most `max` code points, the last of which is then an ellipsis. */
-export function clip(text: string, most: number): string {
-  if (text.length <= most) return text;
+export function clip(text: string, max: number): string {
+  if (text.length <= max) return text;
   let end = 0;
   let cut = 0;
   for (let points = 0; end < text.length; points++) {
-    if (points === most) return `${text.slice(0, cut)}…`;
-    if (points === most - 1) cut = end;
+    if (points === max) return `${text.slice(0, cut)}…`;
+    if (points === max - 1) cut = end;
     end += (text.codePointAt(end) ?? 0) > 0xffff ? 2 : 1;
   }
   return text;

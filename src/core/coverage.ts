@@ -35,12 +35,12 @@ export function addCoverage(one: Coverage, other: Coverage): Coverage {
 export function mergeGaps(gaps: readonly Gap[]): readonly Gap[] {
   if (gaps.length < 2) return gaps;
   const locale = english();
-  const keyOf = ({ state, amount, why }: Gap): string => `${state} ${amount?.unit} ${render(why, locale)}`;
+  const gapKey = ({ state, amount, why }: Gap): string => `${state} ${amount?.unit} ${render(why, locale)}`;
   const merged = new Map<string, Gap>();
   for (const given of gaps) {
-    const isKept = merged.size < MAX_REASONS || given.state !== "final" || merged.has(keyOf(given));
+    const isKept = merged.size < MAX_REASONS || given.state !== "final" || merged.has(gapKey(given));
     const next = isKept ? given : { ...given, why: OTHER_REASONS };
-    const key = keyOf(next);
+    const key = gapKey(next);
     const before = merged.get(key)?.amount?.count ?? 0;
     merged.set(key, next.amount ? { ...next, amount: { ...next.amount, count: before + next.amount.count } } : next);
   }

@@ -1,21 +1,22 @@
 import { Decimal, type Decoded, Tagged } from "./decoded";
 
 /** Max characters of a written value, and max levels of nesting. */
-const LENGTH_MOST = 8 * 1024 * 1024;
-const DEPTH_MOST = 200;
+const MAX_LENGTH = 8 * 1024 * 1024;
+const MAX_DEPTH = 200;
 /** Max characters of a list or map that is written in one line. */
 const LINE = 100;
 
 /**
  * JSON for people: two spaces for each level, and one line for what is short. Every digit is kept, bytes are
  * `{ "base64": … }`, and a map with keys other than text is a list of `{ "key": …, "value": … }`.
- * Beyond `most` characters, or where a value leads back to itself, it says `{ "$omitted": <why> }`.
+ * Beyond `maxLength` characters, or where a value leads back to itself, it says `{ "$omitted": <why> }`.
  */
-export const decodedJson = (value: Decoded, { indent = "", most = LENGTH_MOST } = {}): string =>
-  new Writer(most, false).write(value, indent);
+export const decodedJson = (value: Decoded, { indent = "", maxLength = MAX_LENGTH } = {}): string =>
+  new Writer(maxLength, false).write(value, indent);
 
 /** Like `decodedJson`, in one line and without spaces, for programs. */
-export const decodedLine = (value: Decoded, most = LENGTH_MOST): string => new Writer(most, true).write(value, "");
+export const decodedLine = (value: Decoded, maxLength = MAX_LENGTH): string =>
+  new Writer(maxLength, true).write(value, "");
 
 /** A list or a map: pairs of a name, where it is a map, and a value. */
 interface Collection {
@@ -46,10 +47,10 @@ class Writer {
     if (plain !== undefined) this.push(plain);
     else if (this.left <= 0) this.omit("too long");
     else if (this.above.has(value as object)) this.omit("contains itself");
-    else if (this.above.size >= DEPTH_MOST) this.omit("too deep");
+    else if (this.above.size >= MAX_DEPTH) this.omit("too deep");
     else {
       this.above.add(value as object);
-      this.addCollection(collectionOf(value), indent);
+      this.addCollection(toCollection(value), indent);
       this.above.delete(value as object);
     }
   }
@@ -97,18 +98,18 @@ class Writer {
   }
 }
 
-function collectionOf(value: Decoded): Collection {
+function toCollection(value: Decoded): Collection {
   if (value instanceof Tagged) return { brackets: "{}", entries: [[`$${value.tag}`, value.value]] };
   if (value instanceof Map) {
     const entries: ReadonlyMap<Decoded, Decoded> = value;
     const isNamed = [...entries.keys()].every((key) => typeof key === "string");
-    return isNamed ? { brackets: "{}", entries: entries as ReadonlyMap<string, Decoded> } : pairsOf(entries);
+    return isNamed ? { brackets: "{}", entries: entries as ReadonlyMap<string, Decoded> } : toPairs(entries);
   }
   return { brackets: "[]", entries: Array.isArray(value) ? value.map((item: Decoded) => [undefined, item]) : [] };
 }
 
 /** Converts a map to a list of key-value objects, since JSON has no notation for keys other than strings. */
-const pairsOf = (entries: ReadonlyMap<Decoded, Decoded>): Collection => ({
+const toPairs = (entries: ReadonlyMap<Decoded, Decoded>): Collection => ({
   brackets: "[]",
   entries: [...entries].map(([key, value]) => [
     undefined,

@@ -50,11 +50,11 @@ export class Failure extends Error implements FailureParts {
   readonly outage: boolean;
   readonly field?: string;
 
-  constructor({ code, cause, field, unconfirmed = false, outage = false, ...said }: FailureParts) {
+  constructor({ code, cause, field, unconfirmed = false, outage = false, ...parts }: FailureParts) {
     const reader = english();
-    const what = textWithoutSecrets(said.what);
-    const why = said.why && textWithoutSecrets(said.why);
-    const fix = said.fix && textWithoutSecrets(said.fix);
+    const what = textWithoutSecrets(parts.what);
+    const why = parts.why && textWithoutSecrets(parts.why);
+    const fix = parts.fix && textWithoutSecrets(parts.fix);
     super(
       paragraph({ what, why, fix }, (part) => render(part, reader)),
       { cause },
@@ -72,7 +72,7 @@ export class Failure extends Error implements FailureParts {
 
 /** Wraps an error that is not a `Failure`, which is a bug of this extension. */
 export function unexpected(error: unknown, what: Text = text("An unexpected error occurred.")): Failure {
-  return new Failure({ code: "unknown", what, why: verbatim(messageOf(error)), cause: error });
+  return new Failure({ code: "unknown", what, why: verbatim(errorMessage(error)), cause: error });
 }
 
 export function nothingAt(address: Address): Failure {
@@ -94,13 +94,14 @@ export function paragraph(
   words: (part: Text) => string,
 ): string {
   const sentences = [what, why, fix].map((part) => (part ? words(part).trim() : "")).filter(Boolean);
-  return sentences.map((said, index) => (index < sentences.length - 1 ? ended(said) : said)).join(" ");
+  return sentences.map((sentence, index) => (index < sentences.length - 1 ? ended(sentence) : sentence)).join(" ");
 }
 
 /** What happened and why, without the fix. */
-export const reasonOf = ({ what, why }: Failure): Text => (why ? joinSentences(what, why) : what);
+export const formatReason = ({ what, why }: Failure): Text => (why ? joinSentences(what, why) : what);
 
-const ended = (said: string): string => (/[\p{P}]$/u.test(said) && !/[)\]}"'”’]$/u.test(said) ? said : `${said}.`);
+const ended = (sentence: string): string =>
+  /[\p{P}]$/u.test(sentence) && !/[)\]}"'”’]$/u.test(sentence) ? sentence : `${sentence}.`;
 
 export function isFailure(error: unknown): error is Failure {
   return error instanceof Failure;
@@ -131,7 +132,7 @@ export function orUnknown(error: unknown): undefined {
   if (hasCode(error, "cancelled")) throw error;
 }
 
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 const UNANSWERED: ReadonlySet<FailureCode> = new Set([
   "refused",
@@ -146,7 +147,7 @@ const UNANSWERED: ReadonlySet<FailureCode> = new Set([
 export const isUnanswered = (error: unknown): boolean => isFailure(error) && UNANSWERED.has(error.code);
 
 /** Of several servers, one that rejects the login or the settings says more than one that is silent. */
-export const mostTelling = (failures: readonly Failure[]): Failure | undefined =>
+export const pickBestFailure = (failures: readonly Failure[]): Failure | undefined =>
   failures.find((failure) => !isUnanswered(failure)) ?? failures[0];
 
 const OUTCOME_UNKNOWN: ReadonlySet<FailureCode> = new Set([

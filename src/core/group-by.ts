@@ -1,10 +1,10 @@
 /**
  * Groups items by key, in the order in which the keys first occur. `Map.groupBy` is not in Node 20, where tests run.
  */
-export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
+export function groupBy<T, K>(items: Iterable<T>, getKey: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {
-    const key = keyOf(item);
+    const key = getKey(item);
     const group = groups.get(key);
     if (group) group.push(item);
     else groups.set(key, [item]);
@@ -12,19 +12,19 @@ export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
   return groups;
 }
 
-export function countBy<T>(items: Iterable<T>, valuesOf: (item: T) => readonly string[]): Map<string, number> {
+export function countBy<T>(items: Iterable<T>, getValues: (item: T) => readonly string[]): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const item of items) for (const value of valuesOf(item)) counts.set(value, (counts.get(value) ?? 0) + 1);
+  for (const item of items) for (const value of getValues(item)) counts.set(value, (counts.get(value) ?? 0) + 1);
   return counts;
 }
 
 /** The rows of a snapshot by their ids. A snapshot never changes, so its index is made once. */
 export function indexBy<S extends object, R>(
-  rowsOf: (snapshot: S) => readonly R[],
-  idOf: (row: R) => string,
+  getRows: (snapshot: S) => readonly R[],
+  getId: (row: R) => string,
 ): (snapshot: S) => ReadonlyMap<string, R> {
   const known = new WeakMap<S, ReadonlyMap<string, R>>();
-  return (snapshot) => getOrCreate(known, snapshot, () => new Map(rowsOf(snapshot).map((row) => [idOf(row), row])));
+  return (snapshot) => getOrCreate(known, snapshot, () => new Map(getRows(snapshot).map((row) => [getId(row), row])));
 }
 
 /** The value of a key in a `Map` or `WeakMap`, which is created and stored on first use. */
@@ -39,7 +39,7 @@ export function getOrCreate<K, V>(
 }
 
 /** The items with the given ids, in the order of the ids. */
-export function chosenBy<R>(ids: readonly string[], all: readonly R[], idOf: (row: R) => string): readonly R[] {
-  const byId = new Map(all.map((row) => [idOf(row), row]));
+export function chosenBy<R>(ids: readonly string[], all: readonly R[], getId: (row: R) => string): readonly R[] {
+  const byId = new Map(all.map((row) => [getId(row), row]));
   return ids.flatMap((id) => byId.get(id) ?? []);
 }

@@ -8,7 +8,7 @@ import type { Argument, Text } from "./text";
  */
 const known = new Map<string, Cleaner>();
 
-type Cleaner = (said: string) => string;
+type Cleaner = (message: string) => string;
 
 /** Max secrets that are kept. Each login may bring a new token, and each message is searched for all secrets. */
 const MAX_SECRETS = 1_000;
@@ -16,7 +16,7 @@ const MAX_SECRETS = 1_000;
 const HIDDEN = "•••";
 
 /** Fetches a secret and registers it for redaction. Every system gets its secrets through this function. */
-export async function secretOf(
+export async function fetchSecret(
   context: { secret(field: string): Promise<string | undefined> },
   field: string,
 ): Promise<string | undefined> {
@@ -25,17 +25,17 @@ export async function secretOf(
 
 export function remembered(secret: string | undefined): string | undefined {
   if (!secret) return secret;
-  const cleaner = known.get(secret) ?? cleanerOf(secret);
+  const cleaner = known.get(secret) ?? buildCleaner(secret);
   known.delete(secret);
   known.set(secret, cleaner);
-  const [leastRecent = ""] = known.keys();
-  if (known.size > MAX_SECRETS) known.delete(leastRecent);
+  const [oldest = ""] = known.keys();
+  if (known.size > MAX_SECRETS) known.delete(oldest);
   return secret;
 }
 
 /** Removes secrets from a text, also if they are escaped, percent-encoded or in base64. */
-export function withoutSecrets(said: string): string {
-  return [...known.values()].reduce((clean, cleaner) => cleaner(clean), said);
+export function withoutSecrets(message: string): string {
+  return [...known.values()].reduce((clean, cleaner) => cleaner(clean), message);
 }
 
 /**
@@ -62,7 +62,7 @@ const TELLING = 8;
 /** Words of at least this many characters hardly occur in a sentence by chance. */
 const LONG_WORD = 12;
 
-function cleanerOf(secret: string): Cleaner {
+function buildCleaner(secret: string): Cleaner {
   const percent = encodeURIComponent(secret);
   const urls = [percent, percent.replace(/%../g, (code) => code.toLowerCase()), percent.replaceAll("%20", "+")];
   const forms = [...new Set([secret, shown(secret), JSON.stringify(secret).slice(1, -1), ...urls])];
@@ -71,13 +71,13 @@ function cleanerOf(secret: string): Cleaner {
   if (secret.length < TELLING || (secret.length < LONG_WORD && /^(\p{L}+|\d+)$/u.test(secret))) {
     const any = forms.map((form) => form.replace(/[\\^$.*+?()[\]{}|/-]/g, "\\$&")).join("|");
     const value = new RegExp(`(?<=["'\`“‘=]|: )(?:${any})(?=["'\`”’&,;\\s]|$)`, "g");
-    return (said) => said.replace(value, HIDDEN);
+    return (message) => message.replace(value, HIDDEN);
   }
-  const all = [...forms, ...base64Of(secret)];
-  return (said) => withoutForms(said, all);
+  const all = [...forms, ...listBase64Forms(secret)];
+  return (message) => withoutForms(message, all);
 }
 
-function withoutForms(said: string, forms: readonly string[]): string {
+function withoutForms(message: string, forms: readonly string[]): string {
   let clean = "";
   let from = 0;
   // Each form is searched only after its last position, since a server may repeat its beginning a million times.
@@ -85,27 +85,27 @@ function withoutForms(said: string, forms: readonly string[]): string {
   for (;;) {
     for (const [index, form] of forms.entries()) {
       if ((positions[index] ?? 0) >= from) continue;
-      const found = said.indexOf(form.slice(0, TELLING), from);
+      const found = message.indexOf(form.slice(0, TELLING), from);
       positions[index] = found < 0 ? Number.POSITIVE_INFINITY : found;
     }
     const at = Math.min(...positions);
-    if (at === Number.POSITIVE_INFINITY) return clean + said.slice(from);
-    clean += said.slice(from, at) + HIDDEN;
-    from = at + Math.max(...forms.map((form) => agreement(said, at, form)));
+    if (at === Number.POSITIVE_INFINITY) return clean + message.slice(from);
+    clean += message.slice(from, at) + HIDDEN;
+    from = at + Math.max(...forms.map((form) => agreement(message, at, form)));
   }
 }
 
 /** How many characters of a form match at an offset. */
-function agreement(said: string, at: number, form: string): number {
+function agreement(message: string, at: number, form: string): number {
   let length = 0;
-  while (length < form.length && said[at + length] === form[length]) length++;
+  while (length < form.length && message[at + length] === form[length]) length++;
   return length;
 }
 
 /**
  * The three forms that a secret can have in the base64 of `user:password`, depending on the number of bytes before it.
  */
-function base64Of(secret: string): readonly string[] {
+function listBase64Forms(secret: string): readonly string[] {
   return [0, 1, 2].map((before) => {
     const encoded = Buffer.concat([Buffer.alloc(before), Buffer.from(secret)]).toString("base64");
     // Leaves out the characters that also encode a part of the bytes before or after the secret.

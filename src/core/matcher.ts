@@ -44,7 +44,7 @@ const TO = 0x2d;
  * itself.
  */
 export function globber(pattern: Uint8Array): (name: Uint8Array) => boolean {
-  const pieces = piecesOf(pattern);
+  const pieces = parsePattern(pattern);
   return (name) => {
     // Redis does not compare empty names: `**` does not match them, and `*` alone matches everything.
     if (name.length === 0) return pattern.length === 0 || (pattern.length === 1 && pattern[0] === STAR);
@@ -73,7 +73,7 @@ export function globber(pattern: Uint8Array): (name: Uint8Array) => boolean {
 
 type Piece = "*" | ((byte: number) => boolean);
 
-function piecesOf(pattern: Uint8Array): readonly Piece[] {
+function parsePattern(pattern: Uint8Array): readonly Piece[] {
   const pieces: Piece[] = [];
   for (let at = 0; at < pattern.length; at++) {
     const byte = pattern[at] ?? 0;

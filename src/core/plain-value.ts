@@ -1,15 +1,16 @@
 import { Decimal, type Decoded, Tagged } from "./decoded";
 
 /** Max lists and maps in a result, and max levels of nesting. Values may share parts and contain themselves. */
-const COLLECTIONS_MOST = 1_000_000;
-const DEPTH_MOST = 200;
+const MAX_COLLECTIONS = 1_000_000;
+const MAX_DEPTH = 200;
 
 /**
  * Converts a decoded value to JavaScript's own types, for programs. Integers beyond 2^53 are `bigint`, bytes a
  * `Uint8Array`, decimals their digits as text. A map is an object, or a list of pairs if not all keys are text. A part
  * that is too large, too deep or contains itself is `{ $omitted: <why> }`.
  */
-export const plainValue = (value: Decoded, most = COLLECTIONS_MOST): unknown => new Plain(most).of(value);
+export const plainValue = (value: Decoded, maxCollections = MAX_COLLECTIONS): unknown =>
+  new Plain(maxCollections).of(value);
 
 class Plain {
   private readonly above = new Set<object>();
@@ -21,14 +22,14 @@ class Plain {
     if (value instanceof Decimal) return value.digits;
     if (--this.left < 0) return omitted("too long");
     if (this.above.has(value)) return omitted("contains itself");
-    if (this.above.size >= DEPTH_MOST) return omitted("too deep");
+    if (this.above.size >= MAX_DEPTH) return omitted("too deep");
     this.above.add(value);
-    const parts = this.partsOf(value);
+    const parts = this.convertParts(value);
     this.above.delete(value);
     return parts;
   }
 
-  private partsOf(value: Tagged | readonly Decoded[] | ReadonlyMap<Decoded, Decoded>): unknown {
+  private convertParts(value: Tagged | readonly Decoded[] | ReadonlyMap<Decoded, Decoded>): unknown {
     if (value instanceof Tagged) return { [`$${value.tag}`]: this.of(value.value) };
     if (!(value instanceof Map)) return [...value].map((item) => this.of(item as Decoded));
     const entries = [...(value as ReadonlyMap<Decoded, Decoded>)];

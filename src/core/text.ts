@@ -165,7 +165,7 @@ function renderAge(value: number, reader: LocaleContext, isShort: boolean): stri
   const passed = reader.now - value;
   if (passed < 0) return renderTime(value, reader);
   if (passed < MINUTE && !isShort) return reader.translate("just now");
-  const [unit, ms] = AGE_UNITS.find(([, least]) => passed >= least) ?? (["second", SECOND] as const);
+  const [unit, ms] = AGE_UNITS.find(([, min]) => passed >= min) ?? (["second", SECOND] as const);
   const amount = Math.floor(passed / ms);
   return isShort ? unitFormat(reader.locale, unit).format(amount) : ageFormat(reader.locale).format(-amount, unit);
 }

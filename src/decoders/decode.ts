@@ -1,18 +1,18 @@
 import { isReadable } from "../core/bytes";
 import type {
-  DecodedThing,
   Decoding,
   DecodingProblem,
   RegisteredSchema,
   SchemaRegistry,
   ValueDecoder,
+  ValueSource,
 } from "../core/contract/decoding";
 import { Budget, type Limits } from "./budget";
 import { detectHadoopCodec } from "./compression/hadoop-codec";
 import { decompressAvailable } from "./compression/truncated";
 import { byContent, type Search, toDecodingProblem } from "./detect";
 import { valueFormat } from "./formats";
-import { byPlace } from "./frameworks/by-place";
+import { byLocation } from "./frameworks/by-location";
 import { isWindowedLong } from "./frameworks/kafka-streams";
 import { springHeader } from "./frameworks/spring";
 import { type Chain, compileRules, type DecodeRules, hasRule, isSchemaFormat, parseChain } from "./rule";
@@ -44,19 +44,19 @@ class Decoder implements ValueDecoder {
     this.schemas = new SchemaDecoder(options, this.budget);
   }
 
-  ruleFor(thing: DecodedThing): string | undefined {
-    return this.rules.find(({ matches }) => matches(thing) === "yes")?.written;
+  ruleFor(source: ValueSource): string | undefined {
+    return this.rules.find(({ matches }) => matches(source) === "yes")?.written;
   }
 
-  hasRule(thing: DecodedThing): boolean {
-    return hasRule(this.rules, thing);
+  hasRule(source: ValueSource): boolean {
+    return hasRule(this.rules, source);
   }
 
-  async decode(bytes: Uint8Array, thing: DecodedThing, signal: AbortSignal): Promise<Decoding> {
+  async decode(bytes: Uint8Array, source: ValueSource, signal: AbortSignal): Promise<Decoding> {
     for (const { matches, written, pattern } of this.rules) {
-      const match = matches(thing);
+      const match = matches(source);
       if (!match || (match === "unlessText" && isReadable(bytes))) continue;
-      const ruled = await this.chosen({ chosen: "rule", rule: pattern }, bytes, written, thing, signal);
+      const ruled = await this.chosen({ chosen: "rule", rule: pattern }, bytes, written, source, signal);
       if (match === "yes" || ruled.chosen !== "guess" || ruled.rule || ruled.format.includes("protobuf-fields"))
         return ruled;
       // A topic's rule is meant for its values, so it is no problem that a Long or a windowed key does not fit it.
@@ -66,11 +66,11 @@ class Decoder implements ValueDecoder {
         problems.filter(({ format, isUnanswered }) => format !== written || isUnanswered),
       );
     }
-    return this.unasked(bytes, thing, signal, []);
+    return this.unasked(bytes, source, signal, []);
   }
 
-  decodeAs(bytes: Uint8Array, format: string, thing: DecodedThing, signal: AbortSignal): Promise<Decoding> {
-    return this.chosen({ chosen: "asked" }, bytes, format, thing, signal);
+  decodeAs(bytes: Uint8Array, format: string, source: ValueSource, signal: AbortSignal): Promise<Decoding> {
+    return this.chosen({ chosen: "asked" }, bytes, format, source, signal);
   }
 
   schemaFile(path: string, signal: AbortSignal): Promise<RegisteredSchema> {
@@ -81,14 +81,14 @@ class Decoder implements ValueDecoder {
     by: Pick<Decoding, "chosen" | "rule">,
     bytes: Uint8Array,
     chain: string,
-    thing: DecodedThing,
+    source: ValueSource,
     signal: AbortSignal,
   ): Promise<Decoding> {
     const problems: DecodingProblem[] = [];
     const found = await this.attempt(chain, problems, signal, () =>
-      this.byChain(bytes, parseChain(chain), thing, signal),
+      this.byChain(bytes, parseChain(chain), source, signal),
     );
-    if (!found) return this.unasked(bytes, thing, signal, problems);
+    if (!found) return this.unasked(bytes, source, signal, problems);
     // A chain that names only a compression leaves the rest to detection.
     const { guess, ...decoded } = found;
     return { ...decoded, ...by, ...(guess && { chosen: "guess" }) };
@@ -100,17 +100,17 @@ class Decoder implements ValueDecoder {
    */
   private async unasked(
     bytes: Uint8Array,
-    thing: DecodedThing,
+    source: ValueSource,
     signal: AbortSignal,
     problems: DecodingProblem[],
     shared?: Budget,
   ): Promise<Decoding> {
-    const header = thing.header && springHeader(bytes, thing.header);
+    const header = source.header && springHeader(bytes, source.header);
     if (header) return withProblems({ ...header, chosen: "content" }, problems);
     const unresolved: DecodingProblem[] = [];
-    if (!thing.isCached && !isWindowedLong(bytes, thing) && !detectHadoopCodec(bytes)) {
+    if (!source.isCached && !isWindowedLong(bytes, source) && !detectHadoopCodec(bytes)) {
       const found = await this.attempt("registry", unresolved, signal, () =>
-        this.schemas.byFrame({ bytes, thing, signal, budget: shared }),
+        this.schemas.byFrame({ bytes, source, signal, budget: shared }),
       );
       if (found) return withProblems({ chosen: "registry", ...found }, problems);
     }
@@ -118,12 +118,12 @@ class Decoder implements ValueDecoder {
     const content = await byContent(bytes, search);
     const decodePart = shared
       ? undefined
-      : (part: Uint8Array, budget: Budget) => this.unasked(part, thing, signal, [], budget);
+      : (part: Uint8Array, budget: Budget) => this.unasked(part, source, signal, [], budget);
     // Unlike a zero byte and a number, a header proves that there is a schema.
-    const hasSchema = unresolved.length > 0 && namedSchema(bytes, thing)?.begin === 0;
-    const placed = hasSchema ? undefined : await byPlace(bytes, thing, content, { ...search, decodePart });
+    const hasSchema = unresolved.length > 0 && namedSchema(bytes, source)?.begin === 0;
+    const placed = hasSchema ? undefined : await byLocation(bytes, source, content, { ...search, decodePart });
     signal.throwIfAborted();
-    const remaining = unresolved.filter((problem) => !placed || this.mayHaveSchema(bytes, thing, problem));
+    const remaining = unresolved.filter((problem) => !placed || this.mayHaveSchema(bytes, source, problem));
     const { guess, ...found } = placed ?? content;
     return withProblems({ ...found, chosen: guess ? "guess" : "content" }, [
       ...problems,
@@ -136,7 +136,7 @@ class Decoder implements ValueDecoder {
    * Whether bytes that fit their place may have a schema all the same. A value of eight bytes is as likely a short
    * record as a Long, and only a registry can tell. If its schema fails at a byte, the record may be damaged.
    */
-  private mayHaveSchema(bytes: Uint8Array, { role }: DecodedThing, { isUnanswered, at }: DecodingProblem): boolean {
+  private mayHaveSchema(bytes: Uint8Array, { role }: ValueSource, { isUnanswered, at }: DecodingProblem): boolean {
     return isUnanswered || (role === "value" && bytes.length === 8 && (!this.options.registry || at !== undefined));
   }
 
@@ -157,7 +157,7 @@ class Decoder implements ValueDecoder {
     }
   }
 
-  private async byChain(bytes: Uint8Array, chain: Chain, thing: DecodedThing, signal: AbortSignal): Promise<Found> {
+  private async byChain(bytes: Uint8Array, chain: Chain, source: ValueSource, signal: AbortSignal): Promise<Found> {
     const budget = this.budget();
     const cuts: DecodingProblem[] = [];
     const inner = chain.packed.reduce((packed, name) => {
@@ -165,28 +165,28 @@ class Decoder implements ValueDecoder {
       if (cut) cuts.push(toDecodingProblem(name, cut));
       return available;
     }, bytes);
-    const found = await this.byFormat(inner, chain, thing, budget, signal);
+    const found = await this.byFormat(inner, chain, source, budget, signal);
     return withProblems({ ...found, format: [...chain.packed, ...found.format] }, cuts);
   }
 
   private async byFormat(
     bytes: Uint8Array,
     { format, schema, options }: Chain,
-    thing: DecodedThing,
+    source: ValueSource,
     budget: Budget,
     signal: AbortSignal,
   ): Promise<Found> {
     const problems: DecodingProblem[] = [];
     if (format === undefined)
       return withProblems(await byContent(bytes, { budget: this.budget, signal, problems }), problems);
-    if (schema) return this.schemas.byFile({ bytes, thing, signal, budget }, schema);
+    if (schema) return this.schemas.byFile({ bytes, source, signal, budget }, schema);
     const known = valueFormat(format);
     if (known)
       return withProblems({ format: [format], value: (await known.load())(bytes, budget, problems) }, problems);
     const isTable = format === "avro" ? AVRO_FILE.every((byte, at) => bytes[at] === byte) : !isSchemaFormat(format);
     if (isTable) return { format: [format], value: await decodeRows(bytes, format, signal, options) };
     // A rule for a whole topic does not vouch for its keys, which may be Longs.
-    return this.schemas.byFormat({ bytes, thing, signal }, format, thing.role !== "key" || this.hasRule(thing));
+    return this.schemas.byFormat({ bytes, source, signal }, format, source.role !== "key" || this.hasRule(source));
   }
 
   private budget = () => new Budget(this.options.limits);

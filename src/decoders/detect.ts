@@ -1,4 +1,4 @@
-import { bytesOf, isReadable, utf8 } from "../core/bytes";
+import { encodeUtf8, isReadable, utf8 } from "../core/bytes";
 import type { DecodingProblem, SchemaText } from "../core/contract/decoding";
 import type { Decoded } from "../core/decoded";
 import { decodedJson } from "../core/decoded-json";
@@ -104,7 +104,7 @@ async function decoded(format: string, bytes: Uint8Array, search: Search): Promi
   const value = await attempt(format, search, () => decode(bytes, search.budget()));
   if (value === undefined) return undefined;
   // Laravel serializes what is serialized already.
-  const inner = format === "php" && typeof value === "string" ? bytesOf(value) : undefined;
+  const inner = format === "php" && typeof value === "string" ? encodeUtf8(value) : undefined;
   const again = inner && looksLikePhp(inner) && (await attempt(format, search, () => decode(inner, search.budget())));
   return { format: [format], value: again || value };
 }

@@ -1,4 +1,4 @@
-import { utf8, viewOf } from "../core/bytes";
+import { toDataView, utf8 } from "../core/bytes";
 import { exactInteger } from "../core/decoded";
 import { Budget, type DecodeError, doesNotFit, endsEarly } from "./budget";
 import { shortFloat } from "./short-float";
@@ -20,7 +20,7 @@ export class Reader {
 
   /** Many values have no number of a fixed length. */
   private get view(): DataView {
-    this.ownView ??= viewOf(this.bytes);
+    this.ownView ??= toDataView(this.bytes);
     return this.ownView;
   }
 

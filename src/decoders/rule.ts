@@ -1,5 +1,5 @@
-import { bytesOf } from "../core/bytes";
-import type { DecodedThing } from "../core/contract/decoding";
+import { encodeUtf8 } from "../core/bytes";
+import type { ValueSource } from "../core/contract/decoding";
 import { isRecord } from "../core/is-record";
 import { globber } from "../core/matcher";
 import { type Text, text } from "../core/text";
@@ -68,7 +68,7 @@ export interface Rule {
   readonly pattern: string;
   readonly written: string;
   /** Undefined where it is about something else. "readable": only a key that is no text, since topics are named for their values. */
-  matches(thing: DecodedThing): "yes" | "unlessText" | undefined;
+  matches(source: ValueSource): "yes" | "unlessText" | undefined;
 }
 
 /** Where only the keys of a topic are meant, or only its values: `orders*#key`. No topic has such a name. */
@@ -82,30 +82,30 @@ export function compileRules(rules: DecodeRules): readonly Rule[] {
     return {
       pattern,
       written,
-      matches: (thing) => {
+      matches: (source) => {
         // A topic is named for what its records hold, not for their headers.
-        if (thing.role === "header") return undefined;
-        if (role === thing.role && part?.(thing.name)) return "yes";
-        if (!whole(thing.name)) return undefined;
-        return thing.role === "key" ? "unlessText" : "yes";
+        if (source.role === "header") return undefined;
+        if (role === source.role && part?.(source.name)) return "yes";
+        if (!whole(source.name)) return undefined;
+        return source.role === "key" ? "unlessText" : "yes";
       },
     };
   });
 }
 
 /** Whether a rule is about the whole of a thing, and not only where it is no text. */
-export const hasRule = (rules: readonly Rule[], thing: DecodedThing): boolean =>
-  rules.some(({ matches }) => matches(thing) === "yes");
+export const hasRule = (rules: readonly Rule[], source: ValueSource): boolean =>
+  rules.some(({ matches }) => matches(source) === "yes");
 
 /** Names by SCAN's patterns. In a path, `*` ends at a slash and `**` does not. */
 function compilePattern(pattern: string): (name: string) => boolean {
   if (!pattern.startsWith("/")) {
-    const matches = globber(bytesOf(pattern));
-    return (name) => matches(bytesOf(name));
+    const matches = globber(encodeUtf8(pattern));
+    return (name) => matches(encodeUtf8(name));
   }
-  const parts = pattern.split("/").map((part) => (part === "**" ? undefined : globber(bytesOf(part))));
+  const parts = pattern.split("/").map((part) => (part === "**" ? undefined : globber(encodeUtf8(part))));
   return (path) => {
-    const names = path.split("/").map(bytesOf);
+    const names = path.split("/").map(encodeUtf8);
     // Which beginnings of the pattern match the names so far.
     let reached = [true, ...parts.map(() => false)];
     const skip = () =>

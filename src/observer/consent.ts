@@ -1,4 +1,4 @@
-import { fingerprintOf, hasConsent, questionOf } from "../connections/consent";
+import { buildConsentQuestion, computeFingerprint, hasConsent } from "../connections/consent";
 import type { Connection, Field } from "../core/contract/system";
 import { Failure } from "../core/failure";
 import { Listeners } from "../core/listeners";
@@ -45,7 +45,7 @@ export class Consent {
 
   async allow(connection: Connection): Promise<void> {
     if (!this.host || this.isAllowed(connection)) return;
-    await this.host.store([...this.allowed(), fingerprintOf(connection, systemFields(connection))]);
+    await this.host.store([...this.allowed(), computeFingerprint(connection, systemFields(connection))]);
     this.listeners.fire(connection);
   }
 
@@ -60,11 +60,11 @@ export class Consent {
 
   private async ask(connection: Connection): Promise<void> {
     const system = findSystem(connection.system);
-    const fingerprint = fingerprintOf(connection, systemFields(connection));
+    const fingerprint = computeFingerprint(connection, systemFields(connection));
     if (!this.host || !system || this.asking.has(fingerprint)) return;
     this.asking.add(fingerprint);
     try {
-      if (await this.host.ask(questionOf(connection, system))) await this.allow(connection);
+      if (await this.host.ask(buildConsentQuestion(connection, system))) await this.allow(connection);
     } finally {
       this.asking.delete(fingerprint);
     }

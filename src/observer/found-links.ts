@@ -2,9 +2,9 @@ import { parseAddress, root } from "../core/address";
 import type { System } from "../core/contract/system";
 
 /** Maximum length of a line that is searched for links, since a pattern from the settings may be slow. */
-const LINE_MOST = 2_000;
+const MAX_LINE_LENGTH = 2_000;
 /** maximum number of links in one line */
-const LINKS_MOST = 50;
+const MAX_LINKS = 50;
 
 /** A place in a text that leads to something in a system. */
 export interface FoundLink {
@@ -29,16 +29,16 @@ const ADDRESS = /cluster:\/\/[^\s"'<>`]+[^\s"'<>`.,;:!?)\]}]/g;
 
 /** Finds links in one line. Rules that are no regular expressions are left out. */
 export function linksIn(line: string, systems: readonly System[], rules: readonly LinkRule[]): readonly FoundLink[] {
-  if (line.length > LINE_MOST) return [];
+  if (line.length > MAX_LINE_LENGTH) return [];
   const found: FoundLink[] = [];
   const add = (match: RegExpExecArray, to: FoundLink["to"]) => {
     const [{ length }, start] = [match[0], match.index];
     const isFree = found.every((other) => start >= other.start + other.length || start + length <= other.start);
-    if (length && isFree && found.length < LINKS_MOST) found.push({ start, length, to });
+    if (length && isFree && found.length < MAX_LINKS) found.push({ start, length, to });
   };
   for (const match of line.matchAll(ADDRESS)) if (parseAddress(match[0])) add(match, { address: match[0] });
   for (const { pattern, address } of rules) {
-    for (const match of matchesOf(pattern, line)) {
+    for (const match of findMatches(pattern, line)) {
       const filled = address.replace(/\$(\d)/g, (_, group: string) => match[Number(group)] ?? "");
       if (parseAddress(filled)) add(match, { address: filled });
     }
@@ -55,7 +55,7 @@ export function linksIn(line: string, systems: readonly System[], rules: readonl
   return found;
 }
 
-function matchesOf(pattern: string, line: string): readonly RegExpExecArray[] {
+function findMatches(pattern: string, line: string): readonly RegExpExecArray[] {
   try {
     return [...line.matchAll(new RegExp(pattern, "g"))];
   } catch {

@@ -2,7 +2,7 @@ import type { PreparedTest } from "../connections/connection-test/run-test";
 import { type SessionHost, SessionPool } from "../connections/session-pool";
 import type { SchemaRegistry, ValueDecoder } from "../core/contract/decoding";
 import type { Connection, System } from "../core/contract/system";
-import { messageOf } from "../core/failure";
+import { errorMessage } from "../core/failure";
 import { withoutSecrets } from "../core/known-secrets";
 import { systems as allSystems } from "../systems/index";
 import { Consent } from "./consent";
@@ -41,7 +41,7 @@ export class Observer extends Sessions {
   /** The monitors of health, lag and locks. Their code is loaded with the first call. */
   monitors(): Promise<Monitors> {
     const { pool, profiles, consent, host } = this;
-    const report = (error: unknown) => host.log(withoutSecrets(messageOf(error)), "error");
+    const report = (error: unknown) => host.log(withoutSecrets(errorMessage(error)), "error");
     this.loadedMonitors ??= import("./monitors/monitors").then(({ createMonitors }) =>
       createMonitors({ pool, profiles, consent, report }),
     );

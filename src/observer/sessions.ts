@@ -1,12 +1,21 @@
 import type { ConnectionState, SessionPool } from "../connections/session-pool";
-import { type Address, parentOf } from "../core/address";
+import { type Address, toParentAddress } from "../core/address";
 import type { ValueDecoder } from "../core/contract/decoding";
 import type { DiskUsageSource } from "../core/contract/disk-usage";
 import type { EditSource, RecordOrigin } from "../core/contract/edit";
 import type { EntryPage, EntryRequest } from "../core/contract/entries";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
-import type { Connection, Fact, Node, Page, PageRequest, Preview, Range, Suggestion } from "../core/contract/system";
+import type {
+  Connection,
+  DocumentPart,
+  Fact,
+  Node,
+  Page,
+  PageRequest,
+  Range,
+  Suggestion,
+} from "../core/contract/system";
 import type { UsageStep } from "../core/contract/usage";
 import { Failure } from "../core/failure";
 import { type Text, text } from "../core/text";
@@ -71,17 +80,17 @@ export class Sessions {
     return this.pool.run(address, signal, (session, inner) => session.describe(address, inner));
   }
 
-  read(address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
+  read(address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
     return this.pool.run(address, signal, (session, inner) => session.read(address, range, inner));
   }
 
   /** The value inside a larger document, such as that of a Kafka record; undefined if the document has none. */
-  readInnerValue(address: Address, range: Range, signal: AbortSignal): Promise<Preview | undefined> {
+  readInnerValue(address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart | undefined> {
     return this.pool.run(address, signal, async (session, inner) => session.readValue?.(address, range, inner));
   }
 
   /** The value that “Copy Value” copies: the inner value in systems that have those, otherwise the document. */
-  readValue(address: Address, range: Range, signal: AbortSignal): Promise<Preview | undefined> {
+  readValue(address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart | undefined> {
     return this.pool.run(address, signal, (session, inner) =>
       session.readValue ? session.readValue(address, range, inner) : session.read(address, range, inner),
     );
@@ -152,6 +161,6 @@ function required<T>(part: T | undefined, what: Text): T {
 
 function prefixes(address: Address): Address[] {
   const above: Address[] = [];
-  for (let step = parentOf(address); step; step = parentOf(step)) above.unshift(step);
+  for (let step = toParentAddress(address); step; step = toParentAddress(step)) above.unshift(step);
   return above;
 }

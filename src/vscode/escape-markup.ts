@@ -3,5 +3,5 @@
  * addresses that run a command, in notifications, dialogs, progress and prompts, and with `$(name)` there, in lists, code
  * lenses and the status bar. An invisible space breaks the markup.
  */
-export const escapeMarkup = (said: string): string =>
-  said.replace(/\](?=\()/g, "]\u200b").replace(/\$(?=\()/g, "$\u200b");
+export const escapeMarkup = (plain: string): string =>
+  plain.replace(/\](?=\()/g, "]\u200b").replace(/\$(?=\()/g, "$\u200b");

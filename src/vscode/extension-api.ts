@@ -3,12 +3,12 @@ import type { ClusterObserverApi } from "../api";
 import { isRecord } from "../core/is-record";
 import { createApi } from "../observer/create-api";
 import type { Observer } from "../observer/observer";
-import { uriOf } from "./documents/uris";
+import { toUri } from "./documents/uris";
 
 /** What other extensions get: the operations of the views' own observer, with a `Uri` for each address. */
 export const createExports = (observer: Observer): ClusterObserverApi =>
   createApi<Uri>(observer, {
-    toLink: uriOf,
+    toLink: toUri,
     toParts: (uri) => (isRecord(uri) && typeof uri.path === "string" ? uri : undefined),
     cursorAllowsTrace: true,
   });

@@ -8,14 +8,14 @@ import {
   window,
 } from "vscode";
 import { shown } from "../core/bytes";
-import { hasCode, isFailure, messageOf, paragraph } from "../core/failure";
+import { errorMessage, hasCode, isFailure, paragraph } from "../core/failure";
 import { withoutSecrets } from "../core/known-secrets";
 import { escapeMarkup } from "./escape-markup";
 import { localize } from "./localize";
 
 /** Shows a notification. Resolves with the button that was pressed. */
-export async function inform(said: string, ...buttons: readonly string[]): Promise<string | undefined> {
-  return window.showInformationMessage(escapeMarkup(said), ...buttons);
+export async function inform(message: string, ...buttons: readonly string[]): Promise<string | undefined> {
+  return window.showInformationMessage(escapeMarkup(message), ...buttons);
 }
 
 /** Asks in a modal dialog. Resolves with true if the button was pressed. */
@@ -25,18 +25,18 @@ export async function confirm(question: string, detail: string, button: string):
 }
 
 /** Says in the status bar, for a few seconds, that something was done. */
-export function confirmDone(said: string): void {
-  window.setStatusBarMessage(escapeMarkup(said), 5_000);
+export function confirmDone(message: string): void {
+  window.setStatusBarMessage(escapeMarkup(message), 5_000);
 }
 
-export async function copy(text: string, said: string): Promise<void> {
+export async function copy(text: string, message: string): Promise<void> {
   await env.clipboard.writeText(text);
-  confirmDone(said);
+  confirmDone(message);
 }
 
 /** A failure as one paragraph: what happened, why, what to do. */
 export function explain(error: unknown): string {
-  if (!isFailure(error)) return shown(withoutSecrets(messageOf(error)));
+  if (!isFailure(error)) return shown(withoutSecrets(errorMessage(error)));
   return paragraph(error, localize);
 }
 
@@ -66,10 +66,10 @@ export function withProgress<T>(
   work: (signal: AbortSignal, progress: Progress<{ message?: string; increment?: number }>) => Promise<T>,
 ): Thenable<T> {
   const options = { location: ProgressLocation.Notification, title: escapeMarkup(title), cancellable: true };
-  return window.withProgress(options, (progress, token) => work(signalOf(token), progress));
+  return window.withProgress(options, (progress, token) => work(toAbortSignal(token), progress));
 }
 
-export function signalOf(token: CancellationToken): AbortSignal {
+export function toAbortSignal(token: CancellationToken): AbortSignal {
   const controller = new AbortController();
   if (token.isCancellationRequested) controller.abort();
   else token.onCancellationRequested(() => controller.abort());

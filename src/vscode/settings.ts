@@ -4,14 +4,14 @@ import { type FeatureWith, type Interval, MAX_SECONDS } from "../features/featur
 export const SECTION = "clusterObserver";
 
 /** Largest page of a tree: more rows would make the workbench stutter. */
-const PAGE_MOST = 500;
+const MAX_PAGE_SIZE = 500;
 
 /** The settings, read whenever they are needed, so that changes take effect at once. */
 export const settings = {
   /** milliseconds that one call to a server may take */
   timeout: (): number => clamp(read("timeout", 10), 1, 600) * 1000,
   /** rows of one page */
-  pageSize: (): number => clamp(read("pageSize", PAGE_MOST), 10, PAGE_MOST),
+  pageSize: (): number => clamp(read("pageSize", MAX_PAGE_SIZE), 10, MAX_PAGE_SIZE),
   /** true: one tree of all systems, instead of a view for each */
   singleTree: (): boolean => read<boolean>("singleTree", false),
   /** bytes of one part of a document */
@@ -34,5 +34,5 @@ function read<T extends string | number | boolean>(name: string, fallback: T): T
 const readInterval = (name: string, { fallback, min }: Interval): number =>
   clamp(read(name, fallback), min, MAX_SECONDS) * 1000;
 
-const clamp = (value: number, least: number, most: number): number =>
-  Math.min(most, Math.max(least, Math.floor(value) || least));
+const clamp = (value: number, min: number, max: number): number =>
+  Math.min(max, Math.max(min, Math.floor(value) || min));

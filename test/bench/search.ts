@@ -1,6 +1,6 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { compress as lz4 } from "lz4js";
-import { bytesOf } from "../../src/core/bytes";
+import { encodeUtf8 } from "../../src/core/bytes";
 import type { SearchQuery, SearchRequest } from "../../src/core/contract/search";
 import { compileFilter } from "../../src/features/search/filter";
 import type { Codec } from "../../src/systems/kafka/client/records/batch";
@@ -84,8 +84,8 @@ function logOf(records: number, codec: Codec, place: number): MemoryPartition {
     const list = Array.from({ length: BATCH }, (_, index) => ({
       offset: BigInt(index),
       timestamp: BigInt(1_700_000_000_000 + index),
-      key: bytesOf(`C-${(first + index) * 7_919}`),
-      value: bytesOf(orderOf(first + index, index === hit)),
+      key: encodeUtf8(`C-${(first + index) * 7_919}`),
+      value: encodeUtf8(orderOf(first + index, index === hit)),
     }));
     return batchOf(list, { codec, ...(pack ? { pack } : {}) });
   };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { fingerprintOf, questionOf } from "../../src/connections/consent";
+import { buildConsentQuestion, computeFingerprint } from "../../src/connections/consent";
 import { checkProfiles } from "../../src/connections/profile-check";
 import type { Connection } from "../../src/core/contract/system";
 import { english, render } from "../../src/core/text";
@@ -17,7 +17,7 @@ const connection: Connection = {
 describe("what a workspace's connection is known by", () => {
   it("is the same, in whatever order and under whatever name it is written", () => {
     const same = { ...connection, name: "other", values: { user: "u", url: "redis://h:1" } };
-    assert.equal(fingerprintOf(same, redis.fields), fingerprintOf(connection, redis.fields));
+    assert.equal(computeFingerprint(same, redis.fields), computeFingerprint(connection, redis.fields));
   });
 
   it("is another where anything leads elsewhere", () => {
@@ -29,7 +29,7 @@ describe("what a workspace's connection is known by", () => {
       { ...connection, system: "kafka" },
       { ...connection, foreign: { variables: ["SECRET"] } },
     ];
-    const known = new Set([connection, ...others].map((one) => fingerprintOf(one, redis.fields)));
+    const known = new Set([connection, ...others].map((one) => computeFingerprint(one, redis.fields)));
     assert.equal(known.size, others.length + 1);
   });
 });
@@ -43,7 +43,7 @@ describe("the question before a workspace's connection is opened", () => {
     const [connection] = profiles[0]?.connections ?? [];
     const system = findSystem(connection?.system ?? "");
     assert.ok(connection && system);
-    const { question, detail } = questionOf(connection, system);
+    const { question, detail } = buildConsentQuestion(connection, system);
     return [question, ...detail].map((part) => render(part, english())).join("\n");
   };
 

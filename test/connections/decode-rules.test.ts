@@ -45,9 +45,9 @@ describe("patterns for a name", () => {
   it("match the name that they are for, whatever is in it", () => {
     fc.assert(
       fc.property(fc.string({ unit: "grapheme", minLength: 1 }), (name) => {
-        const thing = { name, role: "value" } as const;
+        const source = { name, role: "value" } as const;
         for (const pattern of patternsFor(name))
-          assert.ok(hasRule(compileRules({ [pattern]: "text" }), thing), `${name}: ${pattern}`);
+          assert.ok(hasRule(compileRules({ [pattern]: "text" }), source), `${name}: ${pattern}`);
       }),
     );
   });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Problem, profileId, sourcesOf } from "../../src/connections/profile";
+import { type Problem, profileId, splitByScope } from "../../src/connections/profile";
 import { checkProfiles } from "../../src/connections/profile-check";
 import type { System } from "../../src/core/contract/system";
 import { english, render, text } from "../../src/core/text";
@@ -223,9 +223,9 @@ describe("checkProfiles", () => {
   });
 });
 
-describe("sourcesOf", () => {
-  const origins = (found: Parameters<typeof sourcesOf>[0], isRemote: boolean) =>
-    Object.fromEntries(sourcesOf(found, isRemote).map(({ origin, value }) => [origin, value]));
+describe("splitByScope", () => {
+  const origins = (found: Parameters<typeof splitByScope>[0], isRemote: boolean) =>
+    Object.fromEntries(splitByScope(found, isRemote).map(({ origin, value }) => [origin, value]));
 
   it("parts the user's settings from the machine's, which VS Code merges", () => {
     const found = { globalValue: "theirs", globalLocalValue: "mine", globalRemoteValue: "theirs" };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { flattened, groupsOf, nested } from "../../src/connections/profile";
+import { flattened, listFieldGroups, nested } from "../../src/connections/profile";
 
 describe("nested fields", () => {
   it("stand in an object of the settings, and are fields like any other elsewhere", () => {
@@ -9,7 +9,7 @@ describe("nested fields", () => {
     const flat = { url: "u", "locks.masters": ["a"], "locks.other": 1, rest: { x: 1 } };
     assert.deepEqual(flattened(names, raw), flat);
     assert.deepEqual(nested(flat), raw);
-    assert.deepEqual([...groupsOf(names)], ["locks"]);
+    assert.deepEqual([...listFieldGroups(names)], ["locks"]);
   });
 
   it("leaves aside what is no object, and what no field speaks of", () => {

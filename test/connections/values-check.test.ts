@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { fingerprintOf, questionOf } from "../../src/connections/consent";
-import type { Environment, Origin } from "../../src/connections/profile";
+import { buildConsentQuestion, computeFingerprint } from "../../src/connections/consent";
+import type { Environment, SettingsScope } from "../../src/connections/profile";
 import { checkProfiles } from "../../src/connections/profile-check";
 import { secretKeys } from "../../src/connections/secret-keys";
 import { systems } from "../../src/systems/index";
@@ -14,7 +14,7 @@ const REDIS = { system: "redis", url: "redis://cache:6379" };
 const KAFKA = { system: "kafka", brokers: ["broker:9092"] };
 const variable = (name: string) => `\${env:${name}}`;
 
-function check(profile: object, env: Environment = {}, origin: Origin = "user") {
+function check(profile: object, env: Environment = {}, origin: SettingsScope = "user") {
   const { profiles, problems } = checkProfiles([{ origin, value: [{ name: "p", ...profile }] }], systems, env);
   return {
     connections: profiles[0]?.connections ?? [],
@@ -22,7 +22,7 @@ function check(profile: object, env: Environment = {}, origin: Origin = "user") 
   };
 }
 
-function valid(connection: object, env?: Environment, origin?: Origin) {
+function valid(connection: object, env?: Environment, origin?: SettingsScope) {
   const { connections, problems } = check({ connections: [connection] }, env, origin);
   assert.deepEqual(problems, []);
   return connections[0] ?? assert.fail();
@@ -67,11 +67,11 @@ describe("the route of a profile", () => {
       { P: "http://ann:s3cret@p:3128" },
       "workspace",
     ).connections;
-    const question = questionOf(routed, redis).detail.map(say).join("\n");
+    const question = buildConsentQuestion(routed, redis).detail.map(say).join("\n");
     assert.match(question, /Proxy: http:\/\/ann@p:3128/);
     assert.doesNotMatch(question, /s3cret/);
     const others = [REDIS, { ...REDIS, ssh: "bastion" }].map((fields) => valid(fields, {}, "workspace"));
-    assert.equal(new Set([routed, ...others].map((one) => fingerprintOf(one, redis.fields))).size, 3);
+    assert.equal(new Set([routed, ...others].map((one) => computeFingerprint(one, redis.fields))).size, 3);
   });
 });
 

@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import {
   type Address,
-  addressOf,
+  addressFromUriParts,
   child,
   formatAddress,
-  parentOf,
   parseAddress,
   root,
   segment,
   segmentBytes,
   segmentText,
+  toParentAddress,
   uriPath,
 } from "../../src/core/address";
 
@@ -80,7 +80,7 @@ describe("address", () => {
     const name = "[Restore](command:x)";
     assert.deepEqual(parseAddress(`cluster://local/redis/0/${name}/`)?.path, ["0", segment(name), ""]);
     const uri = { scheme: "cluster", authority: "local", path: `/redis/0/${name}`, query: "" };
-    assert.deepEqual(addressOf(uri), { ...child(base, "0", name), part: undefined });
+    assert.deepEqual(addressFromUriParts(uri), { ...child(base, "0", name), part: undefined });
   });
 
   it("gives different names different segments", () => {
@@ -119,8 +119,8 @@ describe("address", () => {
 
   it("goes up to the connection and no further", () => {
     const record = child(root("local", "kafka"), "topics", "orders", "0", "42");
-    assert.deepEqual(parentOf(record)?.path, ["topics", "orders", "0"]);
-    assert.equal(parentOf(root("local", "kafka")), undefined);
+    assert.deepEqual(toParentAddress(record)?.path, ["topics", "orders", "0"]);
+    assert.equal(toParentAddress(root("local", "kafka")), undefined);
   });
 
   it("refuses what is not an address", () => {
@@ -134,6 +134,6 @@ describe("address", () => {
     ]) {
       assert.equal(parseAddress(wrong), undefined, wrong);
     }
-    assert.equal(addressOf({ scheme: "file", authority: "", path: "/a", query: "" }), undefined);
+    assert.equal(addressFromUriParts({ scheme: "file", authority: "", path: "/a", query: "" }), undefined);
   });
 });

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { bytesOf, clip, looksBinary, shown, survivesEditing, utf8 } from "../../src/core/bytes";
+import { clip, encodeUtf8, looksBinary, shown, survivesEditing, utf8 } from "../../src/core/bytes";
 
 describe("bytes", () => {
   it("shows UTF-8 as it is and other bytes as escapes", () => {
-    assert.equal(shown(bytesOf("键 🙂")), "键 🙂");
+    assert.equal(shown(encodeUtf8("键 🙂")), "键 🙂");
     assert.equal(shown(Uint8Array.of(0x61, 0xff, 0x62)), "a\\xffb");
     assert.equal(shown(Uint8Array.of(0xe4, 0xb8, 0xad, 0xe4, 0xb8)), "中\\xe4\\xb8");
   });
@@ -25,7 +25,7 @@ describe("bytes", () => {
   });
 
   it("takes text for text, even where a piece ends within a character", () => {
-    assert.equal(looksBinary(bytesOf("héllo 中文")), false);
+    assert.equal(looksBinary(encodeUtf8("héllo 中文")), false);
     assert.equal(looksBinary(Buffer.alloc(9000, "中")), false);
     assert.equal(looksBinary(Uint8Array.of(1, 0, 2)), true);
     assert.equal(looksBinary(Uint8Array.of(0xff, 0xfe, 0x41)), true);
@@ -34,7 +34,7 @@ describe("bytes", () => {
 
   it("knows what is UTF-8", () => {
     assert.equal(utf8(Uint8Array.of(0xc3, 0x28)), undefined);
-    assert.equal(utf8(bytesOf("\ufeffx")), "\ufeffx");
+    assert.equal(utf8(encodeUtf8("\ufeffx")), "\ufeffx");
   });
 });
 

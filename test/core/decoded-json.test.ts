@@ -63,7 +63,7 @@ describe("decodedJson", () => {
     const whole = decodedJson(rows);
     assert.ok(!whole.includes("$omitted"));
     assert.equal(JSON.parse(whole).length, 1000);
-    const cut = JSON.parse(decodedJson(rows, { most: whole.length / 10 }));
+    const cut = JSON.parse(decodedJson(rows, { maxLength: whole.length / 10 }));
     assert.ok(cut.length > 50 && cut.length < 1000);
     assert.deepEqual(cut.at(-1), { $omitted: `${1001 - cut.length} more` });
   });
@@ -74,7 +74,7 @@ describe("decodedJson", () => {
     assert.deepEqual(JSON.parse(decodedJson(list)), [1, { $omitted: "contains itself" }]);
     let shared: Decoded = ["x"];
     for (let level = 0; level < 60; level++) shared = [shared, shared];
-    assert.ok(decodedJson(shared, { most: 10_000 }).length < 1_000_000);
+    assert.ok(decodedJson(shared, { maxLength: 10_000 }).length < 1_000_000);
     let deep: Decoded = 1;
     for (let level = 0; level < 10_000; level++) deep = [deep];
     assert.match(decodedJson(deep), /too deep/);

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { deflateSync, gzipSync } from "node:zlib";
-import type { DecodedThing, RegisteredSchema, SchemaRegistry } from "../../src/core/contract/decoding";
+import type { RegisteredSchema, SchemaRegistry, ValueSource } from "../../src/core/contract/decoding";
 import { Failure } from "../../src/core/failure";
 import { english, render, text } from "../../src/core/text";
 import { createDecoder, type DecoderOptions } from "../../src/decoders/decode";
 import { canonical } from "./canonical";
 
 const { signal } = new AbortController();
-const thing: DecodedThing = { name: "orders", role: "value" };
+const source: ValueSource = { name: "orders", role: "value" };
 
 const AVRO = JSON.stringify({
   type: "record",
@@ -52,8 +52,8 @@ const registry: SchemaRegistry = {
 };
 
 /** As a person reads it: format, who chose it, value, and the problems */
-async function read(options: DecoderOptions, bytes: Uint8Array | string, of: Partial<DecodedThing> = {}) {
-  const decoding = await createDecoder(options).decode(Buffer.from(bytes), { ...thing, ...of }, signal);
+async function read(options: DecoderOptions, bytes: Uint8Array | string, of: Partial<ValueSource> = {}) {
+  const decoding = await createDecoder(options).decode(Buffer.from(bytes), { ...source, ...of }, signal);
   const problems = decoding.problems?.map(
     ({ format, why, at }) => `${format}: ${render(why, english())}${at === undefined ? "" : ` (${at})`}`,
   );
@@ -77,7 +77,7 @@ describe("createDecoder", () => {
   it("takes a value of Kafka Connect out of its envelope, with the schema beside it", async () => {
     const json = '{"schema":{"type":"int32","name":"org.apache.kafka.connect.data.Date"},"payload":20455}';
     assert.deepEqual(await read({}, json), ["json > connect", "content", '"2026-01-02"']);
-    const { schema } = await createDecoder({}).decode(Buffer.from(json), thing, signal);
+    const { schema } = await createDecoder({}).decode(Buffer.from(json), source, signal);
     assert.equal(schema?.name, "org.apache.kafka.connect.data.Date");
     const plain = '{"schema":1,"payload":20455}';
     assert.deepEqual(await read({}, plain), ["json", "content", plain]);
@@ -91,7 +91,7 @@ describe("createDecoder", () => {
   });
 
   it("asks the registry for the schema that a value names", async () => {
-    const { schema, ...found } = await createDecoder({ registry }).decode(named(ORDER), thing, signal);
+    const { schema, ...found } = await createDecoder({ registry }).decode(named(ORDER), source, signal);
     assert.deepEqual([schema?.name, schema?.id, schema?.version], ["shop.Order", 7, 3]);
     assert.deepEqual(
       [found.format, found.chosen, canonical(found.value)],
@@ -150,7 +150,7 @@ describe("createDecoder", () => {
   it("reads anew what a schema file says now", async () => {
     let schema = '"string"';
     const decoder = createDecoder({ rules: { orders: "x.avsc" }, schemaFiles: { read: async () => schema } });
-    const value = async () => canonical((await decoder.decode(Uint8Array.of(2, 0x41), thing, signal)).value);
+    const value = async () => canonical((await decoder.decode(Uint8Array.of(2, 0x41), source, signal)).value);
     assert.equal(await value(), '"A"');
     schema = '"bytes"';
     assert.equal(await value(), '"0x41"');
@@ -158,14 +158,14 @@ describe("createDecoder", () => {
 
   it("decodes as it is asked to", async () => {
     const decoder = createDecoder({ rules: { orders: "hex" } });
-    const found = await decoder.decodeAs(Buffer.from("c4e3bac3", "hex"), "gb18030", thing, signal);
+    const found = await decoder.decodeAs(Buffer.from("c4e3bac3", "hex"), "gb18030", source, signal);
     assert.deepEqual([found.format, found.chosen, found.value], [["gb18030"], "asked", "你好"]);
   });
 
   it("rejects only where it is aborted", async () => {
     const waits: SchemaRegistry = { schema: (_, { reason }) => Promise.reject(reason ?? new Error("not aborted")) };
     const aborted = AbortSignal.abort(new Error("gone"));
-    await assert.rejects(createDecoder({ registry: waits }).decode(named(ORDER), thing, aborted), /gone/);
+    await assert.rejects(createDecoder({ registry: waits }).decode(named(ORDER), source, aborted), /gone/);
   });
 });
 

@@ -20,7 +20,7 @@ import {
 } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import { child, root } from "../../src/core/address";
-import { uriOf } from "../../src/vscode/documents/uris";
+import { toUri } from "../../src/vscode/documents/uris";
 import vectors from "../decoders/vectors/parquet.json";
 import { eventually } from "../support/eventually";
 import { api, localProfile, setProfiles, textOf } from "./profiles";
@@ -44,7 +44,7 @@ const NAMES = [
 
 describe("documents", () => {
   let redis: Redis;
-  const key = (name: string | Uint8Array) => uriOf(child(root("local", "redis"), "0", name));
+  const key = (name: string | Uint8Array) => toUri(child(root("local", "redis"), "0", name));
 
   before(async () => {
     await setProfiles([localProfile()]);

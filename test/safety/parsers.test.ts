@@ -19,7 +19,7 @@ import { readAssignment, readSubscription } from "../../src/systems/kafka/client
 import { writeBytes } from "../../src/systems/kafka/documents/json";
 import { recordDocument } from "../../src/systems/kafka/documents/records";
 import { parseTime } from "../../src/systems/kafka/edits/offsets/parse-time";
-import { schemaOf } from "../../src/systems/kafka/edits/produce/registry-format";
+import { readSchemaId } from "../../src/systems/kafka/edits/produce/registry-format";
 import { kafka } from "../../src/systems/kafka/system";
 import { formatHostPort, parseHostPort } from "../../src/systems/kit/fields";
 import { parseTtl } from "../../src/systems/kit/keys/ttl";
@@ -156,7 +156,7 @@ describe("parsers, given anything", () => {
 
   it("read the number of a schema before a value, or none", () => {
     holds(bytes, (some) => {
-      const schema = schemaOf(some);
+      const schema = readSchemaId(some);
       assert.ok(schema === undefined || (schema > 0 && some[0] === 0));
     });
   });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Address, formatAddress, parentOf, parseAddress } from "../../src/core/address";
+import { type Address, formatAddress, parseAddress, toParentAddress } from "../../src/core/address";
 import type { Node, Page, Session } from "../../src/core/contract/system";
 import { isComplete } from "../../src/core/coverage";
 import { NEVER } from "./session";
@@ -59,7 +59,7 @@ export function keepsTheContract(session: () => Session, top: Address): void {
 }
 
 function prefixesOf(address: Address): readonly Address[] {
-  const parent = parentOf(address);
+  const parent = toParentAddress(address);
   return parent ? [...prefixesOf(parent), parent] : [];
 }
 

@@ -7,7 +7,7 @@ import { fieldList } from "../../systems/kit/fields";
 import type { Route } from "../dialer/route";
 import type { LoadedTls } from "../tls/secure-context";
 import { type RoutedServer, SOON } from "./server-steps";
-import { fieldsOf, type Outcome, runStep, type Step, type TestRun } from "./steps";
+import { buildFieldFixes, type Outcome, runStep, type Step, type TestRun } from "./steps";
 
 /** Tests what must work before a server is dialed. A route or file that several servers share is tested once. */
 export class Prerequisites {
@@ -98,7 +98,7 @@ function describeFiles({ authorities, client }: LoadedTls): Outcome {
   if (!Number.isNaN(until)) facts.push({ label: text("Valid until"), value: time(until) });
   const problem = clientWarning(client);
   // Only a warning, since the server may not ask for the certificate.
-  return problem ? { facts, problem, state: "warning", fixes: fieldsOf(client.field) } : { facts };
+  return problem ? { facts, problem, state: "warning", fixes: buildFieldFixes(client.field) } : { facts };
 }
 
 function clientWarning({ certificate, isAmbiguous, field }: NonNullable<LoadedTls["client"]>): Step["problem"] {

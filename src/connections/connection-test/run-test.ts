@@ -10,7 +10,7 @@ import type { ConnectionAccess } from "../access";
 import { type SessionHost, SessionPool } from "../session-pool";
 import { Prerequisites } from "./prerequisites";
 import { testServer, tlsHandshake } from "./server-steps";
-import { explainFailure, type FieldFix, fieldsOf, runStep, type Step, type TestRun } from "./steps";
+import { buildFieldFixes, explainFailure, type FieldFix, runStep, type Step, type TestRun } from "./steps";
 
 export interface TestedConnection {
   readonly system: System;
@@ -67,7 +67,7 @@ async function testLogin(subject: TestedConnection, servers: readonly Server[], 
       if (isFailure(error)) ({ code } = error);
       const { problem, fixes } = explainFailure(error);
       const candidates = [...fixes, ...loginFixes(subject, code), ...hostFixes(servers, code)];
-      return { problem, fixes: fieldsOf(...candidates.map(({ field }) => field)) };
+      return { problem, fixes: buildFieldFixes(...candidates.map(({ field }) => field)) };
     },
   );
   const [first] = servers;
@@ -212,12 +212,12 @@ export function prepareTest(
   // Before the first connection: even a DNS query tells a stranger something.
   host.assertAllowed(connection);
   const missing = new Set<string>();
-  const secretOf: SessionHost["secret"] = async (owner, target, field) => {
+  const findSecret: SessionHost["secret"] = async (owner, target, field) => {
     const secret = secrets(field) ?? (await host.secret(owner, target, field));
     if (!secret) missing.add(field);
     return secret;
   };
-  const pool = new SessionPool([system], { ...host, secret: secretOf });
+  const pool = new SessionPool([system], { ...host, secret: findSecret });
   pool.configure([connection]);
   const address = root(connection.profile.id, connection.name);
   return {

@@ -16,7 +16,7 @@ import {
 } from "../../systems/kit/network-failure";
 import type { Dialer } from "../dialer/dialer";
 import type { Route } from "../dialer/route";
-import { explainFailure, fieldsOf, type Outcome, type Problem, runStep, type Step, type TestRun } from "./steps";
+import { buildFieldFixes, explainFailure, type Outcome, type Problem, runStep, type Step, type TestRun } from "./steps";
 
 export interface RoutedServer extends Server {
   /** absent for a direct connection */
@@ -75,9 +75,9 @@ function judged(server: Server, { certificate, protocol, error }: Handshake, ms:
   const until = Date.parse(certificate.valid_to);
   const names = (certificate.subjectaltname ?? "").replaceAll(/(DNS|IP Address):/g, "");
   const facts: Fact[] = [
-    { label: text("Issued to"), value: verbatim(said(certificate.subject?.CN)) },
+    { label: text("Issued to"), value: verbatim(formatName(certificate.subject?.CN)) },
     ...(names ? [{ label: text("Valid for"), value: verbatim(names) }] : []),
-    { label: text("Issued by"), value: verbatim(said(certificate.issuer?.CN ?? certificate.issuer?.O)) },
+    { label: text("Issued by"), value: verbatim(formatName(certificate.issuer?.CN ?? certificate.issuer?.O)) },
     ...(Number.isNaN(until) ? [] : [{ label: text("Valid until"), value: time(until) }]),
     { label: text("Protocol"), value: verbatim(protocol) },
   ];
@@ -93,14 +93,14 @@ function judged(server: Server, { certificate, protocol, error }: Handshake, ms:
   };
 }
 
-const said = (name: string | readonly string[] | undefined): string => [name ?? "–"].flat().join(", ");
+const formatName = (name: string | readonly string[] | undefined): string => [name ?? "–"].flat().join(", ");
 
 /** Why a host name was not found or a connection failed, and which fields may fix it. */
 function connectProblem(server: RoutedServer, error: unknown, ms: number): Problem {
   const { host, map } = server.fields;
   const hostPort = formatHostPort(server);
   const fixes = host
-    ? fieldsOf(host)
+    ? buildFieldFixes(host)
     : map
       ? [{ field: map, suggestion: `${server.announced ?? hostPort}=` }]
       : undefined;
@@ -122,24 +122,24 @@ function tlsProblem(server: Server, error: unknown, ms: number): Problem {
   const prefix = ca?.slice(0, ca.indexOf(".") + 1) ?? "";
   if (hasCode(error, "timeout")) {
     const what = text("{0} did not complete the TLS handshake within {1}.", formatHostPort(server), duration(ms));
-    return { problem: { ...problemAt(server, "tls", error), what }, fixes: fieldsOf(host, tls) };
+    return { problem: { ...problemAt(server, "tls", error), what }, fixes: buildFieldFixes(host, tls) };
   }
   if (isFailure(error)) return explainFailure(error);
   const fault = classifyFault(error) ?? "tls";
   const problem = problemAt(server, fault, error);
   switch (fault) {
     case "untrusted":
-      return { problem, fixes: fieldsOf(trustStore && `${trustPrefix}trustStore`, ca) };
+      return { problem, fixes: buildFieldFixes(trustStore && `${trustPrefix}trustStore`, ca) };
     case "clientCertificate":
-      if (cert) return { problem, fixes: fieldsOf(`${clientPrefix}cert`, `${clientPrefix}key`) };
-      return { problem, fixes: fieldsOf(`${keyStore ? clientPrefix : prefix}keyStore`) };
+      if (cert) return { problem, fixes: buildFieldFixes(`${clientPrefix}cert`, `${clientPrefix}key`) };
+      return { problem, fixes: buildFieldFixes(`${keyStore ? clientPrefix : prefix}keyStore`) };
     case "otherName":
-      return { problem, fixes: fieldsOf(serverName, host) };
+      return { problem, fixes: buildFieldFixes(serverName, host) };
     case "expired":
     case "notYetValid":
       return { problem };
     default:
-      return { problem, fixes: fieldsOf(host, tls) };
+      return { problem, fixes: buildFieldFixes(host, tls) };
   }
 }
 

@@ -70,9 +70,9 @@ export type Problem = Pick<Step, "problem" | "fixes">;
 /** A failure in its own words, with the field that it names. */
 export function explainFailure(error: unknown): Required<Problem> {
   const { what, why, fix, field } = isFailure(error) ? error : unexpected(error);
-  return { problem: { what, why, fix }, fixes: fieldsOf(field) };
+  return { problem: { what, why, fix }, fixes: buildFieldFixes(field) };
 }
 
 /** Never suggests to switch TLS off: whoever answers in plain text may be an attacker who wants the login. */
-export const fieldsOf = (...names: readonly (string | undefined)[]): readonly FieldFix[] =>
+export const buildFieldFixes = (...names: readonly (string | undefined)[]): readonly FieldFix[] =>
   [...new Set(names)].flatMap((field) => (field ? [{ field }] : []));

@@ -7,7 +7,7 @@ import { serverWords } from "../../systems/kit/network-failure";
 import type { Route } from "./route";
 
 /** Classifies a network error in the words of ssh, the C library or a SOCKS reply. */
-export function networkCodeOf(reason: string): FailureCode {
+export function classifyNetworkError(reason: string): FailureCode {
   if (/connection ?refused/i.test(reason)) return "refused";
   if (/not known|resolve|name resolution|no address|no such host/i.test(reason)) return "unresolvable";
   return /timed out|TTLExpired/i.test(reason) ? "timeout" : "unreachable";
@@ -22,7 +22,7 @@ export function farSideFailure(
 ): Failure {
   const isProhibited = /prohibited|NotAllowed|^403\b/.test(reason ?? "");
   return new Failure({
-    code: networkCodeOf(reason ?? ""),
+    code: classifyNetworkError(reason ?? ""),
     what: text("{0} cannot be reached through {1}.", formatHostPort(destination), route.name),
     why: reason ? serverWords(reason) : undefined,
     fix:

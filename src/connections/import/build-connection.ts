@@ -25,7 +25,7 @@ export interface Details {
   readonly notes?: readonly Text[];
 }
 
-export const connectionOf = (system: string, details: Details): FoundConnection =>
+export const buildConnection = (system: string, details: Details): FoundConnection =>
   withDetails({ system, values: {}, secrets: {}, ignored: [], notes: [] }, details);
 
 /** Adds the fields that the connection lacks: as in most clients, a URL takes precedence over separate options. */
@@ -65,7 +65,7 @@ export function fromAddress(
 ): FoundConnection {
   const hosts = address.trim();
   const details = { values: { tls: tls || undefined } };
-  if (isReference(hosts)) return withDetails(connectionOf(system, { values: addressField(system, hosts) }), details);
+  if (isReference(hosts)) return withDetails(buildConnection(system, { values: addressField(system, hosts) }), details);
   const path = database ? `/${database}` : "";
   const [first] = splitList(hosts);
   const urls: Partial<Record<SystemId, string>> = {

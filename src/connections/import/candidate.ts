@@ -8,7 +8,7 @@ import { type Environment, nested } from "../profile";
 import { checkProfiles } from "../profile-check";
 import { absolutePath } from "./build-connection";
 import { type Source, skipped } from "./context";
-import { isReference, stringsOf, variablesIn } from "./references";
+import { isReference, listStrings, variablesIn } from "./references";
 
 /** A valid connection that the user can pick. */
 export interface Candidate extends Omit<FoundConnection, "system"> {
@@ -23,7 +23,7 @@ const UNRESOLVED = /\$\{(?!env:\w+\})[^{}]*\}|\{\{[^{}]*\}\}|^@[\w.-]+@$|^ENC\(|
 const MAX_VALUE_LENGTH = 2_000;
 
 /** Drops what somebody else's file must not set, and checks the rest. Throws a failure if it is not usable. */
-export function candidateOf(found: FoundConnection, system: System, source: Source, env: Environment): Candidate {
+export function buildCandidate(found: FoundConnection, system: System, source: Source, env: Environment): Candidate {
   const values: Record<string, Value> = {};
   const secrets: Record<string, string> = {};
   const ignored = [...found.ignored];
@@ -31,7 +31,7 @@ export function candidateOf(found: FoundConnection, system: System, source: Sour
   for (const [name, value] of Object.entries({ ...found.values, ...found.secrets })) {
     const field = system.fields.find((one) => one.name === name || one.alias === name);
     const unset = variablesIn(value).find((variable) => /^\w+$/.test(variable) && env[variable] === undefined);
-    const isUnresolved = stringsOf(value).some((part) => UNRESOLVED.test(part));
+    const isUnresolved = listStrings(value).some((part) => UNRESOLVED.test(part));
     if (!field && name === "tls") values.tls = value;
     else if (!field || !isImportable(field)) ignored.push(name);
     else if (unset || isUnresolved || isPartialSecret(field, value)) {
@@ -41,7 +41,7 @@ export function candidateOf(found: FoundConnection, system: System, source: Sour
       if (field.required) throw skipped(missing);
       notes.push(missing);
     } else if (field.type === "secret" && !isReference(String(value))) secrets[field.name] = String(value);
-    else if (stringsOf(value).some((part) => part.length > MAX_VALUE_LENGTH || part.includes("\n")))
+    else if (listStrings(value).some((part) => part.length > MAX_VALUE_LENGTH || part.includes("\n")))
       throw skipped(text("The value of “{0}” is invalid.", name));
     else values[field.name] = field.type === "file" ? absolutePath(dirname(source.file), String(value)) : value;
   }
@@ -83,7 +83,7 @@ function resolve(
 /** Spellings of the same address compare as equal. */
 function identity(values: Values): string {
   const normalize = (part: string) => part.replace(/\b127\.0\.0\.1\b/, "localhost").replace(/\/0?$/, "");
-  const entries = Object.entries(values).map(([name, value]) => [name, stringsOf(value).map(normalize).sort()]);
+  const entries = Object.entries(values).map(([name, value]) => [name, listStrings(value).map(normalize).sort()]);
   return JSON.stringify(entries.sort());
 }
 

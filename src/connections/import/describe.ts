@@ -1,13 +1,13 @@
 // What is shown of a candidate. Nothing here returns a secret or the value of a variable.
 import { type Text, text } from "../../core/text";
 import type { Candidate } from "./candidate";
-import { stringsOf, variablesIn } from "./references";
+import { listStrings, variablesIn } from "./references";
 
 /** The fields that name other servers than the main address. */
 const OTHER_SERVERS = ["standby", "sentinels", "amqp", "hostMap", "natMap", "registry.url", "oauth.tokenUrl"];
 
 const addressesIn = ({ values }: Candidate, fields: readonly string[]): readonly string[] =>
-  fields.flatMap((name) => stringsOf(values[name] ?? [])).map((address) => address.replace(/\/?\?.*/, ""));
+  fields.flatMap((name) => listStrings(values[name] ?? [])).map((address) => address.replace(/\/?\?.*/, ""));
 
 const mainAddresses = (candidate: Candidate) =>
   addressesIn(
@@ -15,12 +15,12 @@ const mainAddresses = (candidate: Candidate) =>
     candidate.system.fields.flatMap(({ name, required }) => (required ? name : [])),
   );
 
-export const targetOf = (candidate: Candidate): string => mainAddresses(candidate).join(", ");
+export const formatTarget = (candidate: Candidate): string => mainAddresses(candidate).join(", ");
 
 /** What the connection would take from this machine, and could send to the servers that the file names. */
 export function localUses({ system, values, resolved }: Candidate): readonly Text[] {
   const variables = new Set(Object.values(values).flatMap(variablesIn));
-  const files = system.fields.flatMap(({ name, type }) => (type === "file" ? stringsOf(values[name] ?? []) : []));
+  const files = system.fields.flatMap(({ name, type }) => (type === "file" ? listStrings(values[name] ?? []) : []));
   return [
     ...[...variables].map((name) => text("Uses your environment variable {0}.", name)),
     ...(resolved.auth === "kerberos" || resolved.sasl === "gssapi" ? [text("Uses your Kerberos ticket.")] : []),

@@ -29,17 +29,17 @@ export async function importEnvFile(file: string, context: ImportContext): Promi
     loaded.flatMap(([name, value]) => (value && value !== "null" ? [[name.toUpperCase(), value] as const] : [])),
   );
   for (const [name, value] of variables) {
-    const system = systemOf(name, value);
+    const system = detectSystem(name, value);
     if (system)
       await context.section({ file, section: name }, () => [
-        fromGroup(context, system, groupOf(system, name, variables)),
+        fromGroup(context, system, groupVariables(system, name, variables)),
       ]);
   }
   const config = new SpringConfig([variables], dirname(file), context.env);
   for (const read of SPRING_CLIENTS) await context.section({ file }, () => read(config, context));
 }
 
-function systemOf(name: string, value: string): SystemId | undefined {
+function detectSystem(name: string, value: string): SystemId | undefined {
   if (OTHER_SERVICE.test(name)) return undefined;
   const byScheme = value.includes("://") && HINTS.find(([, , scheme]) => scheme.test(value));
   if (byScheme) return byScheme[0];
@@ -48,13 +48,13 @@ function systemOf(name: string, value: string): SystemId | undefined {
   return isOtherService || /^(\d+|true|false)$/i.test(value) ? undefined : system;
 }
 
-function groupOf(system: SystemId, name: string, variables: Properties): Group {
+function groupVariables(system: SystemId, name: string, variables: Properties): Group {
   const prefix = name.replace(ADDRESS, "");
   const namesSystem = HINTS.some(([id, pattern]) => id === system && pattern.test(prefix));
   const isOption = (other: string) =>
     other.startsWith(prefix) &&
     !ADDRESS.test(other) &&
     !OTHER_SERVICE.test(other) &&
-    !systemOf(other, variables.get(other) ?? "");
+    !detectSystem(other, variables.get(other) ?? "");
   return { name, prefix, variables, options: namesSystem ? [...variables.keys()].filter(isOption) : [] };
 }

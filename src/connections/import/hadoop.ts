@@ -2,7 +2,7 @@ import { dirname, join } from "node:path";
 import { parseXml, XmlElement, XmlError } from "@rgrove/parse-xml";
 import type { FoundConnection } from "../../core/contract/found-connection";
 import { type Text, text } from "../../core/text";
-import { connectionOf, isTrue, splitList } from "./build-connection";
+import { buildConnection, isTrue, splitList } from "./build-connection";
 import { type ImportContext, skipped } from "./context";
 import { expand, type Lookup, shellVariables } from "./placeholders";
 
@@ -18,7 +18,7 @@ export async function importHadoop(files: readonly string[], context: ImportCont
     for (const element of (await context.load(path, parseConfiguration)) ?? []) {
       if (element.name.endsWith(":include")) ignored.push(element.name);
       const part = (tag: string) =>
-        elementsOf(element)
+        childElements(element)
           .find(({ name }) => name === tag)
           ?.text.trim() ?? element.attributes[tag];
       const [name, value] = [part("name"), part("value")];
@@ -42,13 +42,13 @@ export async function importHadoop(files: readonly string[], context: ImportCont
 function parseConfiguration(content: string): readonly XmlElement[] {
   try {
     const { root } = parseXml(content.trimStart(), { ignoreUndefinedEntities: true });
-    return root ? elementsOf(root) : [];
+    return root ? childElements(root) : [];
   } catch (error) {
     throw error instanceof XmlError ? skipped(text("Invalid {0} in line {1}.", "XML", error.line)) : error;
   }
 }
 
-const elementsOf = ({ children }: XmlElement) => children.filter((child) => child instanceof XmlElement);
+const childElements = ({ children }: XmlElement) => children.filter((child) => child instanceof XmlElement);
 
 function nameservice(get: Lookup, service: string | undefined, ignored: readonly string[]): FoundConnection[] {
   const isSecure = /HTTPS/i.test(get("dfs.http.policy") ?? "");
@@ -64,7 +64,7 @@ function nameservice(get: Lookup, service: string | undefined, ignored: readonly
   const auth = /^kerberos$/i.test(get("hadoop.security.authentication") ?? "") ? "kerberos" : undefined;
   const trustStore = isSecure ? get("ssl.client.truststore.location") : undefined;
   const secrets = { trustStorePassword: trustStore && get("ssl.client.truststore.password") };
-  return [connectionOf("hdfs", { values: { url, standby, auth, trustStore }, secrets, ignored, notes })];
+  return [buildConnection("hdfs", { values: { url, standby, auth, trustStore }, secrets, ignored, notes })];
 }
 
 function nameNode(get: Lookup, suffix: string, isSecure: boolean): { url: string; note?: Text } | undefined {

@@ -7,7 +7,7 @@ export const isReference = (value: string): boolean => /^\$\{env:[^}]+\}$/.test(
 
 /** Must find every name that a profile would read, however long. */
 export const variablesIn = (value: Value): readonly string[] =>
-  stringsOf(value).flatMap((part) => [...part.matchAll(/\$\{env:([^}]*)/g)].map(([, name = ""]) => name));
+  listStrings(value).flatMap((part) => [...part.matchAll(/\$\{env:([^}]*)/g)].map(([, name = ""]) => name));
 
-export const stringsOf = (value: Value): readonly string[] =>
+export const listStrings = (value: Value): readonly string[] =>
   typeof value === "object" ? Object.values(value) : [String(value)];

@@ -5,7 +5,7 @@ import { isFailure } from "../../core/failure";
 import { getOrCreate, groupBy } from "../../core/group-by";
 import { count, type Text, text } from "../../core/text";
 import type { Environment } from "../profile";
-import { type Candidate, candidateOf, mergeDuplicates, unique } from "./candidate";
+import { buildCandidate, type Candidate, mergeDuplicates, unique } from "./candidate";
 import { importCompose } from "./compose/project";
 import { type ImportContext, type Parsers, type Source, skipped } from "./context";
 import { importEnvFile } from "./env-file";
@@ -43,7 +43,7 @@ type Importer = (files: readonly string[], context: ImportContext) => Promise<vo
 export async function scan(sets: readonly FileSet[], host: ScanHost, signal: AbortSignal): Promise<ScanResult> {
   const run = new Scan(host, signal);
   for (const { files, root } of sets) {
-    for (const [importer, own] of groupBy([...new Set(files)].sort(), importerOf)) {
+    for (const [importer, own] of groupBy([...new Set(files)].sort(), chooseImporter)) {
       for (const group of groupBy(own, (file) => (importer === importFile ? file : dirname(file))).values())
         await run.attempt({ file: group[0] ?? "" }, () => importer(group, run.context(root)));
     }
@@ -51,7 +51,7 @@ export async function scan(sets: readonly FileSet[], host: ScanHost, signal: Abo
   return { candidates: mergeDuplicates(run.candidates), skipped: unique(run.skipped) };
 }
 
-function importerOf(file: string): Importer {
+function chooseImporter(file: string): Importer {
   if (/^(application|bootstrap).*\.(ya?ml|properties)$/.test(basename(file))) return importSpring;
   return file.endsWith(".xml") ? importHadoop : importFile;
 }
@@ -105,7 +105,7 @@ class Scan {
         await this.attempt(source, async () => {
           for (const found of await read()) {
             const system = host.systems.find(({ id }) => id === found.system);
-            if (system) this.candidates.push(candidateOf(found, system, source, host.env));
+            if (system) this.candidates.push(buildCandidate(found, system, source, host.env));
           }
         });
       },

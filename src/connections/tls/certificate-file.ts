@@ -2,11 +2,11 @@ import { constants, open, stat } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import type { TlsSettings } from "../../core/contract/server";
 import type { SessionContext } from "../../core/contract/system";
-import { Failure, isFailure, messageOf } from "../../core/failure";
+import { errorMessage, Failure, isFailure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
 import { serverWords } from "../../systems/kit/network-failure";
 import { expandHome } from "../expand-home";
-import { type FileContents, formatOf } from "./file-contents";
+import { detectFormat, type FileContents } from "./file-contents";
 import { parseDer, parsePem } from "./parse-pem";
 import { parseStoreInThread } from "./store-thread";
 
@@ -27,7 +27,7 @@ const MAX_FILE_BYTES = MAX_FILE_MIB * 2 ** 20;
 
 const CONVERT = text("Convert it with {0}.", "keytool -importkeystore -deststoretype PKCS12");
 
-export const filesOf = (tls: TlsSettings): readonly CertificateFile[] =>
+export const listCertificateFiles = (tls: TlsSettings): readonly CertificateFile[] =>
   (["ca", "trustStore", "cert", "key", "keyStore"] as const).flatMap((name) => {
     const path = tls[name];
     const isTrust = name === "ca" || name === "trustStore";
@@ -36,9 +36,9 @@ export const filesOf = (tls: TlsSettings): readonly CertificateFile[] =>
   });
 
 /** Changes when the file is rewritten or replaced, also behind a symbolic link. */
-export async function versionOf(file: CertificateFile): Promise<string> {
+export async function readFileVersion(file: CertificateFile): Promise<string> {
   const stats = await stat(file.path, { bigint: true }).catch((error: unknown) => {
-    throw cannotRead(file, serverWords(messageOf(error)));
+    throw cannotRead(file, serverWords(errorMessage(error)));
   });
   if (!stats.isFile()) throw cannotRead(file, text("It is not a regular file."));
   return [stats.ino, stats.size, stats.mtimeNs, stats.ctimeNs].join();
@@ -51,7 +51,7 @@ export async function readCertificateFile(
 ): Promise<FileContents> {
   const { name, prefix, field, isTrust } = file;
   const bytes = await readBytes(file);
-  const format = formatOf(bytes);
+  const format = detectFormat(bytes);
   if (format === "JCEKS") {
     const what = text("The file in the field “{0}” is a JCEKS store, which is not supported.", field);
     throw invalid(field, what, CONVERT);
@@ -94,7 +94,7 @@ async function readBytes(file: CertificateFile): Promise<Buffer> {
     if (bytes.length > MAX_FILE_BYTES) throw cannotRead(file, text("It is larger than {0} MiB.", MAX_FILE_MIB));
     return bytes;
   } catch (error) {
-    throw isFailure(error) ? error : cannotRead(file, serverWords(messageOf(error)));
+    throw isFailure(error) ? error : cannotRead(file, serverWords(errorMessage(error)));
   }
 }
 

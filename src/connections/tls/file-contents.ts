@@ -29,7 +29,7 @@ const FORMATS = [
 ] as const;
 
 /** The name of a file says nothing: keytool writes PKCS12 into files named `.jks`. */
-export function formatOf(bytes: Uint8Array): (typeof FORMATS)[number][0] | "PEM" {
+export function detectFormat(bytes: Uint8Array): (typeof FORMATS)[number][0] | "PEM" {
   const head = Buffer.from(bytes.subarray(0, 10)).toString("hex");
   return FORMATS.find(([, start]) => start.test(head))?.[0] ?? "PEM";
 }

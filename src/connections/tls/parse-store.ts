@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { decrypt, parseJks } from "jks-js";
 import forge from "node-forge";
-import { formatOf, type ParseRequest, type ParseResult } from "./file-contents";
+import { detectFormat, type ParseRequest, type ParseResult } from "./file-contents";
 
 const { asn1, pkcs12, pki } = forge;
 
@@ -11,7 +11,7 @@ const WRONG_PASSWORD = /Password verification failed|MAC could not be verified|(
 /** Parses a JKS or PKCS12 file. Key derivation blocks the thread, so only the worker calls this. */
 export function parseStore(request: ParseRequest): ParseResult {
   try {
-    return formatOf(request.bytes) === "JKS" ? readJks(request) : readPkcs12(request);
+    return detectFormat(request.bytes) === "JKS" ? readJks(request) : readPkcs12(request);
   } catch (error) {
     const detail = error instanceof Error ? error.message : String(error);
     // jks-js takes every key that is not EC or DSA for RSA.
@@ -48,8 +48,8 @@ function decryptKey(encrypted: Buffer, password: string): string | undefined {
 function readPkcs12({ bytes, wantsKeys, storePassword = "" }: ParseRequest): ParseResult {
   const bags = openPkcs12(bytes, storePassword).safeContents.flatMap(({ safeBags }) => safeBags);
   return {
-    certificates: bags.filter((bag) => "cert" in bag).map(certificateOf),
-    keys: bags.filter((bag) => wantsKeys && "key" in bag).map(keyOf),
+    certificates: bags.filter((bag) => "cert" in bag).map(encodeCertificate),
+    keys: bags.filter((bag) => wantsKeys && "key" in bag).map(encodePrivateKey),
   };
 }
 
@@ -68,18 +68,18 @@ function openPkcs12(bytes: Uint8Array, password: string): forge.pkcs12.Pkcs12Pfx
 const toDer = (value: forge.asn1.Asn1): Buffer => Buffer.from(asn1.toDer(value).getBytes(), "latin1");
 
 /** Forge decodes only RSA, and leaves the rest as ASN.1. */
-function certificateOf(bag: forge.pkcs12.Bag): string {
+function encodeCertificate(bag: forge.pkcs12.Bag): string {
   if (!bag.cert) return new X509Certificate(toDer(bag.asn1)).toString();
   const encoded = pki.certificateToAsn1(bag.cert);
   // Forge encodes PSS parameters anew, but they must equal those in the signed part byte for byte.
-  const algorithm = childrenOf(bag.cert.tbsCertificate).find(({ type }) => type === asn1.Type.SEQUENCE);
-  if (algorithm) childrenOf(encoded)[1] = algorithm;
+  const algorithm = asn1Children(bag.cert.tbsCertificate).find(({ type }) => type === asn1.Type.SEQUENCE);
+  if (algorithm) asn1Children(encoded)[1] = algorithm;
   return new X509Certificate(toDer(encoded)).toString();
 }
 
-const childrenOf = ({ value }: forge.asn1.Asn1): forge.asn1.Asn1[] => (typeof value === "string" ? [] : value);
+const asn1Children = ({ value }: forge.asn1.Asn1): forge.asn1.Asn1[] => (typeof value === "string" ? [] : value);
 
-function keyOf(bag: forge.pkcs12.Bag): string {
+function encodePrivateKey(bag: forge.pkcs12.Bag): string {
   if (bag.key) return pki.privateKeyToPem(bag.key);
   const key = createPrivateKey({ key: toDer(bag.asn1), format: "der", type: "pkcs8" });
   return key.export({ format: "pem", type: "pkcs8" }).toString();

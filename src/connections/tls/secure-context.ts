@@ -4,7 +4,7 @@ import type { SessionContext } from "../../core/contract/system";
 import { isFailure } from "../../core/failure";
 import { text } from "../../core/text";
 import { systemWords } from "../../systems/kit/network-failure";
-import { filesOf, invalid, readCertificateFile } from "./certificate-file";
+import { invalid, listCertificateFiles, readCertificateFile } from "./certificate-file";
 import { type ClientIdentity, chooseIdentity } from "./client-identity";
 import type { FileContents } from "./file-contents";
 
@@ -20,7 +20,7 @@ let machineContext: SecureContext | undefined;
 
 /** Reads the files of the settings. Rejects with a failure that names the wrong field. */
 export async function loadTls(tls: TlsSettings, secret: SessionContext["secret"]): Promise<LoadedTls> {
-  const files = filesOf(tls);
+  const files = listCertificateFiles(tls);
   if (!files.length) {
     machineContext ??= createSecureContext({ ca: machineAuthorities() });
     return { context: machineContext, authorities: 0 };

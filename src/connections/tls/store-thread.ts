@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { extname, join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { messageOf } from "../../core/failure";
+import { errorMessage } from "../../core/failure";
 import type { ParseRequest, ParseResult } from "./file-contents";
 
 const FILE = join(__dirname, `store-worker${extname(__filename)}`);
@@ -18,7 +18,7 @@ export async function parseStoreInThread(request: ParseRequest): Promise<ParseRe
     const [result] = await once(worker, "message", { signal: AbortSignal.timeout(TIMEOUT_MS) });
     return result as ParseResult;
   } catch (error) {
-    return { problem: "unreadable", detail: messageOf(error) };
+    return { problem: "unreadable", detail: errorMessage(error) };
   } finally {
     void worker.terminate();
   }

@@ -5,7 +5,7 @@ import type { SessionContext } from "../../core/contract/system";
 import { endable } from "../../core/deadline";
 import { text } from "../../core/text";
 import { untilReady } from "../dialer/socket";
-import { filesOf, versionOf } from "./certificate-file";
+import { listCertificateFiles, readFileVersion } from "./certificate-file";
 import { type LoadedTls, loadTls } from "./secure-context";
 
 /** Called after the certificate files have been read, so that a wrong file opens no socket. */
@@ -33,10 +33,10 @@ export class TlsClient {
   }
 
   private async loadCached(tls: TlsSettings): Promise<LoadedTls> {
-    const files = filesOf(tls);
+    const files = listCertificateFiles(tls);
     const key = JSON.stringify([files, tls.trustsOnlyCa, tls.keepsMachineTrust]);
     let version = "";
-    for (const file of files) version += `${await versionOf(file)};`;
+    for (const file of files) version += `${await readFileVersion(file)};`;
     const cached = this.cache.get(key);
     if (cached?.version === version) return cached.loading;
     const loading = loadTls(tls, this.secret);

@@ -47,7 +47,7 @@ export interface SchemaText {
 }
 
 /** Where a value comes from. The `decode` rules are matched against it. */
-export interface DecodedThing {
+export interface ValueSource {
   /** as a rule names it: a topic, a key, a path */
   readonly name: string;
   /** "header" also stands for the name of a hash field. Rules apply to neither. */
@@ -68,13 +68,13 @@ export interface DecodedThing {
 /** Decodes values. A session gets its decoder from `SessionContext`, so that rows, tooltips and documents agree. */
 export interface ValueDecoder {
   /** Whether a rule applies to this value: then it is decoded even if it looks like text. Cheap. */
-  hasRule(thing: DecodedThing): boolean;
+  hasRule(source: ValueSource): boolean;
   /** The format that the matching rule names, as written. Used for files that are read in parts. */
-  ruleFor?(thing: DecodedThing): string | undefined;
+  ruleFor?(source: ValueSource): string | undefined;
   /** Rejects only when `signal` is aborted: what cannot be decoded is in `problems`. */
-  decode(bytes: Uint8Array, thing: DecodedThing, signal: AbortSignal): Promise<Decoding>;
+  decode(bytes: Uint8Array, source: ValueSource, signal: AbortSignal): Promise<Decoding>;
   /** Decodes with a given format, for “Decode As…”. @param format as a rule writes it: `gzip > msgpack` */
-  decodeAs(bytes: Uint8Array, format: string, thing: DecodedThing, signal: AbortSignal): Promise<Decoding>;
+  decodeAs(bytes: Uint8Array, format: string, source: ValueSource, signal: AbortSignal): Promise<Decoding>;
   /** A schema file of the workspace with its imports, for encoding. @param path as a rule writes it */
   schemaFile?(path: string, signal: AbortSignal): Promise<RegisteredSchema>;
 }

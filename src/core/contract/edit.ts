@@ -42,7 +42,7 @@ export interface EditSource {
   /** Plans an edit without changing anything. If an answer is invalid, rejects with a `Failure` that names it. */
   plan(id: string, targets: readonly Address[], answers: Answers, signal: AbortSignal): Promise<EditPlan>;
   /**
-   * Plans to save a document whose `Preview` is `writable`. Rejects with "changed" if the server's value no longer
+   * Plans to save a document whose `DocumentPart` is `writable`. Rejects with "changed" if the server's value no longer
    * equals `loaded`.
    */
   write?(address: Address, content: Uint8Array, loaded: Uint8Array, signal: AbortSignal): Promise<EditPlan>;

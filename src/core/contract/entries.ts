@@ -1,7 +1,7 @@
 import type { Address } from "../address";
 import type { Text } from "../text";
 import type { Edit } from "./edit";
-import type { Origin } from "./origin";
+import type { ReadSource } from "./read-source";
 
 /** Reads the entries of a collection of any size, one bounded step at a time. */
 export interface EntrySource {
@@ -41,7 +41,7 @@ export interface EntryPage {
   readonly progress?: number;
   /** why entries that match may be missing */
   readonly warning?: Text;
-  readonly origin?: Origin;
+  readonly origin?: ReadSource;
   /** absent on the last page */
   readonly cursor?: string;
   /** the edits that the profile allows. `add` takes the collection as its target, the others `Entry.target`. */
@@ -78,7 +78,7 @@ export interface EntryContent {
   readonly isTruncated?: boolean;
 }
 
-export const contentsOf = ({ name, value, fields = [] }: Entry): readonly (EntryContent | undefined)[] => [
+export const listContents = ({ name, value, fields = [] }: Entry): readonly (EntryContent | undefined)[] => [
   name,
   value,
   ...fields.flat(),

@@ -127,7 +127,7 @@ export interface EntryRead {
    */
   readonly as: EntryType | "any";
   /** elements at most (hash fields, list items, members from the lowest score); 100 if absent */
-  readonly most?: number;
+  readonly max?: number;
 }
 
 /** "children": nodes below one node (ZooKeeper); a row of a table is a hash (Cassandra) */
@@ -151,14 +151,14 @@ export interface MasterSample {
   readonly problem?: Problem;
   /** milliseconds since 1970 by the local clock: the entries were read between these two times */
   readonly sentAt: number;
-  readonly answeredAt: number;
+  readonly receivedAt: number;
   /**
-   * the server's clock (`TIME`) in milliseconds since 1970, read between `sentAt` and `answeredAt`; absent if it is not
+   * the server's clock (`TIME`) in milliseconds since 1970, read between `sentAt` and `receivedAt`; absent if it is not
    * reported
    */
   readonly clock?: number;
-  /** the local times between which `clock` was read, if they are closer together than `sentAt` and `answeredAt` */
-  readonly clockBetween?: readonly [sent: number, answered: number];
+  /** the local times between which `clock` was read, if they are closer together than `sentAt` and `receivedAt` */
+  readonly clockBetween?: readonly [sent: number, received: number];
   /** in the order of the request's locks */
   readonly locks: readonly LockEntries[];
   readonly clients?: readonly LockClient[];

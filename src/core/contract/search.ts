@@ -2,7 +2,7 @@ import type { Address } from "../address";
 import type { Decoded } from "../decoded";
 import type { Text } from "../text";
 import type { Coverage } from "./coverage";
-import type { Origin } from "./origin";
+import type { ReadSource } from "./read-source";
 
 /**
  * Searches what a session holds: the records of a topic, keys, files. Who does what:
@@ -104,7 +104,7 @@ export interface SearchStep {
   /** the amount that this step has read, from which the speed is computed */
   readonly read: { readonly records: number; readonly bytes: number };
   /** since the search began */
-  readonly origin?: Origin;
+  readonly origin?: ReadSource;
 }
 
 /**

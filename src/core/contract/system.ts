@@ -2,14 +2,14 @@ import type { Address } from "../address";
 import type { Text } from "../text";
 import type { Coverage } from "./coverage";
 import type { MachineCredentials } from "./credentials";
-import type { DecodedThing, SchemaRegistry, SchemaText, ValueDecoder } from "./decoding";
+import type { SchemaRegistry, SchemaText, ValueDecoder, ValueSource } from "./decoding";
 import type { DiskUsageSource } from "./disk-usage";
 import type { Edit, EditSource } from "./edit";
 import type { EntrySource } from "./entries";
 import type { HealthSource } from "./health";
 import type { LagSource, LagTarget } from "./lag";
 import type { LockSource, LockTarget } from "./locks";
-import type { Origin } from "./origin";
+import type { ReadSource } from "./read-source";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
 import type { Dial, Server } from "./server";
@@ -107,7 +107,7 @@ export interface SystemSetting {
   readonly name: string;
   readonly fallback: string | number | boolean;
   /** the minimum and maximum of a number */
-  readonly range?: readonly [least: number, most: number];
+  readonly range?: readonly [min: number, max: number];
   /** for a boolean setting: the last part of the id of the command that toggles it, in the view's menu */
   readonly toggle?: string;
 }
@@ -180,9 +180,9 @@ export interface Session {
   /** The facts in the tooltip of a node: more expensive ones, on demand. The most important come first. */
   describe(address: Address, signal: AbortSignal): Promise<readonly Fact[]>;
   /** Reads a bounded part of the document that an editor shows for a node. */
-  read(address: Address, range: Range, signal: AbortSignal): Promise<Preview>;
+  read(address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart>;
   /** The raw value of a `copyable` node, if its document contains more than the value. */
-  readValue?(address: Address, range: Range, signal: AbortSignal): Promise<Preview | undefined>;
+  readValue?(address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart | undefined>;
   /**
    * Suggests a few existing names for what was typed in the box of a `GoTo`.
    * @param way the `id` of the `GoTo`
@@ -316,7 +316,7 @@ export interface Range {
   readonly total?: number;
 }
 
-export interface Preview {
+export interface DocumentPart {
   readonly bytes: Uint8Array;
   /** where these bytes begin in the whole document; absent: at 0 */
   readonly begin?: number;
@@ -346,12 +346,12 @@ export interface Preview {
   /** true: the value is null, not merely empty */
   readonly isNull?: boolean;
   /** for the raw bytes of a value: the context that `Session.decoder` needs */
-  readonly thing?: DecodedThing;
+  readonly source?: ValueSource;
   /** the schemas that the values in this document were decoded with */
   readonly schemas?: readonly SchemaText[];
   /** the field that the connection lacks to decode some of the values */
   readonly lacks?: string;
-  readonly origin?: Origin;
+  readonly origin?: ReadSource;
 }
 
 /**
@@ -384,16 +384,16 @@ export interface Shortcut {
   readonly id: string;
   readonly title: Text;
   /** true: asks for a location with the system's first `GoTo`; absent: opens the whole connection */
-  readonly asksPlace?: boolean;
+  readonly asksLocation?: boolean;
   /** true: shows new data as it arrives */
   readonly isLive?: boolean;
   /** asks for a location that the system's `GoTo` does not find */
-  readonly prompt?: PlacePrompt;
-  /** kinds of rows that have it as a button: `places` open at once, `lists` show the prompt */
-  readonly rows?: { readonly places: readonly string[]; readonly lists: readonly string[]; readonly icon: string };
+  readonly prompt?: LocationPrompt;
+  /** kinds of rows that have it as a button: `locations` open at once, `lists` show the prompt */
+  readonly rows?: { readonly locations: readonly string[]; readonly lists: readonly string[]; readonly icon: string };
 }
 
-export interface PlacePrompt {
+export interface LocationPrompt {
   readonly help: Text;
   /** The locations that a typed text may mean, the likeliest first. */
   choices(

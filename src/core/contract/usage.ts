@@ -1,6 +1,6 @@
 import type { Address } from "../address";
 import type { Coverage } from "./coverage";
-import type { Origin } from "./origin";
+import type { ReadSource } from "./read-source";
 
 /** Measures the keys below an address: how much memory each takes, when it expires, and how long it has been idle. */
 export interface UsageSource {
@@ -21,7 +21,7 @@ export interface UsageStep {
   readonly cursor?: string;
   /** what this step measured and skipped; `of` is the estimate for all steps */
   readonly coverage: Coverage;
-  readonly origin?: Origin;
+  readonly origin?: ReadSource;
 }
 
 /** The measurements of one key. A field is absent if the server does not report it. */

@@ -70,7 +70,7 @@ export function parseTime(input: string, zone?: TimeZone): number | Text {
   if (/^[1-9]\d{12}$/.test(digits)) return Number(digits);
   const time = readTypedTime(input);
   if (time === "invalid") return text("is not a valid date. The order is year, month, day; hours are 00 to 23");
-  if (time) return instantOf(time, zone);
+  if (time) return resolveInstant(time, zone);
   return text(
     "is not a time. Use {0}, or milliseconds since 1970 (13 digits)",
     "2026-03-04, 2026-03-04 10:30, 2026-03-04T10:30:00.250+08:00",
@@ -81,7 +81,7 @@ export function parseTime(input: string, zone?: TimeZone): number | Text {
  * Converts a written time to milliseconds since 1970, or returns why it is not exactly one instant.
  * @param zone applies if the time has no offset
  */
-export function instantOf({ wallClock, offset }: WrittenTime, zone: TimeZone): number | Text {
+export function resolveInstant({ wallClock, offset }: WrittenTime, zone: TimeZone): number | Text {
   if (offset !== undefined || zone === "UTC") return wallClock - (offset ?? 0);
   const candidates = new Set([-DAY_MS, DAY_MS].map((shift) => wallClock - offsetAt(wallClock + shift, zone)));
   const [instant, other] = [...candidates].filter((one) => one + offsetAt(one, zone) === wallClock);

@@ -1,4 +1,4 @@
-import { viewOf } from "../../core/bytes";
+import { toDataView } from "../../core/bytes";
 import { Budget, DecodeError, TruncatedError } from "../budget";
 import { Reader } from "../reader";
 import { Input } from "./framing";
@@ -16,7 +16,7 @@ const LZ4 = ["lz4", lz4Framing] as const;
 /** Recognizes the output of Hadoop's SnappyCodec and Lz4Codec. It has no magic number, so the first block is tried. */
 export function detectHadoopCodec(bytes: Uint8Array): "snappy" | "lz4" | undefined {
   if (bytes.length <= HEADER_BYTES || !isHadoop(bytes)) return undefined;
-  const size = viewOf(bytes).getUint32(0);
+  const size = toDataView(bytes).getUint32(0);
   if (size === 0) return undefined;
   // A Snappy block repeats the length, unless a write exceeded the codec's buffer and was split.
   const repeated = new Reader(Uint8Array.of(...bytes.subarray(HEADER_BYTES, HEADER_BYTES + 4), 0)).varint();

@@ -1,4 +1,4 @@
-import { viewOf } from "../../core/bytes";
+import { toDataView } from "../../core/bytes";
 import { doesNotFit, endsEarly } from "../budget";
 import type { Output } from "./output";
 
@@ -9,7 +9,7 @@ import type { Output } from "./output";
  * @param start how far back it may refer to
  */
 export function addBlock(block: Uint8Array, output: Output, offset = 0, start = output.length): void {
-  const source = viewOf(block);
+  const source = toDataView(block);
   for (let at = 0; ; ) {
     at = addShortSequences(block, source, at, output, start);
     const token = block[at++] ?? Number.NaN;

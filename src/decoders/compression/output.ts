@@ -1,4 +1,4 @@
-import { viewOf } from "../../core/bytes";
+import { toDataView } from "../../core/bytes";
 import { type Budget, isDamage } from "../budget";
 
 /** bytes that a loop copies faster than a call */
@@ -21,7 +21,7 @@ export class Output {
   ) {
     budget.fits(expected);
     this.buffer = budget.takeMemory() ?? new Uint8Array(expected);
-    this.view = viewOf(this.buffer);
+    this.view = toDataView(this.buffer);
   }
 
   /** Counts the bytes, and gives them. */
@@ -72,7 +72,7 @@ export class Output {
     const larger = new Uint8Array(Math.min(room, Math.max(needed, grown)));
     larger.set(this.buffer.subarray(0, this.length));
     this.buffer = larger;
-    this.view = viewOf(larger);
+    this.view = toDataView(larger);
     return larger;
   }
 }

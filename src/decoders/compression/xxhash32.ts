@@ -1,4 +1,4 @@
-import { viewOf } from "../../core/bytes";
+import { toDataView } from "../../core/bytes";
 
 const PRIME_1 = 0x9e3779b1 | 0;
 const PRIME_2 = 0x85ebca77 | 0;
@@ -29,7 +29,7 @@ export class XxHash32 {
     const bytes = this.tail.length > 0 ? Buffer.concat([this.tail, part]) : part;
     this.tail = bytes;
     if (bytes.length < STRIPE_BYTES) return this;
-    const view = viewOf(bytes);
+    const view = toDataView(bytes);
     const end = bytes.length - (bytes.length % STRIPE_BYTES);
     let [a, b, c, d] = this.lanes;
     for (let at = 0; at < end; at += STRIPE_BYTES) {
@@ -50,7 +50,7 @@ export class XxHash32 {
     let hash = (merged + length) | 0;
     let at = 0;
     for (; at + 4 <= tail.length; at += 4)
-      hash = Math.imul(rotate(hash + Math.imul(viewOf(tail).getInt32(at, true), PRIME_3), 17), PRIME_4);
+      hash = Math.imul(rotate(hash + Math.imul(toDataView(tail).getInt32(at, true), PRIME_3), 17), PRIME_4);
     for (; at < tail.length; at++) hash = Math.imul(rotate(hash + Math.imul(tail[at] ?? 0, PRIME_5), 11), PRIME_1);
     hash = Math.imul(hash ^ (hash >>> 15), PRIME_2);
     hash = Math.imul(hash ^ (hash >>> 13), PRIME_3);

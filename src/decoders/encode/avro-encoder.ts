@@ -1,5 +1,5 @@
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
-import { bytesOf } from "../../core/bytes";
+import { encodeUtf8 } from "../../core/bytes";
 import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
 import type { Budget } from "../budget";
@@ -62,7 +62,7 @@ class AvroEncoder {
       const entries = requireFields(input);
       if (entries.size) this.out.sint64(entries.size);
       for (const [key, { name, value }] of entries) {
-        avroBytes(this.out, bytesOf(requireText(nameInput(key, name))));
+        avroBytes(this.out, encodeUtf8(requireText(nameInput(key, name))));
         this.write(this.types.resolve(definition.values, namespace), value);
       }
       this.out.sint64(0);
@@ -88,7 +88,7 @@ class AvroEncoder {
       case "double":
         return out.double(requireFloat(input, 64));
       case "string":
-        return avroBytes(out, bytesOf(logical ? requireUuid(input) : requireText(input)));
+        return avroBytes(out, encodeUtf8(logical ? requireUuid(input) : requireText(input)));
       case "enum": {
         const symbols = listSymbols(type);
         this.budget.spend(symbols.length >> 6);

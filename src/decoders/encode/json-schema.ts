@@ -4,7 +4,7 @@ import { Worker } from "node:worker_threads";
 import { clip } from "../../core/bytes";
 import type { RegisteredSchema } from "../../core/contract/decoding";
 import { throwIfAborted } from "../../core/deadline";
-import { messageOf } from "../../core/failure";
+import { errorMessage } from "../../core/failure";
 import { duration, text, verbatim } from "../../core/text";
 import { collectReferences } from "../schemas/registered";
 import { compactJson, type Input } from "./json-input";
@@ -43,7 +43,7 @@ export async function validateJson(
     throwIfAborted(signal);
     const why = timeout.signal.aborted
       ? text("Validation took longer than {0}.", duration(TIMEOUT_MS))
-      : verbatim(clip(messageOf(error).split("\n")[0] ?? "", 200));
+      : verbatim(clip(errorMessage(error).split("\n")[0] ?? "", 200));
     problems.warn(input, text("Not validated against the JSON Schema: {0}", why));
   } finally {
     clearTimeout(timer);

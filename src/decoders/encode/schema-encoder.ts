@@ -1,4 +1,4 @@
-import { bytesOf } from "../../core/bytes";
+import { encodeUtf8 } from "../../core/bytes";
 import type { RegisteredSchema } from "../../core/contract/decoding";
 import { getOrCreate } from "../../core/group-by";
 import { Budget } from "../budget";
@@ -56,7 +56,7 @@ export function schemaEncoder(schema: RegisteredSchema, which: MessageSelector =
       return {
         async encode(input, problems, signal) {
           await validateJson(schema, input, problems, signal);
-          return bytesOf(compactJson(input));
+          return encodeUtf8(compactJson(input));
         },
         example: (now) => jsonSchemaExample(schema, now),
       };

@@ -1,4 +1,4 @@
-import type { DecodedThing } from "../../core/contract/decoding";
+import type { ValueSource } from "../../core/contract/decoding";
 import type { Decoded } from "../../core/decoded";
 import type { Reader } from "../reader";
 
@@ -14,7 +14,7 @@ export interface Frame {
 }
 
 /** Returns undefined, or throws a `DecodeError`, if the bytes or their place do not fit. */
-export type ReadFrame = (reader: Reader, thing: DecodedThing) => Frame | undefined;
+export type ReadFrame = (reader: Reader, source: ValueSource) => Frame | undefined;
 
 /** A decoded record without its undefined fields. */
 export const record = (fields: Readonly<Record<string, Decoded | undefined>>): Decoded =>

@@ -1,5 +1,5 @@
-import { isReadable, utf8, viewOf } from "../../core/bytes";
-import type { DecodedThing } from "../../core/contract/decoding";
+import { isReadable, toDataView, utf8 } from "../../core/bytes";
+import type { ValueSource } from "../../core/contract/decoding";
 import { type Decoded, exactInteger } from "../../core/decoded";
 import type { Content } from "../detect";
 import type { Reader } from "../reader";
@@ -14,8 +14,8 @@ const guessed = (format: string, value: Decoded): Content => ({ format: [format]
  * What the fixed-size serializers of Kafka's Java client write. Any bytes of the right length are a number, so only
  * ranges that hashes and other binary data rarely fall into are accepted.
  */
-export function guessScalar(bytes: Uint8Array, role: DecodedThing["role"]): Content | undefined {
-  const view = viewOf(bytes);
+export function guessScalar(bytes: Uint8Array, role: ValueSource["role"]): Content | undefined {
+  const view = toDataView(bytes);
   switch (bytes.length) {
     case 1:
       return view.getUint8(0) <= 1 && role === "value" ? guessed("boolean", bytes[0] === 1) : undefined;
@@ -50,7 +50,7 @@ export function guessId(bytes: Uint8Array): Content | undefined {
     const uuid = uuidText(bytes);
     return /^.{14}[47].{4}[89ab]/.test(uuid) ? guessed("uuid", uuid) : undefined;
   }
-  const view = viewOf(bytes);
+  const view = toDataView(bytes);
   if (bytes.length === 8) return guessed("int64", exactInteger(view.getBigInt64(0)));
   return bytes.length === 4 && view.getInt32(0) > 0 ? guessed("int32", view.getInt32(0)) : undefined;
 }

@@ -1,5 +1,5 @@
-import { utf8, viewOf } from "../../core/bytes";
-import type { DecodedThing } from "../../core/contract/decoding";
+import { toDataView, utf8 } from "../../core/bytes";
+import type { ValueSource } from "../../core/contract/decoding";
 import type { Decoded } from "../../core/decoded";
 import { isoTime } from "../times";
 import { type Frame, type ReadFrame, record, repeat, sizedBytes } from "./frame";
@@ -12,7 +12,7 @@ const MAX_TIME = Date.UTC(2100, 0);
 /** The plausible timestamp at an offset. */
 function timeAt(bytes: Uint8Array, at: number): number | undefined {
   if (bytes[at] !== 0 || at + 8 > bytes.length) return undefined;
-  const time = Number(viewOf(bytes).getBigInt64(at));
+  const time = Number(toDataView(bytes).getBigInt64(at));
   return time >= MIN_TIME && time < MAX_TIME ? time : undefined;
 }
 
@@ -35,7 +35,7 @@ export const windowFrame: ReadFrame = ({ bytes }, { name, role }) => {
   const fromEnd = (length: number) => (bytes.length > length ? timeAt(bytes, bytes.length - length) : undefined);
   const stored = isChangelog(name) ? fromEnd(12) : undefined;
   if (stored) {
-    const sequence = viewOf(bytes).getInt32(bytes.length - 4);
+    const sequence = toDataView(bytes).getInt32(bytes.length - 4);
     return keyFrame("streams-window", bytes.subarray(0, -12), { start: iso(stored), sequence });
   }
   const [start, end] = [fromEnd(8), fromEnd(16)];
@@ -46,7 +46,7 @@ export const windowFrame: ReadFrame = ({ bytes }, { name, role }) => {
 };
 
 /** A small Long before a window begins like Apicurio's 64-bit ID, and each key would cost a request to the registry. */
-export const isWindowedLong = (bytes: Uint8Array, { role }: DecodedThing): boolean =>
+export const isWindowedLong = (bytes: Uint8Array, { role }: ValueSource): boolean =>
   role === "key" &&
   [16, 20, 24].includes(bytes.length) &&
   bytes.subarray(0, 5).every((byte) => byte === 0) &&

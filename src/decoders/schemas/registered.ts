@@ -1,5 +1,5 @@
 import { clip } from "../../core/bytes";
-import type { DecodedThing, DecodingProblem, RegisteredSchema, SchemaText } from "../../core/contract/decoding";
+import type { DecodingProblem, RegisteredSchema, SchemaText, ValueSource } from "../../core/contract/decoding";
 import type { Decoded } from "../../core/decoded";
 import { getOrCreate } from "../../core/group-by";
 import { size, text } from "../../core/text";
@@ -54,16 +54,16 @@ export const computeFingerprint = (schema: RegisteredSchema): string =>
   );
 
 /** The schema for a person who asks what a value was read with. @param name as `decodeRegistered` gives it */
-export function schemaText(schema: RegisteredSchema, name: string, thing: DecodedThing): SchemaText {
+export function schemaText(schema: RegisteredSchema, name: string, source: ValueSource): SchemaText {
   const { type, id, file } = schema;
   const language = type === "PROTOBUF" ? "proto" : "json";
   if (file) return { name: type === "PROTOBUF" ? name : file, text: schema.text, language, file };
-  return { name, id, version: findVersion(schema, name, thing), text: legible(schema), language };
+  return { name, id, version: findVersion(schema, name, source), text: legible(schema), language };
 }
 
-function findVersion({ subjects }: RegisteredSchema, name: string, thing: DecodedThing): number | undefined {
+function findVersion({ subjects }: RegisteredSchema, name: string, source: ValueSource): number | undefined {
   if (subjects.length < 2) return subjects[0]?.version;
-  const wanted = [defaultSubject(thing), `${thing.name}-${name}`, name];
+  const wanted = [defaultSubject(source), `${source.name}-${name}`, name];
   return subjects.find(({ subject }) => wanted.includes(withoutContext(subject)))?.version;
 }
 

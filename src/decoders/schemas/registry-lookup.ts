@@ -1,4 +1,4 @@
-import type { DecodedThing, RegisteredSchema, SchemaRegistry } from "../../core/contract/decoding";
+import type { RegisteredSchema, SchemaRegistry, ValueSource } from "../../core/contract/decoding";
 import { hasCode } from "../../core/failure";
 import { defaultSubject, originTopic, type SubjectFit, sourceTopics, subjectFit } from "./subjects";
 
@@ -28,32 +28,32 @@ export class RegistryLookup {
   constructor(private readonly registry: SchemaRegistry) {}
 
   /** The last result of `find`, if it was for the same place. Saves a search the subject checks for each record. */
-  cached(id: number | string, thing: DecodedThing): SchemaMatch | undefined {
-    const match = this.matches[thing.role].get(id);
-    if (match?.topic !== thing.name) return undefined;
-    return match.origin === undefined || match.origin === (originTopic(thing) ?? "") ? match : undefined;
+  cached(id: number | string, source: ValueSource): SchemaMatch | undefined {
+    const match = this.matches[source.role].get(id);
+    if (match?.topic !== source.name) return undefined;
+    return match.origin === undefined || match.origin === (originTopic(source) ?? "") ? match : undefined;
   }
 
-  async find(id: number | string, thing: DecodedThing, signal: AbortSignal): Promise<SchemaMatch> {
-    const match = await this.request(id, thing, signal);
-    const matches = this.matches[thing.role];
+  async find(id: number | string, source: ValueSource, signal: AbortSignal): Promise<SchemaMatch> {
+    const match = await this.request(id, source, signal);
+    const matches = this.matches[source.role];
     if (matches.size >= MAX_CACHED_MATCHES) matches.clear();
-    if (!match.schema.isProvisional) matches.set(id, { ...match, topic: thing.name });
+    if (!match.schema.isProvisional) matches.set(id, { ...match, topic: source.name });
     return match;
   }
 
-  private async request(id: number | string, thing: DecodedThing, signal: AbortSignal) {
+  private async request(id: number | string, source: ValueSource, signal: AbortSignal) {
     const inTopic = async (topic: string): Promise<SchemaMatch> => {
-      const schema = await this.registry.schema(id, signal, defaultSubject(thing, topic));
-      return { schema, fit: subjectFit(schema, thing, topic) };
+      const schema = await this.registry.schema(id, signal, defaultSubject(source, topic));
+      return { schema, fit: subjectFit(schema, source, topic) };
     };
-    const direct = inTopic(thing.name);
+    const direct = inTopic(source.name);
     // GUIDs and global IDs are the same in every context.
     if (typeof id !== "number") return direct;
     const own = await direct.catch(unlessAbsent);
     if (own && own.fit !== "foreign") return own;
-    const origin = originTopic(thing) ?? "";
-    for (const topic of sourceTopics(thing)) {
+    const origin = originTopic(source) ?? "";
+    for (const topic of sourceTopics(source)) {
       const match = await inTopic(topic).catch(unlessAbsent);
       if (match && match.fit !== "foreign") return { ...match, origin };
     }
@@ -61,9 +61,9 @@ export class RegistryLookup {
   }
 
   /** The Avro schemas of the topic's subject, the newest first. */
-  async *avroVersions(thing: DecodedThing, signal: AbortSignal): AsyncGenerator<RegisteredSchema> {
+  async *avroVersions(source: ValueSource, signal: AbortSignal): AsyncGenerator<RegisteredSchema> {
     const load = (version: number | "latest") =>
-      this.registry.version?.(defaultSubject(thing), version, signal).catch(unlessNotFound);
+      this.registry.version?.(defaultSubject(source), version, signal).catch(unlessNotFound);
     const latest = await load("latest");
     if (latest?.type === "AVRO") yield latest;
     const newest = latest?.subjects[0]?.version ?? 0;

@@ -1,4 +1,4 @@
-import type { DecodedThing, Decoding, RegisteredSchema, SchemaRegistry } from "../../core/contract/decoding";
+import type { Decoding, RegisteredSchema, SchemaRegistry, ValueSource } from "../../core/contract/decoding";
 import type { Decoded } from "../../core/decoded";
 import { hasCode } from "../../core/failure";
 import { type Text, text } from "../../core/text";
@@ -15,7 +15,7 @@ export type SchemaDecoding = Omit<Decoding, "chosen"> & Partial<Pick<Decoding, "
 
 export interface SchemaRequest {
   readonly bytes: Uint8Array;
-  readonly thing: DecodedThing;
+  readonly source: ValueSource;
   readonly signal: AbortSignal;
   /** if the value is part of a larger one; otherwise each attempt has its own */
   readonly budget?: Budget;
@@ -51,15 +51,15 @@ export class SchemaDecoder {
    * @param hasRule the user has said that values in this place have a schema
    */
   async byFrame(request: SchemaRequest, hasRule = false): Promise<SchemaDecoding | undefined> {
-    const { bytes, thing, signal } = request;
-    const named = namedSchema(bytes, thing);
+    const { bytes, source, signal } = request;
+    const named = namedSchema(bytes, source);
     if (!named) return undefined;
     if (named.writer === "glue") return this.glue(named, request);
     if (named.writer === "single-object") return this.singleObject(named, request);
     if (!this.lookup) return this.withoutRegistry(named);
-    let match = this.lookup.cached(named.id, thing);
+    let match = this.lookup.cached(named.id, source);
     try {
-      match ??= await this.lookup.find(named.id, thing, signal);
+      match ??= await this.lookup.find(named.id, source, signal);
     } catch (error) {
       const value = hasCode(error, "notFound") ? this.json(named) : undefined;
       if (value === undefined) throw error;
@@ -67,13 +67,13 @@ export class SchemaDecoder {
     }
     const { schema, fit } = match;
     const mayBeLong = bytes.length === LONG_BYTES && named.begin > 0 && fit !== "own" && !hasRule;
-    if (mayBeLong && fit === "foreign") throw foreignSchema(schema, thing);
+    if (mayBeLong && fit === "foreign") throw foreignSchema(schema, source);
     // Apicurio 3 does not mark its JSON encoding, which cannot be told from text that was written by mistake.
     const json = schema.type === "AVRO" && !named.isJson && named.body[1] === 0x22 ? this.json(named) : undefined;
     if (json)
       return { format: ["avro"], chosen: "guess", value: json, problems: [{ format: "avro", why: NOT_BINARY }] };
     // What follows a key may be a window of Kafka Streams, which the caller tries next.
-    const keepsTrailing = fit === "own" && thing.role === "value" && bytes.length !== LONG_BYTES;
+    const keepsTrailing = fit === "own" && source.role === "value" && bytes.length !== LONG_BYTES;
     const found = await this.decode(schema, named, request, { keepsTrailing });
     return mayBeLong || (fit === "foreign" && typeof named.id === "number") ? { ...found, chosen: "guess" } : found;
   }
@@ -99,10 +99,10 @@ export class SchemaDecoder {
     request: SchemaRequest,
     { path, type }: { readonly path: string; readonly type?: string },
   ): Promise<SchemaDecoding> {
-    const { bytes, thing, signal } = request;
+    const { bytes, source, signal } = request;
     const schema = await this.files.load(path, signal);
     const decode = async (named: NamedSchema) => this.decode(schema, named, request, { message: type });
-    const named = namedSchema(bytes, thing);
+    const named = namedSchema(bytes, source);
     if (!named) return decode(unframed(bytes));
     try {
       if (named.writer !== "single-object" || named.id === computeFingerprint(schema)) return await decode(named);
@@ -118,9 +118,9 @@ export class SchemaDecoder {
   }
 
   private async bySubject(request: SchemaRequest): Promise<SchemaDecoding | undefined> {
-    const { bytes, thing, signal } = request;
+    const { bytes, source, signal } = request;
     let exists = false;
-    for await (const schema of this.lookup?.avroVersions(thing, signal) ?? []) {
+    for await (const schema of this.lookup?.avroVersions(source, signal) ?? []) {
       exists = true;
       try {
         return await this.decode(schema, unframed(bytes), request);
@@ -132,7 +132,7 @@ export class SchemaDecoder {
     throw new DecodeError(
       text(
         "The value matches no version of the subject {0}. At most the latest {1} are tried.",
-        defaultSubject(thing),
+        defaultSubject(source),
         MAX_VERSIONS,
       ),
     );
@@ -150,12 +150,12 @@ export class SchemaDecoder {
 
   /** AWS is never contacted. By default, Glue names a schema after its topic. */
   private async glue(framed: NamedSchema, request: SchemaRequest): Promise<SchemaDecoding> {
-    const { thing, signal } = request;
+    const { source, signal } = request;
     const named = unpacked(framed, request.budget ?? this.budget());
     const value = this.json(named);
     if (value !== undefined) return { format: [FORMATS.JSON], chosen: "content", value };
     const index = await this.files.index(signal);
-    for (const name of [named.id, defaultSubject(thing), ...(thing.role === "value" ? [thing.name] : [])]) {
+    for (const name of [named.id, defaultSubject(source), ...(source.role === "value" ? [source.name] : [])]) {
       const path = index.file(`${name}.avsc`) ?? index.file(`${name}.proto`);
       if (!path) continue;
       try {
@@ -184,11 +184,11 @@ export class SchemaDecoder {
 
   private async withFingerprint(
     { id }: NamedSchema,
-    { thing, signal }: SchemaRequest,
+    { source, signal }: SchemaRequest,
   ): Promise<RegisteredSchema | undefined> {
     const local = (await this.files.index(signal)).withFingerprint(String(id));
     if (local) return local;
-    for await (const schema of this.lookup?.avroVersions(thing, signal) ?? [])
+    for await (const schema of this.lookup?.avroVersions(source, signal) ?? [])
       if (computeFingerprint(schema) === id) return schema;
     return undefined;
   }
@@ -197,17 +197,17 @@ export class SchemaDecoder {
   private decode(
     schema: RegisteredSchema,
     named: NamedSchema,
-    { thing, signal, budget }: SchemaRequest,
+    { source, signal, budget }: SchemaRequest,
     options?: ReadOptions,
   ): SchemaDecoding | Promise<SchemaDecoding> {
     const read = decodeRegistered(schema, named, budget ?? this.budget(), options);
-    if (!read.problem?.isPartial) return buildDecoding(schema, read, thing);
+    if (!read.problem?.isPartial) return buildDecoding(schema, read, source);
     return this.files.index(signal).then((index) => {
       const find = (name: string) => index.withMessage(name, schema.file);
       return buildDecoding(
         schema,
         decodeRegistered(schema, named, budget ?? this.budget(), { ...options, find }),
-        thing,
+        source,
       );
     });
   }
@@ -227,10 +227,10 @@ export class SchemaDecoder {
 function buildDecoding(
   schema: RegisteredSchema,
   { name, value, problem }: RegisteredValue,
-  thing: DecodedThing,
+  source: ValueSource,
 ): SchemaDecoding {
   const format = FORMATS[schema.type];
-  const found = { format: [format], schema: schemaText(schema, name, thing), value };
+  const found = { format: [format], schema: schemaText(schema, name, source), value };
   return problem ? { ...found, problems: [{ format, ...problem }] } : found;
 }
 
@@ -242,13 +242,13 @@ const undecoded = ({ bytes }: SchemaRequest, format: string, why: Text): SchemaD
   problems: [{ format, why }],
 });
 
-const foreignSchema = ({ id, subjects }: RegisteredSchema, thing: DecodedThing): DecodeError =>
+const foreignSchema = ({ id, subjects }: RegisteredSchema, source: ValueSource): DecodeError =>
   new DecodeError(
     text(
       "Schema {0} belongs to {1}, not to {2}. If it applies here too, add a “decode” rule.",
       String(id),
       subjects[0]?.subject ?? "",
-      defaultSubject(thing),
+      defaultSubject(source),
     ),
   );
 

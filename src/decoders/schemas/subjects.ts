@@ -1,9 +1,9 @@
 import { utf8 } from "../../core/bytes";
-import type { DecodedThing, RegisteredSchema } from "../../core/contract/decoding";
+import type { RegisteredSchema, ValueSource } from "../../core/contract/decoding";
 import { headerValue } from "./wire-format";
 
 /** The subject under the default TopicNameStrategy. */
-export const defaultSubject = ({ name, role }: DecodedThing, topic = name): string => `${topic}-${role}`;
+export const defaultSubject = ({ name, role }: ValueSource, topic = name): string => `${topic}-${role}`;
 
 /** `:.eu:stock-value` is the subject `stock-value` in the context `.eu`. */
 export const withoutContext = (subject: string): string => subject.replace(/^:\.[^:]*:/, "");
@@ -11,7 +11,7 @@ export const withoutContext = (subject: string): string => subject.replace(/^:\.
 /** "possible": the subjects are unknown or name no topic, as under RecordNameStrategy. */
 export type SubjectFit = "own" | "possible" | "foreign";
 
-export function subjectFit({ subjects }: RegisteredSchema, { name, role }: DecodedThing, topic = name): SubjectFit {
+export function subjectFit({ subjects }: RegisteredSchema, { name, role }: ValueSource, topic = name): SubjectFit {
   let fit: SubjectFit = subjects.length ? "foreign" : "possible";
   for (const { subject } of subjects) {
     // Record names have no hyphen, so this also splits subjects of TopicRecordNameStrategy.
@@ -33,7 +33,7 @@ const ORIGIN_HEADERS = [
 ];
 
 /** The topic that a dead-letter or retry record came from, according to its headers. */
-export function originTopic({ headers }: DecodedThing): string | undefined {
+export function originTopic({ headers }: ValueSource): string | undefined {
   for (const name of ORIGIN_HEADERS) {
     const value = headerValue(headers, name);
     if (value && value.length <= MAX_TOPIC_LENGTH) return utf8(value);
@@ -45,9 +45,11 @@ const MAX_TOPIC_LENGTH = 249;
 const COPY_AFFIX = /^(dlq|dlt)[._-]|[._-](dlq|dlt|dead[._-]?letters?|errors?|retry([._-]\d+)*|replica)$/i;
 
 /** Topics that this record may have been copied from, the likeliest first. */
-export function sourceTopics(thing: DecodedThing): readonly string[] {
-  const base = thing.name.replace(COPY_AFFIX, "");
+export function sourceTopics(source: ValueSource): readonly string[] {
+  const base = source.name.replace(COPY_AFFIX, "");
   // MirrorMaker prepends the alias of the source cluster at each hop.
   const unmirrored = [1, 2].map((hops) => base.split(".").slice(hops).join("."));
-  return [...new Set([originTopic(thing) ?? "", base, ...unmirrored])].filter((topic) => topic && topic !== thing.name);
+  return [...new Set([originTopic(source) ?? "", base, ...unmirrored])].filter(
+    (topic) => topic && topic !== source.name,
+  );
 }

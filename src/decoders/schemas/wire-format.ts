@@ -1,5 +1,5 @@
-import { utf8, viewOf } from "../../core/bytes";
-import type { DecodedThing } from "../../core/contract/decoding";
+import { toDataView, utf8 } from "../../core/bytes";
+import type { ValueSource } from "../../core/contract/decoding";
 import type { Budget } from "../budget";
 import { inflate } from "../compression/zlib";
 import { Reader } from "../reader";
@@ -26,13 +26,13 @@ export interface NamedSchema {
 export const unframed = (body: Uint8Array): NamedSchema => ({ writer: "none", id: "", body, begin: 0 });
 
 /** A crafted record has half a million headers: only those of the right length are read. */
-export const headerValue = (headers: DecodedThing["headers"], name: string): Uint8Array | undefined =>
+export const headerValue = (headers: ValueSource["headers"], name: string): Uint8Array | undefined =>
   headers?.findLast(({ key }) => key.length === name.length && utf8(key) === name)?.value ?? undefined;
 
 /** How a key or a value names its schema; undefined where it names none. */
 export function namedSchema(
   bytes: Uint8Array,
-  { role, headers }: Pick<DecodedThing, "role" | "headers">,
+  { role, headers }: Pick<ValueSource, "role" | "headers">,
 ): NamedSchema | undefined {
   if (!headers?.length) return inFront(bytes);
   const findHeader = (name: string) => headerValue(headers, name);
@@ -63,7 +63,7 @@ const MAX_ID_IN_EIGHT_BYTES = 50_000;
 
 function inFront(bytes: Uint8Array): NamedSchema | undefined {
   const from = (begin: number) => ({ body: bytes.subarray(begin), begin });
-  const view = viewOf(bytes);
+  const view = toDataView(bytes);
   if (bytes[0] === 0 && bytes.length >= 5) {
     const id = view.getInt32(1);
     if (id > 0)

@@ -29,7 +29,7 @@ export async function openJsonLines(
   const syntax = jsonRecords(file);
   const records = new TextRows(file, syntax.begin, {
     ...syntax,
-    toRow: (record, warn) => fields.toRow(readJsonRecord(syntax.contentOf(record), warn)),
+    toRow: (record, warn) => fields.toRow(readJsonRecord(syntax.extractContent(record), warn)),
   });
   const isSmall = syntax.format === "json" && source.size <= SMALL_DOCUMENT_BYTES;
   await records.rows(0, isSmall ? source.size : SAMPLE, signal);

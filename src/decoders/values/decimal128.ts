@@ -1,4 +1,4 @@
-import { viewOf } from "../../core/bytes";
+import { toDataView } from "../../core/bytes";
 
 /** A number of IEEE 754 in 128 bits is `digits` × 10^`exponent`; `NaN`, `Infinity` and `-Infinity` have no digits. */
 export type Decimal128 = string | { readonly sign: "" | "-"; readonly digits: bigint; readonly exponent: number };
@@ -8,7 +8,7 @@ export const EXPONENT_ZERO = 6176;
 
 /** @param bytes 16, the lowest first */
 export function readDecimal128(bytes: Uint8Array): Decimal128 {
-  const view = viewOf(bytes);
+  const view = toDataView(bytes);
   const [low, high] = [view.getBigUint64(0, true), view.getBigUint64(8, true)];
   const sign = high >> 63n ? "-" : "";
   const kind = (high >> 58n) & 31n;

@@ -1,4 +1,4 @@
-import { contentsOf, type Entry, type EntryPage, type EntryRequest } from "../../core/contract/entries";
+import { type Entry, type EntryPage, type EntryRequest, listContents } from "../../core/contract/entries";
 import { Failure, hasCode, isFailure, unexpected } from "../../core/failure";
 import { same } from "../../core/same";
 import { type Text, text } from "../../core/text";
@@ -50,7 +50,7 @@ class Rows {
       throw new Failure({ code: "notFound", what: text("The key now holds a value of another type.") });
     for (const entry of page.entries) {
       this.byId.set(entry.id, entry);
-      for (const content of contentsOf(entry)) this.characters += content?.text.length ?? 0;
+      for (const content of listContents(entry)) this.characters += content?.text.length ?? 0;
     }
     this.progress += page.progress ?? 0;
     this.warning ??= page.warning;

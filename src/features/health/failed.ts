@@ -1,11 +1,11 @@
-import { type Failure, isUnanswered, reasonOf } from "../../core/failure";
+import { type Failure, formatReason, isUnanswered } from "../../core/failure";
 import { type Text, text } from "../../core/text";
 import type { Health } from "./snapshot";
 
 /** The verdict if no sample could be read. It is "unavailable" only if a server has said so. */
 export function healthAfter(failure: Failure, takenAt: number): Health {
   const { fix = text("Use “Test Connection” to find the cause.") } = failure;
-  const reason = reasonOf(failure);
+  const reason = formatReason(failure);
   const isUnavailable = failure.outage;
   const state = isUnavailable ? "unavailable" : "unknown";
   const rule = isUnavailable ? "not-serving" : isUnreachable(failure) ? "unreachable" : "connection-failed";

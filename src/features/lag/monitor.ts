@@ -8,7 +8,7 @@ import type {
   Retention,
 } from "../../core/contract/lag";
 import { inSlices, withDeadline } from "../../core/deadline";
-import { isFailure, messageOf } from "../../core/failure";
+import { errorMessage, isFailure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
 import { knownRecord, LIMITS, type Limits, nextReadableOffset, quietFor } from "./facts";
@@ -108,7 +108,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       return undefined;
     } catch (error) {
       if (signal.aborted) throw error;
-      return { what, why: isFailure(error) ? error.what : verbatim(messageOf(error)) };
+      return { what, why: isFailure(error) ? error.what : verbatim(errorMessage(error)) };
     }
   }
 }

@@ -102,4 +102,4 @@ export interface TrendPoint {
 }
 
 /** Undefined unless it is the group of a Redis stream. */
-export const streamOf = ({ partitions }: GroupSample): StreamFigures | undefined => partitions[0]?.queue?.stream;
+export const streamFigures = ({ partitions }: GroupSample): StreamFigures | undefined => partitions[0]?.queue?.stream;

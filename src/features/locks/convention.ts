@@ -170,7 +170,7 @@ export const QUEUE_EMPTY: InterpretedLock = {
 export const notShaped = (why: Text): InterpretedLock => ({ state: "notLockShaped", why });
 
 /** Says what a key holds that should be a lock but is not. */
-export function otherThing(entry: Entry): Text {
+export function describeOtherValue(entry: Entry): Text {
   switch (entry.type) {
     case "other":
       return text("It holds a value of type {0}.", entry.is);
@@ -229,5 +229,5 @@ export function readString(
   if (!entry || entry.type === "none") return FREE;
   if (entry.type === "children" && entry.length === 0) return QUEUE_EMPTY;
   const held = heldString(name, entry, entry.type === "string" ? parts?.(binary(entry.value)) : undefined);
-  return held ?? notShaped(otherThing(entry));
+  return held ?? notShaped(describeOtherValue(entry));
 }

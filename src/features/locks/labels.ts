@@ -7,12 +7,12 @@ import type { Holder, LockStatus } from "./snapshot";
 export function lockName({ id, name, database }: Pick<LockStatus, "id" | "name" | "database">): string {
   if (database !== undefined) return `db${database} › ${shown(name)}`;
   const own = id.slice(segment(name).length + 1);
-  const said = name.length ? shown(name) : '""';
-  return own ? `${said} @ ${own}` : said;
+  const label = name.length ? shown(name) : '""';
+  return own ? `${label} @ ${own}` : label;
 }
 
 /** The holders. If nobody has a quorum, those that have acquired some of the masters. */
-export function holdersOf(lock: LockStatus): readonly Holder[] {
+export function listHolders(lock: LockStatus): readonly Holder[] {
   if (lock.holders.length || !lock.quorum) return lock.holders;
   const { state } = lock.quorum;
   if (state === "whole" || state === "free") return [];
@@ -23,7 +23,7 @@ export function holdersOf(lock: LockStatus): readonly Holder[] {
 /** A holder as its library writes it: `9f86d081…:32 ×2`, `reader 1f3a…`. */
 export function holderText({ id, mode, count: times }: Holder): Text {
   const name = verbatim(shown(id));
-  const said = times !== undefined && times > 1 ? text("{0} ×{1}", name, count(times)) : name;
-  if (mode === undefined) return said;
-  return mode === "read" ? text("reads: {0}", said) : text("writes: {0}", said);
+  const label = times !== undefined && times > 1 ? text("{0} ×{1}", name, count(times)) : name;
+  if (mode === undefined) return label;
+  return mode === "read" ? text("reads: {0}", label) : text("writes: {0}", label);
 }

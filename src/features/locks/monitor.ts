@@ -1,5 +1,5 @@
 import { segment } from "../../core/address";
-import { bytesOf } from "../../core/bytes";
+import { encodeUtf8 } from "../../core/bytes";
 import type { Missing } from "../../core/contract/lag";
 import type {
   DiscoverRequest,
@@ -11,7 +11,7 @@ import type {
 } from "../../core/contract/locks";
 import { isComplete } from "../../core/coverage";
 import { type Clock, systemClock } from "../../core/deadline";
-import { isFailure, messageOf } from "../../core/failure";
+import { errorMessage, isFailure } from "../../core/failure";
 import { globber } from "../../core/matcher";
 import { count, text, verbatim } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
@@ -94,12 +94,12 @@ export class LockMonitor extends Monitor<LockSnapshot> {
    */
   override async once(signal: AbortSignal, patterns: readonly string[] = []): Promise<LockSnapshot> {
     const add = (name: Uint8Array) => this.added.set(followKey(name), { name, asked: "lock" });
-    for (const pattern of patterns) if (!isGlob(pattern)) add(bytesOf(pattern));
+    for (const pattern of patterns) if (!isGlob(pattern)) add(encodeUtf8(pattern));
     const coverage = await this.search.matching(patterns.filter(isGlob), signal, add);
     if (!patterns.length) this.searchAgain();
     const snapshot = await super.once(signal);
     if (!patterns.length) return snapshot;
-    const globs = patterns.map((pattern) => globber(bytesOf(pattern)));
+    const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
     const locks = snapshot.locks.filter(({ name }) => globs.some((matches) => matches(name)));
     return { ...snapshot, locks, ...(coverage ? { coverage } : {}) };
   }
@@ -144,7 +144,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
   private start({ settings, masters, entryTypes }: LockSource): Tracker {
     const tracker = new Tracker(settings, masters.length, selectConventions(entryTypes));
     const patterns = [...settings.patterns, ...settings.conventions.map(({ pattern }) => pattern)];
-    for (const pattern of patterns) if (!isGlob(pattern)) tracker.add(bytesOf(pattern), pattern);
+    for (const pattern of patterns) if (!isGlob(pattern)) tracker.add(encodeUtf8(pattern), pattern);
     return tracker;
   }
 }
@@ -229,7 +229,7 @@ class LockSearch {
     } catch (error) {
       this.whole ||= whole;
       if (signal.aborted) throw error;
-      const why = isFailure(error) ? error.what : verbatim(messageOf(error));
+      const why = isFailure(error) ? error.what : verbatim(errorMessage(error));
       missing.push({ what: text("Locks that have not been found yet"), why });
     }
   }

@@ -95,7 +95,7 @@ export function withClient(holder: Holder, clients: readonly LockClient[]): Hold
  * response.
  */
 export function masterStatus(sample: MasterSample): MasterStatus {
-  const { id, problem, clock, clockBetween: [sent, received] = [sample.sentAt, sample.answeredAt] } = sample;
+  const { id, problem, clock, clockBetween: [sent, received] = [sample.sentAt, sample.receivedAt] } = sample;
   return {
     id,
     ...(problem ? { problem } : {}),
@@ -112,8 +112,8 @@ function timeAt(sample: MasterSample): number {
 }
 
 /** When the entries were read, by the local clock. `spread` is the max error to either side. */
-const readAt = ({ sentAt, answeredAt: receivedAt }: MasterSample): number => (sentAt + receivedAt) / 2;
-const spread = ({ sentAt, answeredAt: receivedAt }: MasterSample): number => Math.max(1, (receivedAt - sentAt) / 2);
+const readAt = ({ sentAt, receivedAt }: MasterSample): number => (sentAt + receivedAt) / 2;
+const spread = ({ sentAt, receivedAt }: MasterSample): number => Math.max(1, (receivedAt - sentAt) / 2);
 
 /**
  * The largest difference between two masters' clocks in milliseconds; undefined if fewer than two report their time.

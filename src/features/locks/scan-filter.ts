@@ -1,4 +1,4 @@
-import { bytesOf } from "../../core/bytes";
+import { encodeUtf8 } from "../../core/bytes";
 import type { ScanFilter } from "../../core/contract/locks";
 import { globber } from "../../core/matcher";
 import { binary, type Convention } from "./convention";
@@ -35,7 +35,7 @@ interface SeenNames {
  * @param seen absent: every name is looked at
  */
 export function scanFilter(patterns: readonly string[], seen?: SeenNames): ScanFilter {
-  const globs = patterns.map((pattern) => globber(bytesOf(pattern)));
+  const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
   return {
     name(bytes) {
       if (seen?.passed.has(bytes)) return "no";

@@ -1,5 +1,5 @@
 import { segment } from "../../core/address";
-import { bytesOf } from "../../core/bytes";
+import { encodeUtf8 } from "../../core/bytes";
 import type { Entry, LockReads, LockSettings } from "../../core/contract/locks";
 import { globber } from "../../core/matcher";
 import { type Text, text } from "../../core/text";
@@ -59,7 +59,7 @@ export class Tracker {
     readonly conventions: readonly Convention[] = CONVENTIONS,
   ) {
     this.own = ownConventions(settings.conventions);
-    const glob = (pattern: string) => ({ pattern, matches: globber(bytesOf(pattern)) });
+    const glob = (pattern: string) => ({ pattern, matches: globber(encodeUtf8(pattern)) });
     this.globs = [...this.own.map(({ pattern, by }) => ({ ...glob(pattern), by })), ...settings.patterns.map(glob)];
   }
 

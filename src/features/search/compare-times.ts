@@ -1,9 +1,9 @@
 import {
   DAY_MS,
-  instantOf,
   offsetAt,
   readTime,
   readTypedTime,
+  resolveInstant,
   type TimeZone,
   type WrittenTime,
 } from "../../core/input/time";
@@ -20,12 +20,12 @@ export interface TimeOperand {
 export function timeOperand(input: string, zone: TimeZone): TimeOperand | undefined {
   const time = readTypedTime(input) ?? epochTime(input);
   if (typeof time !== "object") return undefined;
-  const instant = instantOf(time, zone);
+  const instant = resolveInstant(time, zone);
   if (typeof instant !== "number") return undefined;
   const { nanos, precisionMs } = time;
   const local = instant + offsetAt(instant, zone);
   // A day with a clock change does not have 24 hours.
-  const nextDay = precisionMs === DAY_MS && instantOf({ ...time, wallClock: time.wallClock + DAY_MS }, zone);
+  const nextDay = precisionMs === DAY_MS && resolveInstant({ ...time, wallClock: time.wallClock + DAY_MS }, zone);
   const lengthMs = typeof nextDay === "number" ? nextDay - instant : precisionMs;
   const compare = (value: WrittenTime): number =>
     value.wallClock - (value.offset === undefined ? local : value.offset + instant) + (value.nanos - nanos) / 1e6;

@@ -1,4 +1,4 @@
-import { bytesOf, shown } from "../../core/bytes";
+import { encodeUtf8, shown } from "../../core/bytes";
 import type { SearchedItem, SearchLiteral } from "../../core/contract/search";
 import { decodedLine } from "../../core/decoded-json";
 import type { Truth } from "./condition";
@@ -17,7 +17,7 @@ export interface KeyCondition {
 
 /** Bytes match exactly. A text also matches a key whose row shows that text, decoded or escaped. */
 export function keyCondition(key: string | Uint8Array): KeyCondition {
-  const bytes = typeof key === "string" ? bytesOf(key) : key;
+  const bytes = typeof key === "string" ? encodeUtf8(key) : key;
   // A row marks a guessed format.
   const label = typeof key === "string" ? key.replace(/^≈ ?/, "") : undefined;
   const mayBeEscaped = label?.includes("\\") === true;

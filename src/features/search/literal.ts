@@ -1,4 +1,4 @@
-import { bytesOf } from "../../core/bytes";
+import { encodeUtf8 } from "../../core/bytes";
 import type { SearchLiteral } from "../../core/contract/search";
 
 /** Max bytes of a literal: each position takes one bit of a 32-bit mask. */
@@ -25,7 +25,7 @@ function byteSets(text: string, matchCase: boolean): readonly (readonly ByteSet[
   const pieces: ByteSet[][] = [[]];
   for (const character of text) {
     const forms = matchCase ? [character] : [character, character.toLowerCase(), character.toUpperCase()];
-    const [first = new Uint8Array(), ...others] = forms.map(bytesOf);
+    const [first = new Uint8Array(), ...others] = forms.map(encodeUtf8);
     if (others.some((form) => form.length !== first.length)) pieces.push([]);
     else for (const at of first.keys()) pieces.at(-1)?.push(new Set([first, ...others].map((form) => form[at] ?? 0)));
   }

@@ -1,6 +1,6 @@
 import type { Address } from "../../core/address";
 import type { Coverage, Gap } from "../../core/contract/coverage";
-import type { Origin } from "../../core/contract/origin";
+import type { ReadSource } from "../../core/contract/read-source";
 import type { UsageSource, UsageStep } from "../../core/contract/usage";
 import { IN_PROGRESS, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
@@ -13,7 +13,7 @@ export interface UsageSnapshot {
   readonly top: Address;
   readonly table: UsageTable;
   readonly coverage: Coverage;
-  readonly origin?: Origin;
+  readonly origin?: ReadSource;
 }
 
 /** The last response, and the table that its entries go into. */
@@ -23,7 +23,7 @@ interface Progress {
   readonly takenAt: number;
   /** of all responses */
   readonly gaps: readonly Gap[];
-  readonly origin: Origin | undefined;
+  readonly origin: ReadSource | undefined;
   /** The number of the step's entries that are in the table. A run can be aborted while it adds them. */
   added: number;
 }

@@ -1,6 +1,6 @@
 import { type Address, uriPath } from "../../core/address";
 import type { Decoding, ValueDecoder } from "../../core/contract/decoding";
-import type { Preview, Range } from "../../core/contract/system";
+import type { DocumentPart, Range } from "../../core/contract/system";
 import { layOutJson } from "../../core/json-layout";
 import { size, type Text, text } from "../../core/text";
 import { decodeHead, detectFileCompression } from "../../decoders/file-kind";
@@ -17,7 +17,7 @@ export const MAX_VALUE_BYTES = 16 * 1024 * 1024;
 export const AS_BYTES = "bytes";
 
 /** The content of a decoded document. */
-export interface DecodedDocument extends Preview {
+export interface DecodedDocument extends DocumentPart {
   /** absent for a collection, whose members each have a format, and for a large compressed text */
   readonly decoding?: Decoding;
   /** true if the document of the address shows more than this value, as for a Kafka record */
@@ -25,7 +25,7 @@ export interface DecodedDocument extends Preview {
 }
 
 export interface ReadValue {
-  readonly value: Preview;
+  readonly value: DocumentPart;
   readonly decoder?: ValueDecoder;
   readonly isInRecord?: boolean;
 }
@@ -46,7 +46,7 @@ export async function decodeValue(
   sessions: Sessions,
   signal: AbortSignal,
 ): Promise<DecodedDocument> {
-  const { bytes, total = bytes.length, thing } = value;
+  const { bytes, total = bytes.length, source } = value;
   const isWhole = total <= bytes.length;
   const compression = !isWhole && !as && detectFileCompression(decodeHead(bytes), uriPath(address));
   if (compression) {
@@ -56,8 +56,8 @@ export async function decodeValue(
     if (streamed) return streamed;
   }
   const decoding =
-    decoder && thing && isWhole && as !== AS_BYTES
-      ? await (as ? decoder.decodeAs(bytes, as, thing, signal) : decoder.decode(bytes, thing, signal))
+    decoder && source && isWhole && as !== AS_BYTES
+      ? await (as ? decoder.decodeAs(bytes, as, source, signal) : decoder.decode(bytes, source, signal))
       : undecoded(bytes, as, isWhole);
   // JSON is formatted from its bytes, so that numbers, escapes and repeated names stay as they are stored.
   const isJson = decoding.format.join() === "json" && isAsWritten(decoding);
@@ -65,7 +65,7 @@ export async function decodeValue(
     ? { bytes: layOutJson(bytes), language: "json" }
     : decodedText(decoding, localize);
   const shown = language ? { bytes: written } : partOfBytes(written, address.part, range);
-  return { ...shown, language, thing, decoding, schemas: decoding.schema && [decoding.schema], isInRecord };
+  return { ...shown, language, source, decoding, schemas: decoding.schema && [decoding.schema], isInRecord };
 }
 
 const TOO_LARGE = text("It is larger than the decoding limit of {0}.", size(MAX_VALUE_BYTES));

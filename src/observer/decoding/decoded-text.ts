@@ -1,4 +1,4 @@
-import { bytesOf, hexdump } from "../../core/bytes";
+import { encodeUtf8, hexdump } from "../../core/bytes";
 import type { Decoding } from "../../core/contract/decoding";
 import { decodedJson } from "../../core/decoded-json";
 import type { Text } from "../../core/text";
@@ -12,15 +12,15 @@ export interface DecodedText {
 }
 
 /** Largest hex dump in bytes; each line shows sixteen. */
-const HEX_MOST = 256 * 1024;
+const MAX_HEX_BYTES = 256 * 1024;
 
 /**
  * A hex dump of the beginning, with the number of bytes that follow.
  * @param begin position of the first byte in the whole document
  */
 export function hexText(bytes: Uint8Array, begin = 0): string {
-  const dump = hexdump(bytes.subarray(0, HEX_MOST), begin);
-  return bytes.length > HEX_MOST ? `${dump}… ${bytes.length - HEX_MOST} B\n` : dump;
+  const dump = hexdump(bytes.subarray(0, MAX_HEX_BYTES), begin);
+  return bytes.length > MAX_HEX_BYTES ? `${dump}… ${bytes.length - MAX_HEX_BYTES} B\n` : dump;
 }
 
 /**
@@ -31,8 +31,8 @@ export function hexText(bytes: Uint8Array, begin = 0): string {
 export function decodedText({ format, value, problems = [] }: Decoding, words: (text: Text) => string): DecodedText {
   if (format.at(-1) === "bytes" && value instanceof Uint8Array) {
     const tried = problems.map((problem) => `${words(problemText(problem))}\n`).join("");
-    return { bytes: bytesOf(`${tried}${tried && "\n"}${hexText(value)}`), language: "plaintext" };
+    return { bytes: encodeUtf8(`${tried}${tried && "\n"}${hexText(value)}`), language: "plaintext" };
   }
-  if (typeof value === "string") return { bytes: bytesOf(value) };
-  return { bytes: bytesOf(`${decodedJson(value)}\n`), language: "json" };
+  if (typeof value === "string") return { bytes: encodeUtf8(value) };
+  return { bytes: encodeUtf8(`${decodedJson(value)}\n`), language: "json" };
 }

@@ -22,15 +22,15 @@ export function valueAt(json: string, offset: number): string | undefined {
       // The offset is in the name of a field, whose value follows.
       isNamed = before !== undefined && before === name;
     } else if (token.text === "{" || token.text === "[") {
-      if (isNamed) return endOf(json, token.begin);
+      if (isNamed) return sliceContainer(json, token.begin);
       open.push(token);
     } else if (token.text === "}" || token.text === "]") {
       const opening = open.pop();
       if (opening && opening.begin <= offset && offset <= token.end) return json.slice(opening.begin, token.end);
     } else if (token.text !== ",") {
-      if (isNamed) return plainOf(token.text);
+      if (isNamed) return unquote(token.text);
       if (isInside) {
-        if (!/^\s*:/.test(json.slice(token.end, token.end + 10))) return plainOf(token.text);
+        if (!/^\s*:/.test(json.slice(token.end, token.end + 10))) return unquote(token.text);
         name = token;
       }
     }
@@ -40,7 +40,7 @@ export function valueAt(json: string, offset: number): string | undefined {
 }
 
 /** An object or a list from its first character to its last. */
-function endOf(json: string, begin: number): string | undefined {
+function sliceContainer(json: string, begin: number): string | undefined {
   let depth = 0;
   for (const { 0: token, index } of json.slice(begin).matchAll(TOKEN)) {
     if (token === "{" || token === "[") depth++;
@@ -49,7 +49,7 @@ function endOf(json: string, begin: number): string | undefined {
   return undefined;
 }
 
-function plainOf(token: string): string {
+function unquote(token: string): string {
   try {
     const value: unknown = JSON.parse(token);
     return typeof value === "string" ? value : token;

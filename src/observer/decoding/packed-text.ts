@@ -1,5 +1,5 @@
 import { looksBinary } from "../../core/bytes";
-import type { Preview, Range } from "../../core/contract/system";
+import type { DocumentPart, Range } from "../../core/contract/system";
 import { count, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { decompressedSource } from "../../decoders/compression/stream";
@@ -14,27 +14,30 @@ export async function readPackedText(
   part: string | undefined,
   range: Range,
   signal: AbortSignal,
-): Promise<Preview | undefined> {
+): Promise<DocumentPart | undefined> {
   const unpacked = decompressedSource(file, compression);
   // The length of the text is only known once its end is reached.
   const {
     last: _,
     total: __,
-    ...preview
+    ...documentPart
   } = await readPart(part, range, async (offset, length) => {
     const bytes = await unpacked.read(offset, length + 1, signal);
     const more = bytes.length > length;
     return { bytes: bytes.subarray(0, length), total: offset + bytes.length, more };
   });
-  const { begin = 0, bytes, next } = preview;
+  const { begin = 0, bytes, next } = documentPart;
   if (looksBinary(bytes)) return undefined;
   try {
     // Damage looks like the end of the text until a read starts there.
     if (next === undefined) await unpacked.read(begin + bytes.length, 1, signal);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    return { ...preview, notice: error.why };
+    return { ...documentPart, notice: error.why };
   }
-  if (next === undefined && begin === 0) return preview;
-  return { ...preview, notice: text("Bytes {0} to {1}, decompressed", count(begin + 1), count(begin + bytes.length)) };
+  if (next === undefined && begin === 0) return documentPart;
+  return {
+    ...documentPart,
+    notice: text("Bytes {0} to {1}, decompressed", count(begin + 1), count(begin + bytes.length)),
+  };
 }

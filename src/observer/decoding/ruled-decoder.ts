@@ -1,9 +1,9 @@
 import type {
-  DecodedThing,
   Decoding,
   RegisteredSchema,
   SchemaRegistry,
   ValueDecoder,
+  ValueSource,
 } from "../../core/contract/decoding";
 import { compileRules, type DecodeRules, hasRule } from "../../decoders/rule";
 import type { SchemaFiles } from "../../decoders/schemas/schema-file";
@@ -23,20 +23,20 @@ export class RuledDecoder implements ValueDecoder {
     private readonly registry: SchemaRegistry | undefined,
   ) {}
 
-  ruleFor(thing: DecodedThing): string | undefined {
-    return this.current().compiled.find(({ matches }) => matches(thing) === "yes")?.written;
+  ruleFor(source: ValueSource): string | undefined {
+    return this.current().compiled.find(({ matches }) => matches(source) === "yes")?.written;
   }
 
-  hasRule(thing: DecodedThing): boolean {
-    return hasRule(this.current().compiled, thing);
+  hasRule(source: ValueSource): boolean {
+    return hasRule(this.current().compiled, source);
   }
 
-  async decode(bytes: Uint8Array, thing: DecodedThing, signal: AbortSignal): Promise<Decoding> {
-    return (await this.load()).decode(bytes, thing, signal);
+  async decode(bytes: Uint8Array, source: ValueSource, signal: AbortSignal): Promise<Decoding> {
+    return (await this.load()).decode(bytes, source, signal);
   }
 
-  async decodeAs(bytes: Uint8Array, format: string, thing: DecodedThing, signal: AbortSignal): Promise<Decoding> {
-    return (await this.load()).decodeAs(bytes, format, thing, signal);
+  async decodeAs(bytes: Uint8Array, format: string, source: ValueSource, signal: AbortSignal): Promise<Decoding> {
+    return (await this.load()).decodeAs(bytes, format, source, signal);
   }
 
   async schemaFile(path: string, signal: AbortSignal): Promise<RegisteredSchema> {

@@ -44,6 +44,6 @@ export async function askAll(
 }
 
 /** Why a typed text is invalid. An optional input may be empty, whatever its own check says. */
-export function problemOf(input: EditInput, typed: string): ReturnType<NonNullable<EditInput["check"]>> {
+export function validateInput(input: EditInput, typed: string): ReturnType<NonNullable<EditInput["check"]>> {
   return typed === "" && input.optional ? undefined : input.check?.(typed);
 }

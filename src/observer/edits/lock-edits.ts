@@ -7,7 +7,7 @@ import { knownLoss, NO_LOSS } from "../../core/edit-plan";
 import { Failure, isFailure } from "../../core/failure";
 import { DAY_MS } from "../../core/input/time";
 import { count, duration, type Text, text, verbatim } from "../../core/text";
-import { holdersOf, holderText, lockName } from "../../features/locks/labels";
+import { holderText, listHolders, lockName } from "../../features/locks/labels";
 import { explainResult, extendSteps, releaseSteps } from "../../features/locks/plan-steps";
 import type { LockStatus } from "../../features/locks/snapshot";
 import { type EditDraft, type EditKind, editSource, required, unusable } from "../../systems/kit/edits";
@@ -183,7 +183,7 @@ function toFailure(name: Text, atMaster: ActionResult): Failure {
 const nameText = (lock: LockStatus): Text => verbatim(lockName(lock));
 
 function describeHolders(lock: LockStatus): Text {
-  const holders = holdersOf(lock).map(holderText);
+  const holders = listHolders(lock).map(holderText);
   if (!holders.length) return text("Nobody holds it.");
   const list = holders.reduce((all, next) => text("{0}, {1}", all, next));
   return text("Holder: {0}", list);

@@ -5,7 +5,7 @@ import { count, type Text, text } from "../../core/text";
 type Words = (part: Text) => string;
 
 /** The notification after an edit: what was done, the most serious failure, what is left, and the number of others. */
-export function summaryOf({ done, failed, left }: EditOutcome, words: Words): string {
+export function formatSummary({ done, failed, left }: EditOutcome, words: Words): string {
   const first = failed.find(({ unconfirmed }) => unconfirmed) ?? failed[0];
   const more = failed.slice(1).length + left.slice(1).length;
   return [
@@ -17,7 +17,7 @@ export function summaryOf({ done, failed, left }: EditOutcome, words: Words): st
   ].join(" ");
 }
 
-export function reportOf({ done, failed, left }: EditOutcome, words: Words): string {
+export function formatReport({ done, failed, left }: EditOutcome, words: Words): string {
   const part = (title: Text, lines: readonly string[]): string[] =>
     lines.length ? [words(title), ...lines.map((line) => `  ${line}`), ""] : [];
   const failures = (unconfirmed: boolean): string[] =>

@@ -10,7 +10,7 @@ import type { Text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { rowPage, type Table } from "../../decoders/table";
 import { NUMBER } from "../../decoders/tables/text/cell-types";
-import { rowOf, rowsAtOnce, textOf } from "../tables/rows";
+import { formatValue, rowsAtOnce, toNamedRow } from "../tables/rows";
 import type { Field } from "./csv";
 import { BYTE_ORDER_MARK, csv } from "./csv";
 
@@ -40,7 +40,7 @@ export async function exportTable(
     for (;;) {
       const columns = table.columns.length;
       let done: Exported = { rows: 0, guarded: 0 };
-      const parts = textsOf(table, format, signal, (now) => {
+      const parts = formatTable(table, format, signal, (now) => {
         done = now;
         progress(now.rows);
       });
@@ -56,7 +56,7 @@ export async function exportTable(
   }
 }
 
-async function* textsOf(
+async function* formatTable(
   table: Table,
   format: TableFormat,
   signal: AbortSignal,
@@ -82,19 +82,19 @@ async function* textsOf(
     done = { ...done, rows: done.rows + rows.length, ...(problem && { problem }) };
     if (format === "csv") {
       // Each line has all columns, even if the row is shorter.
-      const lines = rows.map((row) => header.map((_, index) => fieldOf(row[index], isTyped)));
+      const lines = rows.map((row) => header.map((_, index) => toField(row[index], isTyped)));
       const { text, guarded } = csv({ header, lines }, isTyped);
       done = { ...done, guarded: done.guarded + guarded - first.guarded };
       yield text.slice(first.text.length);
-    } else yield rows.map((row) => `${decodedLine(rowOf(table, row), Number.POSITIVE_INFINITY)}\n`).join("");
+    } else yield rows.map((row) => `${decodedLine(toNamedRow(table, row), Number.POSITIVE_INFINITY)}\n`).join("");
     progress(done);
   }
 }
 
 /** Numbers stay numbers, since a spreadsheet never runs them as a formula. */
-function fieldOf(value: Decoded | undefined, isTyped: boolean): Field {
+function toField(value: Decoded | undefined, isTyped: boolean): Field {
   if (value === undefined || value === null) return value;
   if (!isTyped && typeof value === "string" && NUMBER.test(value)) return new Decimal(value);
   if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean") return value;
-  return value instanceof Decimal ? value : textOf(value, Number.POSITIVE_INFINITY);
+  return value instanceof Decimal ? value : formatValue(value, Number.POSITIVE_INFINITY);
 }

@@ -1,7 +1,7 @@
 import { shown } from "../../core/bytes";
 import { chosenBy } from "../../core/group-by";
 import { english, render } from "../../core/text";
-import { holdersOf } from "../../features/locks/labels";
+import { listHolders } from "../../features/locks/labels";
 import type { LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { apiLocks } from "../operations/locks";
 import type { Field } from "./csv";
@@ -41,7 +41,7 @@ function lockLine(lock: LockStatus): Field[] {
     lock.convention.id,
     lock.confidence,
     lock.state,
-    holdersOf(lock)
+    listHolders(lock)
       .map(({ id }) => shown(id))
       .join(" "),
     lock.ttlMs,

@@ -84,7 +84,7 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
     return this.entries.get(connectionKey(connection))?.monitor.current;
   }
 
-  currentOf(system: string): readonly S[] {
+  currentSnapshots(system: string): readonly S[] {
     const own = [...this.entries.values()].filter(({ connection }) => connection?.system === system);
     return own.flatMap(({ monitor }) => monitor.current ?? []);
   }

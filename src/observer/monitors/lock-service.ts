@@ -7,7 +7,7 @@ import { LockMonitor } from "../../features/locks/monitor";
 import type { LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { FeatureService } from "./feature-service";
 
-export const rowsOf = indexBy(
+export const locksById = indexBy(
   ({ locks }: LockSnapshot) => locks,
   ({ id }) => id,
 );
@@ -33,7 +33,7 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
     const source = this.source(address);
     const { name, database } = this.target(address);
     if (!snapshot || !source || !name) return undefined;
-    const rows = rowsOf(snapshot);
+    const rows = locksById(snapshot);
     const id = segment(name);
     if (database !== source.database) return rows.get(`${database}/${id}`);
     // If the profile keeps its locks on other servers, the tree does not show them.

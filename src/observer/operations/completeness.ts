@@ -1,7 +1,7 @@
 import type { ApiCompleteness, ApiDecoded, ApiMissing, ApiOrigin, ApiPage } from "../../api";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { Missing } from "../../core/contract/lag";
-import type { Origin } from "../../core/contract/origin";
+import type { ReadSource } from "../../core/contract/read-source";
 import { coverageOf, gapText, isComplete, warningLines } from "../../core/coverage";
 import { english, render, type Text } from "../../core/text";
 
@@ -32,7 +32,8 @@ export const apiMissing = (missing: readonly Missing[]): readonly ApiMissing[] =
   missing.map(({ what, why }) => ({ what: render(what, english()), why: render(why, english()) }));
 
 /** `fromReplica` is absent, and not false, in a result from a primary. */
-export const apiOrigin = (origin: Origin | undefined): ApiOrigin => (origin?.isReplica ? { fromReplica: true } : {});
+export const apiOrigin = (origin: ReadSource | undefined): ApiOrigin =>
+  origin?.isReplica ? { fromReplica: true } : {};
 
 function explain(lines: readonly Text[]): Pick<ApiCompleteness, "why"> {
   const locale = english();

@@ -4,7 +4,7 @@ import type { Gap } from "../../core/contract/coverage";
 import type { MemberSample, StreamFigures } from "../../core/contract/lag";
 import { missingGap } from "../../core/coverage";
 import { english, render, text, verbatim } from "../../core/text";
-import { type GroupLag, type LagSnapshot, type PartitionLag, streamOf } from "../../features/lag/snapshot";
+import { type GroupLag, type LagSnapshot, type PartitionLag, streamFigures } from "../../features/lag/snapshot";
 import { apiCompleteness, apiMissing } from "./completeness";
 
 /** A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist. */
@@ -27,7 +27,7 @@ function groupGaps({ sample, lag }: GroupLag): readonly Gap[] {
 
 function apiGroup({ sample, verdict, lag, partitions }: GroupLag): ApiGroupLag {
   const reader = english();
-  const stream = streamOf(sample);
+  const stream = streamFigures(sample);
   return {
     group: sample.id,
     type: sample.type ?? null,

@@ -2,7 +2,7 @@ import type { ApiHolder, ApiLock, ApiLocks } from "../../api";
 import { shown } from "../../core/bytes";
 import { isComplete, missingGap } from "../../core/coverage";
 import { english, render } from "../../core/text";
-import { holdersOf } from "../../features/locks/labels";
+import { listHolders } from "../../features/locks/labels";
 import type { Holder, LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { apiCompleteness, apiMissing } from "./completeness";
 
@@ -26,7 +26,7 @@ export function apiLocks({ takenAt, coverage, locks, missing }: LockSnapshot): A
 function apiLock(lock: LockStatus): ApiLock {
   const { acquiredCount, fencing, quorum, waiters } = lock;
   const reader = english();
-  const holders = holdersOf(lock).map(apiHolder);
+  const holders = listHolders(lock).map(apiHolder);
   const [holder] = lock.holders;
   return {
     name: shown(lock.name),

@@ -1,4 +1,4 @@
-import { type Address, addressOf, root, SCHEME } from "../../core/address";
+import { type Address, addressFromUriParts, root, SCHEME } from "../../core/address";
 import { cancelled } from "../../core/deadline";
 import { isFailure, notAnAddress, unexpected } from "../../core/failure";
 import { isRecord } from "../../core/is-record";
@@ -36,7 +36,7 @@ function resolveLink<Link>(link: Link, target: Operation<OperationName>["target"
   if (target === "none") return root("", "");
   const parts = frontEnd.toParts(link);
   const isProfile = target === "profile" && parts?.scheme === SCHEME && parts.path.length < 2;
-  const address = isProfile ? root(parts.authority.toLowerCase(), "") : parts && addressOf(parts);
+  const address = isProfile ? root(parts.authority.toLowerCase(), "") : parts && addressFromUriParts(parts);
   if (!address) throw notAnAddress(String(link));
   return address;
 }

@@ -4,8 +4,8 @@ import type { SearchedRange, SearchHit, SearchPosition } from "../../core/contra
 import { Failure } from "../../core/failure";
 import { english, render, text } from "../../core/text";
 import { compileFilter } from "../../features/search/filter";
-import { profilePlaces } from "../search/profile-places";
-import { type PlaceStep, searchPlaces } from "../search/search-places";
+import { profileLocations } from "../search/profile-locations";
+import { type LocationStep, searchLocations } from "../search/search-locations";
 import type { Call } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
 import { flag, string, wholeNumber } from "./input";
@@ -69,15 +69,15 @@ export async function search<Link>(
     ...query
   }: SearchInput,
 ): Promise<ApiSearch<Link>> {
-  const locations = address.connection ? [address] : profilePlaces(observer, address.profile).usual;
+  const locations = address.connection ? [address] : profileLocations(observer, address.profile).usual;
   if (!locations.length) throw nothingToSearch(address.profile);
   const request = { filter: compileFilter(query), from, to, order, allowTrace };
   const steps = locations.map(
-    (location): PlaceStep =>
+    (location): LocationStep =>
       (left, after) =>
         observer.searchStep(location, { ...request, limit: left, cursor: after }, signal),
   );
-  const result = await searchPlaces(steps, limit, cursor);
+  const result = await searchLocations(steps, limit, cursor);
   return {
     hits: result.hits.map((hit) => ({
       uri: frontEnd.toLink(hit.address),

@@ -18,20 +18,20 @@ export async function openClusterFile(
   const node = await sessions.find(address, signal);
   if (!node) throw nothingAt(address);
   if (!node.readable) return "directory";
-  const size = node.size ?? (await sizeOf(address, sessions, signal));
-  const read = rangesOf(address, sessions);
+  const size = node.size ?? (await readSize(address, sessions, signal));
+  const read = createRangeReader(address, sessions);
   // Only files can be longer than reported; the value of a key has an exact size.
   return node.tabular ? openDocumentSource(size, signal, read) : documentSource(size || Number.POSITIVE_INFINITY, read);
 }
 
 /** The size of a document whose row has none. It must be known, because Parquet and ORC are read from their end. */
-async function sizeOf(address: Address, sessions: Sessions, signal: AbortSignal): Promise<number> {
+async function readSize(address: Address, sessions: Sessions, signal: AbortSignal): Promise<number> {
   const range = { offset: 0, length: 4 };
   const { total, bytes } = await sessions.read(address, range, signal);
   return total ?? bytes.length;
 }
 
-const rangesOf = (address: Address, sessions: Sessions) => (range: Range, signal: AbortSignal) =>
+const createRangeReader = (address: Address, sessions: Sessions) => (range: Range, signal: AbortSignal) =>
   sessions.read(address, range, signal);
 
 /** The files below a directory of a cluster. The directory itself has the path "". */
@@ -56,7 +56,7 @@ export class ClusterFiles implements Files {
   }
 
   open(path: string, size: number, signal: AbortSignal): Promise<ByteSource> {
-    return openDocumentSource(size, signal, rangesOf(this.address(path), this.sessions));
+    return openDocumentSource(size, signal, createRangeReader(this.address(path), this.sessions));
   }
 
   async isDirectory(path: string, signal: AbortSignal): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { open, readdir, realpath, stat } from "node:fs/promises";
 import { resolve, sep } from "node:path";
-import { messageOf } from "../../core/failure";
+import { errorMessage } from "../../core/failure";
 import { isRecord } from "../../core/is-record";
 import { text, verbatim } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
@@ -46,5 +46,5 @@ async function openFile(path: string): Promise<ByteSource> {
 const ABOUT_ONE_PATH: ReadonlySet<unknown> = new Set(["ENOENT", "ENOTDIR", "EACCES", "EPERM", "ELOOP", "ENAMETOOLONG"]);
 
 function unreadable(error: unknown): never {
-  throw isRecord(error) && ABOUT_ONE_PATH.has(error.code) ? new DecodeError(verbatim(messageOf(error))) : error;
+  throw isRecord(error) && ABOUT_ONE_PATH.has(error.code) ? new DecodeError(verbatim(errorMessage(error))) : error;
 }

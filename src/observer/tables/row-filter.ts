@@ -9,7 +9,7 @@ import type { Row } from "../../decoders/tables/blocks";
 import type { Truth } from "../../features/search/condition";
 import { parseExpression } from "../../features/search/expression";
 import { type Field, parseField } from "../../features/search/fields";
-import { rowOf, textOf } from "./rows";
+import { formatValue, toNamedRow } from "./rows";
 
 export interface RowFilter {
   readonly kind: "text" | "condition";
@@ -39,7 +39,7 @@ export function rowFilter(input: string, table: Pick<Table, "columns">): RowFilt
   const span = quoted ?? word;
   if (!span) return textFilter(input, text("A condition starts with a column name. Put a name with spaces in quotes."));
   const name = input.slice(...span);
-  const names = [...rowOf(table, Array(table.columns.length).fill(null)).keys()];
+  const names = [...toNamedRow(table, Array(table.columns.length).fill(null)).keys()];
   const isColumn = locate(name, names) ?? locate(name.replace(/:.*/, ""), names);
   return isColumn ? conditionFilter(input, names) : textFilter(input, noColumn(name));
 }
@@ -48,7 +48,7 @@ const noColumn = (name: string): Text => text("No column is named “{0}”.", n
 
 function textFilter(input: string, hint?: Text): RowFilter {
   const matches = matcher(input);
-  return { kind: "text", hint, test: (row) => input === "" || row.some((value) => matches(textOf(value))) };
+  return { kind: "text", hint, test: (row) => input === "" || row.some((value) => matches(formatValue(value))) };
 }
 
 function conditionFilter(input: string, names: readonly string[]): RowFilter {
@@ -68,7 +68,7 @@ function conditionFilter(input: string, names: readonly string[]): RowFilter {
     test(row, hasGaps) {
       const cells = new Map<string, Decoded>();
       for (const column of used) if (row[column] !== undefined) cells.set(`c${column}`, row[column]);
-      return condition.holds(itemOf(cells, hasGaps && cells.size < used.size ? UNREAD_CELL : undefined));
+      return condition.holds(toSearchedItem(cells, hasGaps && cells.size < used.size ? UNREAD_CELL : undefined));
     },
   };
 }
@@ -98,7 +98,7 @@ function locate(path: string, names: readonly string[]): { column: number; rest:
   return undefined;
 }
 
-const itemOf = (cells: Decoded, problem: Text | undefined): SearchedItem => ({
+const toSearchedItem = (cells: Decoded, problem: Text | undefined): SearchedItem => ({
   key: null,
   value: NO_BYTES,
   headers: [],

@@ -5,17 +5,17 @@ import { DecodeError } from "../../decoders/budget";
 import { type Rows, rowPage, type Table } from "../../decoders/table";
 
 /** A value as it is copied, searched and exported: texts and numbers as they are, the others as JSON. */
-export function textOf(value: Decoded | undefined, most?: number): string {
+export function formatValue(value: Decoded | undefined, maxLength?: number): string {
   if (value === undefined || value === null) return "";
   if (typeof value === "string") return value;
-  return value instanceof Decimal ? value.digits : decodedLine(value, most);
+  return value instanceof Decimal ? value.digits : decodedLine(value, maxLength);
 }
 
 /**
  * A row as an object, by the names of its columns. If two columns have the same name, the second gets its number as
  * well.
  */
-export function rowOf({ columns }: Pick<Table, "columns">, row: readonly (Decoded | undefined)[]) {
+export function toNamedRow({ columns }: Pick<Table, "columns">, row: readonly (Decoded | undefined)[]) {
   const named = new Map<string, Decoded>();
   for (const [index, { name }] of columns.entries()) {
     const value = row[index];
@@ -25,12 +25,12 @@ export function rowOf({ columns }: Pick<Table, "columns">, row: readonly (Decode
 }
 
 /** limits for one read when a whole table is processed: decoders stop at larger amounts */
-const ROWS_MOST = 1_000;
-const VALUES_MOST = 500_000;
+const MAX_ROWS = 1_000;
+const MAX_VALUES = 500_000;
 
 /** Rows per read: fewer if the table has thousands of columns. */
 export const rowsAtOnce = ({ columns }: Pick<Table, "columns">): number =>
-  Math.max(1, Math.min(ROWS_MOST, Math.floor(VALUES_MOST / Math.max(1, columns.length))));
+  Math.max(1, Math.min(MAX_ROWS, Math.floor(MAX_VALUES / Math.max(1, columns.length))));
 
 /** For `catch`: ends a table at damaged rows with a gap, so that the rows before them stay usable. */
 export function damaged(error: unknown): Rows {

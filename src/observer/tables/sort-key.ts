@@ -4,7 +4,7 @@ import type { Table } from "../../decoders/table";
 import { NUMBER } from "../../decoders/tables/text/cell-types";
 import { compareNumbers, compareTexts } from "../../features/search/compare-numbers";
 import { unwrap } from "../../features/search/unwrap";
-import { textOf } from "./rows";
+import { formatValue } from "./rows";
 
 /** The order of the kinds of values in one column, which is the same in both directions. */
 const RANK = { number: 0, time: 1, text: 2, bytes: 3, nan: 4, missing: 5 } as const;
@@ -57,7 +57,7 @@ export function sortKeys(
     if (value instanceof Decimal) return numberKey(value.digits);
     if (value instanceof Uint8Array)
       return { rank: RANK.bytes, rough: 0, exact: Buffer.from(value).toString("latin1") };
-    if (typeof value !== "string") return textKey(textOf(value));
+    if (typeof value !== "string") return textKey(formatValue(value));
     if (hasNumbers && value.length <= MAX_NUMBER_LENGTH && NUMBER.test(value.trim())) return numberKey(value.trim());
     return (hasTimes && timeKey(value)) || textKey(value);
   };

@@ -14,8 +14,8 @@ export async function ruleAt(
   const compiled = compileRules(rules);
   if (compiled.length === 0) return undefined;
   const range = { offset: 0, length: 1 };
-  const { thing } = await sessions.read(address, range, signal);
-  const rule = thing && compiled.find(({ matches }) => matches(thing) === "yes");
+  const { source } = await sessions.read(address, range, signal);
+  const rule = source && compiled.find(({ matches }) => matches(source) === "yes");
   return rule && parseChain(rule.written);
 }
 

@@ -69,7 +69,7 @@ export async function openSession(connection: Connection, context: SessionContex
     async read(address, range, signal) {
       const path = requireTarget(address);
       const documentPart = await readDocument(client, opened, path, address.part, range, call(signal));
-      return { ...documentPart, thing: { name: joinPath(path), role: "value" } };
+      return { ...documentPart, source: { name: joinPath(path), role: "value" } };
     },
 
     suggest: async (_way, typed, signal) => directory.suggest(root(profile.id, name), typed, call(signal)),

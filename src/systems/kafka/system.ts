@@ -46,8 +46,8 @@ export const kafka: System = {
       follows: () => true,
       menu: ["kafka.topic", "kafka.topics", "kafka.partition", "kafka.group"],
       shortcuts: [
-        { id: "browseMessages", title: text("Browse Messages…"), asksPlace: true },
-        { id: "tailTopic", title: text("Tail Topic…"), asksPlace: true, isLive: true },
+        { id: "browseMessages", title: text("Browse Messages…"), asksLocation: true },
+        { id: "tailTopic", title: text("Tail Topic…"), asksLocation: true, isLive: true },
       ],
     },
   },

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import { isReadable, utf8 } from "../../core/bytes";
-import type { DecodedThing, Decoding, ValueDecoder } from "../../core/contract/decoding";
+import type { Decoding, ValueDecoder, ValueSource } from "../../core/contract/decoding";
 import { TimeSlice } from "../../core/deadline";
 import { type Decoded, Tagged } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 import { getOrCreate } from "../../core/group-by";
 import { english, render, type Text } from "../../core/text";
 import { problemText, schemaTitle } from "../../decoders/decoding-text";
-import { mayBeKryoNumber } from "../../decoders/frameworks/place";
+import { mayBeKryoNumber } from "../../decoders/frameworks/location";
 import { namedSchema } from "../../decoders/schemas/wire-format";
 import { parseJson } from "../../decoders/values/json";
 import { withoutCutCharacter } from "./document-part";
@@ -23,12 +23,12 @@ export const UNDECODED: ValueDecoder = {
 const HEAD = 4096;
 
 /** Whether decoding may show more than the text itself. This quick check saves most values from being decoded. */
-export function mayBeEncoded(bytes: Uint8Array, thing: DecodedThing, decoder: ValueDecoder): boolean {
+export function mayBeEncoded(bytes: Uint8Array, source: ValueSource, decoder: ValueDecoder): boolean {
   if (bytes.length === 0) return false;
   const head = bytes.subarray(0, HEAD);
   const isText = isReadable(head.length < bytes.length ? head.subarray(0, withoutCutCharacter(head)) : bytes);
-  if (!isText || mayBeKryoNumber(bytes, thing) || decoder.hasRule(thing)) return true;
-  return (thing.headers?.length && namedSchema(bytes, thing) !== undefined) || isConnectJson(bytes);
+  if (!isText || mayBeKryoNumber(bytes, source) || decoder.hasRule(source)) return true;
+  return (source.headers?.length && namedSchema(bytes, source) !== undefined) || isConnectJson(bytes);
 }
 
 /** Whether the bytes begin like JSON of Kafka Connect: `{"schema":…,"payload":…}`. */
@@ -36,8 +36,8 @@ export const isConnectJson = (bytes: Uint8Array): boolean =>
   bytes[0] === 0x7b && /^\{\s*"(schema|payload)"\s*:/.test(Buffer.from(bytes.subarray(0, 64)).toString("latin1"));
 
 /** A value as text; undefined if it has to be decoded first. */
-export const plainText = (bytes: Uint8Array, thing: DecodedThing, decoder: ValueDecoder): string | undefined =>
-  mayBeEncoded(bytes, thing, decoder) ? undefined : utf8(bytes);
+export const plainText = (bytes: Uint8Array, source: ValueSource, decoder: ValueDecoder): string | undefined =>
+  mayBeEncoded(bytes, source, decoder) ? undefined : utf8(bytes);
 
 /**
  * Decodes a value for the conditions of a search.
@@ -47,7 +47,7 @@ export const plainText = (bytes: Uint8Array, thing: DecodedThing, decoder: Value
 export async function searchedValue(
   bytes: Uint8Array,
   plain: string | undefined,
-  thing: DecodedThing,
+  source: ValueSource,
   decoder: ValueDecoder,
   signal: AbortSignal,
 ): Promise<{ readonly value: Decoded; readonly problem?: Text; readonly unanswered?: Text; readonly format?: string }> {
@@ -57,7 +57,7 @@ export async function searchedValue(
       return { value: parseJson(plain) };
     } catch {}
   }
-  const decoding = await decoder.decode(bytes, thing, signal);
+  const decoding = await decoder.decode(bytes, source, signal);
   const { value, problems } = decoding;
   const unanswered = problems?.find(({ isUnanswered }) => isUnanswered)?.why;
   const problem = problems?.[0]?.why;
@@ -113,14 +113,14 @@ export class DocumentDecoder {
   ) {}
 
   /** Rejects only when the signal is aborted. */
-  decode(bytes: Uint8Array, thing: DecodedThing): Promise<Decoding> {
+  decode(bytes: Uint8Array, source: ValueSource): Promise<Decoding> {
     const next = this.last.then(async () => {
       if (this.slice.isOver) await this.slice.next(this.signal);
-      const decoding = await (this.left > 0 ? this.decoder : UNDECODED).decode(bytes, thing, this.signal);
+      const decoding = await (this.left > 0 ? this.decoder : UNDECODED).decode(bytes, source, this.signal);
       if (isAsWritten(decoding)) return decoding;
       const line = decodedLine(decoding.value, this.left);
       this.left -= line.length;
-      const variant = this.numberVariant(`${thing.name} ${thing.role} ${formatText(decoding)} ${line}`, bytes);
+      const variant = this.numberVariant(`${source.name} ${source.role} ${formatText(decoding)} ${line}`, bytes);
       return variant > 1 ? { ...decoding, variant } : decoding;
     });
     this.last = next;

@@ -1,5 +1,5 @@
-import { bytesOf, isContinuation, looksBinary } from "../../core/bytes";
-import type { Preview, Range } from "../../core/contract/system";
+import { encodeUtf8, isContinuation, looksBinary } from "../../core/bytes";
+import type { DocumentPart, Range } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { count, type Text, text } from "../../core/text";
 
@@ -28,13 +28,13 @@ export async function readPart(
   part: string | undefined,
   range: Range,
   read: (offset: number, length: number) => Promise<ReadBytes>,
-): Promise<Preview> {
+): Promise<DocumentPart> {
   const request = requestFor(part, range);
   return buildDocumentPart(await read(request.offset, request.length), request, range);
 }
 
 /** One part of a document that is completely in memory. */
-export function partOfBytes(bytes: Uint8Array, part: string | undefined, range: Range): Preview {
+export function partOfBytes(bytes: Uint8Array, part: string | undefined, range: Range): DocumentPart {
   const request = requestFor(part, range);
   const { offset, length } = request;
   return buildDocumentPart({ bytes: bytes.subarray(offset, offset + length), total: bytes.length }, request, range);
@@ -58,10 +58,10 @@ export async function readPiece(
   part: string | undefined,
   range: Range,
   read: (piece: string) => Promise<Piece>,
-): Promise<Preview> {
+): Promise<DocumentPart> {
   const [, piece = "", offset] = /^(.*?)(?:\+(~?\d{1,15}))?$/s.exec(part ?? "") ?? [];
   const { json, notice, ...beside } = await read(piece);
-  const documentPart = partOfBytes(bytesOf(`${json}\n`), offset, range);
+  const documentPart = partOfBytes(encodeUtf8(`${json}\n`), offset, range);
   const inPiece = (begin: string) => (begin ? `${piece}+${begin}` : piece);
   const { previous, next, last } = documentPart;
   return {
@@ -101,7 +101,7 @@ function buildDocumentPart(
   { bytes, total, more: told }: ReadBytes,
   { offset, toLine }: Request,
   range: Range,
-): Preview {
+): DocumentPart {
   const { lines, length } = range;
   const more = told ?? (bytes.length > 0 && offset + bytes.length < total);
   const from = toLine ? skippedToLine(bytes) : 0;

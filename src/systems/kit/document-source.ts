@@ -1,4 +1,4 @@
-import type { Preview, Range } from "../../core/contract/system";
+import type { DocumentPart, Range } from "../../core/contract/system";
 import { type ByteSource, bytesSource } from "../../decoders/table";
 
 /** max bytes of a document that is read whole, in one request instead of dozens */
@@ -8,7 +8,7 @@ const TAIL = 64 * 1024;
 /** bytes per request while the end is searched */
 const PROBE = 64 * 1024;
 
-type ReadRange = (range: Range, signal: AbortSignal) => Promise<Preview>;
+type ReadRange = (range: Range, signal: AbortSignal) => Promise<DocumentPart>;
 
 /**
  * The bytes of a document whose exact size is known, read in parts when they are needed.

@@ -1,5 +1,5 @@
 import { shown, utf8 } from "../../core/bytes";
-import type { DecodedThing, Decoding, ValueDecoder } from "../../core/contract/decoding";
+import type { Decoding, ValueDecoder, ValueSource } from "../../core/contract/decoding";
 import type { ValuePreview } from "../../core/contract/edit";
 import { decodedLine } from "../../core/decoded-json";
 import { Failure } from "../../core/failure";
@@ -13,7 +13,7 @@ export interface WrittenBytes {
   readonly label: Text;
   readonly bytes: Uint8Array;
   /** exactly what the system passes to the decoder when it reads these bytes, so that the same rule applies */
-  readonly thing: DecodedThing;
+  readonly source: ValueSource;
   /** true: the edit has encoded the bytes or knows that they have a schema, so they must decode even without a rule */
   readonly isEncoded?: boolean;
   /** the stored value; if a rule cannot read that either, the rule is too broad and does not block the edit */
@@ -28,14 +28,14 @@ const MAX_PREVIEW_BYTES = 2_048;
  * read them.
  */
 export async function readBack(value: WrittenBytes, decoder: ValueDecoder, signal: AbortSignal): Promise<ValuePreview> {
-  const { label, bytes, thing, isEncoded, replaces } = value;
-  if (isEncoded || mayBeEncoded(bytes, thing, decoder)) {
-    const decoding = await decoder.decode(bytes, thing, signal);
-    const why = isEncoded || decoder.hasRule(thing) ? mismatch(value, decoding) : undefined;
-    if (why && !(replaces && (await decoder.decode(replaces, thing, signal)).problems))
+  const { label, bytes, source, isEncoded, replaces } = value;
+  if (isEncoded || mayBeEncoded(bytes, source, decoder)) {
+    const decoding = await decoder.decode(bytes, source, signal);
+    const why = isEncoded || decoder.hasRule(source) ? mismatch(value, decoding) : undefined;
+    if (why && !(replaces && (await decoder.decode(replaces, source, signal)).problems))
       throw new Failure({
         code: "invalid",
-        what: text("{0} does not match the format of {1}, so nothing was written.", label, thing.name),
+        what: text("{0} does not match the format of {1}, so nothing was written.", label, source.name),
         why,
         fix: text("Correct it, or choose a file with the encoded bytes. If a “decode” rule is wrong, change the rule."),
       });

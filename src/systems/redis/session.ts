@@ -1,4 +1,4 @@
-import { parentOf, root } from "../../core/address";
+import { root, toParentAddress } from "../../core/address";
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
 import { count, text } from "../../core/text";
 import { readPiece } from "../kit/document-part";
@@ -55,7 +55,7 @@ export async function openSession(connection: Connection, context: SessionContex
       return reads.key("row", (route) => findEntry(new KeyReader(route, entry.db, entry.key, signal), address, entry));
     },
     ancestors(address) {
-      const key = parseEntry(address) && parentOf(address);
+      const key = parseEntry(address) && toParentAddress(address);
       return key ? [...tree.ancestors(key), key] : tree.ancestors(address);
     },
     describe: (...request) => tree.describe(...request),

@@ -20,7 +20,7 @@ export const redis: System = {
     entries: {
       menu: [],
       onMarkedRows: true,
-      shortcuts: [{ id: "openKeyAsTable", title: text("Open Key as Table…"), asksPlace: true }],
+      shortcuts: [{ id: "openKeyAsTable", title: text("Open Key as Table…"), asksLocation: true }],
     },
     lag: lagOffer,
     locks: lockRows,

@@ -33,7 +33,7 @@ export async function openSession(connection: Connection, context: SessionContex
       return {
         ...documentPart,
         ...(stat.changedAt ? { modified: stat.changedAt } : {}),
-        thing: { name: path, role: "value" },
+        source: { name: path, role: "value" },
         ...(isWhole && connection.profile.access === "edit" ? { writable: true } : {}),
       };
     },

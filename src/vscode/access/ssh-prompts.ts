@@ -16,11 +16,11 @@ export function askSsh(question: SshQuestion, signal: AbortSignal): Promise<stri
 
 const PROMPTS = { secret: askSecret, confirmation: askConfirmation, notice: notify };
 
-const titleOf = ({ destination }: SshQuestion): string => l10n.t("SSH login to {0}", destination);
+const formatTitle = ({ destination }: SshQuestion): string => l10n.t("SSH login to {0}", destination);
 
-const linesOf = (prompt: string): string[] => prompt.split(/\r?\n/).map((line) => escapeMarkup(shown(line)));
+const splitLines = (prompt: string): string[] => prompt.split(/\r?\n/).map((line) => escapeMarkup(shown(line)));
 
-const plainLine = (prompt: string): string => linesOf(prompt).join(" ");
+const plainLine = (prompt: string): string => splitLines(prompt).join(" ");
 
 async function askSecret(question: SshQuestion, signal: AbortSignal): Promise<string | undefined> {
   const source = new CancellationTokenSource();
@@ -28,7 +28,7 @@ async function askSecret(question: SshQuestion, signal: AbortSignal): Promise<st
   try {
     const prompt = plainLine(question.prompt);
     return await window.showInputBox(
-      { title: titleOf(question), prompt, password: true, ignoreFocusOut: true },
+      { title: formatTitle(question), prompt, password: true, ignoreFocusOut: true },
       source.token,
     );
   } finally {
@@ -37,13 +37,13 @@ async function askSecret(question: SshQuestion, signal: AbortSignal): Promise<st
 }
 
 async function askConfirmation(question: SshQuestion): Promise<string | undefined> {
-  const detail = linesOf(question.prompt.replace(/ \(yes\/no[^)]*\)/, "")).join("\n");
-  return (await confirm(titleOf(question), detail, l10n.t("Continue"))) ? "yes" : undefined;
+  const detail = splitLines(question.prompt.replace(/ \(yes\/no[^)]*\)/, "")).join("\n");
+  return (await confirm(formatTitle(question), detail, l10n.t("Continue"))) ? "yes" : undefined;
 }
 
 async function notify(question: SshQuestion, signal: AbortSignal): Promise<undefined> {
   const withdrawn = once(signal, "abort");
-  const title = `${titleOf(question)}: ${plainLine(question.prompt)}`;
+  const title = `${formatTitle(question)}: ${plainLine(question.prompt)}`;
   await window.withProgress({ location: ProgressLocation.Notification, title, cancellable: true }, (_, token) =>
     Promise.race([withdrawn, new Promise((resolve) => token.onCancellationRequested(resolve))]),
   );

@@ -85,17 +85,17 @@ interface Watched {
 
 export interface WatchWords {
   /** the name of a watched item, by its id */
-  nameOf(id: string): string;
+  getName(id: string): string;
   readonly noWatches: Text;
   readonly selectWatches: Text;
 }
 
 export async function stopWatching(
   watches: { readonly all: readonly Watched[]; stop(connection: Address, id: string): Promise<void> },
-  { nameOf, noWatches, selectWatches }: WatchWords,
+  { getName, noWatches, selectWatches }: WatchWords,
 ): Promise<void> {
   const items = watches.all.map((watch) => ({
-    label: escapeMarkup(nameOf(watch.id)),
+    label: escapeMarkup(getName(watch.id)),
     description: escapeMarkup(`${watch.connection.profile} › ${watch.connection.connection}`),
     watch,
   }));

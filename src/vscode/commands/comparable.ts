@@ -22,21 +22,21 @@ export async function comparable(
     const address = { ...addressOfUri(uri), part: undefined };
     const node = await observer.find(address, signal);
     // A directory is only open as a table.
-    return node?.readable === false || binaryTable(decodeHead((await documents.read(uri, signal)).preview.bytes));
+    return node?.readable === false || binaryTable(decodeHead((await documents.read(uri, signal)).part.bytes));
   };
   const isOnDisk = [one, other].some(({ scheme }) => scheme !== SCHEME);
   if (isOnDisk || ((await isTable(one)) && (await isTable(other)))) {
     const { schemaAt } = await import("../data/data-view");
-    const schemaOf = async (uri: Uri) =>
+    const addSchemaReport = async (uri: Uri) =>
       reports.add(`${uri.authority}${uri.path}.schema`, await schemaAt(uri, observer, signal));
-    return [await schemaOf(one), await schemaOf(other)];
+    return [await addSchemaReport(one), await addSchemaReport(other)];
   }
   const isText = async (uri: Uri) => {
-    const { bytes, language, decodable } = (await documents.read(uri, signal)).preview;
+    const { bytes, language, decodable } = (await documents.read(uri, signal)).part;
     return !decodable && (language !== undefined || !looksBinary(bytes));
   };
-  const systemOf = (uri: Uri) => observer.connection(addressOfUri(uri))?.system;
-  if (systemOf(one) === systemOf(other) && (await isText(one)) && (await isText(other))) return [one, other];
+  const systemAt = (uri: Uri) => observer.connection(addressOfUri(uri))?.system;
+  if (systemAt(one) === systemAt(other) && (await isText(one)) && (await isText(other))) return [one, other];
   const decoded = (uri: Uri) => decodedUri({ source: uri.with({ query: "" }), part: uri.query || undefined });
   return [decoded(one), decoded(other)];
 }

@@ -2,7 +2,7 @@ import { l10n, type TextEditor, Uri, window } from "vscode";
 import { type Address, SCHEME } from "../../core/address";
 import { utf8 } from "../../core/bytes";
 import type { ValueDecoder } from "../../core/contract/decoding";
-import type { Preview } from "../../core/contract/system";
+import type { DocumentPart } from "../../core/contract/system";
 import { decodedJson } from "../../core/decoded-json";
 import { Failure } from "../../core/failure";
 import { count, size, text } from "../../core/text";
@@ -24,12 +24,12 @@ export const copyValue = (services: Services, target?: Row | Uri): Promise<void>
 export async function copyValueAt({ observer }: Services, address: Address): Promise<void> {
   const range = { offset: 0, length: MAX_BYTES };
   const { signal } = new AbortController();
-  const preview = await observer.readValue(address, range, signal);
-  if (!preview || preview.isNull) throw new Failure({ code: "notFound", what: text("There is no value to copy.") });
-  const meaning = await meaningIn(preview, await observer.decoder(address, signal), signal);
+  const part = await observer.readValue(address, range, signal);
+  if (!part || part.isNull) throw new Failure({ code: "notFound", what: text("There is no value to copy.") });
+  const meaning = await meaningIn(part, await observer.decoder(address, signal), signal);
   if (meaning !== undefined)
     return copy(meaning, localize(text("Decoded value copied: {0}", size(Buffer.byteLength(meaning)))));
-  const { bytes, total, next, language } = preview;
+  const { bytes, total, next, language } = part;
   if (next !== undefined || (total ?? 0) > bytes.length) {
     throw new Failure({
       code: "tooLarge",
@@ -43,8 +43,8 @@ export async function copyValueAt({ observer }: Services, address: Address): Pro
   }
   const decoded = utf8(bytes);
   if (decoded === undefined) {
-    const said = text("The value is binary: {0} bytes were copied as Base64.", count(bytes.length));
-    return copy(Buffer.from(bytes).toString("base64"), localize(said));
+    const message = text("The value is binary: {0} bytes were copied as Base64.", count(bytes.length));
+    return copy(Buffer.from(bytes).toString("base64"), localize(message));
   }
   // Documents that we format ourselves end with a line break.
   await copy(language ? decoded.trimEnd() : decoded, localize(text("Value copied: {0}", size(bytes.length))));
@@ -52,12 +52,12 @@ export async function copyValueAt({ observer }: Services, address: Address): Pro
 
 /** A decoded value as text; undefined if there is nothing to decode. */
 async function meaningIn(
-  { bytes, total = bytes.length, thing }: Preview,
+  { bytes, total = bytes.length, source }: DocumentPart,
   decoder: ValueDecoder | undefined,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  if (!thing || !decoder || total > bytes.length || !mayBeEncoded(bytes, thing, decoder)) return undefined;
-  const decoding = await decoder.decode(bytes, thing, signal);
+  if (!source || !decoder || total > bytes.length || !mayBeEncoded(bytes, source, decoder)) return undefined;
+  const decoding = await decoder.decode(bytes, source, signal);
   const { value } = decoding;
   if (isAsWritten(decoding) || value instanceof Uint8Array) return undefined;
   return typeof value === "string" ? value : decodedJson(value);

@@ -3,7 +3,7 @@ import { SCHEME } from "../../core/address";
 import { AS_BYTES } from "../../observer/decoding/decoded-document";
 import { chooseFormat } from "../decoding/choose-format";
 import { rememberFormat } from "../decoding/remember-format";
-import { DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri, HEX_SCHEME, uriOf } from "../documents/uris";
+import { DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri, HEX_SCHEME, toUri } from "../documents/uris";
 import type { Services } from "../services";
 import { addressOfRow, type Row } from "../tree/rows";
 import type { Command } from "./command";
@@ -18,13 +18,13 @@ export function decodeCommands({
 }: Services): Record<string, Command> {
   return {
     decodeAs: async (target?: Uri | Row) => {
-      const source = sourceOf(target);
+      const source = findSourceUri(target);
       const as = source && (await chooseFormat(schemas));
       if (as) await replace(target, { source, as });
     },
     rememberFormat: async (uri: Uri) => {
       const { source, as } = decodedTarget(uri);
-      const name = decoded.document(uri)?.thing?.name;
+      const name = decoded.document(uri)?.source?.name;
       const profile = profiles.byId(source.authority);
       if (!as || name === undefined || !profile) return;
       if (await rememberFormat(profile, name, as)) await replace(uri, { source });
@@ -33,14 +33,14 @@ export function decodeCommands({
       const { source, part } = decodedTarget(uri);
       if (decoded.document(uri)?.isInRecord) return replace(uri, { source, as: AS_BYTES });
       const address = source.with({ query: part ?? "" });
-      await openingTabs.showExact(address, (await documents.read(address, new AbortController().signal)).preview);
+      await openingTabs.showExact(address, (await documents.read(address, new AbortController().signal)).part);
     },
   };
 }
 
 /** The `cluster://` address of a row, of a document, or of the one in front. */
-function sourceOf(target: Uri | Row | undefined): Uri | undefined {
-  if (target && "type" in target) return uriOf(addressOfRow(target));
+function findSourceUri(target: Uri | Row | undefined): Uri | undefined {
+  if (target && "type" in target) return toUri(addressOfRow(target));
   const uri = target ?? window.activeTextEditor?.document.uri;
   if (uri?.scheme === DECODED_SCHEME) return decodedTarget(uri).source;
   return uri && [SCHEME, HEX_SCHEME].includes(uri.scheme) ? uri.with({ scheme: SCHEME, query: "" }) : undefined;

@@ -1,7 +1,7 @@
 import { commands, l10n, TabInputCustom, TabInputText, Uri, window } from "vscode";
 import type { SchemaText } from "../../core/contract/decoding";
 import { schemaTitle } from "../../decoders/decoding-text";
-import { addressOfUri, hexUri, openDocument, partUri, sourceUri, TABLE_EDITOR, uriOf } from "../documents/uris";
+import { addressOfUri, hexUri, openDocument, partUri, sourceUri, TABLE_EDITOR, toUri } from "../documents/uris";
 import type { Reports } from "../edits/reports";
 import { escapeMarkup } from "../escape-markup";
 import { confirmDone, inform } from "../notifications";
@@ -75,7 +75,7 @@ export function documentCommands(
 const title = (uri: Uri): string => `${uri.authority}${uri.path}`;
 
 function targetUri(target: Uri | Row | undefined): Uri | undefined {
-  if (target && !(target instanceof Uri)) return uriOf(addressOfRow(target));
+  if (target && !(target instanceof Uri)) return toUri(addressOfRow(target));
   return clusterUri(target);
 }
 
@@ -106,7 +106,7 @@ function tableUri(): Uri | undefined {
 async function schemasAt(uri: Uri, { documents, observer }: Services): Promise<readonly SchemaText[]> {
   const address = addressOfUri(uri);
   const read = () => observer.read(address, { offset: 0, length: 1 }, new AbortController().signal);
-  return (documents.preview(uri) ?? (await read())).schemas ?? [];
+  return (documents.part(uri) ?? (await read())).schemas ?? [];
 }
 
 /** @param title of the schema to choose without asking, if known */

@@ -4,9 +4,9 @@ import type { Answers, Edit } from "../../core/contract/edit";
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { canBeSaved } from "../documents/saving";
-import { uriOf } from "../documents/uris";
-import { type EditRunner, titleOf } from "../edits/edit-runner";
-import { fits, targetsOf } from "../edits/targets";
+import { toUri } from "../documents/uris";
+import { type EditRunner, formatTitle } from "../edits/edit-runner";
+import { fits, selectTargets } from "../edits/targets";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { inform } from "../notifications";
@@ -25,7 +25,7 @@ export function editCommands(
     (view.system.edits ?? []).map((edit): [string, Command] => [
       `${view.system.id}.${edit.id}`,
       async (row?: Row, rows?: readonly Row[]) => {
-        const targets = targetsOf(edit, row, rows?.filter(isRow) ?? (row ? [row] : view.selected));
+        const targets = selectTargets(edit, row, rows?.filter(isRow) ?? (row ? [row] : view.selected));
         const addresses = targets.length ? targets : await askTarget(view, services, edit);
         if (!edit.asDocument) return editor.run(edit, addresses);
         if (addresses.length === 0 || (await openedToSave(addresses, services))) return;
@@ -43,9 +43,9 @@ export function editCommands(
 /** Opens a value that can be saved as a document. Returns false if it is too large or not text. */
 async function openedToSave([address]: readonly Address[], { documents }: Services): Promise<boolean> {
   if (!address) return false;
-  const uri = uriOf(address);
-  const { preview } = await documents.read(uri, new AbortController().signal);
-  if (!canBeSaved(preview)) return false;
+  const uri = toUri(address);
+  const { part } = await documents.read(uri, new AbortController().signal);
+  if (!canBeSaved(part)) return false;
   await window.showTextDocument(uri, { preview: false });
   return true;
 }
@@ -55,7 +55,7 @@ async function askTarget(view: ClusterView, { observer }: Services, edit: Edit):
   const all = observer
     .connections()
     .filter(({ system, profile }) => system === view.system.id && (edit.reads || profile.access === "edit"));
-  const title = titleOf(edit);
+  const title = formatTitle(edit);
   const connection = await pickConnection(all, {
     none: edit.reads
       ? l10n.t("No profile has a connection to {0} yet.", view.system.title)

@@ -31,7 +31,7 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
 }
 
 /** Asks for something below a connection, in the first way that its system has. */
-export async function askPlace(observer: Observer, connection: Address): Promise<Address | undefined> {
+export async function askLocation(observer: Observer, connection: Address): Promise<Address | undefined> {
   const system = findSystem(observer.connection(connection)?.system ?? "");
   const [way] = system?.goTo ?? [];
   return system && way && askAddress(observer, system, way, connection);
@@ -73,7 +73,7 @@ export async function show(view: ClusterView, address: Address): Promise<void> {
 /** milliseconds without a key until suggestions are asked for */
 const PAUSE = 150;
 
-interface PlaceItem extends QuickPickItem {
+interface LocationItem extends QuickPickItem {
   readonly address?: Address;
 }
 
@@ -82,13 +82,13 @@ interface PlaceItem extends QuickPickItem {
  * typed. Resolves with the address of something that exists, or with undefined when the user cancels.
  */
 function askAddress(observer: Observer, system: System, way: GoTo, top: Address): Promise<Address | undefined> {
-  const box = window.createQuickPick<PlaceItem>();
+  const box = window.createQuickPick<LocationItem>();
   let asking = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   /** the items for the current text: Enter may be pressed before the list has been updated */
-  let suggested: readonly PlaceItem[] = [];
+  let suggested: readonly LocationItem[] = [];
 
-  const typedItem = (problem?: string): PlaceItem => {
+  const typedItem = (problem?: string): LocationItem => {
     if (!box.value) return { label: way.placeholder, detail: escapeMarkup(localize(way.help)), alwaysShow: true };
     const parsed = way.parse(box.value, top);
     const item = { label: escapeMarkup(box.value), alwaysShow: true };

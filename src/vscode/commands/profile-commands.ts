@@ -1,10 +1,10 @@
 import { commands, l10n, type Uri, window } from "vscode";
-import type { Origin, Profile } from "../../connections/profile";
+import type { Profile, SettingsScope } from "../../connections/profile";
 import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { text, verbatim } from "../../core/text";
 import { offerTest } from "../connection-test/offer-test";
-import { profileOf } from "../documents/access";
+import { findProfile } from "../documents/access";
 import { addressOfUri } from "../documents/uris";
 import { confirmEdit } from "../edits/confirm";
 import { escapeMarkup } from "../escape-markup";
@@ -17,7 +17,7 @@ import { SECTION } from "../settings";
 import { type Command, connectionOfTarget, pickConnection, pickOne, type Target } from "./command";
 
 /** The commands that open the settings of each origin as JSON. */
-const SETTINGS_FILES: Readonly<Record<Origin, string>> = {
+const SETTINGS_FILES: Readonly<Record<SettingsScope, string>> = {
   user: "workbench.action.openSettingsJson",
   machine: "workbench.action.openRemoteSettingsFile",
   workspace: "workbench.action.openWorkspaceSettingsFile",
@@ -52,7 +52,7 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
     }),
     allowEditing: async (target?: Target) => {
       const uri = window.activeTextEditor?.document.uri;
-      const inFront = target || !uri ? undefined : profileOf(uri, profiles);
+      const inFront = target || !uri ? undefined : findProfile(uri, profiles);
       const profile = inFront ?? (await pickProfile(services, target));
       if (profile) await allowEditing(profile);
     },
@@ -70,7 +70,7 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
     setPassword: onConnection(async (connection) => (await setup()).setPassword(connection)),
     showSent: onConnection((connection) => sent.show(connection)),
     lookOnLocalhost: async () => (await setup()).findLocalServers(),
-    openProfilesSetting: async (origin?: Origin) => {
+    openProfilesSetting: async (origin?: SettingsScope) => {
       const revealSetting = { key: `${SECTION}.profiles` };
       await commands.executeCommand(SETTINGS_FILES[origin ?? "user"], { revealSetting });
     },
@@ -85,12 +85,12 @@ async function allowEditing(profile: Profile): Promise<void> {
     return;
   }
   if (profile.origin !== "user") {
-    const said = l10n.t(
+    const message = l10n.t(
       "The profile “{0}” comes from the settings of this workspace or machine, so it can never allow editing. To edit, add a profile to your own settings.",
       profile.name,
     );
     const add = l10n.t("Add Profile…");
-    if ((await inform(said, add)) === add) await commands.executeCommand(`${SECTION}.addProfile`);
+    if ((await inform(message, add)) === add) await commands.executeCommand(`${SECTION}.addProfile`);
     return;
   }
   const confirmed = await confirmEdit({

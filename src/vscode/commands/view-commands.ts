@@ -5,7 +5,7 @@ import type { Connection } from "../../core/contract/system";
 import { features } from "../../features/features";
 import { offering, systems } from "../../systems/index";
 import { offerTest } from "../connection-test/offer-test";
-import { openDocument, uriOf } from "../documents/uris";
+import { openDocument, toUri } from "../documents/uris";
 import { linkTo } from "../links/uri-handler";
 import { copy } from "../notifications";
 import type { Services } from "../services";
@@ -31,20 +31,20 @@ export function titleCommands(view: ClusterView): Record<string, Command> {
 
 /** The commands of rows, in every view. */
 export function rowCommands(views: readonly ClusterView[], services: Services): Record<string, Command> {
-  const viewOf = (row: Row): ClusterView => {
+  const requireView = (row: Row): ClusterView => {
     const found = viewAt(views, addressOfRow(row), services.observer);
     if (!found) throw new Error(l10n.t("This row belongs to a profile that no longer exists."));
     return found;
   };
   const onRow: Record<string, (row: Row) => Promise<void> | void> = {
-    open: async (row: Row) => openDocument(uriOf(addressOfRow(row))),
-    openToSide: async (row: Row) => openDocument(uriOf(addressOfRow(row)), { preview: false, viewColumn: -2 }),
-    refreshNode: (row: Row) => viewOf(row).refresh(row),
-    retry: (row: Row) => viewOf(row).refresh(row),
-    loadMore: (row: Row) => viewOf(row).tree.branch(row).loadMore(),
-    resume: (row: Row) => viewOf(row).tree.branch(row).resume(),
-    pause: (row: Row) => viewOf(row).tree.branch(row).pause(),
-    filterOf: (row: Row) => viewOf(row).askFilter(),
+    open: async (row: Row) => openDocument(toUri(addressOfRow(row))),
+    openToSide: async (row: Row) => openDocument(toUri(addressOfRow(row)), { preview: false, viewColumn: -2 }),
+    refreshNode: (row: Row) => requireView(row).refresh(row),
+    retry: (row: Row) => requireView(row).refresh(row),
+    loadMore: (row: Row) => requireView(row).tree.branch(row).loadMore(),
+    resume: (row: Row) => requireView(row).tree.branch(row).resume(),
+    pause: (row: Row) => requireView(row).tree.branch(row).pause(),
+    filterOf: (row: Row) => requireView(row).askFilter(),
     copyName: async (row: Row) => {
       if (row.type === "node") await copyName(row.node.name ?? row.node.label);
     },
@@ -52,7 +52,7 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
     copyLink: async (row: Row) => copyName(linkTo(addressOfRow(row), services.extension).toString()),
     explain: async (row: Row) => {
       if (row.type !== "note" || row.note.kind !== "failure") return;
-      await offerTest(services, connectionOf(row), row.note.failure, () => viewOf(row).refresh(row));
+      await offerTest(services, connectionOf(row), row.note.failure, () => requireView(row).refresh(row));
     },
   };
   return {

@@ -133,7 +133,7 @@ function stepItems(step: Step): StepItem[] {
   const { problem } = step;
   const head: StepItem = {
     label: `$(${ICONS[step.state]}) ${noIcons(localize(step.title))}`,
-    description: durationOf(step),
+    description: formatDuration(step),
     detail: noIcons(problem ? localize(problem.what) : factsLine(step)) || undefined,
     alwaysShow: true,
   };
@@ -230,7 +230,7 @@ const width = (segment: string): number =>
 const factsLine = ({ facts }: Step): string =>
   facts.map(({ label, value }) => `${localize(label)}: ${localize(value)}`).join(" · ");
 
-const durationOf = ({ ms, state }: Step): string => (state === "skipped" ? "" : localize(duration(Math.round(ms))));
+const formatDuration = ({ ms, state }: Step): string => (state === "skipped" ? "" : localize(duration(Math.round(ms))));
 
 /** All steps as plain text, for a ticket: nothing in it is secret. */
 function report(title: string, steps: readonly Step[]): string {
@@ -241,7 +241,7 @@ function report(title: string, steps: readonly Step[]): string {
     skipped: l10n.t("nothing to do"),
   };
   const lines = steps.flatMap((step) => [
-    [localize(step.title), marks[step.state], durationOf(step)].filter(Boolean).join(" · "),
+    [localize(step.title), marks[step.state], formatDuration(step)].filter(Boolean).join(" · "),
     ...[factsLine(step), step.problem ? paragraph(step.problem, localize) : ""]
       .filter(Boolean)
       .map((line) => `    ${line}`),

@@ -4,7 +4,7 @@ import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { health } from "../../features/features";
 import { findSystem } from "../../systems/index";
-import { uriOf } from "../documents/uris";
+import { toUri } from "../documents/uris";
 import { wizardFor } from "../profiles/wizard/profile-wizard";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
@@ -17,7 +17,7 @@ export async function testConnection(services: Services, connection: Connection)
   services.consent.assertAllowed(connection);
   const { steps, next } = await showConnectionTest(services, { system, connection, isSaved: true });
   if (next.do === "health")
-    await commands.executeCommand(`${SECTION}.${health.show}`, uriOf(connectionAddress(connection)));
+    await commands.executeCommand(`${SECTION}.${health.show}`, toUri(connectionAddress(connection)));
   if (next.do === "edit") await wizardFor(services, connection.profile.id)?.run();
   if (next.do === "correct" && (await correctField(services, connection, next.fix))) {
     const corrected = services.observer.connection(connectionAddress(connection));

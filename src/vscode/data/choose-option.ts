@@ -25,11 +25,11 @@ export async function chooseOption(table: Table, name: OptionName): Promise<Opti
   ];
   const item = await window.showQuickPick(items, { title, matchOnDescription: true });
   if (item !== other) return item && { [name]: item.value };
-  const typed = await window.showInputBox({ title, validateInput: (value) => problemOf(name, value) });
+  const typed = await window.showInputBox({ title, validateInput: (value) => validateOption(name, value) });
   return typed === undefined ? undefined : { [name]: optionValues(parseOption(name, typed))[name] };
 }
 
-function problemOf(name: OptionName, value: string): string | undefined {
+function validateOption(name: OptionName, value: string): string | undefined {
   try {
     parseOption(name, value);
     return undefined;

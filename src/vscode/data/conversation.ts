@@ -1,12 +1,12 @@
 import { decodedJson } from "../../core/decoded-json";
-import { Failure, isFailure, messageOf, paragraph } from "../../core/failure";
+import { errorMessage, Failure, isFailure, paragraph } from "../../core/failure";
 import { type LocaleContext, render, type Text, text, translateAll, verbatim } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { TABLE_FORMATS } from "../../decoders/file-kind";
 import type { Table } from "../../decoders/table";
 import { OPTION_NAMES, type OptionName, type OptionValues } from "../../decoders/text-options";
 import { rowFilter } from "../../observer/tables/row-filter";
-import { rowOf, textOf } from "../../observer/tables/rows";
+import { formatValue, toNamedRow } from "../../observer/tables/rows";
 import { SeenGaps } from "../../observer/tables/seen-gaps";
 import { chainWith, OPTION_TITLES, shownOptions } from "../../observer/tables/text-choices";
 import type { DataFrame, Fact, FromData, ToData } from "../../webview/data/protocol";
@@ -42,7 +42,7 @@ export interface DataHost {
 }
 
 /** characters of a row that are shown, since a value may have many megabytes */
-const ROW_MOST = 500_000;
+const MAX_ROW_LENGTH = 500_000;
 
 /** The extension's side of one table editor: reads rows when the webview asks for them. */
 export class DataConversation {
@@ -70,7 +70,7 @@ export class DataConversation {
     if (message.type === "ready" && !this.table) this.chosen = message.chosen;
     if (message.type === "retry") this.reset();
     const { signal } = this.current;
-    void this.answer(message, signal).catch((error: unknown) => {
+    void this.respond(message, signal).catch((error: unknown) => {
       if (!signal.aborted || message.type === "export") this.fail(error, message);
     });
   }
@@ -94,7 +94,7 @@ export class DataConversation {
     this.gaps = new SeenGaps();
   }
 
-  private async answer(message: FromData, signal: AbortSignal): Promise<void> {
+  private async respond(message: FromData, signal: AbortSignal): Promise<void> {
     this.table ??= this.host.open(signal, this.chosen);
     const table = await this.table;
     if (signal.aborted) return;
@@ -107,16 +107,16 @@ export class DataConversation {
       case "search":
         return this.find(table, message, signal);
       case "row": {
-        const json = decodedJson(rowOf(table, await rowAt(table, message.index, signal)));
-        const isCut = json.length > ROW_MOST;
+        const json = decodedJson(toNamedRow(table, await rowAt(table, message.index, signal)));
+        const isCut = json.length > MAX_ROW_LENGTH;
         const more = isCut ? `…\n\n${render(CUT, this.host.reader())}` : "";
         if (signal.aborted) return;
-        return this.host.post({ type: "row", index: message.index, json: json.slice(0, ROW_MOST) + more });
+        return this.host.post({ type: "row", index: message.index, json: json.slice(0, MAX_ROW_LENGTH) + more });
       }
       case "copy": {
         const row = await rowAt(table, message.index, signal);
         const { column } = message;
-        return this.host.copy(column === undefined ? decodedJson(rowOf(table, row)) : textOf(row[column]));
+        return this.host.copy(column === undefined ? decodedJson(toNamedRow(table, row)) : formatValue(row[column]));
       }
       case "copyText":
         return this.host.copy(message.text);
@@ -156,10 +156,13 @@ export class DataConversation {
     const reader = this.host.reader();
     return {
       title: this.host.title,
-      columns: this.columnsOf(table),
+      columns: this.describeColumns(table),
       ...(table.total === undefined ? {} : { total: table.total }),
-      facts: this.said([
-        { label: text("Format"), value: verbatim(table.format.map((format) => titleOf(format, reader)).join(" › ")) },
+      facts: this.renderFacts([
+        {
+          label: text("Format"),
+          value: verbatim(table.format.map((format) => formatTitle(format, reader)).join(" › ")),
+        },
         ...table.facts,
       ]),
       hasSchema: table.schema !== undefined,
@@ -175,12 +178,17 @@ export class DataConversation {
     };
   }
 
-  private columnsOf({ columns }: Table): DataFrame["columns"] {
+  private describeColumns({ columns }: Table): DataFrame["columns"] {
     this.columns = columns.length;
-    return columns.map(({ name, type, numeric = false, facts }) => ({ name, type, numeric, facts: this.said(facts) }));
+    return columns.map(({ name, type, numeric = false, facts }) => ({
+      name,
+      type,
+      numeric,
+      facts: this.renderFacts(facts),
+    }));
   }
 
-  private said(facts: Table["facts"] = []): readonly Fact[] {
+  private renderFacts(facts: Table["facts"] = []): readonly Fact[] {
     const reader = this.host.reader();
     return facts.map(({ label, value }) => ({ label: render(label, reader), value: render(value, reader) }));
   }
@@ -212,7 +220,7 @@ export class DataConversation {
   }
 
   private sendNewColumns(table: Table): void {
-    if (table.columns.length > this.columns) this.host.post({ type: "columns", columns: this.columnsOf(table) });
+    if (table.columns.length > this.columns) this.host.post({ type: "columns", columns: this.describeColumns(table) });
   }
 
   private warning(): { readonly problem?: string } {
@@ -227,14 +235,14 @@ export class DataConversation {
     if (sought.trim() === "" && !sort) return;
     this.search = new AbortController();
     const signal = AbortSignal.any([this.search.signal, current]);
-    const said = (sentence: Text) => render(sentence, this.host.reader());
+    const translate = (sentence: Text) => render(sentence, this.host.reader());
     const found = { type: "found", text: sought, sort } as const;
     try {
       if (from === 0 || !this.lastSearch)
         this.lastSearch = new RowSearch(table, rowFilter(sought, table), this.gaps, sort);
     } catch (error) {
       if (!isFailure(error)) throw error;
-      return this.host.post({ ...found, rows: [], searched: 0, state: "done", invalid: paragraph(error, said) });
+      return this.host.post({ ...found, rows: [], searched: 0, state: "done", invalid: paragraph(error, translate) });
     }
     const search = this.lastSearch;
     const { kind, hint } = search.filter;
@@ -245,8 +253,8 @@ export class DataConversation {
         ...found,
         ...progress,
         kind,
-        hint: hint && said(text("Searched as text. {0}", hint)),
-        undecided: warning && said(warning),
+        hint: hint && translate(text("Searched as text. {0}", hint)),
+        undecided: warning && translate(warning),
         ...this.warning(),
       });
     });
@@ -254,22 +262,26 @@ export class DataConversation {
 
   private fail(error: unknown, message: FromData): void {
     const reader = this.host.reader();
-    const said = (sentence: Text) => render(sentence, reader);
+    const translate = (sentence: Text) => render(sentence, reader);
     const { type } = message;
     if (type === "ready" || type === "retry" || type === "rows") {
-      const { what, why, fix } = failureOf(error, this.host.otherwise);
-      const problem = { what: said(what), ...(why && { why: said(why) }), ...(fix && { fix: said(fix) }) };
-      this.host.post({ type: "failed", problem: { ...problem, retry: said(text("Try Again")) } });
+      const { what, why, fix } = toFailure(error, this.host.otherwise);
+      const problem = {
+        what: translate(what),
+        ...(why && { why: translate(why) }),
+        ...(fix && { fix: translate(fix) }),
+      };
+      this.host.post({ type: "failed", problem: { ...problem, retry: translate(text("Try Again")) } });
       return;
     }
     const what = type === "export" ? NOT_EXPORTED : type === "remember" ? NOT_REMEMBERED : UNREADABLE;
-    const failure = isFailure(error) ? error : new Failure({ code: "invalid", what, why: whyOf(error) });
-    if (type === "row") this.host.post({ type, index: message.index, json: paragraph(failure, said) });
+    const failure = isFailure(error) ? error : new Failure({ code: "invalid", what, why: explainError(error) });
+    if (type === "row") this.host.post({ type, index: message.index, json: paragraph(failure, translate) });
     else this.host.report(failure);
   }
 }
 
-const titleOf = (format: string, reader: LocaleContext): string =>
+const formatTitle = (format: string, reader: LocaleContext): string =>
   format === "directory"
     ? render(text("directory"), reader)
     : (TABLE_FORMATS.find(({ id }) => id === format)?.title ?? format);
@@ -284,10 +296,11 @@ async function rowAt(table: Table, index: number, signal: AbortSignal) {
   return rows[0] ?? [];
 }
 
-const whyOf = (error: unknown): Text => (error instanceof DecodeError ? error.why : verbatim(messageOf(error)));
+const explainError = (error: unknown): Text =>
+  error instanceof DecodeError ? error.why : verbatim(errorMessage(error));
 
-function failureOf(error: unknown, fix: Text): Pick<Failure, "what" | "why" | "fix"> {
+function toFailure(error: unknown, fix: Text): Pick<Failure, "what" | "why" | "fix"> {
   if (isFailure(error)) return error;
   const what = text("This file cannot be shown as a table.");
-  return { what, why: whyOf(error), ...(error instanceof DecodeError ? { fix } : {}) };
+  return { what, why: explainError(error), ...(error instanceof DecodeError ? { fix } : {}) };
 }

@@ -20,13 +20,17 @@ import { copy, inform, report, withProgress } from "../notifications";
 import type { Services } from "../services";
 import { chooseOption } from "./choose-option";
 import { DataConversation } from "./conversation";
-import { nameOf, openTableAt } from "./sources";
+import { fileName, openTableAt } from "./sources";
 
 /** The schema of a data file as its author wrote it, or one line per column. */
 export async function schemaAt(uri: Uri, observer: Observer, signal: AbortSignal): Promise<string> {
   const { table, close } = await openTableAt(uri, observer, signal).catch((error: unknown) => {
     if (!(error instanceof DecodeError)) throw error;
-    throw new Failure({ code: "invalid", what: text("{0} cannot be shown as a table.", nameOf(uri)), why: error.why });
+    throw new Failure({
+      code: "invalid",
+      what: text("{0} cannot be shown as a table.", fileName(uri)),
+      why: error.why,
+    });
   });
   await close();
   return table.schema?.text ?? table.columns.map(({ name, type }) => `${name}: ${type}\n`).join("");
@@ -47,7 +51,7 @@ export class DataFileView {
   ) {
     const { webview } = panel;
     this.conversation = new DataConversation({
-      title: nameOf(uri),
+      title: fileName(uri),
       otherwise:
         uri.scheme === SCHEME
           ? text("Use “Open as Hex” in this tab's menu to see its bytes.")
@@ -156,7 +160,7 @@ function onDidWrite(file: Uri, listener: () => void): Disposable {
 
 /** Writes all rows to a file, with progress that can be cancelled. */
 async function exportRows(open: (signal: AbortSignal) => Promise<OpenedTable>, format: TableFormat, uri: Uri) {
-  const name = `${nameOf(uri).replace(/\.\w+$/, "")}.${format}`;
+  const name = `${fileName(uri).replace(/\.\w+$/, "")}.${format}`;
   const folder = workspace.workspaceFolders?.find((one) => one.uri.scheme === "file")?.uri;
   const target = await window.showSaveDialog({
     title: l10n.t("Export"),
@@ -179,10 +183,10 @@ async function exportRows(open: (signal: AbortSignal) => Promise<OpenedTable>, f
     }
   });
   if (!done) return;
-  const said: Text[] = [text("Exported {0} rows to {1}.", count(done.rows), target.path)];
-  if (done.guarded) said.push(markedFields(done.guarded));
-  if (done.problem) said.push(text("The export may be incomplete or incorrect: {0}", done.problem));
-  const sentence = said.map(localize).join(" ");
+  const sentences: Text[] = [text("Exported {0} rows to {1}.", count(done.rows), target.path)];
+  if (done.guarded) sentences.push(markedFields(done.guarded));
+  if (done.problem) sentences.push(text("The export may be incomplete or incorrect: {0}", done.problem));
+  const sentence = sentences.map(localize).join(" ");
   if (done.problem) await window.showWarningMessage(escapeMarkup(sentence));
   else await inform(sentence);
 }

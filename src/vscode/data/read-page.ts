@@ -3,7 +3,7 @@ import { mergeGaps } from "../../core/coverage";
 import type { Table } from "../../decoders/table";
 import { damaged } from "../../observer/tables/rows";
 import { COLUMNS_AT_ONCE, type DataCell, ROWS_AT_ONCE } from "../../webview/data/protocol";
-import { cellOf } from "./cells";
+import { formatCell } from "./cells";
 
 interface GridPage {
   readonly cells: readonly (readonly DataCell[])[];
@@ -26,7 +26,7 @@ export async function readPage(table: Table, first: number, from: number, signal
     // These rows have brought columns that were not requested.
     if (only && table.columns.length > width) return readPage(table, first, from, signal);
     gaps = mergeGaps([...gaps, ...coverage.gaps]);
-    for (const row of rows) cells.push(row.map(cellOf));
+    for (const row of rows) cells.push(row.map(formatCell));
     if (end || rows.length === 0 || cells.length >= ROWS_AT_ONCE) return { cells, end, gaps };
   }
 }

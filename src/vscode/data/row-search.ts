@@ -6,7 +6,7 @@ import type { RowFilter } from "../../observer/tables/row-filter";
 import { damaged, rowsAtOnce } from "../../observer/tables/rows";
 import type { SeenGaps } from "../../observer/tables/seen-gaps";
 import type { DataRow, DataSort, ToData } from "../../webview/data/protocol";
-import { cellOf } from "./cells";
+import { formatCell } from "./cells";
 import { TopRows } from "./top-rows";
 
 export type SearchProgress = Pick<
@@ -65,7 +65,7 @@ export class RowSearch {
         if (truth === true) {
           matched++;
           if (top) top.add(index, row);
-          else hits.push({ index, cells: row.map(cellOf) });
+          else hits.push({ index, cells: row.map(formatCell) });
         } else if (truth) this.undecided = { why: truth.why, rows: (this.undecided?.rows ?? 0) + 1 };
       }
       if (signal.aborted) return;

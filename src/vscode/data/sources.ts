@@ -29,10 +29,10 @@ export async function openTableAt(
   const rule = chosen ?? textRuleAt(uri.path, rules);
   const as = rule && tableFormats(rule);
   if (uri.scheme === "file") return openLocalTable(uri.fsPath, signal, as);
-  return { table: await openTable(await readWholeFile(uri), nameOf(uri), signal, as), close: closeNothing };
+  return { table: await openTable(await readWholeFile(uri), fileName(uri), signal, as), close: closeNothing };
 }
 
-export const nameOf = (uri: Uri): string => uri.path.split("/").at(-1) ?? uri.path;
+export const fileName = (uri: Uri): string => uri.path.split("/").at(-1) ?? uri.path;
 
 async function readWholeFile(uri: Uri): Promise<ByteSource> {
   const { size: whole } = await workspace.fs.stat(uri);

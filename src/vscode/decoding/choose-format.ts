@@ -12,7 +12,7 @@ interface FormatItem extends QuickPickItem {
 }
 
 /** largest number of schema files that are offered */
-const FILES_MOST = 200;
+const MAX_FILES = 200;
 
 /** Asks for a format: one of the list, or a typed chain such as `gzip > msgpack`. */
 export async function chooseFormat(schemas: WorkspaceSchemas): Promise<string | undefined> {
@@ -70,7 +70,7 @@ const formatItems = (): readonly FormatItem[] => [
 
 /** The schema files of the workspace; of Protobuf, an item for each message. */
 async function schemaItems(schemas: WorkspaceSchemas): Promise<readonly FormatItem[]> {
-  const files = await workspace.findFiles("**/*.{avsc,proto,schema.json}", "**/node_modules/**", FILES_MOST);
+  const files = await workspace.findFiles("**/*.{avsc,proto,schema.json}", "**/node_modules/**", MAX_FILES);
   const paths = files.map((file) => workspace.asRelativePath(file, false)).sort();
   const items = await Promise.all(
     paths.map(async (path): Promise<readonly FormatItem[]> => {

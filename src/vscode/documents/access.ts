@@ -84,11 +84,11 @@ export class DocumentAccess implements Disposable {
   private show(): void {
     const { profiles, documents } = this.services;
     const uri = window.activeTextEditor?.document.uri;
-    const profile = uri && profileOf(uri, profiles);
-    const preview = uri && documents.preview(uri);
+    const profile = uri && findProfile(uri, profiles);
+    const part = uri && documents.part(uri);
     const isObserved = profile?.access === "observe";
     const { status } = this;
-    if (!profile || (!isObserved && (!preview || canBeSaved(preview)))) {
+    if (!profile || (!isObserved && (!part || canBeSaved(part)))) {
       status.hide();
       return;
     }
@@ -114,5 +114,5 @@ const editingIn = (profiles: readonly Profile[]): ReadonlySet<string> =>
   new Set(profiles.filter(({ access }) => access === "edit").map(({ id }) => id));
 
 /** The profile that a document belongs to. */
-export const profileOf = ({ scheme, authority }: Uri, profiles: Profiles): Profile | undefined =>
+export const findProfile = ({ scheme, authority }: Uri, profiles: Profiles): Profile | undefined =>
   scheme === SCHEME ? profiles.byId(authority) : undefined;

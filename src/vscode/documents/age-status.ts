@@ -35,17 +35,17 @@ export class AgeStatus implements Disposable {
     const { status } = this;
     const document = window.activeTextEditor?.document;
     const source = document && sourceUri(document.uri);
-    const followed = document && this.following.stateOf(document.uri);
+    const followed = document && this.following.getState(document.uri);
     const readAt = source && this.documents.readAt(source);
     void commands.executeCommand("setContext", `${SECTION}.isFollowing`, followed !== undefined);
     clearTimeout(this.timer);
     // Unsaved text is not what was read.
     if (readAt === undefined || document?.isDirty) return void status.hide();
-    const read = ageOf(readAt);
+    const read = formatAge(readAt);
     if (followed?.error) status.text = `$(warning) ${l10n.t("Following failed")} · ${read}`;
     else status.text = followed ? `$(pulse) ${l10n.t("Following")}` : `$(history) ${read}`;
     // The lens that names the replica scrolls out of view, and can be switched off.
-    if (source && this.documents.preview(source)?.origin?.isReplica) status.text += ` · ${l10n.t("replica")}`;
+    if (source && this.documents.part(source)?.origin?.isReplica) status.text += ` · ${l10n.t("replica")}`;
     status.backgroundColor = followed?.error ? new ThemeColor("statusBarItem.warningBackground") : undefined;
     const action = followed ? l10n.t("Click to stop following.") : l10n.t("Click to read it again.");
     status.tooltip = followed?.error ? `${escapeMarkup(explain(followed.error))}\n${action}` : action;
@@ -60,7 +60,7 @@ export class AgeStatus implements Disposable {
   }
 }
 
-function ageOf(readAt: number): string {
+function formatAge(readAt: number): string {
   const passed = Date.now() - readAt;
   const when = passed < TICK_MS || passed >= MINUTE_MS ? age(readAt) : text("{0} ago", duration(passed));
   return localize(text("Read {0}", when));

@@ -8,7 +8,7 @@ import {
   workspace,
 } from "vscode";
 import { looksBinary, utf8 } from "../../core/bytes";
-import type { Preview } from "../../core/contract/system";
+import type { DocumentPart } from "../../core/contract/system";
 import { isFailure, paragraph } from "../../core/failure";
 import {
   type DecodedDocument,
@@ -21,8 +21,8 @@ import type { Sessions } from "../../observer/sessions";
 import { isAsWritten, mayBeEncoded } from "../../systems/kit/decoded-value";
 import { localize } from "../localize";
 import { settings } from "../settings";
+import { detectLanguage } from "./detect-language";
 import type { DocumentCache } from "./document-cache";
-import { languageOf } from "./language-of";
 import { addressOfUri, DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri } from "./uris";
 
 /** milliseconds for which a prepared document can be used by its editor */
@@ -89,9 +89,9 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
    * undefined if decoding changes nothing. Rejects with a `Failure` if the value cannot be read.
    * @param isFile a file's JSON is shown as it is written
    */
-  async prepare(exact: Uri, preview: Preview, isFile = false): Promise<Uri | undefined> {
-    const needsLayout = !isFile && isCompactJson(preview);
-    if (!needsLayout && !(await this.mayBeEncoded(exact, preview))) return undefined;
+  async prepare(exact: Uri, part: DocumentPart, isFile = false): Promise<Uri | undefined> {
+    const needsLayout = !isFile && isCompactJson(part);
+    if (!needsLayout && !(await this.mayBeEncoded(exact, part))) return undefined;
     const uri = decodedUri({ source: exact, part: exact.query });
     const document = await this.decode(decodedTarget(uri), NEVER);
     const key = uri.toString();
@@ -102,12 +102,12 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
     return needsLayout || !decoding || decoding.problems?.length || !isAsWritten(decoding) ? uri : undefined;
   }
 
-  private async mayBeEncoded(uri: Uri, { bytes, begin, thing, language, decodable }: Preview): Promise<boolean> {
-    if (language !== undefined || !thing) return decodable === true;
+  private async mayBeEncoded(uri: Uri, { bytes, begin, source, language, decodable }: DocumentPart): Promise<boolean> {
+    if (language !== undefined || !source) return decodable === true;
     // A part from the middle does not tell the format of the whole.
     if (begin !== undefined) return false;
     const decoder = await this.sessions.decoder(addressOfUri(uri), NEVER);
-    return decoder !== undefined && mayBeEncoded(bytes, thing, decoder);
+    return decoder !== undefined && mayBeEncoded(bytes, source, decoder);
   }
 
   private async decode({ source, part, as }: DecodedTarget, signal: AbortSignal): Promise<DecodedDocument> {
@@ -121,7 +121,7 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
       return this.sessions.read(address, decoded, signal);
     }
     if (total > bytes.length && !as && !looksBinary(bytes))
-      return (await this.documents.read(source.with({ query: part ?? "" }), signal)).preview;
+      return (await this.documents.read(source.with({ query: part ?? "" }), signal)).part;
     const document = await decodeValue(read, { address, range, as, localize }, this.sessions, signal);
     return origin ? { ...document, origin } : document;
   }
@@ -134,16 +134,16 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
     // Tombstones, and the documents of groups and brokers, have no value of their own.
     const value = await this.sessions.readInnerValue(address, range, signal);
     if (value && !value.isNull) return { value, decoder, isInRecord: true };
-    const { preview } = await this.documents.read(source, signal);
-    const { bytes, language, total = bytes.length } = preview;
-    if (language !== undefined || total <= bytes.length || total > MAX_VALUE_BYTES) return { value: preview, decoder };
+    const { part } = await this.documents.read(source, signal);
+    const { bytes, language, total = bytes.length } = part;
+    if (language !== undefined || total <= bytes.length || total > MAX_VALUE_BYTES) return { value: part, decoder };
     const whole = await this.sessions.read(address, range, signal);
     return { value: whole, decoder };
   }
 
   private async setLanguage(document: TextDocument): Promise<void> {
     if (document.uri.scheme !== DECODED_SCHEME) return;
-    const language = this.document(document.uri)?.language ?? languageOf(document.uri.path);
+    const language = this.document(document.uri)?.language ?? detectLanguage(document.uri.path);
     if (document.languageId !== language) await languages.setTextDocumentLanguage(document, language);
   }
 

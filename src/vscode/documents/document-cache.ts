@@ -1,6 +1,6 @@
 import { EventEmitter, type FileChangeEvent, FileChangeType, TabInputCustom, Uri, window, workspace } from "vscode";
-import { type Address, addressOf, formatAddress, SCHEME } from "../../core/address";
-import type { Preview } from "../../core/contract/system";
+import { type Address, addressFromUriParts, formatAddress, SCHEME } from "../../core/address";
+import type { DocumentPart } from "../../core/contract/system";
 import type { Sessions } from "../../observer/sessions";
 import { settings } from "../settings";
 import { addressOfUri, sourceUri } from "./uris";
@@ -8,8 +8,8 @@ import { addressOfUri, sourceUri } from "./uris";
 /** milliseconds; editors ask for the size and then for the content, which must come from one read */
 const REMEMBERED = 3_000;
 
-interface CachedPreview {
-  readonly preview: Preview;
+interface CachedPart {
+  readonly part: DocumentPart;
   /** milliseconds since 1970 */
   readonly takenAt: number;
   /** true: the next read goes to the server */
@@ -22,17 +22,17 @@ interface CachedPreview {
 export class DocumentCache {
   private readonly changed = new EventEmitter<FileChangeEvent[]>();
   readonly onDidChangeFile = this.changed.event;
-  private readonly wasRead = new EventEmitter<Preview>();
+  private readonly wasRead = new EventEmitter<DocumentPart>();
   readonly onDidRead = this.wasRead.event;
   private readonly refreshed = new EventEmitter<(address: Address) => boolean>();
   /** Fires with each `refreshOpen`, for panels that show an address. */
   readonly onDidRefresh = this.refreshed.event;
-  private readonly known = new Map<string, CachedPreview>();
+  private readonly known = new Map<string, CachedPart>();
 
   constructor(private readonly sessions: Sessions) {}
 
-  preview(uri: Uri): Preview | undefined {
-    return this.known.get(uri.toString())?.preview;
+  part(uri: Uri): DocumentPart | undefined {
+    return this.known.get(uri.toString())?.part;
   }
 
   /** When the server last returned the document, in milliseconds since 1970. */
@@ -59,14 +59,13 @@ export class DocumentCache {
   }
 
   /** Like `reload`, for polls: editors are disturbed only if the content may have changed. */
-  async poll(uri: Uri, signal: AbortSignal): Promise<Preview> {
+  async poll(uri: Uri, signal: AbortSignal): Promise<DocumentPart> {
     const before = this.known.get(uri.toString());
     this.expire(uri);
-    const { preview, since } = await this.read(uri, signal);
+    const { part, since } = await this.read(uri, signal);
     // A decoded document also shows the parts after the first.
-    if (since !== before?.since || preview.next !== undefined)
-      this.changed.fire([{ type: FileChangeType.Changed, uri }]);
-    return preview;
+    if (since !== before?.since || part.next !== undefined) this.changed.fire([{ type: FileChangeType.Changed, uri }]);
+    return part;
   }
 
   /** Makes open editors reload the documents of these connections or addresses, except those with unsaved text. */
@@ -77,7 +76,7 @@ export class DocumentCache {
     );
     const open = new Map([...openSources(), ...tables].map((uri) => [uri.toString(), uri]));
     for (const [key, uri] of open) {
-      const address = addressOf(uri);
+      const address = addressFromUriParts(uri);
       if (address && isMeant(address) && !dirty.has(key)) this.refresh(uri);
     }
     this.refreshed.fire(isMeant);
@@ -104,7 +103,7 @@ export class DocumentCache {
   saved(uri: Uri, bytes: Uint8Array): void {
     const before = this.known.get(uri.toString());
     const now = Date.now();
-    if (before) this.known.set(uri.toString(), { preview: { ...before.preview, bytes }, takenAt: now, since: now });
+    if (before) this.known.set(uri.toString(), { part: { ...before.part, bytes }, takenAt: now, since: now });
   }
 
   /** Called for a closed document, which a decoded one may have replaced. */
@@ -113,19 +112,19 @@ export class DocumentCache {
     else this.known.delete(uri.toString());
   }
 
-  async read(uri: Uri, signal: AbortSignal): Promise<CachedPreview> {
+  async read(uri: Uri, signal: AbortSignal): Promise<CachedPart> {
     const key = uri.toString();
     const before = this.known.get(key);
     const now = Date.now();
     if (before && !before.isExpired && now - before.takenAt < REMEMBERED) return before;
     const address = addressOfUri(uri);
     const range = { offset: 0, length: settings.previewSize(), lines: true };
-    const preview = await this.sessions.read(address, range, signal);
-    const same = before && Buffer.from(before.preview.bytes).equals(preview.bytes);
-    const reading = { preview, takenAt: now, since: same ? before.since : Math.max(now, (before?.since ?? 0) + 1) };
+    const part = await this.sessions.read(address, range, signal);
+    const same = before && Buffer.from(before.part.bytes).equals(part.bytes);
+    const reading = { part, takenAt: now, since: same ? before.since : Math.max(now, (before?.since ?? 0) + 1) };
     this.known.set(key, reading);
     this.forgetOthers(now);
-    this.wasRead.fire(preview);
+    this.wasRead.fire(part);
     return reading;
   }
 

@@ -20,7 +20,7 @@ import { readOnly, type Saving, sizeToCompare } from "./saving";
 import { addressOfUri } from "./uris";
 
 /** Largest directory listed through the file system API, which has no pages. */
-const DIRECTORY_MOST = 10_000;
+const MAX_DIRECTORY_ENTRIES = 10_000;
 
 /** Makes every address a file for editors, diffs, search, links and copies. `Saving` decides what can be written. */
 export class ClusterFileSystem implements FileSystemProvider {
@@ -36,27 +36,27 @@ export class ClusterFileSystem implements FileSystemProvider {
   }
 
   async stat(uri: Uri): Promise<FileStat> {
-    return this.answer(uri, async (signal) => {
+    return this.respond(uri, async (signal) => {
       const address = addressOfUri(uri);
       if (address.path.length === 0) return DIRECTORY;
       const node = await this.sessions.find(address, signal);
       if (!node) throw nothingAt(address);
       if (!node.readable) return DIRECTORY;
-      const { preview, since } = await this.documents.read(uri, signal);
-      void this.openingTabs.content(uri, preview, node.tabular).catch((error) => this.openingTabs.failure(uri, error));
-      const file = { type: FileType.File, ctime: 0, mtime: preview.modified ?? since, size: preview.bytes.length };
-      if (this.saving.mayWrite(uri)) return { ...file, size: sizeToCompare(preview.bytes) };
+      const { part, since } = await this.documents.read(uri, signal);
+      void this.openingTabs.content(uri, part, node.tabular).catch((error) => this.openingTabs.failure(uri, error));
+      const file = { type: FileType.File, ctime: 0, mtime: part.modified ?? since, size: part.bytes.length };
+      if (this.saving.mayWrite(uri)) return { ...file, size: sizeToCompare(part.bytes) };
       return { ...file, permissions: FilePermission.Readonly };
     });
   }
 
   async readFile(uri: Uri): Promise<Uint8Array> {
-    return this.answer(uri, async (signal) => (await this.documents.read(uri, signal)).preview.bytes);
+    return this.respond(uri, async (signal) => (await this.documents.read(uri, signal)).part.bytes);
   }
 
   /** Returns names as they appear in addresses. Fails if there are too many to list at once. */
   async readDirectory(uri: Uri): Promise<[string, FileType][]> {
-    return this.answer(uri, async (signal) => {
+    return this.respond(uri, async (signal) => {
       const address = addressOfUri(uri);
       const entries: [string, FileType][] = [];
       for (let cursor: string | undefined, more = true; more; ) {
@@ -68,7 +68,7 @@ export class ClusterFileSystem implements FileSystemProvider {
         }
         cursor = page.next;
         more = cursor !== undefined;
-        if (more && entries.length >= DIRECTORY_MOST) throw tooMany(address);
+        if (more && entries.length >= MAX_DIRECTORY_ENTRIES) throw tooMany(address);
       }
       return entries;
     });
@@ -80,7 +80,7 @@ export class ClusterFileSystem implements FileSystemProvider {
   }
 
   async writeFile(uri: Uri, content: Uint8Array): Promise<void> {
-    return this.answer(uri, () => this.saving.save(uri, content));
+    return this.respond(uri, () => this.saving.save(uri, content));
   }
 
   // Creating, moving and deleting are commands of the views, which plan the change and ask first.
@@ -88,7 +88,7 @@ export class ClusterFileSystem implements FileSystemProvider {
   readonly delete = refuse;
   readonly rename = refuse;
 
-  private async answer<T>(uri: Uri, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  private async respond<T>(uri: Uri, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
     try {
       return await call(new AbortController().signal);
     } catch (error) {
@@ -103,7 +103,7 @@ export class ClusterFileSystem implements FileSystemProvider {
 const tooMany = (address: Address): Failure =>
   new Failure({
     code: "tooLarge",
-    what: text("{0} has more than {1} entries.", formatAddress(address), count(DIRECTORY_MOST)),
+    what: text("{0} has more than {1} entries.", formatAddress(address), count(MAX_DIRECTORY_ENTRIES)),
     fix: text("Open it in the sidebar, which lists them page by page."),
   });
 
@@ -113,16 +113,16 @@ function refuse(uri: Uri): never {
 
 /** Maps a failure to the error types that VS Code handles specially, with the full explanation as the message. */
 function fileError(failure: Failure): Error {
-  const said = escapeMarkup(paragraph(failure, localize));
+  const message = escapeMarkup(paragraph(failure, localize));
   switch (failure.code) {
     case "notFound":
-      return FileSystemError.FileNotFound(said);
+      return FileSystemError.FileNotFound(message);
     case "denied":
     case "forbidden":
     case "authentication":
-      return FileSystemError.NoPermissions(said);
+      return FileSystemError.NoPermissions(message);
     default:
-      return FileSystemError.Unavailable(said);
+      return FileSystemError.Unavailable(message);
   }
 }
 

@@ -10,10 +10,10 @@ import {
   workspace,
 } from "vscode";
 import { SCHEME } from "../../core/address";
-import type { Preview } from "../../core/contract/system";
+import type { DocumentPart } from "../../core/contract/system";
 import { hasCode } from "../../core/failure";
 import type { DocumentCache } from "./document-cache";
-import { partUri, sourceUri, tabsOf } from "./uris";
+import { findTabs, partUri, sourceUri } from "./uris";
 
 const INTERVAL_MS = 2_000;
 
@@ -43,16 +43,16 @@ export class Following implements Disposable {
   ) {
     this.subscriptions = [
       workspace.onDidChangeTextDocument(({ document }) => {
-        if (this.stateOf(document.uri)?.isAtEnd && !document.isDirty) revealEnd(document);
+        if (this.getState(document.uri)?.isAtEnd && !document.isDirty) revealEnd(document);
       }),
       window.tabGroups.onDidChangeTabs(({ closed }) => {
         for (const { input } of closed)
-          if (input instanceof TabInputText && !tabsOf(input.uri).length) this.stop(input.uri);
+          if (input instanceof TabInputText && !findTabs(input.uri).length) this.stop(input.uri);
       }),
     ];
   }
 
-  stateOf(uri: Uri): Readonly<Followed> | undefined {
+  getState(uri: Uri): Readonly<Followed> | undefined {
     return this.followed.get(uri.toString());
   }
 
@@ -60,7 +60,7 @@ export class Following implements Disposable {
     // Waits for a document that is still loading, and keeps a preview from being replaced.
     const editor = await window.showTextDocument(uri, { preview: false });
     const { document } = editor;
-    const isAtEnd = isFile(document.uri, this.documents.preview(document.uri));
+    const isAtEnd = isFile(document.uri, this.documents.part(document.uri));
     this.add(document, isAtEnd);
     return this.poll(editor, isAtEnd);
   }
@@ -87,7 +87,7 @@ export class Following implements Disposable {
     if (!followed || !source || isDirty || this.reading.has(key)) return;
     this.reading.add(key);
     try {
-      followed.isAtEnd = showsEnd && isFile(uri, this.documents.preview(uri));
+      followed.isAtEnd = showsEnd && isFile(uri, this.documents.part(uri));
       const { next, last = next } = await this.documents.poll(source, this.closing.signal);
       followed.error = undefined;
       if (followed.isAtEnd && next !== undefined && this.followed.has(key))
@@ -109,7 +109,7 @@ export class Following implements Disposable {
   private async moveTo(part: Uri, { document, viewColumn }: TextEditor): Promise<void> {
     const options = { viewColumn, preview: false, preserveFocus: true };
     this.add((await window.showTextDocument(part, options)).document, true);
-    await window.tabGroups.close(tabsOf(document.uri), true);
+    await window.tabGroups.close(findTabs(document.uri), true);
   }
 
   private stopTimer(): void {
@@ -125,8 +125,8 @@ export class Following implements Disposable {
 }
 
 /** Keys and formatted documents have no modification time, or a language of their own. */
-const isFile = ({ scheme }: Uri, preview: Preview | undefined): boolean =>
-  scheme === SCHEME && preview?.modified !== undefined && preview.language === undefined;
+const isFile = ({ scheme }: Uri, part: DocumentPart | undefined): boolean =>
+  scheme === SCHEME && part?.modified !== undefined && part.language === undefined;
 
 /** The last line is usually empty, and may be cut off by the edge of the editor. */
 const isEndVisible = ({ visibleRanges, document }: TextEditor): boolean =>

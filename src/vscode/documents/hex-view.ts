@@ -19,8 +19,8 @@ export class HexView implements TextDocumentContentProvider {
   async provideTextDocumentContent(uri: Uri): Promise<string> {
     const source = uri.with({ scheme: SCHEME, fragment: "" });
     try {
-      const { preview } = await this.documents.read(source, new AbortController().signal);
-      return hexText(preview.bytes, preview.begin);
+      const { part } = await this.documents.read(source, new AbortController().signal);
+      return hexText(part.bytes, part.begin);
     } catch (error) {
       throw isFailure(error) ? new Error(paragraph(error, localize)) : error;
     }

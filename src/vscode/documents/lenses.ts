@@ -10,7 +10,7 @@ import {
   type Uri,
 } from "vscode";
 import { SCHEME } from "../../core/address";
-import type { Preview } from "../../core/contract/system";
+import type { DocumentPart } from "../../core/contract/system";
 import { decodingText, problemText, schemaTitle } from "../../decoders/decoding-text";
 import { AS_BYTES } from "../../observer/decoding/decoded-document";
 import { isCompactJson } from "../../observer/decoding/json-value";
@@ -27,7 +27,7 @@ import { addressOfUri, DECODED_SCHEME, type DecodedTarget, decodedTarget, decode
 const TOP = new Range(0, 0, 0, 0);
 
 /** number of links to schemas, since the newest records of a topic may have many */
-const SCHEMAS_MOST = 3;
+const MAX_SCHEMAS = 3;
 
 /** The line above a document: its part, format and schema, with links. A lens leaves the content itself unchanged. */
 export class DocumentLenses implements CodeLensProvider, Disposable {
@@ -46,33 +46,33 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
 
   provideCodeLenses({ uri }: TextDocument): CodeLens[] {
     if (uri.scheme === HEX_SCHEME) {
-      const preview = this.documents.preview(uri.with({ scheme: SCHEME, fragment: "" }));
-      return [...originOf(preview), decodeAs(uri)].map((command) => new CodeLens(TOP, command));
+      const part = this.documents.part(uri.with({ scheme: SCHEME, fragment: "" }));
+      return [...readSourceLenses(part), decodeAs(uri)].map((command) => new CodeLens(TOP, command));
     }
     const commands = uri.scheme === DECODED_SCHEME ? this.aboveDecoded(uri) : this.aboveExact(uri);
     return commands.map((command) => new CodeLens(TOP, command));
   }
 
   private aboveExact(uri: Uri): readonly Command[] {
-    const preview = this.documents.preview(uri);
-    if (!preview) return [];
-    const parts = otherParts(preview).map((link) => openPart(uri, link));
-    const notice = preview.notice && escapeMarkup(localize(preview.notice));
+    const part = this.documents.part(uri);
+    if (!part) return [];
+    const parts = otherParts(part).map((link) => openPart(uri, link));
+    const notice = part.notice && escapeMarkup(localize(part.notice));
     const title = notice && parts.length ? l10n.t("{0} (Find searches only this part)", notice) : notice;
-    const schemas = (preview.schemas ?? []).slice(0, SCHEMAS_MOST).map(schemaTitle);
+    const schemas = (part.schemas ?? []).slice(0, MAX_SCHEMAS).map(schemaTitle);
     return [
-      ...originOf(preview),
+      ...readSourceLenses(part),
       ...(title ? [{ title, command: "" }] : []),
       ...parts,
-      ...(preview.hasEntries ? [command(l10n.t("Open as Table"), "showEntries", uri)] : []),
+      ...(part.hasEntries ? [command(l10n.t("Open as Table"), "showEntries", uri)] : []),
       ...schemas.map((name) => command(l10n.t("Schema {0}", escapeMarkup(name)), "openSchema", uri, name)),
-      ...this.missingField(uri, preview),
-      ...otherFormats(uri, preview),
+      ...this.missingField(uri, part),
+      ...otherFormats(uri, part),
     ];
   }
 
   /** Offers to add the setting that the connection needs to show more. */
-  private missingField(uri: Uri, { lacks }: Preview): readonly Command[] {
+  private missingField(uri: Uri, { lacks }: DocumentPart): readonly Command[] {
     const connection = lacks === undefined ? undefined : this.sessions.connection(addressOfUri(uri));
     const field = connection && findSystem(connection.system)?.fields.find(({ name }) => name === lacks);
     if (!field) return [];
@@ -88,13 +88,13 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
     const schema = decoding?.schema;
     const isRead = decoding?.format.at(-1) !== "bytes";
     return [
-      ...originOf(document),
-      said(decoding ? localize(decodingText(decoding)) : l10n.t("Decoded")),
+      ...readSourceLenses(document),
+      labelLens(decoding ? localize(decodingText(decoding)) : l10n.t("Decoded")),
       // If no format fits, the document itself has these lines.
       ...(isRead ? (decoding?.problems ?? []) : []).map((problem) =>
-        said(localize(problemText(problem)), "$(warning) "),
+        labelLens(localize(problemText(problem)), "$(warning) "),
       ),
-      ...(notice ? [said(localize(notice))] : []),
+      ...(notice ? [labelLens(localize(notice))] : []),
       ...otherParts(document).map(({ title, part }) => open(title, { source, part, as })),
       ...(document.hasEntries ? [command(l10n.t("Open as Table"), "showEntries", source)] : []),
       ...(schema ? [command(l10n.t("Open Schema"), "openSchema", uri, schemaTitle(schema))] : []),
@@ -115,15 +115,15 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
   }
 }
 
-function otherFormats(uri: Uri, preview: Preview): readonly Command[] {
-  const { decodable, hasBinaryValue } = preview;
-  if (isCompactJson(preview)) return [open(l10n.t("Show Formatted"), { source: uri })];
+function otherFormats(uri: Uri, part: DocumentPart): readonly Command[] {
+  const { decodable, hasBinaryValue } = part;
+  if (isCompactJson(part)) return [open(l10n.t("Show Formatted"), { source: uri })];
   if (hasBinaryValue) return [open(l10n.t("Show Bytes"), { source: uri, as: AS_BYTES }), decodeAs(uri)];
   return decodable ? [open(l10n.t("Show Decoded"), { source: uri, part: uri.query })] : [];
 }
 
-const originOf = (preview: Preview | undefined): readonly Command[] =>
-  preview?.origin ? [said(localize(preview.origin.label), "$(server) ")] : [];
+const readSourceLenses = (part: DocumentPart | undefined): readonly Command[] =>
+  part?.origin ? [labelLens(localize(part.origin.label), "$(server) ")] : [];
 
 const command = (title: string, id: string, ...args: readonly unknown[]): Command => ({
   title,
@@ -139,4 +139,4 @@ const open = (title: string, target: DecodedTarget): Command => ({
   arguments: [decodedUri(target)],
 });
 
-const said = (title: string, icon = ""): Command => ({ title: icon + escapeMarkup(title), command: "" });
+const labelLens = (title: string, icon = ""): Command => ({ title: icon + escapeMarkup(title), command: "" });

@@ -1,11 +1,11 @@
 import { commands, type LogOutputChannel, type Tab, type Uri, window, workspace } from "vscode";
 import { looksBinary } from "../../core/bytes";
-import type { Preview } from "../../core/contract/system";
+import type { DocumentPart } from "../../core/contract/system";
 import { hasCode } from "../../core/failure";
 import { binaryTable, decodeHead } from "../../decoders/file-kind";
 import { report } from "../notifications";
 import type { DecodedDocuments } from "./decoded-documents";
-import { hexUri, openDocument, TABLE_EDITOR, tabsOf } from "./uris";
+import { findTabs, hexUri, openDocument, TABLE_EDITOR } from "./uris";
 
 /** milliseconds within which repeated failures of a document are reported once */
 const ONE_OPENING = 2_000;
@@ -32,20 +32,20 @@ export class OpeningTabs {
    * Replaces the tab of a binary document by a decoded document, a table or a hex dump.
    * @param tabular whether the node is a table
    */
-  async content(uri: Uri, preview: Preview, tabular = false): Promise<void> {
+  async content(uri: Uri, part: DocumentPart, tabular = false): Promise<void> {
     const tab = openingTab(uri);
     const key = uri.toString();
     if (!tab || tab.isDirty || this.replaced.has(key) || this.exact.has(key)) return;
     this.replaced.add(key);
     try {
-      const isTable = tabular && preview.begin === undefined && binaryTable(decodeHead(preview.bytes)) !== undefined;
-      const better = isTable ? uri : ((await this.decoded.prepare(uri, preview, tabular)) ?? hexIfBinary(uri, preview));
+      const isTable = tabular && part.begin === undefined && binaryTable(decodeHead(part.bytes)) !== undefined;
+      const better = isTable ? uri : ((await this.decoded.prepare(uri, part, tabular)) ?? hexIfBinary(uri, part));
       // The user may have closed the tab meanwhile.
-      if (!better || !tabsOf(uri).length) return;
+      if (!better || !findTabs(uri).length) return;
       const options = { viewColumn: tab.group.viewColumn, preview: tab.isPreview, preserveFocus: tab.isPreview };
       if (isTable) await commands.executeCommand("vscode.openWith", uri, TABLE_EDITOR, options);
       else await window.showTextDocument(better, options);
-      const [left] = tabsOf(uri);
+      const [left] = findTabs(uri);
       if (left && !left.isDirty) await window.tabGroups.close(left, true);
     } finally {
       this.replaced.delete(key);
@@ -53,8 +53,8 @@ export class OpeningTabs {
   }
 
   /** Opens the exact content of an address: as text if it is text, otherwise as a hex dump. */
-  async showExact(uri: Uri, preview: Preview): Promise<void> {
-    const hex = hexIfBinary(uri, preview);
+  async showExact(uri: Uri, part: DocumentPart): Promise<void> {
+    const hex = hexIfBinary(uri, part);
     if (hex) {
       await window.showTextDocument(hex, { preview: true });
       return;
@@ -83,11 +83,11 @@ export class OpeningTabs {
   }
 }
 
-const hexIfBinary = (uri: Uri, { bytes, language }: Preview): Uri | undefined =>
+const hexIfBinary = (uri: Uri, { bytes, language }: DocumentPart): Uri | undefined =>
   language === undefined && looksBinary(bytes) ? hexUri(uri) : undefined;
 
 /** The tab that is waiting for this document; undefined if there is none or the document is loaded. */
 function openingTab(uri: Uri): Tab | undefined {
   const key = uri.toString();
-  return workspace.textDocuments.some((document) => document.uri.toString() === key) ? undefined : tabsOf(uri)[0];
+  return workspace.textDocuments.some((document) => document.uri.toString() === key) ? undefined : findTabs(uri)[0];
 }

@@ -1,6 +1,6 @@
 import { type Command, commands, type Disposable, l10n, StatusBarAlignment, type Uri, window } from "vscode";
 import { SCHEME } from "../../core/address";
-import type { Preview } from "../../core/contract/system";
+import type { DocumentPart } from "../../core/contract/system";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import type { DocumentCache } from "./document-cache";
@@ -24,17 +24,17 @@ export class PartStatus implements Disposable {
   refresh(): void {
     const { status } = this;
     const uri = window.activeTextEditor?.document.uri;
-    const preview = uri?.scheme === SCHEME ? this.documents.preview(uri) : undefined;
-    const hasBytes = preview !== undefined && preview.language === undefined;
+    const documentPart = uri?.scheme === SCHEME ? this.documents.part(uri) : undefined;
+    const hasBytes = documentPart !== undefined && documentPart.language === undefined;
     void commands.executeCommand("setContext", "clusterObserver.hasBytes", hasBytes);
-    void commands.executeCommand("setContext", "clusterObserver.hasSchema", Boolean(preview?.schemas?.length));
-    const links = preview ? otherParts(preview) : [];
-    const link = links.find(({ part }) => part !== undefined && part === preview?.next) ?? links[0];
-    if (!uri || !preview?.notice || !link) {
+    void commands.executeCommand("setContext", "clusterObserver.hasSchema", Boolean(documentPart?.schemas?.length));
+    const links = documentPart ? otherParts(documentPart) : [];
+    const link = links.find(({ part }) => part !== undefined && part === documentPart?.next) ?? links[0];
+    if (!uri || !documentPart?.notice || !link) {
       status.hide();
       return;
     }
-    status.text = escapeMarkup(localize(preview.notice));
+    status.text = escapeMarkup(localize(documentPart.notice));
     status.tooltip = l10n.t(
       "Only part of the document is open, and Find searches only this part. Click for: {0}.",
       link.title,
@@ -55,7 +55,7 @@ export const openPart = (uri: Uri, { title, part }: PartLink): Command => ({
 });
 
 /** The parts that can be opened from this one. */
-export function otherParts({ previous, next, last }: Preview): readonly PartLink[] {
+export function otherParts({ previous, next, last }: DocumentPart): readonly PartLink[] {
   return [
     ...(previous === undefined ? [] : [{ title: l10n.t("Previous Part"), part: previous || undefined }]),
     ...(next === undefined ? [] : [{ title: l10n.t("Next Part"), part: next }]),

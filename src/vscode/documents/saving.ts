@@ -11,15 +11,15 @@ import {
 } from "vscode";
 import { type Address, SCHEME } from "../../core/address";
 import { survivesEditing } from "../../core/bytes";
-import type { Preview } from "../../core/contract/system";
+import type { DocumentPart } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { isRecord } from "../../core/is-record";
 import { text } from "../../core/text";
 import { isJsonValue } from "../../observer/decoding/json-value";
 import { localize } from "../localize";
 import { inform } from "../notifications";
+import { detectLanguage } from "./detect-language";
 import type { DocumentCache } from "./document-cache";
-import { languageOf } from "./language-of";
 import { addressOfUri } from "./uris";
 
 /** Asks for confirmation and writes. Resolves with false if it was not confirmed; rejects with a `Failure`. */
@@ -48,8 +48,8 @@ export class Saving {
   }
 
   mayWrite(uri: Uri): boolean {
-    const preview = this.documents.preview(uri);
-    return preview !== undefined && canBeSaved(preview);
+    const part = this.documents.part(uri);
+    return part !== undefined && canBeSaved(part);
   }
 
   /** VS Code has compared versions before this call, so the cached content is what the user has seen. */
@@ -60,7 +60,7 @@ export class Saving {
     // No reason is announced for another extension's `workspace.fs.writeFile`, nor for an auto-save that began before
     // activation or in a custom editor. An auto-save always has unsaved changes.
     const isAutoSave = reason === undefined ? hasUnsavedChanges(key) : reason !== TextDocumentSaveReason.Manual;
-    const loaded = this.documents.preview(uri);
+    const loaded = this.documents.part(uri);
     // VS Code could not compare a text that it restored after a restart. If the value cannot be read, say why.
     if (!loaded) await this.documents.read(uri, new AbortController().signal);
     if (!this.mayWrite(uri)) throw readOnly(uri);
@@ -84,7 +84,7 @@ function hasUnsavedChanges(key: string): boolean {
   );
 }
 
-export const canBeSaved = ({ writable, bytes }: Preview): boolean => writable === true && survivesEditing(bytes);
+export const canBeSaved = ({ writable, bytes }: DocumentPart): boolean => writable === true && survivesEditing(bytes);
 
 /**
  * The size that VS Code is told for a value that can be saved. Before it saves, VS Code compares time and size with
@@ -155,10 +155,10 @@ export class DocumentLanguages implements Disposable {
   /** Documents that we format ourselves have that language, whatever their file extension. */
   async set(document: TextDocument): Promise<void> {
     if (document.uri.scheme !== SCHEME || isSavedByHand(document)) return;
-    const preview = this.documents.preview(document.uri);
-    const own = (preview && contentLanguage(preview)) ?? document.languageId;
+    const part = this.documents.part(document.uri);
+    const own = (part && contentLanguage(part)) ?? document.languageId;
     // Restored unsaved changes belong to a value that could be saved.
-    const savable = preview ? canBeSaved(preview) : document.isDirty;
+    const savable = part ? canBeSaved(part) : document.isDirty;
     const held = savable && workspace.getConfiguration("files", document).get("autoSave") !== "off";
     const language = held ? SAVED_BY_HAND[/^json/.test(own) ? "json" : "text"] : own;
     if (document.languageId !== language) await languages.setTextDocumentLanguage(document, language);
@@ -175,10 +175,10 @@ export class DocumentLanguages implements Disposable {
   }
 }
 
-function contentLanguage(preview: Preview): string | undefined {
+function contentLanguage(part: DocumentPart): string | undefined {
   // Protobuf is not built in, and each extension has its own ID for it.
-  if (preview.language === "proto") return languageOf(".proto");
-  return preview.language ?? (isJsonValue(preview) ? "json" : undefined);
+  if (part.language === "proto") return detectLanguage(".proto");
+  return part.language ?? (isJsonValue(part) ? "json" : undefined);
 }
 
 const isSavedByHand = ({ languageId }: TextDocument): boolean =>

@@ -1,21 +1,21 @@
 import { commands, type Tab, TabInputText, type TextDocumentShowOptions, Uri, window } from "vscode";
-import { type Address, addressOf, SCHEME, uriPath } from "../../core/address";
+import { type Address, addressFromUriParts, SCHEME, uriPath } from "../../core/address";
 import type { Node } from "../../core/contract/system";
 import { notAnAddress } from "../../core/failure";
 
-export function uriOf(address: Address): Uri {
+export function toUri(address: Address): Uri {
   return Uri.from({ scheme: SCHEME, authority: address.profile, path: uriPath(address), query: address.part ?? "" });
 }
 
 /** Throws a failure that names the uri if it is not an address. */
 export function addressOfUri(uri: Uri): Address {
-  const address = addressOf(uri);
+  const address = addressFromUriParts(uri);
   if (address) return address;
   throw notAnAddress(uri.toString());
 }
 
 /** The address of another part of the same document. */
-export const partUri = (uri: Uri, part: string | undefined): Uri => uriOf({ ...addressOfUri(uri), part });
+export const partUri = (uri: Uri, part: string | undefined): Uri => toUri({ ...addressOfUri(uri), part });
 
 export const HEX_SCHEME = "cluster-hex";
 
@@ -58,12 +58,12 @@ export const SHOW_ENTRIES = "clusterObserver.showEntries";
 
 /** Opens what a click on a readable row opens. */
 export async function openRow({ address, opensEntries }: Pick<Node, "address" | "opensEntries">): Promise<void> {
-  if (opensEntries) await commands.executeCommand(SHOW_ENTRIES, uriOf(address));
-  else await openDocument(uriOf(address));
+  if (opensEntries) await commands.executeCommand(SHOW_ENTRIES, toUri(address));
+  else await openDocument(toUri(address));
 }
 
 /** The text editor tabs of a document, in all groups. */
-export function tabsOf(uri: Uri): Tab[] {
+export function findTabs(uri: Uri): Tab[] {
   const key = uri.toString();
   return window.tabGroups.all
     .flatMap((group) => group.tabs)

@@ -16,13 +16,13 @@ export class DraftFiles {
   async stat(uri: Uri): Promise<FileStat> {
     if (!isDraftFile(uri)) return { type: FileType.Directory, ctime: 0, mtime: 0, size: 0 };
     // Never asks the server, so that a draft can be saved while it is down.
-    const { mtimeMs = 0, size = 0 } = (await stat(this.pathOf(uri)).catch(ifMissing)) ?? {};
+    const { mtimeMs = 0, size = 0 } = (await stat(this.filePath(uri)).catch(ifMissing)) ?? {};
     return { type: FileType.File, ctime: 0, mtime: Math.floor(mtimeMs), size };
   }
 
   async read(uri: Uri): Promise<Uint8Array> {
     if (!isDraftFile(uri)) throw FileSystemError.FileIsADirectory(uri);
-    return (await readFile(this.pathOf(uri)).catch(ifMissing)) ?? Buffer.from(await this.template(uri));
+    return (await readFile(this.filePath(uri)).catch(ifMissing)) ?? Buffer.from(await this.template(uri));
   }
 
   async write(uri: Uri, content: Uint8Array): Promise<void> {
@@ -31,7 +31,7 @@ export class DraftFiles {
     const temporary = join(this.folder, `${randomUUID()}.tmp`);
     try {
       await writeFile(temporary, content, { mode: 0o600 });
-      await rename(temporary, this.pathOf(uri));
+      await rename(temporary, this.filePath(uri));
     } finally {
       await rm(temporary, { force: true });
     }
@@ -42,10 +42,10 @@ export class DraftFiles {
   }
 
   async remove(uri: Uri): Promise<void> {
-    await rm(this.pathOf(uri), { force: true });
+    await rm(this.filePath(uri), { force: true });
   }
 
-  private pathOf(uri: Uri): string {
+  private filePath(uri: Uri): string {
     return join(this.folder, `${createHash("sha256").update(uri.toString()).digest("hex")}.jsonc`);
   }
 }

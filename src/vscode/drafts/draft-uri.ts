@@ -1,6 +1,6 @@
 import type { Uri } from "vscode";
 import { type Address, SCHEME } from "../../core/address";
-import { addressOfUri, uriOf } from "../documents/uris";
+import { addressOfUri, toUri } from "../documents/uris";
 
 /** The scheme of documents in which the input of an edit is written. */
 export const DRAFT_SCHEME = "cluster-draft";
@@ -9,7 +9,7 @@ const ENDING = ".jsonc";
 
 /** The target's uri with a file name for the tab, such as `orders-2-1042.jsonc`. The query is the ID of the edit. */
 export function draftUri(editId: string, target: Address): Uri {
-  const uri = uriOf(target);
+  const uri = toUri(target);
   const name = uri.path.split("/").slice(3).join("-");
   return uri.with({ scheme: DRAFT_SCHEME, path: `${uri.path}/${name}${ENDING}`, query: editId });
 }

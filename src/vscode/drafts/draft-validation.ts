@@ -51,7 +51,7 @@ export class DraftValidation implements Disposable {
     const found = await sleep(TYPING_PAUSE_MS, undefined, { signal })
       .then(() => this.validate(document, signal))
       .then(
-        (problems) => problems.map((problem) => diagnosticOf(document, problem)),
+        (problems) => problems.map((problem) => toDiagnostic(document, problem)),
         (error: unknown) => [warning(l10n.t("The record could not be validated. {0}", this.explain(error)))],
       );
     if (!signal.aborted) this.diagnostics.set(document.uri, found);
@@ -69,7 +69,7 @@ export class DraftValidation implements Disposable {
   }
 }
 
-function diagnosticOf(document: TextDocument, { offset, length, message, isWarning }: InputProblem): Diagnostic {
+function toDiagnostic(document: TextDocument, { offset, length, message, isWarning }: InputProblem): Diagnostic {
   const range = new Range(document.positionAt(offset), document.positionAt(offset + length));
   return new Diagnostic(range, localize(message), isWarning ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error);
 }

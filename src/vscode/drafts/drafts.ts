@@ -47,7 +47,7 @@ export class Drafts implements Disposable {
     const { services, storage } = host;
     this.files = new DraftFiles(join(storage, DRAFTS_FOLDER), async (uri) => {
       try {
-        return this.opening.get(uri.toString()) ?? textOf(await this.template(uri));
+        return this.opening.get(uri.toString()) ?? formatTemplate(await this.template(uri));
       } catch (error) {
         throw FileSystemError.Unavailable(escapeMarkup(explain(error)));
       }
@@ -58,7 +58,10 @@ export class Drafts implements Disposable {
     }, explain);
     this.registrations = Disposable.from(
       this.validation,
-      languages.registerCodeLensProvider({ scheme: DRAFT_SCHEME }, { provideCodeLenses: ({ uri }) => lensesOf(uri) }),
+      languages.registerCodeLensProvider(
+        { scheme: DRAFT_SCHEME },
+        { provideCodeLenses: ({ uri }) => buildLenses(uri) },
+      ),
       { dispose: services.profiles.onDidChange(() => this.validation.updateAll()) },
       services.schemas.onDidChange(() => this.validation.updateAll()),
     );
@@ -71,7 +74,7 @@ export class Drafts implements Disposable {
     const template = await this.template(uri).catch((error: unknown) => {
       if (!isSaved) throw error;
     });
-    const fresh = template ? textOf(template) : undefined;
+    const fresh = template ? formatTemplate(template) : undefined;
     if (fresh) this.opening.set(uri.toString(), fresh);
     try {
       const { document } = await window.showTextDocument(uri, { preview: false });
@@ -106,7 +109,7 @@ export class Drafts implements Disposable {
   async reset(uri?: Uri): Promise<void> {
     const document = await draftAt(uri);
     if (!document) return;
-    const content = textOf(await this.template(document.uri));
+    const content = formatTemplate(await this.template(document.uri));
     const change = new WorkspaceEdit();
     change.replace(document.uri, new Range(0, 0, document.lineCount, 0), content);
     if ((await workspace.applyEdit(change)) && (await document.save())) await this.files.remove(document.uri);
@@ -130,20 +133,20 @@ export class Drafts implements Disposable {
   }
 }
 
-const textOf = ({ notes, content }: Template): string =>
+const formatTemplate = ({ notes, content }: Template): string =>
   [...notes.map((note) => `// ${localize(note)}`), content].join("\n");
 
 async function draftAt(uri = window.activeTextEditor?.document.uri): Promise<TextDocument | undefined> {
   return uri?.scheme === DRAFT_SCHEME ? workspace.openTextDocument(uri) : undefined;
 }
 
-function lensesOf(uri: Uri): CodeLens[] {
+function buildLenses(uri: Uri): CodeLens[] {
   const { profile, connection, path } = draftTarget(uri);
-  const place = escapeMarkup([profile, connection, path[1]].join(" › "));
+  const location = escapeMarkup([profile, connection, path[1]].join(" › "));
   const lens = (id: string, title: string) =>
     new CodeLens(new Range(0, 0, 0, 0), { title, command: `${SECTION}.${id}`, arguments: [uri] });
   return [
-    lens("produceDraft", `$(play) ${l10n.t("Produce to {0}…", place)}`),
+    lens("produceDraft", `$(play) ${l10n.t("Produce to {0}…", location)}`),
     lens("resetDraft", l10n.t("Reset Draft")),
   ];
 }

@@ -16,9 +16,9 @@ import { planLines } from "../../core/edit-plan";
 import { Failure, isFailure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 import { type Answer, askAll } from "../../observer/edits/ask";
-import { reportOf, summaryOf } from "../../observer/edits/outcome";
+import { formatReport, formatSummary } from "../../observer/edits/outcome";
 import { RecentCache } from "../../systems/kit/recent-cache";
-import { uriOf } from "../documents/uris";
+import { toUri } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { type Action, inform, report, withProgress } from "../notifications";
@@ -38,7 +38,7 @@ export class EditRunner {
   constructor(
     private readonly services: Services,
     private readonly reports: Reports,
-    private readonly viewOf: (address: Address) => ClusterView | undefined,
+    private readonly findView: (address: Address) => ClusterView | undefined,
     private readonly openDraft: (edit: Edit, target: Address) => Promise<void>,
   ) {}
 
@@ -51,7 +51,7 @@ export class EditRunner {
     if (!first) return;
     this.connection(first, edit);
     if (edit.inEditor && given.document === undefined) return this.openDraft(edit, first);
-    const title = titleOf(edit);
+    const title = formatTitle(edit);
     const inputs = ownSource
       ? await ownSource.form(edit.id, targets, new AbortController().signal)
       : await this.ask(first, (source, signal) => source.form(edit.id, targets, signal));
@@ -88,7 +88,7 @@ export class EditRunner {
   async send(at: Address, records: readonly SentRecord[], to: SendTarget): Promise<void> {
     const connection = this.connection(at, SENDING);
     const source = await this.ask(at, async (edits) => edits);
-    const plan = await withProgressIfSlow(titleOf(SENDING), async (signal) => source.send?.(records, to, signal));
+    const plan = await withProgressIfSlow(formatTitle(SENDING), async (signal) => source.send?.(records, to, signal));
     if (!plan) throw new Failure({ code: "unsupported", what: text("This connection does not accept records.") });
     await this.perform(SENDING, at, connection, plan);
   }
@@ -109,13 +109,13 @@ export class EditRunner {
     const connection = this.connection(at, edit);
     const { profile, name } = connection;
     if (!edit.reads && connection !== planned) throw profileChanged(profile.name);
-    const outcome = await withProgress(titleOf(edit), (signal, progress) => {
+    const outcome = await withProgress(formatTitle(edit), (signal, progress) => {
       let done = 0;
       return plan
-        .apply(({ text: said, fraction }) => {
+        .apply(({ text: message, fraction }) => {
           const increment = fraction === undefined ? undefined : Math.max(0, fraction * 100 - done);
           done += increment ?? 0;
-          progress.report({ message: escapeMarkup(localize(said)), increment });
+          progress.report({ message: escapeMarkup(localize(message)), increment });
         }, signal)
         .catch((error: unknown) => unconfirmedOutcome(error, at));
     });
@@ -165,21 +165,21 @@ export class EditRunner {
   }
 
   private async tell(edit: Edit, outcome: AppliedEdit, next?: Action): Promise<void> {
-    const said = summaryOf(outcome, localize);
+    const summary = formatSummary(outcome, localize);
     if (!outcome.failed.length && !outcome.left.length) {
-      if (said) await inform(said);
+      if (summary) await inform(summary);
       return;
     }
     const all = l10n.t("Show All");
-    const chosen = await window.showErrorMessage(escapeMarkup(said), all, ...(next ? [next.title] : []));
+    const chosen = await window.showErrorMessage(escapeMarkup(summary), all, ...(next ? [next.title] : []));
     if (next && chosen === next.title) await next.run();
-    if (chosen === all) await this.reports.show(titleOf(edit), reportOf(outcome, localize));
+    if (chosen === all) await this.reports.show(formatTitle(edit), formatReport(outcome, localize));
   }
 
   private refreshViews(at: Address, { changed, reveal }: EditOutcome): void {
-    const view = this.viewOf(at);
+    const view = this.findView(at);
     view?.tree.reloadAt(changed);
-    for (const address of changed) this.services.documents.refresh(uriOf(address));
+    for (const address of changed) this.services.documents.refresh(toUri(address));
     // A failure to reveal the new row is not a failure of the edit.
     if (reveal) void view?.reveal(reveal, new AbortController().signal).catch(() => {});
   }
@@ -202,7 +202,7 @@ function unconfirmedOutcome(error: unknown, at: Address): AppliedEdit {
   return { done: [], failed: [error], left: [], changed: [at] };
 }
 
-export const titleOf = ({ title }: Edit): string => localize(title).replace(/…$/, "");
+export const formatTitle = ({ title }: Edit): string => localize(title).replace(/…$/, "");
 
 /** The edit behind the editor's own “Save”, which no system lists. */
 const SAVING: Edit = { id: "save", title: text("Save"), on: [], group: "change" };

@@ -5,19 +5,19 @@ import { text, verbatim } from "../../core/text";
 import { addressOfRow, type Row } from "../tree/rows";
 
 /** The kind of row that edits refer to; undefined for notes. */
-function kindOf(row: Row): string | undefined {
+function rowKind(row: Row): string | undefined {
   if (row.type === "connection") return "connection";
   return row.type === "node" ? row.node.kind : undefined;
 }
 
-export const fits = (edit: Edit, row: Row): boolean => edit.on.includes(kindOf(row) ?? "");
+export const fits = (edit: Edit, row: Row): boolean => edit.on.includes(rowKind(row) ?? "");
 
 /**
  * The targets of an edit: the clicked row, with the other selected rows if it is one of them; without a clicked row,
  * the selection. Empty if the edit does not apply to any of them.
  * @throws a failure "invalid" if the edit applies only to some of them
  */
-export function targetsOf(edit: Edit, clicked: Row | undefined, selected: readonly Row[]): readonly Address[] {
+export function selectTargets(edit: Edit, clicked: Row | undefined, selected: readonly Row[]): readonly Address[] {
   const meant = clicked && !selected.includes(clicked) ? [clicked] : selected;
   const fitting = meant.filter((row) => fits(edit, row));
   const [first] = fitting;

@@ -4,7 +4,7 @@ import { clip, shown, utf8 } from "../../core/bytes";
 import type { EditInput } from "../../core/contract/edit";
 import { Failure } from "../../core/failure";
 import { size, text, verbatim } from "../../core/text";
-import { type Answer, type Asker, problemOf, type Step } from "../../observer/edits/ask";
+import { type Answer, type Asker, type Step, validateInput } from "../../observer/edits/ask";
 import type { DocumentCache } from "../documents/document-cache";
 import { DECODED_SCHEME } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
@@ -43,7 +43,7 @@ export class WindowAsker implements Asker {
     }
   }
 
-  private titleOf({ label }: EditInput, { number, of }: Step): string {
+  private formatTitle({ label }: EditInput, { number, of }: Step): string {
     const progress = of === undefined || of < 2 ? "" : ` (${number}/${of})`;
     return escapeMarkup(`${this.title}: ${localize(label)}${progress}`);
   }
@@ -51,12 +51,12 @@ export class WindowAsker implements Asker {
   private async type(input: EditInput, step: Step): Promise<Answer | undefined> {
     const prompt = input.help ? escapeMarkup(localize(input.help)) : "";
     const value = await window.showInputBox({
-      title: this.titleOf(input, step),
+      title: this.formatTitle(input, step),
       prompt: input.optional ? l10n.t("{0} Leave empty to skip.", prompt).trim() : prompt,
       value: input.fallback,
       ignoreFocusOut: true,
       validateInput: (typed) => {
-        const problem = problemOf(input, typed);
+        const problem = validateInput(input, typed);
         return problem && escapeMarkup(localize(problem));
       },
     });
@@ -93,10 +93,10 @@ export class WindowAsker implements Asker {
       answer: () => this.typeContent({ ...input, fallback: fallback ?? input.fallback }, step),
     });
     const document = window.activeTextEditor?.document;
-    if (document && contentOf(document, this.documents)) {
+    if (document && readEditorContent(document, this.documents)) {
       const answer = async () => {
         // The user can still correct the text while the list is open.
-        const value = contentOf(document, this.documents);
+        const value = readEditorContent(document, this.documents);
         return value && { value };
       };
       items.push({ label: l10n.t("From the Active Editor"), description: escapeMarkup(document.fileName), answer });
@@ -125,13 +125,13 @@ export class WindowAsker implements Asker {
   }
 
   private async contentOfFile(input: EditInput, step: Step): Promise<Answer | undefined> {
-    const [file] = (await window.showOpenDialog({ title: this.titleOf(input, step) })) ?? [];
+    const [file] = (await window.showOpenDialog({ title: this.formatTitle(input, step) })) ?? [];
     return file && { value: await contentOfFile(file) };
   }
 
   private pick<T extends QuickPickItem>(items: readonly T[], input: EditInput, step: Step): Thenable<T | undefined> {
     const placeHolder = input.help && localize(input.help);
-    return window.showQuickPick(items, { title: this.titleOf(input, step), placeHolder, ignoreFocusOut: true });
+    return window.showQuickPick(items, { title: this.formatTitle(input, step), placeHolder, ignoreFocusOut: true });
   }
 
   private async open(input: EditInput, initial?: string): Promise<Answer | undefined> {
@@ -165,13 +165,13 @@ const MAX_BYTES = 512 * 1024 * 1024;
  * The content of an editor as bytes. Undefined for a document of ours that is not exactly a value: a part of one, its
  * decoded form, or a Kafka record with its metadata would be sent as if it were the value.
  */
-function contentOf(document: TextDocument, documents: DocumentCache): Uint8Array | undefined {
+function readEditorContent(document: TextDocument, documents: DocumentCache): Uint8Array | undefined {
   // Of our documents, only whole values can be changed.
   if (document.isDirty || ![SCHEME, DECODED_SCHEME, REPORT_SCHEME].includes(document.uri.scheme))
     return Buffer.from(document.getText());
-  const preview = document.uri.scheme === SCHEME ? documents.preview(document.uri) : undefined;
-  if (!preview) return undefined;
-  const { language, notice, next, previous, writable, bytes } = preview;
+  const part = document.uri.scheme === SCHEME ? documents.part(document.uri) : undefined;
+  if (!part) return undefined;
+  const { language, notice, next, previous, writable, bytes } = part;
   return writable || [language, notice, next, previous].every((mark) => mark === undefined) ? bytes : undefined;
 }
 

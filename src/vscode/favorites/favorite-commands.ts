@@ -15,7 +15,7 @@ import type { FeatureLoader } from "../panels/feature-loader";
 import type { Services } from "../services";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
 import type { Favorites } from "./favorites";
-import { locationOf } from "./favorites-view";
+import { formatLocation } from "./favorites-view";
 
 interface FavoriteHost {
   readonly services: Services;
@@ -31,7 +31,7 @@ export function favoriteCommands(host: FavoriteHost): Record<string, Command> {
     confirmDone(l10n.t("Added to Favorites: {0}", shown(favorite.label)));
   };
   return {
-    addFavorite: (row?: Row) => add(favoriteOf(requireRow(row))),
+    addFavorite: (row?: Row) => add(toFavorite(requireRow(row))),
     addSearchFavorite: async () => {
       const active = (await features.load()).search.active();
       if (!active) return;
@@ -45,7 +45,7 @@ export function favoriteCommands(host: FavoriteHost): Record<string, Command> {
     goToFavorite: async () => {
       const items = favorites.all.map((favorite) => ({
         label: `$(${favorite.icon}) ${escapeMarkup(shown(favorite.label))}`,
-        description: escapeMarkup(locationOf(favorite, services.profiles)),
+        description: escapeMarkup(formatLocation(favorite, services.profiles)),
         favorite,
       }));
       const none = l10n.t("There are no favorites yet. Use “Add to Favorites” on a row or a search.");
@@ -55,7 +55,7 @@ export function favoriteCommands(host: FavoriteHost): Record<string, Command> {
   };
 }
 
-function favoriteOf(row: Row): StoredFavorite {
+function toFavorite(row: Row): StoredFavorite {
   const address = formatAddress(addressOfRow(row));
   if (row.type !== "node") {
     const { system } = connectionOf(row);

@@ -23,7 +23,7 @@ export type Show = (address: Address) => Promise<void>;
 
 const OPEN_LINK = "openLink";
 /** lines of an opened log that are searched for links */
-const LINES_MOST = 20_000;
+const MAX_LINES = 20_000;
 
 export const linkCommands = (services: Services, show: Show): Record<string, Command> => ({
   [OPEN_LINK]: async (target: LinkTarget) => {
@@ -49,7 +49,7 @@ export function registerLinks(): readonly Disposable[] {
     languages.registerDocumentLinkProvider([{ language: "log" }, { pattern: "**/*.log" }], {
       provideDocumentLinks(document, token) {
         const links: DocumentLink[] = [];
-        for (let line = 0; line < Math.min(LINES_MOST, document.lineCount); line++) {
+        for (let line = 0; line < Math.min(MAX_LINES, document.lineCount); line++) {
           if (token.isCancellationRequested) break;
           for (const { start, length, to } of find(document.lineAt(line).text)) {
             const target = Uri.parse(`command:${SECTION}.${OPEN_LINK}?${encodeURIComponent(JSON.stringify([to]))}`);

@@ -30,7 +30,7 @@ export class FeatureLoader {
       logError: (error) => log.error(explain(error)),
       addCommands: (commands) => Object.assign(this.commands, commands),
       addRestorer: (feature, restore) => this.restorers.set(feature, restore),
-      addOverlay: (system, overlay) => this.overlaysOf(system).add(overlay),
+      addOverlay: (system, overlay) => this.getOverlays(system).add(overlay),
     };
   }
 
@@ -63,7 +63,7 @@ export class FeatureLoader {
     return this.loaded;
   }
 
-  overlaysOf(system: System): Overlays {
+  getOverlays(system: System): Overlays {
     return getOrCreate(this.overlays, system, () => {
       const lists = features.map((feature) => findTreeRows(feature, system)?.list);
       return new Overlays((expanded) => {

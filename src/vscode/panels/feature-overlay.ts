@@ -28,7 +28,7 @@ export interface OverlayParts<S, R> {
   readonly rows: FeatureRows<unknown>;
   readonly service: {
     subscribe(connection: Address, options: SubscribeOptions<S>): Subscription<S>;
-    currentOf(system: string): readonly S[];
+    currentSnapshots(system: string): readonly S[];
     mayEdit(connection: Address): boolean;
     onDidChange(listener: () => void): () => void;
   };
@@ -96,7 +96,7 @@ export class FeatureOverlay<S, R> implements Overlay {
   badge(): { value: number; tooltip: string } | undefined {
     const { service, system, rowsOf, words } = this.parts;
     let value = 0;
-    for (const snapshot of service.currentOf(system)) {
+    for (const snapshot of service.currentSnapshots(system)) {
       for (const row of rowsOf(snapshot).values()) if (isTrouble(this.tree.tone(row))) value++;
     }
     return value ? { value, tooltip: words(this.tree.badge(count(value))) } : undefined;

@@ -16,7 +16,7 @@ import {
   type Target,
   type WatchWords,
 } from "../commands/command";
-import { askPlace } from "../commands/go-to";
+import { askLocation } from "../commands/go-to";
 import { addressOfUri } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
@@ -26,8 +26,8 @@ import { addressOfRow, type Row } from "../tree/rows";
 import type { FeatureContext } from "./context";
 import { FeatureOverlay, type OverlayParts, type TreeRows } from "./feature-overlay";
 import type { InitialChoices, PanelKind } from "./kind";
+import { promptLocation } from "./location-prompt";
 import { Panels } from "./panels";
-import { promptPlace } from "./place-prompt";
 import { type Watch, Watches, type WatchKind, type WatchMessage } from "./watches";
 
 type Service<S> = Pick<FeatureService<FeatureId, S, Monitor<S>>, "subscribe" | "refresh">;
@@ -69,16 +69,16 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
     const usesRow = showRow === show && !system.offers?.[id]?.onMarkedRows;
     context.addCommands({ [command]: open(usesRow ? options.wanted : undefined, system.id) });
   }
-  for (const { id: command, system, title, asksPlace, isLive, prompt, rows } of listShortcuts(feature, systems)) {
-    const place = async (target?: Target) => {
+  for (const { id: command, system, title, asksLocation, isLive, prompt, rows } of listShortcuts(feature, systems)) {
+    const locate = async (target?: Target) => {
       const clicked = rows && addressOfTarget(target);
-      if (clicked && target?.type === "node" && rows.places.includes(target.node.kind)) return clicked;
+      if (clicked && target?.type === "node" && rows.locations.includes(target.node.kind)) return clicked;
       const connection = clicked ? { ...clicked, path: [] } : await pick(system.id);
-      if (connection && prompt) return promptPlace(title, prompt, connection);
-      return connection && asksPlace ? askPlace(observer, connection) : connection;
+      if (connection && prompt) return promptLocation(title, prompt, connection);
+      return connection && asksLocation ? askLocation(observer, connection) : connection;
     };
     const run = async (target?: Target) => {
-      const address = await place(target);
+      const address = await locate(target);
       if (address) panels.show(address, isLive ? options.live : undefined);
     };
     context.addCommands({ [command]: run });
@@ -165,7 +165,7 @@ export function addWatches<S extends { readonly takenAt: number }, R, T>(
   context.addCommands({
     [feature.watches.watch]: onItem(async (address, id) => {
       await watches.watch(address, id);
-      confirmDone(localize(words.watching(verbatim(words.nameOf(id)))));
+      confirmDone(localize(words.watching(verbatim(words.getName(id)))));
     }),
     [feature.watches.unwatch]: onItem((address, id) => watches.stop(address, id)),
     [feature.watches.stop]: () => stopWatching(watches, words),

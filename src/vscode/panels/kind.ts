@@ -49,7 +49,7 @@ export interface PanelKind<S> {
   /** Runs one of `allActions` on these rows. */
   actOnAll?(action: string, rows: readonly string[], snapshot: S): Promise<void>;
   /** Asks which places to search. undefined: nothing has changed */
-  choosePlaces?(connection: Address, places: readonly string[]): Promise<readonly string[] | undefined>;
+  chooseLocations?(connection: Address, locations: readonly string[]): Promise<readonly string[] | undefined>;
   /** Called when information that is not in the snapshot has changed. Returns a function that removes the listener. */
   onDidChange?(listener: () => void): () => void;
 }
@@ -61,7 +61,7 @@ export interface PanelSubscription<S> extends Subscription<S> {
   /** Gets the user's choices at the beginning and after each change, if they decide what is read. */
   choose?(choices: Choices): void;
   /** Continues in a place where enough was found, or where something was left out. */
-  more?(place: string): void;
+  more?(location: string): void;
 }
 
 export interface FrameParts extends Omit<Frame, "title" | "intervals" | "words" | "locale"> {

@@ -110,10 +110,10 @@ export class PanelController<S> {
         this.subscription?.search?.({ ...message.query, timeZone: this.view().reader.timeZone }, message.isRestored);
         break;
       case "more":
-        this.subscription?.more?.(message.place);
+        this.subscription?.more?.(message.location);
         break;
       case "places":
-        this.choosePlaces();
+        this.chooseLocations();
         break;
       case "action":
         this.act(message.action, message.row);
@@ -198,11 +198,11 @@ export class PanelController<S> {
     this.host.attempt(() => this.host.deliver(records, to, format));
   }
 
-  private choosePlaces(): void {
+  private chooseLocations(): void {
     const { search } = this.choices;
     this.host.attempt(async () => {
-      const places = search && (await this.kind.choosePlaces?.(this.connection, search.places));
-      if (places) this.show({ search: { ...search, places } });
+      const locations = search && (await this.kind.chooseLocations?.(this.connection, search.places));
+      if (locations) this.show({ search: { ...search, places: locations } });
     });
   }
 
@@ -237,7 +237,7 @@ export class PanelController<S> {
     if (!this.ready) return;
     const { snapshot } = this.state;
     if (snapshot !== undefined && snapshot !== this.shown?.snapshot) this.sendTable();
-    this.host.post({ type: "status", status: statusOf(this.state, this.view().reader) });
+    this.host.post({ type: "status", status: toStatus(this.state, this.view().reader) });
   }
 
   private currentFrame(): Frame {
@@ -316,13 +316,13 @@ const narrowed = (choices: Choices, wanted: InitialChoices): Choices => ({
   facets: { ...choices.facets, ...wanted.facets },
 });
 
-const goneDetails = (title: string, said: string): Details => ({
+const goneDetails = (title: string, message: string): Details => ({
   title,
-  sections: [{ kind: "sentences", id: "gone", lines: [{ text: said }] }],
+  sections: [{ kind: "sentences", id: "gone", lines: [{ text: message }] }],
   actions: [],
 });
 
-function statusOf<S>({ status, nextAt, failure }: MonitorState<S>, reader: LocaleContext): Status {
+function toStatus<S>({ status, nextAt, failure }: MonitorState<S>, reader: LocaleContext): Status {
   const problem = failure && {
     what: render(failure.what, reader),
     ...(failure.why ? { why: render(failure.why, reader) } : {}),

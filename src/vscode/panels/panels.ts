@@ -213,14 +213,14 @@ function fileName(title: string): string {
 type Format = "csv" | "json";
 
 /** JSON may group several lines of the table into one object. */
-function amountOf({ lines, jsonLines }: ExportedRows, format: Format): Text {
+function formatAmount({ lines, jsonLines }: ExportedRows, format: Format): Text {
   if (format === "json" && !jsonLines) return verbatim("JSON");
   return lines.length === 1 ? text("1 line") : text("{0} lines", count(lines.length));
 }
 
 async function copyRows(records: ExportedRows, format: Format): Promise<void> {
   const { content, guarded } = written(records, format);
-  await copy(content, said(text("Copied {0}.", amountOf(records, format)), guarded, records));
+  await copy(content, formatDone(text("Copied {0}.", formatAmount(records, format)), guarded, records));
 }
 
 /**
@@ -244,7 +244,7 @@ async function exportRows(records: ExportedRows, format: Format, name: string): 
   );
   const open = l10n.t("Open");
   const chosen = await inform(
-    said(text("Exported {0} to {1}.", amountOf(records, format), target.path), guarded, records),
+    formatDone(text("Exported {0} to {1}.", formatAmount(records, format), target.path), guarded, records),
     open,
   );
   if (chosen === open) await window.showTextDocument(target);
@@ -258,7 +258,11 @@ function written(records: ExportedRows, format: Format): { content: string; guar
 }
 
 /** Mentions what the rows lack, and names that were changed so that a spreadsheet does not run them. */
-function said(done: Parameters<typeof localize>[0], guarded: number, { coverage, fromReplica }: ExportedRows): string {
+function formatDone(
+  done: Parameters<typeof localize>[0],
+  guarded: number,
+  { coverage, fromReplica }: ExportedRows,
+): string {
   const notes = [
     ...(fromReplica ? [text("The data is from a replica, and may be stale.")] : []),
     ...(coverage?.gaps.map(gapText) ?? []),

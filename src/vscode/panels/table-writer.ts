@@ -35,24 +35,24 @@ interface ColumnParts extends Omit<Partial<Column>, "id" | "label" | "help"> {
 interface FacetParts<T> {
   readonly rows: readonly T[];
   /** the values of a row */
-  valuesOf(row: T): readonly string[];
+  getValues(row: T): readonly string[];
   /** absent: the value itself */
-  labelOf?(value: string): Text;
+  getLabel?(value: string): Text;
   /** largest number of values, those with the most rows; the others can be found with the filter */
-  readonly most?: number;
+  readonly max?: number;
 }
 
 /** Creates the parts of all panels' tables for one user. */
 export class TableWriter {
   constructor(readonly reader: LocaleContext) {}
 
-  say(said: Text): string {
-    return render(said, this.reader);
+  say(message: Text): string {
+    return render(message, this.reader);
   }
 
-  cell(said: Text, { tone, badge, sort, title }: CellParts = {}): TextCell {
+  cell(message: Text, { tone, badge, sort, title }: CellParts = {}): TextCell {
     return {
-      text: this.say(said),
+      text: this.say(message),
       ...(tone && { tone }),
       ...(badge && { badge }),
       ...(sort === undefined ? {} : { sort }),
@@ -60,13 +60,13 @@ export class TableWriter {
     };
   }
 
-  muted(said: Text = NONE): TextCell {
-    return { text: this.say(said), tone: "muted" };
+  muted(message: Text = NONE): TextCell {
+    return { text: this.say(message), tone: "muted" };
   }
 
   /** @param sort absent if the value is unknown: then it is muted and sorted last */
-  figure(said: Text, sort: string | number | undefined, title?: Text | string): TextCell {
-    return this.cell(said, { ...(sort === undefined ? { tone: "muted", sort: "" } : { sort }), title });
+  figure(message: Text, sort: string | number | undefined, title?: Text | string): TextCell {
+    return this.cell(message, { ...(sort === undefined ? { tone: "muted", sort: "" } : { sort }), title });
   }
 
   state({ word, tone }: StateWord, more: CellParts = {}): TextCell {
@@ -103,12 +103,12 @@ export class TableWriter {
   }
 
   /** A filter by value, sorted by name or by the number of rows. */
-  facet<T>(id: string, label: Text, { rows, valuesOf, labelOf = verbatim, most }: FacetParts<T>): Facet {
-    const options = [...countBy(rows, valuesOf)].map(([value, number]) => {
-      return { value, label: this.say(labelOf(value)), count: number };
+  facet<T>(id: string, label: Text, { rows, getValues, getLabel = verbatim, max }: FacetParts<T>): Facet {
+    const options = [...countBy(rows, getValues)].map(([value, number]) => {
+      return { value, label: this.say(getLabel(value)), count: number };
     });
-    const sorted = most
-      ? options.sort((one, other) => other.count - one.count).slice(0, most)
+    const sorted = max
+      ? options.sort((one, other) => other.count - one.count).slice(0, max)
       : options.sort((one, other) => ((one.value && one.label) < (other.value && other.label) ? -1 : 1));
     return { id, label: this.say(label), options: sorted };
   }
@@ -146,16 +146,16 @@ export class TableWriter {
 }
 
 /** "≥ 1,204" if the number is not exact. */
-export const atLeast = (number: bigint | number, isExact: boolean): Text =>
+export const formatLowerBound = (number: bigint | number, isExact: boolean): Text =>
   isExact ? count(number) : text("≥ {0}", count(number));
 
 /** One row for each item, written in slices so that thousands of them do not block the event loop. */
-export async function writeRows<T>(items: readonly T[], rowOf: (item: T) => Row): Promise<Row[]> {
+export async function writeRows<T>(items: readonly T[], buildRow: (item: T) => Row): Promise<Row[]> {
   const rows: Row[] = [];
   const slice = new TimeSlice();
   const { signal } = new AbortController();
   for (const item of items) {
-    rows.push(rowOf(item));
+    rows.push(buildRow(item));
     if (slice.isOver) await slice.next(signal);
   }
   return rows;

@@ -15,8 +15,8 @@ const PROBE_TIMEOUT = 1_500;
 /** "Find Local Servers": tries each system's default port once and creates a profile for those that answer. */
 export async function lookOnLocalhost(services: Services): Promise<void> {
   const found = await withProgress(l10n.t("Looking for servers on localhost…"), async (signal) => {
-    const answers = await Promise.all(systems.map((system) => answersOnLocalhost(system, services, signal)));
-    return signal.aborted ? undefined : systems.filter((_, index) => answers[index]);
+    const responses = await Promise.all(systems.map((system) => respondsOnLocalhost(system, services, signal)));
+    return signal.aborted ? undefined : systems.filter((_, index) => responses[index]);
   });
   if (!found) return;
   const ports = systems.map((system) => `${system.title} ${system.localhost.port}`).join(", ");
@@ -39,7 +39,7 @@ function freeName({ profiles }: Services): string {
 }
 
 /** An open port is not enough: the server must speak the protocol. One that requires a password counts. */
-async function answersOnLocalhost(system: System, { observer }: Services, signal: AbortSignal): Promise<boolean> {
+async function respondsOnLocalhost(system: System, { observer }: Services, signal: AbortSignal): Promise<boolean> {
   const { id, localhost } = system;
   const profile = { id: "localhost", name: "localhost", access: "observe" } as const;
   const tested = await observer.prepareTest(system, { profile, name: id, system: id, values: localhost.values });

@@ -1,6 +1,6 @@
 // Reads and writes the profiles in VS Code's settings. `observer/profiles.ts` validates them.
 import { ConfigurationTarget, commands, env, workspace } from "vscode";
-import { type Origin, type Profile, type Source, sourcesOf } from "../../connections/profile";
+import { type Profile, type SettingsScope, type Source, splitByScope } from "../../connections/profile";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import { SECTION } from "../settings";
@@ -10,13 +10,13 @@ export type RawProfile = Readonly<Record<string, unknown>>;
 
 /** The values of a setting, by the scope that defines them. */
 export const readSources = (setting: "profiles" | "decode"): readonly Source[] =>
-  sourcesOf(workspace.getConfiguration(SECTION).inspect<unknown>(setting) ?? {}, env.remoteName !== undefined);
+  splitByScope(workspace.getConfiguration(SECTION).inspect<unknown>(setting) ?? {}, env.remoteName !== undefined);
 
 export const readRawProfile = ({ name, origin }: Profile): RawProfile | undefined =>
   readEntries(origin).find((entry) => String(entry.name).trim() === name);
 
 /** Writes one entry: in place of the one named `replaces`, or at the end. */
-export async function saveProfile(profile: RawProfile, origin: Origin, replaces?: string): Promise<void> {
+export async function saveProfile(profile: RawProfile, origin: SettingsScope, replaces?: string): Promise<void> {
   const entries = [...readEntries(origin)];
   const at = entries.findIndex((entry) => replaces !== undefined && entry.name === replaces);
   if (at < 0) entries.push(profile);
@@ -29,12 +29,12 @@ export async function removeProfile({ name, origin }: Profile): Promise<void> {
   await writeEntries(others, origin);
 }
 
-function readEntries(origin: Origin): readonly RawProfile[] {
+function readEntries(origin: SettingsScope): readonly RawProfile[] {
   const value = readSources("profiles").find((source) => source.origin === origin)?.value;
   return Array.isArray(value) ? value : [];
 }
 
-async function writeEntries(entries: readonly RawProfile[], origin: Origin): Promise<void> {
+async function writeEntries(entries: readonly RawProfile[], origin: SettingsScope): Promise<void> {
   const isTaken = readSources("profiles").some((source) => source.origin === "machine" && source.value !== undefined);
   if (origin === "user" && isTaken) return pasteIntoUserSettings(entries);
   const target = origin === "workspace" ? ConfigurationTarget.Workspace : ConfigurationTarget.Global;

@@ -22,7 +22,7 @@ import type { Services } from "../services";
 import { SECTION } from "../settings";
 import type { ClusterView } from "../tree/cluster-view";
 import { connectionIcon, connectionVerdict, failureTooltip, stateWords } from "../tree/items";
-import { type Extra, nodeOf } from "../tree/rows";
+import { type Extra, toNode } from "../tree/rows";
 
 export type ProfileRow =
   | { readonly type: "profile"; readonly profile: Profile }
@@ -74,18 +74,18 @@ export class ProfilesView implements TreeDataProvider<ProfileRow>, Disposable {
     return profileTreeItem(
       row,
       this.services.observer,
-      row.type === "profileConnection" ? this.extraOf(row.connection) : undefined,
+      row.type === "profileConnection" ? this.findExtra(row.connection) : undefined,
     );
   }
 
-  private extraOf(connection: Connection): Extra | undefined {
+  private findExtra(connection: Connection): Extra | undefined {
     const view = this.views.find(({ system }) => system.id === connection.system);
-    return view?.overlay.of(nodeOf({ type: "connection", connection }));
+    return view?.overlay.of(toNode({ type: "connection", connection }));
   }
 
   /** Overlays change at every poll, but rarely for a connection. */
   private repaint(): void {
-    const extras = this.services.observer.connections().map((connection) => this.extraOf(connection));
+    const extras = this.services.observer.connections().map((connection) => this.findExtra(connection));
     if (same(extras, this.shownExtras)) return;
     this.shownExtras = extras;
     this.changed.fire(undefined);
@@ -138,18 +138,18 @@ function connectionItem(
   const system = findSystem(connection.system);
   const item = new TreeItem(connectionLabel(connection));
   const verdict = connectionVerdict(state, extra);
-  const said = verdict.line ?? stateWords(state);
+  const status = verdict.line ?? stateWords(state);
   item.id = `${id}/${name}`;
   const endpoint = system?.endpoint(values) ?? "";
-  const parts = verdict.line ? [said, endpoint] : [endpoint, said];
+  const parts = verdict.line ? [status, endpoint] : [endpoint, status];
   item.description = state.state === "closed" ? endpoint : parts.join(" · ");
   item.iconPath = verdict.icon ?? stateIcon(state.state) ?? connectionIcon({ state, color, production });
   item.contextValue = `profileConnection ${state.state} ${connection.system}`;
-  item.tooltip = said;
+  item.tooltip = status;
   if (state.state === "failed") item.tooltip = failureTooltip(state.failure);
   if (state.state === "connected")
     item.tooltip = verdict.line ?? l10n.t("Connected in {0}.", localize(duration(state.latency)));
-  item.accessibilityInformation = { label: `${name}, ${endpoint} · ${said}` };
+  item.accessibilityInformation = { label: `${name}, ${endpoint} · ${status}` };
   return item;
 }
 

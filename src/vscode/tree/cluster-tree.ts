@@ -1,23 +1,23 @@
 import { type CancellationToken, type Disposable, EventEmitter, type TreeDataProvider, type TreeItem } from "vscode";
-import { type Address, connectionAddress, formatAddress, parentOf } from "../../core/address";
+import { type Address, connectionAddress, formatAddress, toParentAddress } from "../../core/address";
 import type { Connection, Node, System } from "../../core/contract/system";
 import { nothingAt } from "../../core/failure";
 import { same } from "../../core/same";
 import type { Profiles } from "../../observer/profiles";
 import type { Sessions } from "../../observer/sessions";
-import { signalOf } from "../notifications";
+import { toAbortSignal } from "../notifications";
 import { Branch } from "./branch";
-import { type ConnectionLook, itemOf, tooltipOf } from "./items";
+import { buildTooltip, buildTreeItem, type ConnectionLook } from "./items";
 import {
   type ConnectionRow,
   connectionOf,
   type Extra,
   isParent,
-  nodeOf,
   type Overlay,
   type ParentRow,
   type Row,
   rowId,
+  toNode,
 } from "./rows";
 
 /** The data of a system's view: its connections, and the rows that their sessions return, page by page. */
@@ -63,10 +63,10 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   }
 
   getTreeItem(row: Row): TreeItem {
-    const extra = isParent(row) ? this.overlay.of(nodeOf(row)) : undefined;
+    const extra = isParent(row) ? this.overlay.of(toNode(row)) : undefined;
     if (extra) this.shownExtras.set(row, extra);
     else this.shownExtras.delete(row);
-    return itemOf(row, (parent) => this.look(connectionOf(parent)), extra);
+    return buildTreeItem(row, (parent) => this.look(connectionOf(parent)), extra);
   }
 
   getParent(row: Row): Row | undefined {
@@ -83,7 +83,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   async resolveTreeItem(item: TreeItem, row: Row, token: CancellationToken): Promise<TreeItem> {
     if (row.type !== "note")
-      item.tooltip = await tooltipOf(row, this.sessions, signalOf(token), (node) => this.overlay.facts(node));
+      item.tooltip = await buildTooltip(row, this.sessions, toAbortSignal(token), (node) => this.overlay.facts(node));
     return item;
   }
 
@@ -122,7 +122,9 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   /** Reloads the rows of these addresses and their siblings. */
   reloadAt(addresses: readonly Address[]): void {
-    const wanted = new Set(addresses.flatMap((address) => [address, parentOf(address) ?? address]).map(formatAddress));
+    const wanted = new Set(
+      addresses.flatMap((address) => [address, toParentAddress(address) ?? address]).map(formatAddress),
+    );
     for (const row of [...this.branches.keys()]) if (wanted.has(rowId(row))) this.expire(row, true);
   }
 
@@ -254,7 +256,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const seen: Node[] = [];
     if (this.visible)
       for (const row of this.branches.keys())
-        if (this.isVisiblyExpanded(row) && (row.type === "node" || this.hasConnected(row))) seen.push(nodeOf(row));
+        if (this.isVisiblyExpanded(row) && (row.type === "node" || this.hasConnected(row))) seen.push(toNode(row));
     this.overlay.seen(seen);
   }
 
@@ -277,7 +279,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   private repaint(): void {
     if (this.revealing) return;
     const isStale = (row: Row): boolean =>
-      isParent(row) && !same(this.shownExtras.get(row), this.overlay.of(nodeOf(row)));
+      isParent(row) && !same(this.shownExtras.get(row), this.overlay.of(toNode(row)));
     const rows: Row[] = [...this.connections.values()].filter(isStale);
     for (const [parent, { level }] of this.branches) {
       if (!this.isVisiblyExpanded(parent)) continue;

@@ -6,7 +6,7 @@ import type { Fact, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, isFailure } from "../../core/failure";
 import { count, text } from "../../core/text";
 import type { Sessions } from "../../observer/sessions";
-import { SHOW_ENTRIES, uriOf } from "../documents/uris";
+import { SHOW_ENTRIES, toUri } from "../documents/uris";
 import { localize, localizeAll } from "../localize";
 import {
   addressOfRow,
@@ -14,10 +14,10 @@ import {
   type Extra,
   type Note,
   type NoteRow,
-  nodeOf,
   type ParentRow,
   type Row,
   rowId,
+  toNode,
 } from "./rows";
 
 export interface ConnectionLook {
@@ -38,7 +38,7 @@ const TONES: Record<Tone, string> = {
 };
 
 /** The one place where a row becomes a TreeItem. Called for every row of a level at once: synchronous and cheap. */
-export function itemOf(row: Row, look: (row: ParentRow) => ConnectionLook, extra?: Extra): TreeItem {
+export function buildTreeItem(row: Row, look: (row: ParentRow) => ConnectionLook, extra?: Extra): TreeItem {
   const item =
     row.type === "connection"
       ? connectionItem(look(row), editable(row), extra)
@@ -58,8 +58,8 @@ function connectionItem(look: ConnectionLook, mark: string, extra: Extra = {}): 
   const verdict = connectionVerdict(look.state, extra);
   item.iconPath = verdict.icon ?? connectionIcon(look);
   // Only states that need attention are shown.
-  const said = look.state.state === "failed" || look.state.state === "connecting" ? stateWords(look.state) : "";
-  const parts = [verdict.line, look.endpoint, look.production ? l10n.t("production") : "", said];
+  const status = look.state.state === "failed" || look.state.state === "connecting" ? stateWords(look.state) : "";
+  const parts = [verdict.line, look.endpoint, look.production ? l10n.t("production") : "", status];
   item.description = parts.filter(Boolean).join(" · ");
   item.contextValue = `connection.${look.state.state}${mark} ${extra.marks ?? ""}`.trimEnd();
   item.accessibilityInformation = { label: l10n.t("connection {0}, {1}", look.label, item.description) };
@@ -93,12 +93,12 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
   const tone = extra.tone ?? node.tone;
   item.description = localizeAll([...(extra.detail ?? []), ...(node.detail ?? [])]);
   item.iconPath = new ThemeIcon(extra.icon ?? node.icon, tone && new ThemeColor(TONES[tone]));
-  item.contextValue = [contextOf(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
+  item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
   // A click expands an expandable row. It is opened by its inline action or menu.
   if (node.readable && !node.expandable) {
     // Only for `vscode.open` does VS Code distinguish click, Space, Enter and double click; options would override that.
     const command = node.opensEntries ? SHOW_ENTRIES : "vscode.open";
-    item.command = { command, title: l10n.t("Open"), arguments: [uriOf(node.address)] };
+    item.command = { command, title: l10n.t("Open"), arguments: [toUri(node.address)] };
   }
   const role = node.role ? localize(node.role) : "";
   item.accessibilityInformation = { label: [role, label, item.description].filter(Boolean).join(", ") };
@@ -106,7 +106,7 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
 }
 
 /** For the `when` of menus: `node redis.key readable bytes expandable`. */
-const contextOf = ({
+const buildContextValue = ({
   kind,
   readable,
   hasBytes,
@@ -180,14 +180,19 @@ function noteLook(note: Note): NoteLook {
 }
 
 function partialLook(partial: Extract<Note, { kind: "partial" }>["partial"]): NoteLook {
-  const said = localize(partial.why);
+  const message = localize(partial.why);
   switch (partial.state) {
     case "scanning":
-      return { label: said, icon: "loading~spin" };
+      return { label: message, icon: "loading~spin" };
     case "resume":
-      return { label: l10n.t("{0}. Click to continue", said), icon: "debug-continue", command: "resume", title: said };
+      return {
+        label: l10n.t("{0}. Click to continue", message),
+        icon: "debug-continue",
+        command: "resume",
+        title: message,
+      };
     case "final":
-      return { label: said, icon: "warning", color: "list.warningForeground", tooltip: said };
+      return { label: message, icon: "warning", color: "list.warningForeground", tooltip: message };
   }
 }
 
@@ -206,7 +211,7 @@ export function stateWords(state: ConnectionState): string {
 }
 
 function failureWords(code: FailureCode): string {
-  const said: Partial<Record<FailureCode, string>> = {
+  const labels: Partial<Record<FailureCode, string>> = {
     refused: l10n.t("connection refused"),
     unresolvable: l10n.t("host not found"),
     unreachable: l10n.t("host unreachable"),
@@ -219,11 +224,11 @@ function failureWords(code: FailureCode): string {
     unsupported: l10n.t("not supported"),
     unavailable: l10n.t("not available"),
   };
-  return said[code] ?? l10n.t("failed");
+  return labels[code] ?? l10n.t("failed");
 }
 
 /** The tooltip of a row. Data from servers is added as text, never as markdown. */
-export async function tooltipOf(
+export async function buildTooltip(
   row: ParentRow,
   sessions: Sessions,
   signal: AbortSignal,
@@ -238,7 +243,7 @@ export async function tooltipOf(
   const address = addressOfRow(row);
   try {
     const facts = await sessions.describe(address, signal);
-    const verdict = more(nodeOf(row));
+    const verdict = more(toNode(row));
     if (row.type === "connection") {
       const title = `${row.connection.profile.name} › ${row.connection.name}`;
       return factsTooltip(title, [...verdict, ...facts], CONNECTION + verdict.length);

@@ -44,7 +44,7 @@ export const isRow = (row: { readonly type: string }): row is Row => ["connectio
 export const isParent = (row: Row): row is ParentRow => row.type !== "note";
 
 /** What an overlay sees of a row. */
-export function nodeOf(row: ParentRow): Node {
+export function toNode(row: ParentRow): Node {
   if (row.type === "node") return row.node;
   const address = connectionAddress(row.connection);
   return { address, kind: CONNECTION_KIND, label: address.connection, icon: "", expandable: true, readable: false };

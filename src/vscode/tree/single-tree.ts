@@ -38,7 +38,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
         dragMimeTypes: [],
         dropMimeTypes: [...new Set(views.flatMap(({ drop }) => drop?.dropMimeTypes ?? []))],
         handleDrop: (row: AnyRow | undefined, data: DataTransfer, token: CancellationToken) =>
-          row && isRow(row) ? this.viewOf(row)?.drop?.handleDrop?.(row, data, token) : undefined,
+          row && isRow(row) ? this.findView(row)?.drop?.handleDrop?.(row, data, token) : undefined,
       },
     });
     const updateTitle = () => {
@@ -66,7 +66,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
 
   getChildren(row?: AnyRow): AnyRow[] | Promise<AnyRow[]> {
     if (!row) return profileRows(this.services.profiles);
-    if (isRow(row)) return this.viewOf(row)?.tree.getChildren(row) ?? [];
+    if (isRow(row)) return this.findView(row)?.tree.getChildren(row) ?? [];
     if (row.type !== "profile") return [];
     const roots = this.views.flatMap(({ tree }) => tree.roots());
     return row.profile.connections.flatMap(
@@ -84,7 +84,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
 
   getTreeItem(row: AnyRow): TreeItem {
     if (!isRow(row)) return profileTreeItem(row, this.services.observer);
-    const view = this.viewOf(row);
+    const view = this.findView(row);
     if (!view) throw new Error(`No view for ${connectionOf(row).system}`);
     const item = view.tree.getTreeItem(row);
     // Menus cannot tell the system from the view here.
@@ -97,10 +97,10 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
   }
 
   resolveTreeItem(item: TreeItem, row: AnyRow, token: CancellationToken): TreeItem | Promise<TreeItem> {
-    return (isRow(row) && this.viewOf(row)?.tree.resolveTreeItem(item, row, token)) || item;
+    return (isRow(row) && this.findView(row)?.tree.resolveTreeItem(item, row, token)) || item;
   }
 
-  private viewOf(row: Row): ClusterView | undefined {
+  private findView(row: Row): ClusterView | undefined {
     return this.views.find(({ system }) => system.id === connectionOf(row).system);
   }
 

@@ -275,7 +275,7 @@ export type Position =
 
 /** How far a search has come. */
 export interface SearchView {
-  readonly places: readonly SearchedPlace[];
+  readonly locations: readonly SearchedLocation[];
   /** "1.2 million records and 300 MB per second", while it reads */
   readonly speed?: string;
   /** "Hidden by your rules: 12" */
@@ -289,7 +289,7 @@ export interface SearchView {
 }
 
 /** How far one of the places was searched. */
-export interface SearchedPlace {
+export interface SearchedLocation {
   /** its address */
   readonly id: string;
   readonly label: string;
@@ -425,7 +425,7 @@ export type FromPanel =
    */
   | { readonly type: "search"; readonly query: Query; readonly isRestored: boolean }
   /** the search of a place has found enough or was paused, and goes on */
-  | { readonly type: "more"; readonly place: string }
+  | { readonly type: "more"; readonly location: string }
   /** asks which places to search */
   | { readonly type: "places" }
   | { readonly type: "action"; readonly action: string; readonly row: string }

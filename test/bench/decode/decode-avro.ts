@@ -11,12 +11,12 @@ async function main([file = "", records = "", url = "", topic = ""]: readonly st
   const values = valuesIn(readFileSync(file));
   const registry = openedRegistry({ "registry.url": url });
   const decoder = createDecoder({ registry });
-  const thing = { name: topic, role: "value" } as const;
-  const { chosen } = await decoder.decode(values[0] ?? new Uint8Array(), thing, NEVER);
+  const source = { name: topic, role: "value" } as const;
+  const { chosen } = await decoder.decode(values[0] ?? new Uint8Array(), source, NEVER);
   if (chosen !== "registry") throw new Error(`The registry's schema was not used, but ${chosen}`);
   const begin = performance.now();
   for (let round = 0; round < Number(records) / values.length; round++)
-    for (const value of values) await decoder.decode(value, thing, NEVER);
+    for (const value of values) await decoder.decode(value, source, NEVER);
   console.log(JSON.stringify({ ours: Math.round(Number(records) / ((performance.now() - begin) / 1_000)) }));
   registry.close();
 }

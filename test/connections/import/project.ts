@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
-import { localUses, remarks, targetOf } from "../../../src/connections/import/describe";
+import { formatTarget, localUses, remarks } from "../../../src/connections/import/describe";
 import { scan } from "../../../src/connections/import/scan";
 import type { Environment } from "../../../src/connections/profile";
 import { english, render } from "../../../src/core/text";
@@ -31,7 +31,7 @@ export async function importProject(files: Files, env: Environment = {}) {
       candidates,
       values: candidates.map(({ values }) => values),
       secrets: candidates.map(({ secrets }) => secrets),
-      targets: candidates.map(targetOf),
+      targets: candidates.map(formatTarget),
       details: candidates
         .flatMap((one) => [...localUses(one), ...remarks(one)])
         .map((line) => render(line, english()))

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { symlinkSync } from "node:fs";
 import fc from "fast-check";
-import { candidateOf } from "../../../src/connections/import/candidate";
+import { buildCandidate } from "../../../src/connections/import/candidate";
 import { findSystem } from "../../../src/systems/index";
 import { importProject } from "./project";
 
@@ -61,7 +61,7 @@ KAFKA_BROKERS=a:1\nKAFKA_SASL_USERNAME=app\nKAFKA_SASL_PASSWORD='a$b'\nKAFKA_CON
   it("imports no commands or routes", () => {
     const values = { url: "redis://a", passwordCommand: ["true"], ssh: "a", sshConfig: "a" };
     const found = { system: "redis", values, secrets: {}, ignored: [], notes: [] };
-    const candidate = candidateOf(found, findSystem("redis") ?? assert.fail(), { file: "a" }, {});
+    const candidate = buildCandidate(found, findSystem("redis") ?? assert.fail(), { file: "a" }, {});
     assert.deepEqual(candidate.values, { url: "redis://a" });
     assert.deepEqual(candidate.ignored, ["passwordCommand", "ssh", "sshConfig"]);
   });

@@ -12,12 +12,12 @@ const { text, packed } = JSON.parse(readFileSync("test/decoders/vectors/packed.j
 };
 const vector = (name: string) => Buffer.from(packed[name] ?? "", "base64");
 const decoder = createDecoder({});
-const thing = { name: "/data/part-00000", role: "value" } as const;
+const source = { name: "/data/part-00000", role: "value" } as const;
 
 describe("compressed text without a rule", () => {
   for (const name of ["snappy/hadoop", "lz4/hadoop", "deflate/hadoop", "bzip2/hadoop", "gzip"]) {
     it(`is text: ${name}`, async () => {
-      const { value, problems } = await decoder.decode(vector(name), thing, signal);
+      const { value, problems } = await decoder.decode(vector(name), source, signal);
       assert.deepEqual([value, problems], [text, undefined]);
     });
 
@@ -25,8 +25,8 @@ describe("compressed text without a rule", () => {
       const cut = vector(name).subarray(0, name.startsWith("bzip2") ? -5 : 200);
       const [codec = ""] = name.split("/");
       for (const { value, problems } of [
-        await decoder.decode(cut, thing, signal),
-        await decoder.decodeAs(cut, codec, thing, signal),
+        await decoder.decode(cut, source, signal),
+        await decoder.decodeAs(cut, codec, source, signal),
       ]) {
         assert.ok(typeof value === "string" && value.length > 100 && text.startsWith(value));
         assert.equal(problems?.length, 1);

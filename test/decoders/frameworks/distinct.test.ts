@@ -14,8 +14,8 @@ const SEED = 25;
 const { signal } = new AbortController();
 
 const SAMPLES = [
-  ...VECTOR_NAMES.map((name) => ({ bytes: vector(name), thing: placeOf(name) })),
-  ...values.map(({ hex }) => ({ bytes: Buffer.from(hex, "hex"), thing: CACHED })),
+  ...VECTOR_NAMES.map((name) => ({ bytes: vector(name), source: placeOf(name) })),
+  ...values.map(({ hex }) => ({ bytes: Buffer.from(hex, "hex"), source: CACHED })),
 ];
 
 /** Returns a check that fails if one text is shown for two different inputs. */
@@ -33,8 +33,8 @@ describe("different values look different", () => {
     fc.array(fc.constantFrom(0, 0, 0, 0, 1, 2, 0x31, 0x40, 0x70, 0x80, 0xff), { minLength: 1, maxLength });
 
   it("if one has trailing bytes", async () => {
-    const property = fc.asyncProperty(fc.constantFrom(...SAMPLES), bytes(8), async ({ bytes, thing }, suffix) => {
-      assert.notEqual(await show(Buffer.concat([bytes, Buffer.from(suffix)]), thing), await show(bytes, thing));
+    const property = fc.asyncProperty(fc.constantFrom(...SAMPLES), bytes(8), async ({ bytes, source }, suffix) => {
+      assert.notEqual(await show(Buffer.concat([bytes, Buffer.from(suffix)]), source), await show(bytes, source));
     });
     await fc.assert(property, { seed: SEED, numRuns: 400 });
   });
@@ -47,20 +47,20 @@ describe("different values look different", () => {
   it("as the keys or values of a topic", async () => {
     const time = [...vector("counts/key").subarray(-8)];
     const pieces = fc.array(fc.oneof(bytes(4), fc.constantFrom(time, [0, 0, 0, 0], [0, 0, 0, 1])), { maxLength: 3 });
-    for (const thing of [KEY, VALUE, { ...KEY, name: "a-changelog" }, { ...VALUE, name: "a-repartition" }]) {
+    for (const source of [KEY, VALUE, { ...KEY, name: "a-changelog" }, { ...VALUE, name: "a-repartition" }]) {
       const check = distinct();
       for (const parts of fc.sample(pieces, { seed: SEED, numRuns: 400 })) {
         const input = Buffer.from(parts.flat());
-        check(await show(input, thing), input);
+        check(await show(input, source), input);
       }
     }
   });
 
   it("as damaged members of one document", async () => {
-    for (const { bytes, thing } of SAMPLES) {
+    for (const { bytes, source } of SAMPLES) {
       const [decoder, check] = [new DocumentDecoder(createDecoder({}), signal), distinct()];
       for (const input of [bytes, ...spoiled(bytes, 50)]) {
-        const decoding = await decoder.decode(input, thing);
+        const decoding = await decoder.decode(input, source);
         assert.doesNotMatch(problemLines(decoding).join(), /Decoding failed/);
         check(`${formatText(decoding)} ${decodedLine(decoding.value)}`, input);
       }

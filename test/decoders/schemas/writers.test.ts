@@ -13,8 +13,8 @@ const { glue, apicurio }: { glue: string[]; apicurio: Record<string, Recording> 
 );
 
 async function decode(line: string, options: DecoderOptions = {}): Promise<string> {
-  const { bytes, thing } = parseRecord(line);
-  return summary(await createDecoder(options).decode(bytes, thing, NEVER));
+  const { bytes, source } = parseRecord(line);
+  return summary(await createDecoder(options).decode(bytes, source, NEVER));
 }
 
 const record = (topic: string) => glue.find((line) => line.startsWith(topic)) ?? "";
@@ -81,8 +81,8 @@ describe("records written by", () => {
 
   it("any of them cause no internal error when they are corrupt", async () => {
     const decoder = createDecoder(byRule);
-    for (const { bytes, thing } of [...glue, ...(apicurio[3]?.records ?? [])].map(parseRecord))
+    for (const { bytes, source } of [...glue, ...(apicurio[3]?.records ?? [])].map(parseRecord))
       for (const corrupt of [...spoiled(bytes, 8)].filter((_, index) => index % 7 === 0))
-        assert.doesNotMatch(summary(await decoder.decode(corrupt, thing, NEVER)), /Decoding failed/);
+        assert.doesNotMatch(summary(await decoder.decode(corrupt, source, NEVER)), /Decoding failed/);
   });
 });

@@ -21,7 +21,7 @@ describe("pickles", () => {
   it("of a few bytes cannot become huge", () => {
     // Each list holds the one before twice: 2^60 values
     const shared = `\x80\x02]${"2\x86".repeat(60)}.`;
-    assert.ok(decodedJson(decode(shared), { most: 100_000 }).length < 1_000_000);
+    assert.ok(decodedJson(decode(shared), { maxLength: 100_000 }).length < 1_000_000);
     assert.throws(() => decode(`${"]".repeat(1_000)}${"a".repeat(999)}.`), LimitError);
   });
 });

@@ -13,7 +13,7 @@ import { CLIENT, OTHER } from "./queue-examples";
 /** What is thought of one entry that one server has. */
 function status(by: Convention, name: string, entry: Entry) {
   const entries = [entry];
-  const server: MasterSample = { id: "server-1", sentAt: 1_000, answeredAt: 1_002, locks: [{ entries }] };
+  const server: MasterSample = { id: "server-1", sentAt: 1_000, receivedAt: 1_002, locks: [{ entries }] };
   const recognised = by.recognise(name, entries);
   const found = {
     id: name,

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
-import { bytesOf } from "../../../src/core/bytes";
+import { encodeUtf8 } from "../../../src/core/bytes";
 import { english, render } from "../../../src/core/text";
 import { extendSteps, releaseSteps } from "../../../src/features/locks/plan-steps";
 
-const key = bytesOf("lk");
+const key = encodeUtf8("lk");
 const said = (sentences: ReturnType<typeof releaseSteps>) => sentences.map((sentence) => render(sentence, english()));
 
 describe("what a release will do", () => {
   it("is said for each master, with what is compared there", () => {
     const at = ["m1", "m2"].map((master) => ({
       master,
-      guard: { as: "string", key, value: bytesOf(`of ${master}`) } as const,
+      guard: { as: "string", key, value: encodeUtf8(`of ${master}`) } as const,
     }));
     assert.deepEqual(said(releaseSteps({ name: key, at, remove: [], wake: [] })), [
       "m1: deletes lk if it still holds exactly of m1.",
@@ -19,13 +19,13 @@ describe("what a release will do", () => {
   });
 
   it("names what goes with the lock, and how those who wait are told", () => {
-    const guard = { as: "hash", key, fields: [[bytesOf("uuid:1"), bytesOf("2")]] } as const;
+    const guard = { as: "hash", key, fields: [[encodeUtf8("uuid:1"), encodeUtf8("2")]] } as const;
     const wake = [
-      { how: "publish", channel: bytesOf("redisson_lock__channel:{lk}"), message: bytesOf("0") },
-      { how: "push", key: bytesOf("lock-signal:lk"), item: bytesOf("1"), ttl: 1_000 },
+      { how: "publish", channel: encodeUtf8("redisson_lock__channel:{lk}"), message: encodeUtf8("0") },
+      { how: "push", key: encodeUtf8("lock-signal:lk"), item: encodeUtf8("1"), ttl: 1_000 },
     ] as const;
     assert.deepEqual(
-      said(releaseSteps({ name: key, at: [{ master: "m1", guard }], remove: [bytesOf("side")], wake })),
+      said(releaseSteps({ name: key, at: [{ master: "m1", guard }], remove: [encodeUtf8("side")], wake })),
       [
         "m1: deletes lk if it still holds exactly uuid:1 = 2.",
         "If the lock is deleted, these are deleted as well: side.",
@@ -36,7 +36,7 @@ describe("what a release will do", () => {
   });
 
   it("does not let a value disguise itself or fill the dialog", () => {
-    const guard = { as: "string", key, value: bytesOf(`\n\u202e${"x".repeat(500)}`) } as const;
+    const guard = { as: "string", key, value: encodeUtf8(`\n\u202e${"x".repeat(500)}`) } as const;
     const [line = ""] = said(releaseSteps({ name: key, at: [{ master: "m1", guard }], remove: [], wake: [] }));
     assert.match(line, /exactly \\n\\u\{202e\}x+…\.$/);
     assert.ok(line.length < 150);
@@ -45,7 +45,7 @@ describe("what a release will do", () => {
 
 describe("what an extension will do", () => {
   it("says for how long, and what stays as it is", () => {
-    const guard = { as: "string", key, value: bytesOf("id") } as const;
+    const guard = { as: "string", key, value: encodeUtf8("id") } as const;
     const words = said(extendSteps({ name: key, at: [{ master: "m1", guard }], also: [], ttl: 1 }, 30_000));
     assert.equal(words[0], "m1: sets the time to live of lk to 30 s if it still holds exactly id.");
     assert.match(words.at(-1) ?? "", /are unchanged/);

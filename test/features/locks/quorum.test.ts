@@ -109,7 +109,7 @@ describe("the clocks of masters", () => {
   const master = (id: string, clock: number | undefined, between?: readonly [number, number]) => ({
     id,
     sentAt: 1000,
-    answeredAt: 1100,
+    receivedAt: 1100,
     locks: [],
     ...(clock === undefined ? {} : { clock }),
     ...(between ? { clockBetween: between } : {}),

@@ -36,7 +36,7 @@ class Keyspace {
         {
           id: "redis:6379",
           sentAt: 0,
-          answeredAt: 1,
+          receivedAt: 1,
           locks: locks.map(({ entries }) => ({ entries: entries.map(({ key }) => this.at(key)) })),
         },
       ],
@@ -75,7 +75,7 @@ describe("the search for locks", () => {
   const begin = (pages: number) => {
     const keyspace = new Keyspace(pages);
     const clock = new ManualClock();
-    const budget = { slice: 10, slices: 2, most: 10 };
+    const budget = { slice: 10, slices: 2, maxSlices: 10 };
     const run = <T>(signal: AbortSignal, call: (source: LockSource, signal: AbortSignal) => Promise<T>) =>
       call(keyspace.source, signal);
     const monitor = new LockMonitor({ run, clock, budget });

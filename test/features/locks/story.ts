@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { bytesOf } from "../../../src/core/bytes";
+import { encodeUtf8 } from "../../../src/core/bytes";
 import type { Entry, LockSample, Notice } from "../../../src/core/contract/locks";
 import { LockJudge } from "../../../src/features/locks/judge";
 import type { LockSnapshot, LockStatus } from "../../../src/features/locks/snapshot";
@@ -28,7 +28,7 @@ export class Story {
     private readonly masters = 1,
   ) {
     this.tracker = new Tracker({ masters: [], patterns: [name], conventions: [] }, masters);
-    this.tracker.add(bytesOf(name), name);
+    this.tracker.add(encodeUtf8(name), name);
   }
 
   private sample(keeps: readonly Keeps[]): (asked: ReturnType<Story["asked"]>) => LockSample {
@@ -38,7 +38,7 @@ export class Story {
       masters: Array.from({ length: this.masters }, (_, index) => {
         const kept = keeps[index] ?? keeps[0] ?? {};
         const id = `redis-${index + 1}:6379`;
-        const times = { id, sentAt: this.now, answeredAt: this.now + 2, clock: this.now + 1 };
+        const times = { id, sentAt: this.now, receivedAt: this.now + 2, clock: this.now + 1 };
         if (kept === "away")
           return { ...times, locks: [], problem: { kind: "unreachable", why: { verbatim: "It is away." } } };
         const locks = asked.map(({ lock, reads }) => ({
@@ -53,7 +53,7 @@ export class Story {
 
   /** What a server told by itself, right after the step before. */
   notice(name: string, what: Notice["what"]): void {
-    this.judge.notice({ name: bytesOf(name), master: "redis-1:6379", at: this.now + 10, what });
+    this.judge.notice({ name: encodeUtf8(name), master: "redis-1:6379", at: this.now + 10, what });
   }
 
   async step(after: number, ...keeps: readonly Keeps[]): Promise<LockStatus> {

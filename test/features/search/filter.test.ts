@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { inspect } from "node:util";
 import fc from "fast-check";
-import { bytesOf } from "../../../src/core/bytes";
+import { encodeUtf8 } from "../../../src/core/bytes";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { layOutJson } from "../../../src/core/json-layout";
 import { compileFilter } from "../../../src/features/search/filter";
@@ -98,7 +98,7 @@ describe("the conditions of a search", () => {
     });
     const places = fc.tuple(fc.nat(), fc.integer({ min: 1, max: 12 }));
     const property = fc.asyncProperty(documents, places, fc.boolean(), async (document, [from, length], matchCase) => {
-      const bytes = bytesOf(JSON.stringify(document));
+      const bytes = encodeUtf8(JSON.stringify(document));
       const shown = [...Buffer.from(layOutJson(bytes, "")).toString()];
       const start = from % shown.length;
       const text = shown.slice(start, start + length).join("");

@@ -1,4 +1,4 @@
-import { bytesOf, isReadable, utf8 } from "../../../src/core/bytes";
+import { encodeUtf8, isReadable, utf8 } from "../../../src/core/bytes";
 import type { SearchedItem } from "../../../src/core/contract/search";
 import type { Decoded } from "../../../src/core/decoded";
 import type { Text } from "../../../src/core/text";
@@ -14,7 +14,7 @@ export function itemOf(fields: {
   readonly headers?: Readonly<Record<string, string>>;
   readonly facts?: Readonly<Record<string, Decoded>>;
 }): SearchedItem {
-  const bytes = (given: Bytes = null) => (typeof given === "string" ? bytesOf(given) : given);
+  const bytes = (given: Bytes = null) => (typeof given === "string" ? encodeUtf8(given) : given);
   const item = { key: bytes(fields.key), value: bytes(fields.value) };
   const decoder = createDecoder({});
   const problems = new Map<string, Text | undefined>();
@@ -23,8 +23,8 @@ export function itemOf(fields: {
     problem: (role) => problems.get(role),
     decodedHeader: async (at) => Object.values(fields.headers ?? {})[at] ?? null,
     headers: Object.entries(fields.headers ?? {}).map(([key, value]) => ({
-      key: bytesOf(key),
-      value: bytesOf(value),
+      key: encodeUtf8(key),
+      value: encodeUtf8(value),
     })),
     facts: new Map(Object.entries(fields.facts ?? {})),
     text: (role) => (item[role] && isReadable(item[role]) ? utf8(item[role]) : undefined),

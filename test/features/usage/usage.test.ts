@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { bytesOf } from "../../../src/core/bytes";
+import { encodeUtf8 } from "../../../src/core/bytes";
 import type { UsageEntry } from "../../../src/core/contract/usage";
 import { type Selection, select } from "../../../src/features/usage/select";
 import { UsageTable } from "../../../src/features/usage/usage-table";
@@ -8,7 +8,7 @@ import { NEVER } from "../../support/session";
 
 function tableOf(entries: Readonly<Record<string, Omit<UsageEntry, "name">>>): UsageTable {
   const table = new UsageTable(":");
-  for (const [name, entry] of Object.entries(entries)) table.add({ name: bytesOf(name), ...entry });
+  for (const [name, entry] of Object.entries(entries)) table.add({ name: encodeUtf8(name), ...entry });
   return table;
 }
 
@@ -64,7 +64,7 @@ describe("what was measured", () => {
     await fc.assert(
       fc.asyncProperty(sizes, fc.integer({ min: 1, max: 20 }), fc.boolean(), async (all, limit, descending) => {
         const random = new UsageTable(":");
-        for (const [at, bytes] of all.entries()) random.add({ name: bytesOf(`${at}`), bytes });
+        for (const [at, bytes] of all.entries()) random.add({ name: encodeUtf8(`${at}`), bytes });
         const { indexes } = await select(random, { ...everything, limit, descending }, NEVER);
         const sorted = [...all].sort((one, other) => (descending ? other - one : one - other)).slice(0, limit);
         assert.deepEqual(

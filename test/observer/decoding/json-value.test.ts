@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { bytesOf } from "../../../src/core/bytes";
+import { encodeUtf8 } from "../../../src/core/bytes";
 import { isCompactJson, isJsonValue } from "../../../src/observer/decoding/json-value";
 
 describe("JSON in a value", () => {
@@ -14,7 +14,7 @@ describe("JSON in a value", () => {
     ['{"a":1}', false, false, { language: "json" }],
   ] as const)
     it(`${JSON.stringify({ content, ...more })} is ${isCompact ? "formatted" : isJson ? "only colored" : "left alone"}`, () => {
-      const preview = { bytes: bytesOf(content), ...more };
+      const preview = { bytes: encodeUtf8(content), ...more };
       assert.deepEqual([isJsonValue(preview), isCompactJson(preview)], [isJson, isCompact]);
     });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { EditInput } from "../../../src/core/contract/edit";
 import { text } from "../../../src/core/text";
-import { type Answer, type Asker, askAll, problemOf, type Step } from "../../../src/observer/edits/ask";
+import { type Answer, type Asker, askAll, type Step, validateInput } from "../../../src/observer/edits/ask";
 
 const input = (name: string, more: Partial<EditInput> = {}): EditInput => ({
   name,
@@ -52,9 +52,9 @@ describe("the questions of an edit", () => {
 
   it("are checked, but for an optional one that is empty", () => {
     const check = (typed: string) => (/^\d+$/.test(typed) ? undefined : text("is not a number"));
-    assert.ok(problemOf(input("n", { check }), ""));
-    assert.equal(problemOf(input("n", { check, optional: true }), ""), undefined);
-    assert.ok(problemOf(input("n", { check, optional: true }), "x"));
-    assert.equal(problemOf(input("n", { check }), "7"), undefined);
+    assert.ok(validateInput(input("n", { check }), ""));
+    assert.equal(validateInput(input("n", { check, optional: true }), ""), undefined);
+    assert.ok(validateInput(input("n", { check, optional: true }), "x"));
+    assert.equal(validateInput(input("n", { check }), "7"), undefined);
   });
 });

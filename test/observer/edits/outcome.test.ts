@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Failure } from "../../../src/core/failure";
 import { english, render, type Text, text } from "../../../src/core/text";
-import { reportOf, summaryOf } from "../../../src/observer/edits/outcome";
+import { formatReport, formatSummary } from "../../../src/observer/edits/outcome";
 
 const words = (part: Text): string => render(part, english());
 const failure = (name: string) =>
@@ -16,7 +16,7 @@ describe("what came of an edit", () => {
       changed: [],
     };
     assert.equal(
-      summaryOf(outcome, words),
+      formatSummary(outcome, words),
       "2 files were deleted. /a was not deleted. Ask its owner. /c More in the report: 1.",
     );
   });
@@ -24,17 +24,20 @@ describe("what came of an edit", () => {
   it("puts an unconfirmed change first, and does not call it failed", () => {
     const lost = new Failure({ code: "cancelled", what: text("No response."), unconfirmed: true });
     const outcome = { done: [], failed: [failure("/a"), lost], left: [], changed: [] };
-    assert.equal(summaryOf(outcome, words), "Not confirmed: No response. More in the report: 1.");
-    assert.match(reportOf(outcome, words), /^Not confirmed\n {2}No response\.\n\nFailed\n {2}\/a/);
+    assert.equal(formatSummary(outcome, words), "Not confirmed: No response. More in the report: 1.");
+    assert.match(formatReport(outcome, words), /^Not confirmed\n {2}No response\.\n\nFailed\n {2}\/a/);
   });
 
   it("is only what was done where all went well", () => {
     const outcome = { done: [text("Deleted.")], failed: [], left: [], changed: [] };
-    assert.equal(summaryOf(outcome, words), "Deleted.");
+    assert.equal(formatSummary(outcome, words), "Deleted.");
   });
 
   it("is written in full, each thing on its line", () => {
-    const report = reportOf({ done: [text("One")], failed: [failure("/a")], left: [text("/c")], changed: [] }, words);
+    const report = formatReport(
+      { done: [text("One")], failed: [failure("/a")], left: [text("/c")], changed: [] },
+      words,
+    );
     assert.deepEqual(report.split("\n").filter(Boolean), [
       "Done",
       "  One",

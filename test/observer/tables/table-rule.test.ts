@@ -12,7 +12,7 @@ import { NEVER } from "../../support/session";
 describe("a rule for files of rows", () => {
   const address = child(root("local", "hdfs"), "data", "raw.dump");
   const session: Pick<Session, "read"> = {
-    read: async () => ({ bytes: new Uint8Array(1), thing: { name: "/data/raw.dump", role: "value" } }),
+    read: async () => ({ bytes: new Uint8Array(1), source: { name: "/data/raw.dump", role: "value" } }),
   };
   const sessions = new Sessions({
     run: (_address: unknown, signal: AbortSignal, call: (session: unknown, signal: AbortSignal) => unknown) =>

@@ -104,8 +104,8 @@ describe("an older server, or a gateway", () => {
     });
     try {
       await withSession({ url: fake.url }, {}, async (session) => {
-        const { bytes, thing } = await session.read(at("f"), { offset: 3, length: 4 }, NEVER);
-        assert.deepEqual(thing, { name: "/f", role: "value" });
+        const { bytes, source } = await session.read(at("f"), { offset: 3, length: 4 }, NEVER);
+        assert.deepEqual(source, { name: "/f", role: "value" });
         assert.equal(Buffer.from(bytes).toString(), "3456");
         assert.equal((await session.read(at("f"), { offset: 10, length: 4 }, NEVER)).bytes.length, 0);
       });

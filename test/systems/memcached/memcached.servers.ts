@@ -112,8 +112,8 @@ describe("a real Memcached", () => {
     await session.usage?.measure(ROOT, undefined, NEVER);
     assert.deepEqual(await counted(), before);
 
-    const { bytes, total, thing, writable } = await session.read(child(ROOT, "ttl"), { offset: 1, length: 10 }, NEVER);
-    assert.deepEqual([thing, writable], [{ name: "ttl", role: "value", isCached: true }, undefined]);
+    const { bytes, total, source, writable } = await session.read(child(ROOT, "ttl"), { offset: 1, length: 10 }, NEVER);
+    assert.deepEqual([source, writable], [{ name: "ttl", role: "value", isCached: true }, undefined]);
     assert.deepEqual([...bytes, total], [0xff, 1, 3]);
     assert.equal(await order(), itemsBefore);
     const changed = (await counted()).filter((line) => !before.includes(line)).map((line) => line.split(" ")[1]);
@@ -227,8 +227,8 @@ describe("a real Memcached", () => {
   it("holds its part of the example shop, of which carts are compressed", async () => {
     await memcachedServer.fill(server);
     const cart = child(ROOT, "shop:cart:C-2001");
-    const { bytes, thing = assert.fail() } = await session.read(cart, { offset: 0, length: 10_000 }, NEVER);
-    const { format, value } = (await session.decoder?.decode(bytes, thing, NEVER)) ?? assert.fail();
+    const { bytes, source = assert.fail() } = await session.read(cart, { offset: 0, length: 10_000 }, NEVER);
+    const { format, value } = (await session.decoder?.decode(bytes, source, NEVER)) ?? assert.fail();
     assert.deepEqual(format, ["zlib", "json"]);
     assert.match(decodedLine(value), /C-2001/);
     assert.ok((await rowsBelow(namespaceAt(ROOT, "shop:search:"))).some(({ label }) => label === "紫砂壶"));

@@ -8,7 +8,7 @@ import { amqpPort } from "../../../dev/servers/neighbours/rabbitmq-shop";
 import { child } from "../../../src/core/address";
 import type { Answers } from "../../../src/core/contract/edit";
 import type { Values } from "../../../src/core/contract/system";
-import { messageOf } from "../../../src/core/failure";
+import { errorMessage } from "../../../src/core/failure";
 import { rabbitmq } from "../../../src/systems/rabbitmq/system";
 import { CutProxy } from "../../support/cut-proxy";
 import { planned, SessionEditor, told } from "../../support/editor";
@@ -68,7 +68,7 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
     const controller = new AbortController();
     return by
       .do("move", queueAt(from), answers, ({ fraction }) => fraction ?? controller.abort(), controller.signal)
-      .then((outcome) => told(outcome).join(" "), messageOf);
+      .then((outcome) => told(outcome).join(" "), errorMessage);
   }
 
   before(async () => {
@@ -145,7 +145,7 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
     const routed = await editor.plan("publish", child(TOP, "/", "exchanges", "live"), { content: "9", key: "ring" });
     await broker.fill("ring", 5);
     for (const plan of [direct, routed, moving])
-      assert.match(`${await plan.apply(() => {}, NEVER).then(told, messageOf)}`, /holds 5 of at most 5/);
+      assert.match(`${await plan.apply(() => {}, NEVER).then(told, errorMessage)}`, /holds 5 of at most 5/);
     assert.deepEqual(await broker.drainNumbers("ring"), numbers(5));
   });
 

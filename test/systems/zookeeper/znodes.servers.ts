@@ -110,7 +110,7 @@ describe("a real ZooKeeper", () => {
     const payment = child(ROOT, "shop", "config", "payment");
     const part = await session.read(payment, { offset: 4, length: 10 }, NEVER);
     assert.deepEqual(
-      [Buffer.from(part.bytes).toString(), part.total, part.thing?.name],
+      [Buffer.from(part.bytes).toString(), part.total, part.source?.name],
       ['"provider"', 64, "/shop/config/payment"],
     );
     assert.equal(part.writable, undefined);

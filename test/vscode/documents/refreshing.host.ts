@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { type Disposable, type TextDocument, Uri, workspace } from "vscode";
 import type { SessionPool } from "../../../src/connections/session-pool";
-import { bytesOf } from "../../../src/core/bytes";
-import type { Preview, Session } from "../../../src/core/contract/system";
+import { encodeUtf8 } from "../../../src/core/bytes";
+import type { DocumentPart, Session } from "../../../src/core/contract/system";
 import { Failure } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
 import { Sessions } from "../../../src/observer/sessions";
@@ -21,10 +21,10 @@ describe("documents beside an address", () => {
   let now: string | undefined;
   let reads = 0;
   const session: Pick<Session, "read" | "readValue"> = {
-    read: async (): Promise<Preview> => {
+    read: async (): Promise<DocumentPart> => {
       reads++;
       if (now === undefined) throw new Failure({ code: "unreachable", what: text("No answer.") });
-      return { bytes: bytesOf(`\0${now}`) };
+      return { bytes: encodeUtf8(`\0${now}`) };
     },
     readValue: async () => undefined,
   };
@@ -78,7 +78,7 @@ describe("documents beside an address", () => {
 
   it("are decoded anew, whatever was prepared for an editor that did not open", async () => {
     const uri = decodedUri({ source });
-    const encoded = { bytes: bytesOf("\0one"), decodable: true };
+    const encoded = { bytes: encodeUtf8("\0one"), decodable: true };
     await decoded.prepare(source, encoded);
     assert.match(await decoded.provideTextDocumentContent(uri), /one/);
     assert.equal(reads, 1);
@@ -97,6 +97,6 @@ describe("documents beside an address", () => {
     } finally {
       Date.now = clock;
     }
-    assert.equal(documents.preview(source), undefined);
+    assert.equal(documents.part(source), undefined);
   });
 });

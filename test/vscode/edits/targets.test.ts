@@ -3,7 +3,7 @@ import { child, root } from "../../../src/core/address";
 import type { Edit } from "../../../src/core/contract/edit";
 import { hasCode } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
-import { targetsOf } from "../../../src/vscode/edits/targets";
+import { selectTargets } from "../../../src/vscode/edits/targets";
 import type { ConnectionRow, NodeRow, Row } from "../../../src/vscode/tree/rows";
 
 const one: Edit = { id: "rename", title: text("Rename…"), on: ["hdfs.file", "connection"], group: "change" };
@@ -29,7 +29,7 @@ function row(name: string, kind = "hdfs.file", parent = connection("local")): No
 }
 
 const names = (edit: Edit, clicked: Row | undefined, selected: readonly Row[]): string[] =>
-  targetsOf(edit, clicked, selected).map(({ profile, path }) => [profile, ...path].join("/"));
+  selectTargets(edit, clicked, selected).map(({ profile, path }) => [profile, ...path].join("/"));
 
 describe("what an edit is about", () => {
   const [a, b, folder] = [row("a"), row("b"), row("folder", "hdfs.directory")];
@@ -54,14 +54,14 @@ describe("what an edit is about", () => {
   it("is nothing that does not fit", () => {
     assert.deepEqual(names(one, folder, [folder]), []);
     assert.throws(
-      () => targetsOf(many, a, [a, folder]),
+      () => selectTargets(many, a, [a, folder]),
       (error) => hasCode(error, "invalid") && /folder/.test(String(error)),
     );
   });
 
   it("is of one connection", () => {
     assert.throws(
-      () => targetsOf(many, a, [a, row("c", "hdfs.file", connection("other"))]),
+      () => selectTargets(many, a, [a, row("c", "hdfs.file", connection("other"))]),
       (error) => hasCode(error, "invalid") && /other/.test(String(error)),
     );
   });

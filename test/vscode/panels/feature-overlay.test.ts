@@ -33,7 +33,7 @@ function overlayOf(feature: typeof lag | typeof locks, rows: ReadonlyMap<string,
           const dispose = () => void subscribed.pop();
           return { state, set: ignore, setVisibleRows: ignore, read: ignore, refresh: ignore, dispose };
         },
-        currentOf: (system) => (system === "queues" ? [rows] : []),
+        currentSnapshots: (system) => (system === "queues" ? [rows] : []),
         mayEdit: () => feature.id === "locks",
         onDidChange: () => () => {},
       },

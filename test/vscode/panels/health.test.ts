@@ -5,7 +5,7 @@ import { english, verbatim } from "../../../src/core/text";
 import { judgeHealth } from "../../../src/features/health/judge";
 import { exportedHealth } from "../../../src/observer/exports/health-export";
 import { healthDetails } from "../../../src/vscode/panels/health/health-details";
-import { noticeOf } from "../../../src/vscode/panels/health/health-rows";
+import { buildNotice } from "../../../src/vscode/panels/health/health-rows";
 import { degraded, node, quorum, requirement, sample } from "../../features/health/samples";
 import { NEVER, say } from "../../support/session";
 
@@ -99,7 +99,7 @@ describe("a watch on the health", () => {
     const messages = [];
     let told: string | undefined;
     for (const given of samples) {
-      const notice = noticeOf(told, await judgeHealth(given, NEVER), verbatim("P"));
+      const notice = buildNotice(told, await judgeHealth(given, NEVER), verbatim("P"));
       told = notice?.told ?? told;
       if (notice) messages.push(`${notice.message.isWarning ? "!" : ""}${say(notice.message.text)}`);
     }

@@ -7,7 +7,7 @@ import { choices, frame, groupRow, rowsMessage } from "./example";
 
 const FROM = Date.UTC(2026, 11, 23, 12);
 const search: SearchView = {
-  places: [
+  locations: [
     {
       id: "cluster://shop/kafka/topics/orders",
       label: "kafka › topics/orders",
@@ -102,7 +102,7 @@ describe("the search of a panel", () => {
       [FROM + 120_000, FROM + 240_000],
     );
     await button(/^Load More/).click();
-    assert.equal((await panel.said("more")).place, "cluster://shop/kafka/topics/orders");
+    assert.equal((await panel.said("more")).location, "cluster://shop/kafka/topics/orders");
   });
 
   for (const theme of ["light", "dark", "hc-light", "hc-dark"] as const) {

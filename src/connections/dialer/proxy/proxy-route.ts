@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import type { Destination, Dial } from "../../../core/contract/server";
-import { Failure, isFailure, messageOf } from "../../../core/failure";
+import { errorMessage, Failure, isFailure } from "../../../core/failure";
 import { remembered } from "../../../core/known-secrets";
 import { type Text, text } from "../../../core/text";
 import { withForwardProxy } from "../../../systems/kit/connection/forward-proxy";
@@ -91,7 +91,7 @@ export class ProxyRoute implements Route {
       await withHandshake(socket, signal, () => socksConnect(socket, destination, { ...address, password }, timeout()));
       return socket;
     } catch (error) {
-      const reason = messageOf(error);
+      const reason = errorMessage(error);
       if (/authentication/i.test(reason)) throw this.loginRejected(password, reason);
       throw /rejected connection/.test(reason) ? farSideFailure(this, destination, reason, editor && this.fix) : error;
     }

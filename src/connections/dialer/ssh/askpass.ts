@@ -48,7 +48,7 @@ function serve(socket: Socket, answer: Answer): void {
     const [hint, prompt = "", end] = request.split("\0");
     if (end === undefined) return;
     socket.off("data", onData);
-    const response = await answer({ kind: kindOf(hint, prompt), prompt: prompt.trim() }, withdrawn.signal);
+    const response = await answer({ kind: classifyPrompt(hint, prompt), prompt: prompt.trim() }, withdrawn.signal);
     if (response !== undefined) socket.end(`${response}\n`);
   };
   socket
@@ -58,7 +58,7 @@ function serve(socket: Socket, answer: Answer): void {
     .on("close", () => withdrawn.abort());
 }
 
-function kindOf(hint: string | undefined, prompt: string): Question["kind"] {
+function classifyPrompt(hint: string | undefined, prompt: string): Question["kind"] {
   if (hint === "none") return "notice";
   return hint === "confirm" || /^The authenticity of host|\(yes\/no[^)]*\)[?:]\s*$/.test(prompt)
     ? "confirmation"

@@ -1,9 +1,9 @@
-import { Failure, type FailureCode, isFailure, messageOf } from "../../../core/failure";
+import { errorMessage, Failure, type FailureCode, isFailure } from "../../../core/failure";
 import { joinWords } from "../../../core/input/shell-words";
 import { joinSentences, type Text, text } from "../../../core/text";
 import { errorCode, serverWords } from "../../../systems/kit/network-failure";
 import { expandHome } from "../../expand-home";
-import { networkCodeOf, retryAdvice } from "../route-failures";
+import { classifyNetworkError, retryAdvice } from "../route-failures";
 import type { SshTarget } from "./command";
 
 export const sshName = ({ destination }: SshTarget): Text => text("the SSH host {0}", destination);
@@ -30,21 +30,21 @@ export function exited(target: SshTarget, output: string): Failure {
     );
   if (/Permission denied( \(|,)|authentication failures/i.test(output))
     return failure("authentication", text("The login to {0} failed.", name), output, joinSentences(fix, retryAdvice()));
-  return failure(networkCodeOf(output), text("Could not connect to {0}.", name), output, fix);
+  return failure(classifyNetworkError(output), text("Could not connect to {0}.", name), output, fix);
 }
 
 /** Preparing or running ssh threw an error. */
 export function notStarted(target: SshTarget, error: unknown): Failure {
   if (isFailure(error)) return error;
   const what = text("Could not connect to {0}.", sshName(target));
-  if (errorCode(error) === "ENOENT" && messageOf(error).startsWith("spawn ssh"))
+  if (errorCode(error) === "ENOENT" && errorMessage(error).startsWith("spawn ssh"))
     return failure(
       "unsupported",
       what,
       undefined,
       text("The program ssh was not found. Install the OpenSSH client, add it to the PATH and restart VS Code."),
     );
-  const output = error instanceof Error && "stderr" in error ? String(error.stderr) : messageOf(error);
+  const output = error instanceof Error && "stderr" in error ? String(error.stderr) : errorMessage(error);
   return failure("invalid", what, output, tryInTerminal(target), target.config ? "sshConfig" : "ssh");
 }
 

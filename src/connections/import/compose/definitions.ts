@@ -11,17 +11,17 @@ export type Definition = Readonly<Record<string, unknown>>;
 const REPLACE = "!";
 const MAX_EXTENDS = 10;
 
-export const recordOf = (value: unknown): Definition => (isRecord(value) ? value : {});
-export const itemsOf = (value: unknown): readonly unknown[] => [value ?? []].flat();
+export const asRecord = (value: unknown): Definition => (isRecord(value) ? value : {});
+export const asList = (value: unknown): readonly unknown[] => [value ?? []].flat();
 
 /** The services of a file, by name. */
 export const loadDefinitions = async (file: string, context: ImportContext): Promise<Definition> =>
   (await context.load(file, parseServices)) ?? {};
 
 function parseServices(content: string): Definition {
-  const documents = parseYaml(content, markReplacements).map(recordOf);
+  const documents = parseYaml(content, markReplacements).map(asRecord);
   // The first version of the format has its services at the top.
-  return Object.assign({}, ...documents.map((document) => recordOf(document.services ?? document)));
+  return Object.assign({}, ...documents.map((document) => asRecord(document.services ?? document)));
 }
 
 function markReplacements(document: Document): void {
@@ -42,16 +42,16 @@ export function merge(base: Definition, override: Definition): Definition {
     const inherited = merged.get(key);
     if (key.startsWith(REPLACE) && value === null) merged.delete(key.slice(REPLACE.length));
     else if (key.startsWith(REPLACE)) merged.set(key.slice(REPLACE.length), value);
-    else if (key === "environment") merged.set(key, merge(environmentOf(inherited), environmentOf(value)));
-    else if (key === "ports" || key === "env_file") merged.set(key, [...itemsOf(inherited), ...itemsOf(value)]);
+    else if (key === "environment") merged.set(key, merge(parseEnvironment(inherited), parseEnvironment(value)));
+    else if (key === "ports" || key === "env_file") merged.set(key, [...asList(inherited), ...asList(value)]);
     else merged.set(key, isRecord(value) && isRecord(inherited) ? merge(inherited, value) : value);
   }
   return Object.fromEntries(merged);
 }
 
 /** A variable without a value is null. */
-export function environmentOf(value: unknown): Definition {
-  if (!Array.isArray(value)) return recordOf(value);
+export function parseEnvironment(value: unknown): Definition {
+  if (!Array.isArray(value)) return asRecord(value);
   const entries = value.map((entry) => (typeof entry === "string" ? entry.split("=") : []));
   return Object.fromEntries(entries.map(([name, ...rest]) => [name, rest.length ? rest.join("=") : null]));
 }
@@ -65,7 +65,7 @@ export async function withExtends(
 ): Promise<Definition> {
   if (!(name in definitions) || depth > MAX_EXTENDS)
     throw skipped(text("The service that it extends cannot be resolved."));
-  const own = recordOf(definitions[name]);
+  const own = asRecord(definitions[name]);
   if (!own.extends) return merge({}, own);
   const target = isRecord(own.extends) ? own.extends : { service: own.extends };
   const from = typeof target.file === "string" ? resolve(dirname(file), target.file) : file;

@@ -1,6 +1,6 @@
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import { text } from "../../../core/text";
-import { connectionOf, PORTS, splitList } from "../build-connection";
+import { buildConnection, PORTS, splitList } from "../build-connection";
 import { skipped } from "../context";
 import type { Service } from "./service";
 
@@ -13,7 +13,7 @@ interface Listener {
 const setting = (service: Service, name: string) => service.variable(`KAFKA_CFG_${name}`, `KAFKA_${name}`);
 
 /** Brokers with the same value belong to one cluster. */
-const clusterOf = (service: Service): string =>
+const identifyCluster = (service: Service): string =>
   setting(service, "ZOOKEEPER_CONNECT") ??
   setting(service, "CONTROLLER_QUORUM_VOTERS")?.replace(/localhost|127\.0\.0\.1/, service.name) ??
   setting(service, "CONTROLLER_QUORUM_BOOTSTRAP_SERVERS") ??
@@ -24,14 +24,14 @@ const clusterOf = (service: Service): string =>
 export function kafkaCluster(service: Service, all: readonly Service[]): readonly FoundConnection[] {
   const isClient = service.command.some((word) => /kafka-(topics|console)|^rpk$/.test(word));
   if (setting(service, "PROCESS_ROLES") === "controller") return [];
-  const [own] = listenersOf(service);
+  const [own] = findListeners(service);
   if (!own && isClient) return [];
   if (!own) throw skipped(text("No advertised listener is published at a fixed port of the host."));
-  const brokers = all.filter((other) => other.kind === "kafka" && clusterOf(other) === clusterOf(service));
-  const listeners = brokers.flatMap((broker) => listenersOf(broker).filter(({ name }) => name === own.name));
+  const brokers = all.filter((other) => other.kind === "kafka" && identifyCluster(other) === identifyCluster(service));
+  const listeners = brokers.flatMap((broker) => findListeners(broker).filter(({ name }) => name === own.name));
   const protocols = splitList(setting(service, "LISTENER_SECURITY_PROTOCOL_MAP")?.toUpperCase());
   const protocol = protocols.find((entry) => entry.startsWith(`${own.name}:`))?.split(":")[1] ?? own.name;
-  const { sasl, user, password } = protocol.startsWith("SASL") ? loginOf(service, own.name) : {};
+  const { sasl, user, password } = protocol.startsWith("SASL") ? parseLogin(service, own.name) : {};
   const mapped = listeners.filter(needsMapping);
   if (mapped.some(({ advertised }) => /[${]/.test(advertised)))
     throw skipped(text("The {0} address is invalid or has an unresolved placeholder.", "kafka"));
@@ -42,20 +42,20 @@ export function kafkaCluster(service: Service, all: readonly Service[]): readonl
     ssl,
     sasl: user && sasl,
     user,
-    "registry.url": registryOf(brokers, all),
+    "registry.url": findRegistry(brokers, all),
   };
   const notes = [
     ...(sasl && !user ? [text("The listener needs a SASL login ({0}) that is not in the file.", sasl)] : []),
     ...(ssl ? [text("Certificates in the container are not imported.")] : []),
   ];
-  return [connectionOf("kafka", { values, secrets: { password }, notes })];
+  return [buildConnection("kafka", { values, secrets: { password }, notes })];
 }
 
 const needsMapping = ({ advertised, published }: Listener): boolean =>
   advertised.replace("127.0.0.1:", "localhost:") !== published.replace("127.0.0.1:", "localhost:");
 
 /** The listeners that can be reached from the host, first those that are meant for it. */
-function listenersOf(service: Service): readonly Listener[] {
+function findListeners(service: Service): readonly Listener[] {
   const bound = setting(service, "LISTENERS") ?? service.flag("--kafka-addr");
   const host = setting(service, "ADVERTISED_HOST_NAME") ?? "localhost";
   const explicit = setting(service, "ADVERTISED_LISTENERS") ?? service.flag("--advertise-kafka-addr");
@@ -79,7 +79,7 @@ const parseListeners = (list: string | undefined) =>
     return port ? { name: name.toUpperCase(), host, port } : [];
   });
 
-function loginOf(service: Service, listener: string): { sasl?: string; user?: string; password?: string } {
+function parseLogin(service: Service, listener: string): { sasl?: string; user?: string; password?: string } {
   const prefix = `LISTENER_NAME_${listener}_`;
   const enabled = setting(service, `${prefix}SASL_ENABLED_MECHANISMS`) ?? setting(service, "SASL_ENABLED_MECHANISMS");
   const [mechanism = "PLAIN"] = splitList(enabled);
@@ -93,7 +93,7 @@ function loginOf(service: Service, listener: string): { sasl?: string; user?: st
   };
 }
 
-function registryOf(brokers: readonly Service[], all: readonly Service[]): string | undefined {
+function findRegistry(brokers: readonly Service[], all: readonly Service[]): string | undefined {
   const names = brokers.flatMap(({ name, hostname }) => [name, hostname]);
   const servesBrokers = ({ kind, variable }: Service) => {
     const store = variable("SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS", "SCHEMA_REGISTRY_KAFKA_BROKERS");

@@ -9,15 +9,15 @@ export function publishedAddress(entry: unknown, port: string, expand: (value: u
     ? [entry.host_ip, entry.published, entry.target, entry.protocol].map(expand)
     : (SHORT_SYNTAX.exec(expand(entry).trim())?.slice(1) ?? []);
   if (!published || (protocol && protocol.toLowerCase() !== "tcp")) return undefined;
-  if (published.startsWith("$")) return target === port ? `${hostOf(ip)}:${published}` : undefined;
+  if (published.startsWith("$")) return target === port ? `${normalizeHost(ip)}:${published}` : undefined;
   const [first = 0, last = first] = target.split("-").map(Number);
   const [start = 0, end = start] = published.split("-").map(Number);
   const offset = Number(port) - first;
   const isFixed = start > 0 && end - start === last - first;
-  return isFixed && offset >= 0 && Number(port) <= last ? `${hostOf(ip)}:${start + offset}` : undefined;
+  return isFixed && offset >= 0 && Number(port) <= last ? `${normalizeHost(ip)}:${start + offset}` : undefined;
 }
 
-function hostOf(ip: string): string {
+function normalizeHost(ip: string): string {
   const bare = ip.replace(/^\[|\]$/g, "");
   if (["", "0.0.0.0", "::"].includes(bare)) return "localhost";
   return bare.includes(":") && !bare.startsWith("$") ? `[${bare}]` : bare;

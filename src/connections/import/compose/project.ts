@@ -1,7 +1,7 @@
 import { dirname, join } from "node:path";
 import type { ImportContext } from "../context";
 import { loadVariables } from "../env-variables";
-import { type Definition, loadDefinitions, merge, recordOf, withExtends } from "./definitions";
+import { asRecord, type Definition, loadDefinitions, merge, withExtends } from "./definitions";
 import { SERVERS } from "./servers";
 import { loadService, type Service } from "./service";
 
@@ -35,7 +35,7 @@ async function mergedDefinitions(file: string, context: ImportContext): Promise<
   });
   if (!variant) return merge(own, await sibling(`${stem}.override`));
   const isComplete = Object.values(own)
-    .map(recordOf)
+    .map(asRecord)
     .every((service) => service.image || service.build || service.extends);
   return isComplete && variant !== ".override" ? own : merge(await sibling(stem), own);
 }

@@ -1,7 +1,7 @@
 // How the usual images of each system are configured.
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import { text } from "../../../core/text";
-import { connectionOf, type Details, PORTS } from "../build-connection";
+import { buildConnection, type Details, PORTS } from "../build-connection";
 import { kafkaCluster } from "./kafka";
 import { type Kind, requirePublished, type Service } from "./service";
 
@@ -27,7 +27,7 @@ const redis: Reader = (service) => {
   const ignored = command.filter(
     (word) => word !== password && /^(\/.*\.conf|--aclfile|--tls-[a-z-]+-file)$/.test(word),
   );
-  return [connectionOf("redis", { values: { url }, ignored, ...login })];
+  return [buildConnection("redis", { values: { url }, ignored, ...login })];
 };
 
 const mongodb: Reader = (service) => {
@@ -45,7 +45,7 @@ const mongodb: Reader = (service) => {
     "MONGODB_INITDB_ROOT_PASSWORD",
     "MONGODB_ROOT_PASSWORD",
   );
-  return [connectionOf("mongodb", { values: { url, user }, ...login })];
+  return [buildConnection("mongodb", { values: { url, user }, ...login })];
 };
 
 const rabbitmq: Reader = (service) => {
@@ -55,25 +55,27 @@ const rabbitmq: Reader = (service) => {
     amqp: amqp?.endsWith(`:${PORTS.rabbitmq}`) ? undefined : amqp,
     user: service.variable("RABBITMQ_DEFAULT_USER", "RABBITMQ_USERNAME"),
   };
-  return [connectionOf("rabbitmq", { values, ...passwordIn(service, "RABBITMQ_DEFAULT_PASS", "RABBITMQ_PASSWORD") })];
+  return [
+    buildConnection("rabbitmq", { values, ...passwordIn(service, "RABBITMQ_DEFAULT_PASS", "RABBITMQ_PASSWORD") }),
+  ];
 };
 
 const cassandra: Reader = (service) => {
   const { variable } = service;
   const servers = [requirePublished(service, variable("CASSANDRA_CQL_PORT_NUMBER") ?? PORTS.cassandra)];
   const user = variable("CASSANDRA_USER") ?? (variable("CASSANDRA_PASSWORD") && "cassandra");
-  return [connectionOf("cassandra", { values: { servers, user }, ...passwordIn(service, "CASSANDRA_PASSWORD") })];
+  return [buildConnection("cassandra", { values: { servers, user }, ...passwordIn(service, "CASSANDRA_PASSWORD") })];
 };
 
 const zookeeper: Reader = (service) => {
   const port = service.variable("ZOOKEEPER_CLIENT_PORT", "ZOO_PORT_NUMBER", "ZOO_PORT") ?? PORTS.zookeeper;
-  return [connectionOf("zookeeper", { values: { servers: [requirePublished(service, port)] } })];
+  return [buildConnection("zookeeper", { values: { servers: [requirePublished(service, port)] } })];
 };
 
 const memcached: Reader = (service) => {
   const server = requirePublished(service, service.flag("-p") ?? service.flag("--port") ?? PORTS.memcached);
   const user = service.variable("MEMCACHED_USERNAME");
-  return [connectionOf("memcached", { values: { server, user }, ...passwordIn(service, "MEMCACHED_PASSWORD") })];
+  return [buildConnection("memcached", { values: { server, user }, ...passwordIn(service, "MEMCACHED_PASSWORD") })];
 };
 
 /** One image serves all roles. Ports above 50000 are those of Hadoop 2. */
@@ -89,7 +91,7 @@ const hadoop: Reader = (service, all) => {
     );
   const notes = dataNodes.length ? [] : [text("No DataNode port is published, so reading files may fail.")];
   return [
-    connectionOf("hdfs", { values: { url: `http://${address}`, hostMap: Object.fromEntries(dataNodes) }, notes }),
+    buildConnection("hdfs", { values: { url: `http://${address}`, hostMap: Object.fromEntries(dataNodes) }, notes }),
   ];
 };
 

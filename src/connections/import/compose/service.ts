@@ -3,7 +3,7 @@ import { text } from "../../../core/text";
 import { type ImportContext, type Properties, skipped } from "../context";
 import { loadVariables } from "../env-variables";
 import { expand, shellVariables } from "../placeholders";
-import { type Definition, environmentOf, itemsOf, recordOf } from "./definitions";
+import { asList, asRecord, type Definition, parseEnvironment } from "./definitions";
 import { publishedAddress } from "./ports";
 
 /** Whole names, so that kafka-ui, mongo-express and redis_exporter do not match. */
@@ -53,11 +53,11 @@ export async function loadService(
   const kind = IMAGES.find(([, pattern]) => pattern.test(image))?.[0];
   if (!kind) return undefined;
   const environment = new Map<string, string>();
-  for (const entry of itemsOf(definition.env_file)) {
-    const file = resolve(folder, interpolate(recordOf(entry).path ?? entry));
+  for (const entry of asList(definition.env_file)) {
+    const file = resolve(folder, interpolate(asRecord(entry).path ?? entry));
     for (const [key, value] of await loadVariables(file, context)) environment.set(key, value);
   }
-  for (const [key, value] of Object.entries(environmentOf(definition.environment)))
+  for (const [key, value] of Object.entries(parseEnvironment(definition.environment)))
     environment.set(key, interpolate(value ?? `\${${key}}`));
   const words = [definition.entrypoint, definition.command].flatMap((part) =>
     Array.isArray(part) ? part.map(interpolate) : splitWords(interpolate(part)),
@@ -80,7 +80,7 @@ export async function loadService(
     published: (port) =>
       definition.network_mode === "host"
         ? `localhost:${port}`
-        : itemsOf(definition.ports)
+        : asList(definition.ports)
             .map((entry) => publishedAddress(entry, port, interpolate))
             .findLast(Boolean),
   };

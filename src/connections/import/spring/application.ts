@@ -26,14 +26,14 @@ export async function importSpring(files: readonly string[], context: ImportCont
   const dotenv = await loadVariables(join(projectFolder(folder), ".env"), context);
   const activeIn = (profiles: readonly string[]) =>
     documents.filter(({ conditions }) => conditions.every((condition) => matches(condition, profiles)));
-  const configOf = (active: readonly Document[]) =>
+  const buildConfig = (active: readonly Document[]) =>
     new SpringConfig(
       active.map(({ properties }) => properties),
       folder,
       context.env,
       dotenv,
     );
-  const base = configOf(activeIn([]));
+  const base = buildConfig(activeIn([]));
   const named = documents.flatMap(({ conditions }) => conditions.flatMap((condition) => condition.split(/[,|]/)));
   const choices = new Set([
     base.get("spring.profiles.active")?.replace(/.*[@$].*/s, "") || "default",
@@ -47,11 +47,11 @@ export async function importSpring(files: readonly string[], context: ImportCont
       profile,
       ...splitList(base.get(`spring.profiles.group.${profile}`)),
     ]);
-    const rank = ({ file }: Document) => profiles.indexOf(profileOf(file) ?? "");
+    const rank = ({ file }: Document) => profiles.indexOf(parseProfileName(file) ?? "");
     const active = activeIn(profiles).sort((a, b) => rank(a) - rank(b));
     const file = active.at(-1)?.file;
     if (!file) continue;
-    const config = configOf(active);
+    const config = buildConfig(active);
     for (const read of SPRING_CLIENTS) {
       await context.section({ file, section: choice === "default" ? undefined : choice }, () => {
         const added = read(config, context).filter((found) => !seen.some((other) => isDeepStrictEqual(found, other)));
@@ -62,7 +62,7 @@ export async function importSpring(files: readonly string[], context: ImportCont
   }
 }
 
-const profileOf = (file: string): string | undefined =>
+const parseProfileName = (file: string): string | undefined =>
   /^(?:application|bootstrap)-(.+)\.\w+$/.exec(basename(file))?.[1];
 
 async function loadDocuments(folder: string, files: readonly string[], context: ImportContext): Promise<Document[]> {
@@ -74,7 +74,7 @@ async function loadDocuments(folder: string, files: readonly string[], context: 
     for (const properties of (await context.load(file, isProperties(file) ? propertiesDocuments : yamlDocuments)) ??
       []) {
       const own = [...properties].find(([name]) => ACTIVATION_KEYS.includes(canonical(name)))?.[1];
-      documents.push({ file, properties, conditions: [profileOf(file) || [], own || []].flat() });
+      documents.push({ file, properties, conditions: [parseProfileName(file) || [], own || []].flat() });
     }
   }
   return documents;

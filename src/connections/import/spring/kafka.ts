@@ -21,7 +21,11 @@ const TYPED_PROPERTIES = [
 export function springKafka(config: SpringConfig, parsers: Parsers): readonly FoundConnection[] {
   const configured = CLIENTS.filter((client) => config.namesBelow(client).length);
   const found = (configured.length ? configured : [COMMON]).flatMap((client) => {
-    const properties = new Map([...jaas(config), ...propertiesOf(config, COMMON), ...propertiesOf(config, client)]);
+    const properties = new Map([
+      ...jaas(config),
+      ...collectProperties(config, COMMON),
+      ...collectProperties(config, client),
+    ]);
     if (!properties.get(BOOTSTRAP)) return [];
     const bundle = sslBundle(config, config.get(`${client}.ssl.bundle`, `${COMMON}.ssl.bundle`));
     return withDetails(kafkaConnection(parsers, properties), bundle);
@@ -30,7 +34,7 @@ export function springKafka(config: SpringConfig, parsers: Parsers): readonly Fo
   return found.map((connection) => withDetails(connection, { ignored }));
 }
 
-function propertiesOf(config: SpringConfig, prefix: string): Map<string, string> {
+function collectProperties(config: SpringConfig, prefix: string): Map<string, string> {
   const properties = new Map<string, string>();
   const copy = (name: string, from: string) => {
     const value = config.get(from);

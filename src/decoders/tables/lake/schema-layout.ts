@@ -74,8 +74,8 @@ const zoneConverter =
     typeof value === "string" ? value.replace(/(T[\d:.]+)Z?$/, `$1${zone}`) : value;
 
 function structConverter(fields: readonly SchemaField[], stored: readonly StoredField[]): Convert {
-  const sourceOf = sourceIn(stored);
-  const members = fields.map((field) => ({ name: field.name, source: sourceOf(field) }));
+  const findSource = sourceIn(stored);
+  const members = fields.map((field) => ({ name: field.name, source: findSource(field) }));
   const read = (struct: ReadonlyMap<Decoded, Decoded>, source: CellSource): Decoded => {
     if ("value" in source) return source.value ?? null;
     const { index, convert = unchanged } = source;

@@ -1,4 +1,4 @@
-import { utf8, viewOf } from "../../../core/bytes";
+import { toDataView, utf8 } from "../../../core/bytes";
 import { Decimal, type Decoded, Tagged } from "../../../core/decoded";
 import { text } from "../../../core/text";
 import { type Budget, DecodeError, nestedTooDeeply } from "../../budget";
@@ -148,11 +148,11 @@ function valueReader(stripe: Stripe, id: number, type: OrcType, depth: number): 
     }
     case "float": {
       const data = need(STREAMS.data);
-      return () => shortFloat(viewOf(data.take(4)).getFloat32(0, true));
+      return () => shortFloat(toDataView(data.take(4)).getFloat32(0, true));
     }
     case "double": {
       const data = need(STREAMS.data);
-      return () => viewOf(data.take(8)).getFloat64(0, true);
+      return () => toDataView(data.take(8)).getFloat64(0, true);
     }
     case "string":
     case "varchar":

@@ -1,5 +1,5 @@
 import { type ColumnChunk as ChunkHead, type ColumnMetaData, readOffsetIndex } from "hyparquet";
-import { viewOf } from "../../../core/bytes";
+import { toDataView } from "../../../core/bytes";
 import type { Decoded } from "../../../core/decoded";
 import { text } from "../../../core/text";
 import { asDecodeError, Budget, DecodeError, endsEarly, LimitError } from "../../budget";
@@ -180,7 +180,7 @@ export class ColumnChunk {
     const bytes = await this.source.read(Number(offset), length, signal);
     try {
       skipStruct(new Reader(bytes, new Budget()));
-      const { page_locations: pages } = readOffsetIndex({ view: viewOf(bytes), offset: 0 });
+      const { page_locations: pages } = readOffsetIndex({ view: toDataView(bytes), offset: 0 });
       const starts = pages.map((page) => ({ offset: Number(page.offset), row: Number(page.first_row_index) }));
       if (starts.length === 0) return false;
       this.pageStarts = starts;

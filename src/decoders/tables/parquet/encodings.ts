@@ -1,6 +1,6 @@
 import type { Encoding, SchemaElement } from "hyparquet";
 import { alpDecode } from "hyparquet/src/alp.js";
-import { viewOf } from "../../../core/bytes";
+import { toDataView } from "../../../core/bytes";
 import { text } from "../../../core/text";
 import { DecodeError, endsEarly } from "../../budget";
 import { Reader } from "../../reader";
@@ -76,7 +76,7 @@ export function plainReader(reader: Reader, element: SchemaElement): NextValue {
   if (type === "BOOLEAN") return bitReader(reader);
   if (type === "INT32") return () => reader.int32(true);
   if (type === "INT64") return () => reader.int64(true);
-  if (type === "FLOAT") return () => viewOf(reader.take(4)).getFloat32(0, true);
+  if (type === "FLOAT") return () => toDataView(reader.take(4)).getFloat32(0, true);
   if (type === "DOUBLE") return () => reader.float64(true);
   const width = fixedWidth(element);
   return () => reader.take(width ?? reader.uint32(true));
@@ -134,6 +134,6 @@ function alpReader(reader: Reader, element: SchemaElement): NextValue {
   const count = new Reader(bytes.subarray(3)).uint32(true);
   reader.budget.decompress(count * 8);
   // In memory of its own: hyparquet can reach beyond a view of a larger one.
-  const view = viewOf(new Uint8Array(bytes));
+  const view = toDataView(new Uint8Array(bytes));
   return toNextValue(alpDecode({ view, offset: 0 }, count, element.type ?? "DOUBLE").values());
 }

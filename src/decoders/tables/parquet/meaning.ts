@@ -1,5 +1,5 @@
 import type { SchemaElement } from "hyparquet";
-import { isReadable, utf8, viewOf } from "../../../core/bytes";
+import { isReadable, toDataView, utf8 } from "../../../core/bytes";
 import { Decimal, type Decoded, exactInteger } from "../../../core/decoded";
 import { float16 } from "../../float16";
 import { shortFloat } from "../../short-float";
@@ -114,7 +114,7 @@ function asText(stored: Stored): Decoded {
 /** Nanoseconds of the day, and the day by the Julian calendar's count. Whether that is UTC, its writers do not say. */
 function int96(stored: Stored): bigint {
   const raw = bytes(stored);
-  const view = viewOf(raw);
+  const view = toDataView(raw);
   const days = BigInt(view.getInt32(8, true) - 2_440_588);
   return days * 86_400_000_000_000n + view.getBigInt64(0, true);
 }
@@ -123,7 +123,7 @@ function int96(stored: Stored): bigint {
 function interval(stored: Stored): Decoded {
   const raw = bytes(stored);
   if (raw.length !== 12) return raw.slice();
-  const view = viewOf(raw);
+  const view = toDataView(raw);
   return `P${view.getUint32(0, true)}M${view.getUint32(4, true)}DT${view.getUint32(8, true) / 1000}S`;
 }
 

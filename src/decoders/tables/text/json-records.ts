@@ -15,7 +15,7 @@ export interface JsonRecords extends Omit<RecordSyntax, "toRow"> {
   readonly format: "json" | "jsonl";
   readonly begin: number;
   /** The value in a record, without what separates it from the others. */
-  contentOf(record: Buffer): Buffer;
+  extractContent(record: Buffer): Buffer;
   /** Whether the end of the list has not been seen. */
   isOpen(): boolean;
 }
@@ -45,7 +45,7 @@ export function jsonRecords({ sample, begin }: TextFile): JsonRecords {
     begin,
     findEnd: (bytes, from) => bytes.indexOf(lineBreak, from) + 1 || -1,
     isFiller: isJsonSpace,
-    contentOf: (record) => record.subarray(0, record.findLastIndex((byte) => !isJsonSpace(byte)) + 1),
+    extractContent: (record) => record.subarray(0, record.findLastIndex((byte) => !isJsonSpace(byte)) + 1),
     isOpen: () => false,
   };
 }
@@ -61,7 +61,7 @@ function values(begin: number, isList: boolean): JsonRecords {
       return endOfValue(bytes, at);
     },
     isFiller: isSeparator,
-    contentOf: (record) => {
+    extractContent: (record) => {
       const start = skip(record, 0, isSeparator);
       const end = record.at(-1) === CLOSE_OBJECT ? -1 : endOfValue(record, start);
       return record.subarray(start, end < 0 ? undefined : end);

@@ -3,13 +3,13 @@ import {
   binary,
   type Convention,
   combinedToken,
+  describeOtherValue,
   FREE,
   guess,
   type HashEntry,
   holder,
   type InterpretedLock,
   notShaped,
-  otherThing,
   readString,
   shape,
   shownToken,
@@ -65,7 +65,7 @@ export const bullmqQueue: Convention = {
   title: text("BullMQ's active jobs"),
   reads: (name) => ({
     entries: [
-      { key: name, as: "list", most: JOBS },
+      { key: name, as: "list", max: JOBS },
       { key: `${ACTIVE.exec(name)?.[1] ?? name}:meta`, as: "hash" },
     ],
   }),
@@ -78,7 +78,7 @@ export const bullmqQueue: Convention = {
     if (queue === undefined || jobs?.type !== "list" || !own) return [];
     return jobs.items.map((job) => `${queue}:${binary(job)}:lock`);
   },
-  read: (_, [jobs]) => (!jobs || jobs.type === "none" ? FREE : notShaped(otherThing(jobs))),
+  read: (_, [jobs]) => (!jobs || jobs.type === "none" ? FREE : notShaped(describeOtherValue(jobs))),
 };
 
 const isOwn = (field: string, value: string): boolean => field === "version" && value.startsWith("bullmq");
@@ -155,7 +155,7 @@ export const sidekiqUniqueJobs: Convention = {
   read(name, [locked, queued, primed]): InterpretedLock {
     if (!locked || locked.type === "none") return FREE;
     const holders = locked.type === "hash" ? parseJobs(locked) : undefined;
-    if (locked.type !== "hash" || !holders) return notShaped(otherThing(locked));
+    if (locked.type !== "hash" || !holders) return notShaped(describeOtherValue(locked));
     const items = [primed, queued].flatMap((list) => (list?.type === "list" ? list.items : []));
     const count = [primed, queued].reduce((sum, list) => sum + (list?.type === "list" ? list.length : 0), 0);
     return {

@@ -4,11 +4,11 @@ import {
   binary,
   type Convention,
   combinedToken,
+  describeOtherValue,
   guess,
   type HeldLock,
   type InterpretedLock,
   notShaped,
-  otherThing,
   QUEUE_EMPTY,
   type Recognised,
   shape,
@@ -102,7 +102,7 @@ function queueLock(recipe: Recipe): Convention {
     },
     read(_, [entry]): InterpretedLock {
       if (!entry || entry.type === "none" || (entry.type === "children" && !entry.length)) return QUEUE_EMPTY;
-      if (entry.type !== "children") return notShaped(otherThing(entry));
+      if (entry.type !== "children") return notShaped(describeOtherValue(entry));
       return heldBy(entry, holdersIn(entry.children, recipe), recipe);
     },
   };
@@ -171,7 +171,7 @@ const KAZOO_QUEUE = "-__lock__";
 
 /** Curator's semaphore has two nodes: `leases` with the permits, and `locks` with the queue for the next one. */
 const beside = (name: string) =>
-  name.endsWith("/locks") ? [{ key: name.replace(/locks$/, "leases"), as: "children" as const, most: 1 }] : [];
+  name.endsWith("/locks") ? [{ key: name.replace(/locks$/, "leases"), as: "children" as const, max: 1 }] : [];
 
 export const curatorSemaphore: Convention = {
   id: "curator-semaphore",
@@ -188,7 +188,7 @@ export const curatorSemaphore: Convention = {
   },
   read(_, [leases, queue]): InterpretedLock {
     if (!leases || leases.type === "none" || (leases.type === "children" && !leases.length)) return QUEUE_EMPTY;
-    if (leases.type !== "children") return notShaped(otherThing(leases));
+    if (leases.type !== "children") return notShaped(describeOtherValue(leases));
     const waiting = queue?.type === "children" ? queue.children : [];
     // The first client in the queue has already created its lease, and waits until few enough leases exist.
     const isLastWaiting = leases.length > 1 && waiting[0] && leases.children.at(-1)?.session === waiting[0].session;
@@ -227,7 +227,7 @@ export const kazooSemaphore: Convention = {
   },
   read(_, [entry, queue]): InterpretedLock {
     if (!entry || entry.type === "none" || (entry.type === "children" && !entry.length)) return QUEUE_EMPTY;
-    if (entry.type !== "children") return notShaped(otherThing(entry));
+    if (entry.type !== "children") return notShaped(describeOtherValue(entry));
     const waiting = queue?.type === "children" ? queue.children : [];
     const permits = parsePermits(entry);
     return {

@@ -3,12 +3,12 @@ import { text } from "../../../core/text";
 import {
   binary,
   type Convention,
+  describeOtherValue,
   FREE,
   hashGuard,
   holder,
   type InterpretedLock,
   notShaped,
-  otherThing,
   shape,
   shownToken,
   stringGuard,
@@ -35,7 +35,7 @@ export function ownConvention(own: OwnConvention): Convention {
     read(name, [entry, beside]): InterpretedLock {
       if (!entry || entry.type === "none") return FREE;
       const parts = parseParts(own, entry);
-      if (!parts || (entry.type !== "string" && entry.type !== "hash")) return notShaped(otherThing(entry));
+      if (!parts || (entry.type !== "string" && entry.type !== "hash")) return notShaped(describeOtherValue(entry));
       const { value, token } = parts;
       const besideValue = wholeString(beside);
       const fencing = side === undefined ? parts.fencing : besideValue && shownToken(besideValue);

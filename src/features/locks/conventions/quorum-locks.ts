@@ -5,11 +5,11 @@ import {
   binary,
   type Convention,
   combinedToken,
+  describeOtherValue,
   FREE,
   holder,
   type InterpretedLock,
   notShaped,
-  otherThing,
   readString,
   shape,
   shownToken,
@@ -61,7 +61,7 @@ export const medallionReadWrite: Convention = {
     const other = [writer, readers].find(
       (entry, index) => entry && entry.type !== "none" && entry.type !== ["string", "set"][index],
     );
-    if (other) return notShaped(otherThing(other));
+    if (other) return notShaped(describeOtherValue(other));
     const value = writer?.type === "string" ? binary(writer.value) : undefined;
     const waits = value?.endsWith(WAITING) ?? false;
     const reading = readers?.type === "set" ? readers.members.map((member) => parseHolder(binary(member), "read")) : [];
@@ -127,7 +127,7 @@ export const rueidislock: Convention = {
     const best = largest(entries);
     if (!best) {
       const other = entries.find((entry) => entry.type !== "none" && entry.type !== "string");
-      return other ? notShaped(otherThing(other)) : FREE;
+      return other ? notShaped(describeOtherValue(other)) : FREE;
     }
     const [value, mine] = best;
     const taken = entries.filter((entry) => entry.type === "string").length;

@@ -6,6 +6,7 @@ import {
   type Convention,
   combinedToken,
   decimal,
+  describeOtherValue,
   FREE,
   type HashEntry,
   type HeldLock,
@@ -13,7 +14,6 @@ import {
   holder,
   type InterpretedLock,
   notShaped,
-  otherThing,
   prefixed,
   type ReadContext,
   type Reads,
@@ -58,7 +58,7 @@ export const redissonLock: Convention = {
   read(name, [entry, queue, deadlines, token], around): InterpretedLock {
     if (!entry || entry.type === "none") return FREE;
     const holder = entry.type === "hash" ? parseHolder(entry) : undefined;
-    if (entry.type !== "hash" || !holder) return notShaped(otherThing(entry));
+    if (entry.type !== "hash" || !holder) return notShaped(describeOtherValue(entry));
     const held: HeldLock = {
       state: "held",
       holders: [holder],
@@ -171,7 +171,7 @@ export const redissonReadWrite: Convention = {
   read(name, [entry], around): InterpretedLock {
     if (!entry || entry.type === "none") return FREE;
     const content = entry.type === "hash" ? parseReadWriteLock(entry) : undefined;
-    if (entry.type !== "hash" || !content) return notShaped(otherThing(entry));
+    if (entry.type !== "hash" || !content) return notShaped(describeOtherValue(entry));
     const { mode, holders } = content;
     const complete = entry.fields.length === entry.length;
     return {
@@ -258,7 +258,7 @@ export const redissonPermits: Convention = {
   read(name, [taken, left], around): InterpretedLock {
     if (!taken || taken.type === "none" || (taken.type === "sortedSet" && taken.length === 0)) return FREE;
     const permits = parsePermits(taken);
-    if (taken.type !== "sortedSet" || !permits) return notShaped(otherThing(taken));
+    if (taken.type !== "sortedSet" || !permits) return notShaped(describeOtherValue(taken));
     const free = decimal(left);
     const holders = permits.map(([id, until]) =>
       holder(id, [{ part: "permit", value: id }], until >= NEVER ? {} : { until }),

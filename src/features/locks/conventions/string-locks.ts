@@ -2,11 +2,11 @@ import { text, verbatim } from "../../../core/text";
 import {
   bytesOfBinary,
   type Convention,
+  describeOtherValue,
   FREE,
   guess,
   type InterpretedLock,
   notShaped,
-  otherThing,
   type Recognised,
   readString,
   shape,
@@ -256,7 +256,7 @@ export const pythonRedisLock: Convention = {
   reads: (name) => ({
     entries: [
       { key: name, as: "string" },
-      { key: signalKey(name), as: "list", most: 1 },
+      { key: signalKey(name), as: "list", max: 1 },
     ],
   }),
   read(name, [entry]): InterpretedLock {
@@ -289,5 +289,5 @@ export const plainKey: Convention = {
   ...unknownConvention,
   id: "plain",
   title: text("Not a lock"),
-  read: (_, [entry]) => (!entry || entry.type === "none" ? FREE : notShaped(otherThing(entry))),
+  read: (_, [entry]) => (!entry || entry.type === "none" ? FREE : notShaped(describeOtherValue(entry))),
 };

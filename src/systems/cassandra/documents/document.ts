@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
-import type { Preview, Range } from "../../../core/contract/system";
+import type { DocumentPart, Range } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
 import { nothingAt } from "../../../core/failure";
@@ -34,7 +34,7 @@ export async function readCql(
   part: string | undefined,
   range: Range,
   signal: AbortSignal,
-): Promise<Preview> {
+): Promise<DocumentPart> {
   const described = await describe(view, target, signal).catch(orUnsupported);
   const table = target.is === "table" ? target.table : undefined;
   const statements = described ?? (await outline(view, target.keyspace, table, signal));
@@ -75,7 +75,7 @@ export async function readRows(
   range: Range,
   signal: AbortSignal,
   decoder: ValueDecoder | undefined,
-): Promise<Preview> {
+): Promise<DocumentPart> {
   const columns = await requireColumns(view, { keyspace, table }, signal);
   const all = [...columns.partition, ...columns.clustering, ...columns.fixed, ...columns.regular];
   const where = buildWhere(columns, partition, row);
@@ -109,7 +109,7 @@ export async function readRows(
     const read = await Promise.all(rows.map(decodeRow));
     const [first = null] = read;
     return {
-      json: decodedJson(isRow ? first : read, { most: MAX_JSON_LENGTH }),
+      json: decodedJson(isRow ? first : read, { maxLength: MAX_JSON_LENGTH }),
       ...(piece ? { previous: "" } : {}),
       ...(next && !isRow ? { next: Buffer.from(next).toString("hex") } : {}),
       ...((next && !isRow) || piece ? { notice: text("Rows in this part: {0}", count(rows.length)) } : {}),

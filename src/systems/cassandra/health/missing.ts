@@ -1,5 +1,5 @@
 import type { MissingHealth } from "../../../core/contract/health";
-import { reasonOf } from "../../../core/failure";
+import { formatReason } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { namesText } from "../../kit/health";
@@ -29,8 +29,9 @@ function whyUnknown({ liveness: { states, counts, countFailure, linksFailure }, 
     text("Ask for “{0}”, or list all nodes in “servers”.", `GRANT SELECT ON ${table} TO ${quoted(user)}`);
   if (findSuspects(counts, states).size)
     return text("A read timed out. Cassandra takes about 20 seconds to mark a failed node as down.");
-  if (countFailure) return countFailure.code === "denied" ? grant("system_traces.sessions") : reasonOf(countFailure);
+  if (countFailure)
+    return countFailure.code === "denied" ? grant("system_traces.sessions") : formatReason(countFailure);
   if (linksFailure)
-    return linksFailure.code === "denied" ? grant("system_views.internode_outbound") : reasonOf(linksFailure);
+    return linksFailure.code === "denied" ? grant("system_views.internode_outbound") : formatReason(linksFailure);
   return text("The coordinator's responses do not tell. Run “nodetool status”, or list all nodes in “servers”.");
 }

@@ -1,6 +1,6 @@
 import { type Address, child } from "../../../core/address";
 import type { NodeSample } from "../../../core/contract/health";
-import { isFailure, isUnanswered, reasonOf } from "../../../core/failure";
+import { formatReason, isFailure, isUnanswered } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { NODES } from "../tree/target";
 import { findSuspects } from "./liveness";
@@ -21,7 +21,7 @@ export function buildNodeSamples({
     const [isUp, result] = [states.get(id), direct.get(id)];
     if (isUp) return { status: "up" };
     if (isUp === false) return { status: "down", why: text("Node {0} has marked it as down.", coordinator) };
-    if (isFailure(result) && isUnanswered(result)) return { status: "unreachable", why: reasonOf(result) };
+    if (isFailure(result) && isUnanswered(result)) return { status: "unreachable", why: formatReason(result) };
     const why = suspects.has(id)
       ? text("A read from it through node {0} timed out, but it is not marked as down.", coordinator)
       : text("Node {0} did not tell whether it is up.", coordinator);

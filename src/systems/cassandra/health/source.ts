@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Address } from "../../../core/address";
 import type { HealthSample, HealthSource } from "../../../core/contract/health";
 import { inSlices } from "../../../core/deadline";
-import { type Failure, hasCode, isFailure, mostTelling } from "../../../core/failure";
+import { type Failure, hasCode, isFailure, pickBestFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { parseHostPort } from "../../kit/fields";
 import { probe } from "../../kit/health";
@@ -54,7 +54,7 @@ export class CassandraHealth implements HealthSource {
     const [takenAt, start] = [Date.now(), performance.now()];
     const failures = await this.greetAll(signal);
     const server = this.servers.find((one) => !failures.has(one));
-    if (!server) throw mostTelling([...failures.values()]);
+    if (!server) throw pickBestFailure([...failures.values()]);
     const topology = await this.readTopology(server, signal);
     const { members } = topology;
     const layout = await this.getLayout(topology, signal);

@@ -1,5 +1,5 @@
 import type { Address } from "../../../core/address";
-import { bytesOf } from "../../../core/bytes";
+import { encodeUtf8 } from "../../../core/bytes";
 import type { LockTarget } from "../../../core/contract/locks";
 import type { FeatureRows } from "../../../core/contract/system";
 
@@ -13,7 +13,7 @@ export const lockRows: FeatureRows<LockTarget> = {
   target: (address) => {
     if (address.path.length < 2) return {};
     return address.path.length === 2
-      ? { prefix: bytesOf(`${lockName(address)}/`) }
-      : { name: bytesOf(lockName(address)) };
+      ? { prefix: encodeUtf8(`${lockName(address)}/`) }
+      : { name: encodeUtf8(lockName(address)) };
   },
 };

@@ -1,5 +1,5 @@
 import type { Address } from "../../../core/address";
-import { bytesOf } from "../../../core/bytes";
+import { encodeUtf8 } from "../../../core/bytes";
 import type { Missing } from "../../../core/contract/lag";
 import { type Entry, type LockSettings, type LockSource, VALUE_LIMIT } from "../../../core/contract/locks";
 import type { Values } from "../../../core/contract/system";
@@ -46,11 +46,11 @@ export function cassandraLocks(view: View, values: Values): LockSource {
         for (const { key } of entries) found.push(await readEntry(view, key, signal).catch(failedEntry(signal)));
         read.push({ entries: found });
       }
-      return { takenAt: sentAt, masters: [{ id, sentAt, answeredAt: Date.now(), locks: read }], missing: [] };
+      return { takenAt: sentAt, masters: [{ id, sentAt, receivedAt: Date.now(), locks: read }], missing: [] };
     },
 
     async discover({ patterns, filter, budget, cursor }, signal) {
-      const globs = patterns.map((pattern) => globber(bytesOf(pattern)));
+      const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
       const isLock = (name: Uint8Array) =>
         globs.length ? globs.some((matches) => matches(name)) : filter.name(name) === "lock";
       const tables = lockTables(settings);
@@ -66,7 +66,7 @@ export function cassandraLocks(view: View, values: Values): LockSource {
         if (isFailure(page)) missing.push({ what: text("Locks in {0}", name), why: page.what });
         else {
           const rows = page.nodes.filter(({ kind }) => kind === lockRows.row);
-          names.push(...rows.map(({ address }) => bytesOf(lockName(address))).filter(isLock));
+          names.push(...rows.map(({ address }) => encodeUtf8(lockName(address))).filter(isLock));
           scanned += page.nodes.length;
         }
         after = isFailure(page) ? undefined : page.next;
@@ -121,7 +121,7 @@ async function readEntry(view: View, name: Uint8Array, signal: AbortSignal): Pro
   if (!cells) return { type: "none" };
   const fields = shown.flatMap(({ name: field, type }, index) => {
     const value = decodeCell(cells[index] ?? null, type, columns.own);
-    return value === null ? [] : [[bytesOf(field), bytesOf(plainText(value)).subarray(0, VALUE_LIMIT)] as const];
+    return value === null ? [] : [[encodeUtf8(field), encodeUtf8(plainText(value)).subarray(0, VALUE_LIMIT)] as const];
   });
   const left = cells.slice(shown.length).flatMap((cell) => numberIn(cell, "int") ?? []);
   return { type: "hash", fields, length: fields.length, ttl: left.length ? Math.min(...left) * 1_000 : null };

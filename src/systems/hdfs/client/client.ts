@@ -1,5 +1,5 @@
 import { createClient, type Done, type WebHDFS } from "webhdfs";
-import { type Failure, isFailure, messageOf, orUnknown } from "../../../core/failure";
+import { errorMessage, type Failure, isFailure, orUnknown } from "../../../core/failure";
 import { withoutSecrets } from "../../../core/known-secrets";
 import { text, verbatim } from "../../../core/text";
 import { formatHostPort, type HostMap } from "../../kit/fields";
@@ -150,7 +150,7 @@ export class Client {
 
   private malformed(error: unknown): Failure {
     if (isFailure(error)) return error;
-    return protocolFailure(this.server, serverWords(messageOf(error)));
+    return protocolFailure(this.server, serverWords(errorMessage(error)));
   }
 }
 

@@ -126,7 +126,7 @@ export class Lister implements Listing {
 type Passed = (index: number, name: string) => boolean;
 
 /** largest entry in bytes; a name has at most 8,000 */
-const MOST_ENTRY = 1024 * 1024;
+const MAX_ENTRY_BYTES = 1024 * 1024;
 
 /** Thrown by `push` if the bytes are not a listing. */
 export class NotAListing extends Error {}
@@ -191,6 +191,6 @@ export class StatusScanner {
   private keep(piece: Uint8Array): void {
     this.pieces.push(piece);
     this.pending += piece.length;
-    if (this.pending > MOST_ENTRY) throw new NotAListing();
+    if (this.pending > MAX_ENTRY_BYTES) throw new NotAListing();
   }
 }

@@ -1,4 +1,4 @@
-import type { Preview, Range } from "../../../core/contract/system";
+import type { DocumentPart, Range } from "../../../core/contract/system";
 import { Failure, orUnknown } from "../../../core/failure";
 import { count, size, text } from "../../../core/text";
 import { readPart } from "../../kit/document-part";
@@ -32,7 +32,7 @@ export async function readDocument(
   part: string | undefined,
   range: Range,
   call: Call,
-): Promise<Preview> {
+): Promise<DocumentPart> {
   const { length: reported, modified } =
     range.total === undefined ? await fileStatus(client, path, call) : { length: range.total, modified: undefined };
   const documentPart = await readPart(part, range, async (offset, length) => {

@@ -1,4 +1,4 @@
-import { type Address, parentOf } from "../../../core/address";
+import { type Address, toParentAddress } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { EditStep } from "../../../core/contract/edit";
 import { Failure, orNothing, orUnknown } from "../../../core/failure";
@@ -198,7 +198,7 @@ export const isSame = (now: FileStatus, before: FileStatus): boolean =>
   (now.type === "directory" || now.modified === before.modified);
 
 export function parentAddress({ address }: Target): Address {
-  const { profile, connection, path } = parentOf(address) ?? address;
+  const { profile, connection, path } = toParentAddress(address) ?? address;
   return { profile, connection, path };
 }
 

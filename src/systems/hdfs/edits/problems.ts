@@ -1,5 +1,5 @@
 import { cancelled } from "../../../core/deadline";
-import { Failure, type FailureParts, isFailure, isOutcomeUnknown, messageOf } from "../../../core/failure";
+import { errorMessage, Failure, type FailureParts, isFailure, isOutcomeUnknown } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import { type Path, showPath } from "../client/path";
 import { type RemoteException, remoteException } from "../client/remote";
@@ -109,6 +109,6 @@ function explainException({ exception, message }: RemoteException, path: string)
 
 function unexpected(error: unknown, path: Path): Failure {
   if (error instanceof Error && error.name === "AbortError") return cancelled(verbatim(showPath(path)));
-  const why = verbatim(messageOf(error));
+  const why = verbatim(errorMessage(error));
   return new Failure({ code: "unknown", what: text("{0} could not be changed.", showPath(path)), why, cause: error });
 }

@@ -1,13 +1,13 @@
 import { isReadable } from "../../../core/bytes";
 import type { SchemaText } from "../../../core/contract/decoding";
-import type { Preview, Range } from "../../../core/contract/system";
+import type { DocumentPart, Range } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { partOfBytes } from "../../kit/document-part";
 import { RecentCache } from "../../kit/recent-cache";
 import type { CallContext } from "../call-context";
 import { findEntry } from "../records/find-entry";
-import { valueThing } from "../records/record-decoder";
+import { recordValueSource } from "../records/record-decoder";
 import { registryAddress } from "../registry/address";
 import { readVersion } from "../registry/read-version";
 import type { KafkaTarget } from "../tree/target";
@@ -51,7 +51,7 @@ export class Documents {
   private readonly written = new RecentCache<Written>(60_000);
 
   /** Reads a part of the document for an address. */
-  async read(call: CallContext, target: KafkaTarget, part: string | undefined, range: Range): Promise<Preview> {
+  async read(call: CallContext, target: KafkaTarget, part: string | undefined, range: Range): Promise<DocumentPart> {
     const key = JSON.stringify(target, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
     const isFirst = !part && range.offset === 0;
     const known = isFirst ? undefined : this.written.get(key);
@@ -78,12 +78,20 @@ export class Documents {
 }
 
 /** The exact bytes of a record's value. Undefined if there is no record. */
-export async function readValue(call: CallContext, target: KafkaTarget, range: Range): Promise<Preview | undefined> {
+export async function readValue(
+  call: CallContext,
+  target: KafkaTarget,
+  range: Range,
+): Promise<DocumentPart | undefined> {
   const entry = target.is === "record" ? await findEntry(call, target, target.offset) : undefined;
   if (target.is !== "record" || entry?.is !== "record") return undefined;
   const { record } = entry;
   const documentPart = partOfBytes(record.value ?? new Uint8Array(), undefined, range);
-  return { ...documentPart, thing: valueThing(target.topic, record), ...(record.value ? {} : { isNull: true }) };
+  return {
+    ...documentPart,
+    source: recordValueSource(target.topic, record),
+    ...(record.value ? {} : { isNull: true }),
+  };
 }
 
 async function write(call: CallContext, target: KafkaTarget): Promise<Written> {

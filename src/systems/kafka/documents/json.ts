@@ -1,4 +1,4 @@
-import { bytesOf, utf8 } from "../../../core/bytes";
+import { encodeUtf8, utf8 } from "../../../core/bytes";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
 import { layOutJson } from "../../../core/json-layout";
@@ -26,7 +26,7 @@ export class Meaning {
  * fit.
  */
 export function writeJson(value: Json, indent = ""): string {
-  if (value instanceof Raw) return Buffer.from(layOutJson(bytesOf(value.text), indent)).toString();
+  if (value instanceof Raw) return Buffer.from(layOutJson(encodeUtf8(value.text), indent)).toString();
   if (value instanceof Meaning) return decodedJson(value.value, { indent });
   if (typeof value === "bigint") return value.toString();
   if (typeof value !== "object" || value === null) return JSON.stringify(value);

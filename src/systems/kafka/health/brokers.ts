@@ -1,6 +1,6 @@
 import { type Address, child } from "../../../core/address";
 import type { Balance, Finding } from "../../../core/contract/health";
-import { isFailure, reasonOf } from "../../../core/failure";
+import { formatReason, isFailure } from "../../../core/failure";
 import { count, joinSentences, type Text, text } from "../../../core/text";
 import { withRest } from "../../kit/health";
 import type { PartitionSurvey } from "./partitions";
@@ -39,7 +39,7 @@ function unreachable({ contacts, root }: Readings, id: number): Finding | undefi
   return {
     rule: "broker-unreachable",
     severity: "warning",
-    text: joinSentences(found, reasonOf(contact)),
+    text: joinSentences(found, formatReason(contact)),
     fix: text("Check its advertised.listeners and the network, or map its address with “hostMap” in the connection."),
     address: child(root, "brokers", String(id)),
     impact: { state: "unconfirmed", clause: text("{0} is unreachable from here", text("broker {0}", id)) },

@@ -1,5 +1,5 @@
 import type { MissingHealth } from "../../../core/contract/health";
-import { type Failure, isFailure, isUnanswered, reasonOf } from "../../../core/failure";
+import { type Failure, formatReason, isFailure, isUnanswered } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { knownLogDirs } from "./brokers";
 import type { PartitionSurvey, UnknownMinIsr } from "./partitions";
@@ -9,7 +9,7 @@ const NOT_YET = text("Not read yet. Large clusters are read over several refresh
 
 /** All requests that are explained with this need the same permission. */
 const explainFailure = (failure: Failure): Text =>
-  failure.code === "denied" ? text("Requires the Describe permission on the cluster.") : reasonOf(failure);
+  failure.code === "denied" ? text("Requires the Describe permission on the cluster.") : formatReason(failure);
 
 const topicsText = (topics: number): Text => (topics === 1 ? text("1 topic") : text("{0} topics", count(topics)));
 
@@ -63,7 +63,7 @@ function missingMinIsr({ minIsr }: Readings, { unknownMinIsr }: PartitionSurvey)
   const reasons: Readonly<Record<UnknownMinIsr, Text>> = {
     denied: text("Requires the DescribeConfigs permission on each topic."),
     unreported: text("This cluster does not report the setting."),
-    unread: minIsr.failure ? reasonOf(minIsr.failure) : NOT_YET,
+    unread: minIsr.failure ? formatReason(minIsr.failure) : NOT_YET,
   };
   return [...unknownMinIsr].map(([cause, { topics, hidesOutage }]) => ({
     what: text("min.insync.replicas of {0}", topicsText(topics)),

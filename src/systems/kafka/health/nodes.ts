@@ -1,6 +1,6 @@
 import { child } from "../../../core/address";
 import type { NodeSample } from "../../../core/contract/health";
-import { isFailure, reasonOf } from "../../../core/failure";
+import { formatReason, isFailure } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
 import { listVoters, type Progress } from "./quorum";
 import type { Readings } from "./readings";
@@ -16,7 +16,7 @@ export function listedBrokers(
     const contact = contacts.get(id);
     if (!isFailure(contact)) return { status: "up" };
     // Only a controller removes a broker from the metadata, so without one the list proves nothing.
-    if (controllers.is === "silent") return { status: "unreachable", why: reasonOf(contact) };
+    if (controllers.is === "silent") return { status: "unreachable", why: formatReason(contact) };
     // A dead broker stays in the list until its session has expired.
     const own = progress.get(id);
     return own?.is === "silent" ? { status: "down", why: silenceText(own.ms) } : { status: "up" };

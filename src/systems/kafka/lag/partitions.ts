@@ -111,9 +111,9 @@ export class Partitions {
       const topic = known.get(name);
       const whole = topicProblem(topic);
       if (topic?.partitions.length) this.counts.set(name, topic.partitions.length);
-      const leaderOf = new Map(topic?.partitions.map(({ index, leader }) => [index, leader]));
+      const leaderByPartition = new Map(topic?.partitions.map(({ index, leader }) => [index, leader]));
       for (const [partition, range] of ranges) {
-        const leader = leaderOf.get(partition);
+        const leader = leaderByPartition.get(partition);
         if (leader === undefined) range.problem = whole ?? DELETED;
         else if (leader < 0) range.problem = LEADERLESS_PROBLEM;
         else leaders.add(leader, name, partition);

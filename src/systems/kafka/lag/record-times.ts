@@ -36,11 +36,14 @@ export async function fetchRecordTimes(
 ): Promise<readonly RecordTime[]> {
   if (!positions.length) return [];
   const { topics } = await fetchMetadata(cluster, [...new Set(positions.map(({ topic }) => topic))]);
-  const leaderOf = new Map(
+  const leadersByTopic = new Map(
     topics.map((topic) => [topic.name, new Map(topic.partitions.map(({ index, leader }) => [index, leader]))]),
   );
   const searches = positions.map((position): Search => ({ position, at: position.offset, tooSmall: 0 }));
-  const byLeader = groupBy(searches, ({ position }) => leaderOf.get(position.topic)?.get(position.partition) ?? -1);
+  const byLeader = groupBy(
+    searches,
+    ({ position }) => leadersByTopic.get(position.topic)?.get(position.partition) ?? -1,
+  );
   byLeader.delete(-1);
   const { failures } = await cluster.each(byLeader.keys(), async (leader, inner) => {
     let left = byLeader.get(leader) ?? [];

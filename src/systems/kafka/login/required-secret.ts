@@ -1,6 +1,6 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
-import { secretOf } from "../../../core/known-secrets";
+import { fetchSecret } from "../../../core/known-secrets";
 import { text } from "../../../core/text";
 import { fieldList } from "../../kit/fields";
 import { findSecretField } from "./fields";
@@ -12,7 +12,7 @@ const MISSING = {
 };
 
 export async function requiredSecret(context: SessionContext, field: keyof typeof MISSING): Promise<string> {
-  const secret = await secretOf(context, field);
+  const secret = await fetchSecret(context, field);
   if (secret) return secret;
   const fix = text("Enter it with “Edit Profile”.");
   throw new Failure({ code: "authentication", what: MISSING[field], fix, field });

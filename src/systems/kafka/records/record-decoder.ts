@@ -1,5 +1,5 @@
 import { utf8 } from "../../../core/bytes";
-import type { DecodedThing, Decoding, ValueDecoder } from "../../../core/contract/decoding";
+import type { Decoding, ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import { DecodeError } from "../../../decoders/budget";
 import { isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
 import type { Header, LogRecord } from "../client/records/batch";
@@ -21,42 +21,42 @@ export const MAX_HEADERS = 100;
 export class RecordDecoder implements ValueDecoder {
   constructor(private readonly others: ValueDecoder = UNDECODED) {}
 
-  hasRule(thing: DecodedThing): boolean {
-    return this.others.hasRule(thing);
+  hasRule(source: ValueSource): boolean {
+    return this.others.hasRule(source);
   }
 
-  ruleFor(thing: DecodedThing): string | undefined {
-    return this.others.ruleFor?.(thing);
+  ruleFor(source: ValueSource): string | undefined {
+    return this.others.ruleFor?.(source);
   }
 
   get schemaFile(): ValueDecoder["schemaFile"] {
     return this.others.schemaFile?.bind(this.others);
   }
 
-  decode(bytes: Uint8Array, thing: DecodedThing, signal: AbortSignal): Promise<Decoding> {
-    const isOwn = thing.role !== "header" && isInternalTopic(thing.name) && !this.hasRule(thing);
-    return isOwn ? Promise.resolve(decodeOwn(bytes, thing)) : this.others.decode(bytes, thing, signal);
+  decode(bytes: Uint8Array, source: ValueSource, signal: AbortSignal): Promise<Decoding> {
+    const isOwn = source.role !== "header" && isInternalTopic(source.name) && !this.hasRule(source);
+    return isOwn ? Promise.resolve(decodeOwn(bytes, source)) : this.others.decode(bytes, source, signal);
   }
 
-  decodeAs(bytes: Uint8Array, format: string, thing: DecodedThing, signal: AbortSignal): Promise<Decoding> {
-    return this.others.decodeAs(bytes, format, thing, signal);
+  decodeAs(bytes: Uint8Array, format: string, source: ValueSource, signal: AbortSignal): Promise<Decoding> {
+    return this.others.decodeAs(bytes, format, source, signal);
   }
 
   /** Whether decoding a record may show more than its text. Most records are text, so that rows need not wait. */
   mayBeEncoded(topic: string, record: LogRecord): boolean {
     const { key, value, headers } = record;
-    const thing = valueThing(topic, record);
-    if (value && mayBeEncoded(value, thing, this)) return true;
-    if (key && mayBeEncoded(key, { ...thing, role: "key" }, this)) return true;
+    const source = recordValueSource(topic, record);
+    if (value && mayBeEncoded(value, source, this)) return true;
+    if (key && mayBeEncoded(key, { ...source, role: "key" }, this)) return true;
     const header = { name: topic, role: "header" } as const;
     return headers.some(({ value: content }, at) => at < MAX_HEADERS && content && mayBeEncoded(content, header, this));
   }
 
   async meanings(topic: string, record: LogRecord, signal: AbortSignal): Promise<Meanings> {
-    const thing = valueThing(topic, record);
+    const source = recordValueSource(topic, record);
     const [key, value] = await Promise.all([
-      this.meaning(record.key, { ...thing, role: "key" }, signal),
-      this.meaning(record.value, thing, signal),
+      this.meaning(record.key, { ...source, role: "key" }, signal),
+      this.meaning(record.value, source, signal),
     ]);
     const headers = new Map<Header, Decoding>();
     for (const header of record.headers.slice(0, MAX_HEADERS)) {
@@ -73,17 +73,20 @@ export class RecordDecoder implements ValueDecoder {
 
   private async meaning(
     bytes: Uint8Array | null,
-    thing: DecodedThing,
+    source: ValueSource,
     signal: AbortSignal,
   ): Promise<Decoding | undefined> {
-    if (!bytes || !mayBeEncoded(bytes, thing, this)) return undefined;
-    const decoding = await this.decode(bytes, thing, signal);
+    if (!bytes || !mayBeEncoded(bytes, source, this)) return undefined;
+    const decoding = await this.decode(bytes, source, signal);
     return isAsWritten(decoding) && !decoding.problems ? undefined : decoding;
   }
 }
 
 /** Describes the value of a record for the decoder. */
-export const valueThing = (topic: string, { key, headers }: Pick<LogRecord, "key" | "headers">): DecodedThing => ({
+export const recordValueSource = (
+  topic: string,
+  { key, headers }: Pick<LogRecord, "key" | "headers">,
+): ValueSource => ({
   name: topic,
   role: "value",
   headers,
@@ -91,7 +94,7 @@ export const valueThing = (topic: string, { key, headers }: Pick<LogRecord, "key
 });
 
 /** For records of a newer Kafka, the bytes are shown with the reason. */
-function decodeOwn(bytes: Uint8Array, { name, role, recordKey = null }: DecodedThing): Decoding {
+function decodeOwn(bytes: Uint8Array, { name, role, recordKey = null }: ValueSource): Decoding {
   try {
     const record = role === "key" ? { key: bytes, value: null } : { key: recordKey, value: bytes };
     return {

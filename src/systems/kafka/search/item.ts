@@ -1,5 +1,5 @@
 import { utf8 } from "../../../core/bytes";
-import type { DecodedThing } from "../../../core/contract/decoding";
+import type { ValueSource } from "../../../core/contract/decoding";
 import type { SearchedItem } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/decoded";
 import type { Text } from "../../../core/text";
@@ -7,7 +7,7 @@ import { plainText, searchedValue } from "../../kit/decoded-value";
 import type { PartitionName } from "../client/metadata";
 import type { LogRecord } from "../client/records/batch";
 import { isInternalTopic } from "../records/internal-topics";
-import { MAX_HEADERS, type RecordDecoder, valueThing } from "../records/record-decoder";
+import { MAX_HEADERS, type RecordDecoder, recordValueSource } from "../records/record-decoder";
 
 type Role = "key" | "value";
 
@@ -106,8 +106,8 @@ class RecordItem implements SearchedItem {
     return value;
   }
 
-  private valueSource(role: Role): DecodedThing {
-    return { ...valueThing(this.name.topic, this.record), role };
+  private valueSource(role: Role): ValueSource {
+    return { ...recordValueSource(this.name.topic, this.record), role };
   }
 }
 

@@ -75,7 +75,7 @@ const MAX_LINES = 15;
 export function beginning(value: Uint8Array, meaning: Decoding | undefined): string {
   if (meaning && !(meaning.value instanceof Uint8Array))
     return fitting(
-      typeof meaning.value === "string" ? meaning.value : decodedJson(meaning.value, { most: GLANCE * 2 }),
+      typeof meaning.value === "string" ? meaning.value : decodedJson(meaning.value, { maxLength: GLANCE * 2 }),
     );
   const whole = value.length <= GLANCE * 8;
   const piece = whole ? value : takeBeginning(value);

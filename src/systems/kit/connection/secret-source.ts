@@ -1,6 +1,6 @@
 import type { SessionContext } from "../../../core/contract/system";
 import { endable } from "../../../core/deadline";
-import { secretOf } from "../../../core/known-secrets";
+import { fetchSecret } from "../../../core/known-secrets";
 import { text } from "../../../core/text";
 
 /** Fetches the current value of a secret, or "" if there is none. Call it for each login, because secrets expire. */
@@ -11,6 +11,6 @@ export type SecretSource = (signal: AbortSignal) => Promise<string>;
  * its own deadline.
  */
 export function secretSource(context: Pick<SessionContext, "secret">, field: string): SecretSource {
-  const read = async () => (await secretOf(context, field)) ?? "";
+  const read = async () => (await fetchSecret(context, field)) ?? "";
   return (signal) => endable(text("The operation"), signal, read, () => () => {});
 }

@@ -1,5 +1,5 @@
 import type { SessionContext } from "../../../core/contract/system";
-import { secretOf } from "../../../core/known-secrets";
+import { fetchSecret } from "../../../core/known-secrets";
 
 /** The Authorization header. Without a user, the password is a bearer token. */
 export function buildAuthorization(user: string | undefined, password = ""): string | undefined {
@@ -28,7 +28,7 @@ export class CachedSecret {
   ) {}
 
   async get(): Promise<UsedSecret> {
-    this.current ??= secretOf(this.context, this.field);
+    this.current ??= fetchSecret(this.context, this.field);
     const used = this.current;
     const forget = () => {
       if (this.current === used) this.current = undefined;

@@ -1,4 +1,4 @@
-import { Failure, type FailureParts, messageOf } from "../../../core/failure";
+import { errorMessage, Failure, type FailureParts } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { serverWords } from "../network-failure";
 
@@ -14,7 +14,7 @@ const BOILERPLATE = /^Unspecified GSS failure\.\s+Minor code may provide more in
 
 /** Explains an error of the system's Kerberos library. */
 export function loginFailure(error: unknown, principal: string): Failure {
-  const message = messageOf(error).replace(BOILERPLATE, "");
+  const message = errorMessage(error).replace(BOILERPLATE, "");
   if (CLOCK_SKEW.test(message)) return clockSkew(serverWords(message));
   return new Failure({ code: "authentication", ...explain(message, principal), why: serverWords(message) });
 }
@@ -72,7 +72,7 @@ export const moduleMissing = (error: unknown, alternative: Text): Failure =>
   new Failure({
     code: "unsupported",
     what: text("This editor's Kerberos module is missing or cannot be loaded."),
-    why: serverWords(messageOf(error).split("\n", 1)[0] ?? ""),
+    why: serverWords(errorMessage(error).split("\n", 1)[0] ?? ""),
     fix: text("Use an official build of VS Code, and on Linux install the krb5 libraries. {0}", alternative),
   });
 

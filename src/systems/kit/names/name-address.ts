@@ -1,6 +1,6 @@
 import { type Address, child, formatAddress, segmentBytes } from "../../../core/address";
 import { shown, utf8 } from "../../../core/bytes";
-import type { DecodedThing } from "../../../core/contract/decoding";
+import type { ValueSource } from "../../../core/contract/decoding";
 import type { GoTo } from "../../../core/contract/system";
 import { type Text, text } from "../../../core/text";
 import { javaString } from "../../../decoders/values/java-string";
@@ -69,7 +69,7 @@ export function parseName(typed: string, top: Address): Address | Text {
  * Describes the value of a key for the `decode` rules. Rules match the readable name, so a name that Spring wrote as a
  * Java object is unwrapped.
  */
-export const keyValue = (name: Uint8Array): DecodedThing => ({
+export const keyValue = (name: Uint8Array): ValueSource => ({
   name: javaString(name) ?? utf8(name) ?? shown(name),
   role: "value",
   isCached: true,

@@ -1,4 +1,4 @@
-import { viewOf } from "../../../core/bytes";
+import { toDataView } from "../../../core/bytes";
 import { Arena, BLOCK_BITS, compareNames, copyName, shared } from "./arena";
 import { mergeRuns, sortNames } from "./sort";
 
@@ -42,7 +42,7 @@ function* sortBlock(block: Uint8Array, starts: Uint32Array, number: number): Gen
   const base = number << BLOCK_BITS;
   let size = 0;
   let at = 0;
-  const [from, to] = [viewOf(block), viewOf(rewritten)];
+  const [from, to] = [toDataView(block), toDataView(rewritten)];
   const rewrite = (begin: number, end: number) => {
     for (let index = begin; index < end; index++) {
       const start = starts[index] ?? 0;

@@ -1,4 +1,4 @@
-import { viewOf } from "../../../core/bytes";
+import { toDataView } from "../../../core/bytes";
 import { type Arena, BLOCK_BITS, BLOCK_MASK, compareNames, headerLength, nameLength, shared } from "./arena";
 
 /** Max length of a range that is sorted by insertion. */
@@ -34,7 +34,7 @@ class Sorter {
     private readonly positions: Uint32Array,
   ) {
     this.ranges = [0, positions.length, 0];
-    this.view = viewOf(block);
+    this.view = toDataView(block);
     this.buckets = new Uint16Array(positions.length);
     this.unsorted = new Uint32Array(positions.length);
   }
@@ -113,7 +113,7 @@ class Sorter {
 
 /** Merges two sorted runs into one without duplicates. */
 export function* mergeRuns(arena: Arena, left: Uint32Array, right: Uint32Array): Generator<void, Uint32Array> {
-  const merger = new Merger(arena.blocks.map(viewOf), left, right);
+  const merger = new Merger(arena.blocks.map(toDataView), left, right);
   while (merger.step()) yield;
   return merger.finish();
 }

@@ -1,6 +1,6 @@
 import type { Gap } from "../../../core/contract/coverage";
 import type { SearchFilter, SearchHit } from "../../../core/contract/search";
-import type { Preview } from "../../../core/contract/system";
+import type { DocumentPart } from "../../../core/contract/system";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { type Content, namedItem, textContent } from "./items";
@@ -29,7 +29,7 @@ export class ContentSearch {
     private readonly session: SearchedSession,
     readonly node: Reading["node"],
     private readonly name: Uint8Array,
-    private readonly prefetched?: Preview,
+    private readonly prefetched?: DocumentPart,
   ) {
     this.size = node.size ?? 0;
   }

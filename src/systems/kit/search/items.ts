@@ -1,4 +1,4 @@
-import { bytesOf } from "../../../core/bytes";
+import { encodeUtf8 } from "../../../core/bytes";
 import type { SearchedItem, SearchFilter } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/decoded";
 import type { Text } from "../../../core/text";
@@ -54,5 +54,5 @@ const nameText = (key: Uint8Array): string => javaString(key) ?? Buffer.from(key
 
 /** Matches a name by the text that its row shows, or by its bytes. */
 export function matchName(filter: SearchFilter, name: Uint8Array, rowText = javaString(name)): string | undefined {
-  return (rowText === undefined ? undefined : filter.matchesName?.(bytesOf(rowText))) ?? filter.matchesName?.(name);
+  return (rowText === undefined ? undefined : filter.matchesName?.(encodeUtf8(rowText))) ?? filter.matchesName?.(name);
 }

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import type { DecodedThing, ValueDecoder } from "../../../core/contract/decoding";
+import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import type { SearchLiteral } from "../../../core/contract/search";
 import { isConnectJson } from "../decoded-value";
 import type { ByteList } from "../names/byte-list";
@@ -79,7 +79,7 @@ const createFinder =
   };
 
 /** A key for the `decode` rules. Its name is decoded only if there is a rule to compare it with. */
-class ListedKey implements DecodedThing {
+class ListedKey implements ValueSource {
   readonly role = "value";
 
   constructor(

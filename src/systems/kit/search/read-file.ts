@@ -1,6 +1,6 @@
 import { segmentText } from "../../../core/address";
 import { isReadable } from "../../../core/bytes";
-import type { Preview } from "../../../core/contract/system";
+import type { DocumentPart } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import type { Decoded } from "../../../core/decoded";
 import { text } from "../../../core/text";
@@ -34,8 +34,8 @@ const NO_BYTES = new Uint8Array();
  * Reads a file as rows, as text or as one value. Conditions on fields apply to rows, even in a text format such as CSV.
  * A text search reads the file as written, so that it also finds a match in a header and across cells.
  */
-export async function readFile(reading: Reading, first: Preview, signal: AbortSignal): Promise<Part> {
-  const written = first.thing && reading.session.decoder?.ruleFor?.(first.thing);
+export async function readFile(reading: Reading, first: DocumentPart, signal: AbortSignal): Promise<Part> {
+  const written = first.source && reading.session.decoder?.ruleFor?.(first.source);
   const rule: Chain = written === undefined ? { packed: [] } : parseChain(written);
   const table = rule.schema ? undefined : TABLE_FORMATS.find(({ id }) => id === rule.format);
   const ruledEncoding = rule.options?.encoding ?? (rule.format && encodingNamed(rule.format));
@@ -95,7 +95,7 @@ const isText = (bytes: Uint8Array, encoding: string | undefined): boolean =>
     ? !encoding.startsWith("utf-32")
     : bytes.subarray(0, HEAD).every((byte) => byte >= 0x20 || TEXT_CONTROLS.has(byte));
 
-async function openFile({ session, node }: Reading, first: Preview, signal: AbortSignal): Promise<ByteSource> {
+async function openFile({ session, node }: Reading, first: DocumentPart, signal: AbortSignal): Promise<ByteSource> {
   if (first.next === undefined) return bytesSource(first.bytes);
   return openDocumentSource(node.size ?? 0, signal, (range, inner) => session.read(node.address, range, inner));
 }

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { TextDecoder } from "node:util";
-import type { Preview } from "../../../core/contract/system";
+import type { DocumentPart } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import { text } from "../../../core/text";
 import { detectEncoding } from "../../../decoders/tables/text/encoding";
@@ -26,7 +26,7 @@ export interface Chunk {
 }
 
 /** The chunk for a part of a document that was already read, with a reader for the following parts. */
-export function documentChunk(reading: Reading, { bytes, next: part }: Preview, at?: string): Chunk {
+export function documentChunk(reading: Reading, { bytes, next: part }: DocumentPart, at?: string): Chunk {
   if (part === undefined) return { bytes, at };
   const { session, node } = reading;
   const range = { offset: 0, length: PART_BYTES, decoded: true };

@@ -1,5 +1,5 @@
-import type { DecodedThing } from "../../../core/contract/decoding";
-import type { Preview } from "../../../core/contract/system";
+import type { ValueSource } from "../../../core/contract/decoding";
+import type { DocumentPart } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import { type Decoded, Tagged } from "../../../core/decoded";
 import { size, type Text, text } from "../../../core/text";
@@ -28,13 +28,13 @@ const TRUNCATED = text("Long members or fields are truncated, and their rest was
 const TRUNCATION = /\{\s*"\$omitted": ?"|\{ "clipped": /;
 const BINARY_MEMBER = /\{\s*"base64": ?"([A-Za-z0-9+/=]+)"/g;
 
-const UNNAMED: DecodedThing = { name: "", role: "value" };
+const UNNAMED: ValueSource = { name: "", role: "value" };
 
 /** Reads a value, or a document that the system generates, from its first part on. */
-export function readValue(reading: Reading, first: Preview): Part {
-  const { bytes, next, language, total = 0, thing = UNNAMED } = first;
+export function readValue(reading: Reading, first: DocumentPart): Part {
+  const { bytes, next, language, total = 0, source = UNNAMED } = first;
   if (next === undefined) return toPart(reading, first);
-  if (reading.isTextSearch && !language && !mayBeEncoded(bytes, thing, reading.session.decoder ?? UNDECODED))
+  if (reading.isTextSearch && !language && !mayBeEncoded(bytes, source, reading.session.decoder ?? UNDECODED))
     return readText(documentChunk(reading, first));
   if (total > MAX_VALUE_BYTES) {
     if (!reading.isTextSearch) return readSeparately(reading, first, TOO_LARGE);
@@ -46,7 +46,7 @@ export function readValue(reading: Reading, first: Preview): Part {
 }
 
 /** Whether the bytes end within a value. A collection comes in pieces, each of which is valid JSON and has a `total` of its own. */
-const isCut = ({ begin = 0, bytes, total = 0 }: Preview): boolean => begin + bytes.length < total;
+const isCut = ({ begin = 0, bytes, total = 0 }: DocumentPart): boolean => begin + bytes.length < total;
 
 function readAt({ session, node }: Reading, part: string | undefined, length: number, signal: AbortSignal) {
   return session.read(part ? { ...node.address, part } : node.address, { offset: 0, length, decoded: true }, signal);
@@ -54,7 +54,7 @@ function readAt({ session, node }: Reading, part: string | undefined, length: nu
 
 /** Collects all parts, and joins them. */
 const gather =
-  (reading: Reading, part: string | undefined, before: readonly Preview[]): ReadPart =>
+  (reading: Reading, part: string | undefined, before: readonly DocumentPart[]): ReadPart =>
   async (signal) => {
     const last = await readAt(reading, part, MAX_VALUE_BYTES, signal);
     const all = [...before, last];
@@ -72,7 +72,7 @@ const gather =
 /**
  * Joins the parts of a value. Returns undefined for pieces of a collection that are neither all lists nor all objects.
  */
-function joinParts(parts: readonly Preview[]): Uint8Array | undefined {
+function joinParts(parts: readonly DocumentPart[]): Uint8Array | undefined {
   if (parts.slice(1).every(({ begin }) => begin)) return Buffer.concat(parts.map(({ bytes }) => bytes));
   const pieces = parts.map(({ bytes }) => Buffer.from(bytes).toString().trim());
   const brackets = ["[]", "{}"].find((pair) => pieces.every((piece) => `${piece[0]}${piece.at(-1)}` === pair));
@@ -85,7 +85,7 @@ function joinParts(parts: readonly Preview[]): Uint8Array | undefined {
  * Reads a document part by part, and searches each part on its own.
  * @param problem why a match may be missed as a result
  */
-function readSeparately(reading: Reading, documentPart: Preview, problem?: Text): Part {
+function readSeparately(reading: Reading, documentPart: DocumentPart, problem?: Text): Part {
   const why = problem ?? (isCut(documentPart) ? TOO_LARGE : undefined);
   const { contents, bytes, gaps = [] } = toPart(reading, documentPart);
   const length = documentPart.language ? MAX_VALUE_BYTES : PART_BYTES;
@@ -106,13 +106,13 @@ const withProblem = (content: Content, problem: Text): Content => ({
   decode: async (signal) => ({ ...(await content.decode(signal)), problem }),
 });
 
-function toPart(reading: Reading, { bytes, language, omitted, thing = UNNAMED }: Preview): Part {
+function toPart(reading: Reading, { bytes, language, omitted, source = UNNAMED }: DocumentPart): Part {
   const part = { bytes: bytes.length, gaps: omitted ? [gap(omitted)] : [] };
-  if (!language) return { ...part, contents: [rawContent(reading, bytes, thing)] };
+  if (!language) return { ...part, contents: [rawContent(reading, bytes, source)] };
   const written = Buffer.from(bytes).toString();
   if (language !== "json") return { ...part, contents: [textContent(written)] };
   const members = Array.from(written.matchAll(BINARY_MEMBER), ([, base64 = ""]) =>
-    rawContent(reading, Buffer.from(base64, "base64"), thing),
+    rawContent(reading, Buffer.from(base64, "base64"), source),
   );
   const document: Content = { bytes, text: written, decode: (signal) => decodeDocument(written, members, signal) };
   if (written.includes(`${INCOMPLETE_MARK}":`)) part.gaps.push(gap(UNDECODED_MEMBERS));
@@ -120,9 +120,9 @@ function toPart(reading: Reading, { bytes, language, omitted, thing = UNNAMED }:
   return { ...part, contents: reading.isTextSearch ? [document, ...members] : [document] };
 }
 
-function rawContent({ session: { decoder = UNDECODED } }: Reading, bytes: Uint8Array, thing: DecodedThing): Content {
-  const plain = plainText(bytes, thing, decoder);
-  return { bytes, text: plain, decode: (signal) => searchedValue(bytes, plain, thing, decoder, signal) };
+function rawContent({ session: { decoder = UNDECODED } }: Reading, bytes: Uint8Array, source: ValueSource): Content {
+  const plain = plainText(bytes, source, decoder);
+  return { bytes, text: plain, decode: (signal) => searchedValue(bytes, plain, source, decoder, signal) };
 }
 
 /**

@@ -288,7 +288,7 @@ export class Walk {
       }
       const name = new Uint8Array(names.at(at));
       const node = { address: child(top, name), size: length > SHORT_VALUE_BYTES ? LONG_VALUE_BYTES : length };
-      const value = isWhole ? { bytes: new Uint8Array(values.at(at)), thing: keyValue(name) } : undefined;
+      const value = isWhole ? { bytes: new Uint8Array(values.at(at)), source: keyValue(name) } : undefined;
       const why = unreadable?.(name);
       if (why) this.skip(node, [gap(why)]);
       else this.contents.push(new ContentSearch(this.session, node, name, value));

@@ -8,8 +8,8 @@ import type { SecretSource } from "../../kit/connection/secret-source";
 import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, requestFailure } from "../../kit/network-failure";
 import { allowLogin, allowLooking, type Permit, type Request } from "../allowed";
-import { ResponseReader } from "./answers";
 import { Dump, type DumpMode } from "./dump";
+import { ResponseReader } from "./response-reader";
 
 /** milliseconds for which an unused connection stays open, and how many do */
 const IDLE = 10_000;

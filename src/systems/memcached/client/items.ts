@@ -2,9 +2,9 @@ import { shown } from "../../../core/bytes";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { RecentCache } from "../../kit/recent-cache";
-import type { ResponseReader } from "./answers";
 import type { Client } from "./client";
 import type { Item, ItemTable } from "./item-table";
+import type { ResponseReader } from "./response-reader";
 
 export interface ItemValue {
   readonly bytes: Buffer;

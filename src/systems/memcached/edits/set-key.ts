@@ -71,7 +71,7 @@ async function writePlan(
     question: before ? text("Replace the value of {0}?", name) : text("Create the key {0}?", name),
     destroys: withEviction(overwriteLoss(before?.total ?? 0), await mayEvict(context, data.length)),
     sideEffects: [],
-    writes: [{ label: text("Value"), bytes: data, thing: keyValue(key) }],
+    writes: [{ label: text("Value"), bytes: data, source: keyValue(key) }],
     detail: [
       ...(flagsTyped ? [text("Flags: {0}.", `${flags}`)] : keptFlags(flags)),
       ttl === "none" ? text("It will never expire.") : text("It will expire in {0}.", duration(ttl)),
@@ -106,7 +106,7 @@ export async function savePlan(
     question: text("Save {0}?", name),
     destroys: withEviction(overwriteLoss(before.total), await mayEvict(context, content.length)),
     sideEffects: lineBreakChange(loaded, content),
-    writes: [{ label: text("Value"), bytes: content, thing: keyValue(key), replaces: loaded }],
+    writes: [{ label: text("Value"), bytes: content, source: keyValue(key), replaces: loaded }],
     detail: [
       ...keptFlags(before.flags),
       ...(ttl === "none" ? [] : [text("It keeps its time to live: {0}.", ttlText(ttl))]),

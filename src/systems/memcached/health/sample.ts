@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { HealthSample, MissingHealth } from "../../../core/contract/health";
-import { isFailure, reasonOf } from "../../../core/failure";
+import { formatReason, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { connectionFindings } from "./connections";
 import { memoryFindings } from "./memory";
@@ -28,7 +28,7 @@ function listMissingParts({ stats, settings, slabs }: Readings): MissingHealth[]
     return [{ what: text("The servers behind the proxy"), why, hides: "state" }];
   }
   const what = text("Whether memory is left for writes");
-  if (isFailure(slabs)) return [{ what, why: reasonOf(slabs), hides: "state" }];
+  if (isFailure(slabs)) return [{ what, why: formatReason(slabs), hides: "state" }];
   // Some managed services block `stats settings`. Evictions are on by default, and refused writes are still counted.
-  return isFailure(settings) ? [{ what: text("The server's settings"), why: reasonOf(settings) }] : [];
+  return isFailure(settings) ? [{ what: text("The server's settings"), why: formatReason(settings) }] : [];
 }

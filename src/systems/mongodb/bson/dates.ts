@@ -1,4 +1,4 @@
-import { instantOf, readTypedTime } from "../../../core/input/time";
+import { readTypedTime, resolveInstant } from "../../../core/input/time";
 
 /**
  * Milliseconds since 1970; undefined unless the text names exactly one instant.
@@ -8,7 +8,7 @@ export function parseIsoDate(input: string, defaultZone: "utc" | "local"): numbe
   const time = readTypedTime(input);
   if (typeof time !== "object") return undefined;
   const isLocal = defaultZone === "local" && !/^\d{4}-\d\d-\d\d$/.test(input);
-  const instant = instantOf(time, isLocal ? undefined : "UTC");
+  const instant = resolveInstant(time, isLocal ? undefined : "UTC");
   return typeof instant === "number" ? instant : undefined;
 }
 

@@ -1,7 +1,7 @@
 import type { ServerDescription } from "mongodb";
 import type { Server } from "../../../core/contract/server";
 import { throwIfAborted, timedOut, withDeadline } from "../../../core/deadline";
-import { Failure, mostTelling } from "../../../core/failure";
+import { Failure, pickBestFailure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import { formatHostPort, type HostPort, parseHostPort } from "../../kit/fields";
 import { requestFailure } from "../../kit/network-failure";
@@ -81,7 +81,7 @@ export async function selectServer(options: SelectionOptions, signal: AbortSigna
   const [server, driver] = eligible.sort(([a], [b]) => rankServer(a) - rankServer(b))[0] ?? [];
   for (const other of drivers.values()) if (other !== driver) other.close();
   throwIfAborted(signal);
-  const failure = mostTelling(failures);
+  const failure = pickBestFailure(failures);
   if (!driver) throw responded.size ? noEligibleServer(options.writes, preference, failure) : failure;
   // A mongos applies the preference to its shards. A member only needs permission to respond as a secondary.
   return { driver, preference: server?.type === "Mongos" ? preference : { mode: "primaryPreferred" } };

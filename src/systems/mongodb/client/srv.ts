@@ -1,6 +1,6 @@
 import dns from "node:dns/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failure, messageOf } from "../../../core/failure";
+import { errorMessage, Failure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import type { HostPort } from "../../kit/fields";
 import { FIELDS } from "./failures";
@@ -32,7 +32,7 @@ async function resolveHosts(srv: string, hasRoute: boolean): Promise<readonly Ho
       code: "unresolvable",
       what: hasRoute ? text("{0} {1}", what, LOCAL_LOOKUP) : what,
       field: FIELDS.host,
-      why: verbatim(messageOf(error)),
+      why: verbatim(errorMessage(error)),
       fix: text(
         "Correct the name in the field “{0}”, or list the servers directly: {1}",
         FIELDS.host,

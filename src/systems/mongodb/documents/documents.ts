@@ -1,6 +1,6 @@
 import { shown } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
-import type { Preview, Range } from "../../../core/contract/system";
+import type { DocumentPart, Range } from "../../../core/contract/system";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { layOutJson } from "../../../core/json-layout";
 import { text } from "../../../core/text";
@@ -51,7 +51,7 @@ export class Documents {
     part: string | undefined,
     range: Range,
     signal: AbortSignal,
-  ): Promise<Preview> {
+  ): Promise<DocumentPart> {
     const { decoded = false } = range;
     const key = `${decoded} ${cacheKey(target?.db, target?.collection, target?.id)}`;
     const known = part || range.offset > 0 ? this.written.get(key) : undefined;

@@ -92,10 +92,10 @@ async function readBackBinaries(
   const stored = new Set(binaryFields(before, collection).map(({ name, bytes }) => elementKey(name, bytes)));
   const previews: ValuePreview[] = [];
   for (const { name, bytes } of binaryFields(document, collection)) {
-    const thing = { name, role: "value" } as const;
-    if (!decoder.hasRule(thing) || stored.has(elementKey(name, bytes))) continue;
+    const source = { name, role: "value" } as const;
+    if (!decoder.hasRule(source) || stored.has(elementKey(name, bytes))) continue;
     previews.push(
-      await readBack({ label: verbatim(name.slice(collection.length + 1)), bytes, thing }, decoder, signal),
+      await readBack({ label: verbatim(name.slice(collection.length + 1)), bytes, source }, decoder, signal),
     );
   }
   return previews.slice(0, MAX_BINARY_PREVIEWS);

@@ -1,5 +1,5 @@
 import type { Finding, MissingHealth, Requirement } from "../../../core/contract/health";
-import { type Failure, isFailure, reasonOf } from "../../../core/failure";
+import { type Failure, formatReason, isFailure } from "../../../core/failure";
 import { count, duration, type Text, text } from "../../../core/text";
 import { ServerFailure } from "../client/failures";
 import type { ServerReading } from "./reading";
@@ -19,7 +19,7 @@ export function missingCommand(
 ): MissingHealth {
   const why = isUnauthorized(failure)
     ? text("The command {0} requires the role {1}.", command, "clusterMonitor")
-    : text("The command {0} failed. {1}", command, reasonOf(failure));
+    : text("The command {0} failed. {1}", command, formatReason(failure));
   return { what, why, hides };
 }
 

@@ -1,5 +1,5 @@
 import type { NodeSample } from "../../../core/contract/health";
-import { isFailure, reasonOf } from "../../../core/failure";
+import { formatReason, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { serverWords } from "../../kit/network-failure";
 import type { SetReading } from "./reading";
@@ -66,6 +66,6 @@ function fromHellos({ reporter, contacts }: SetReading): readonly Observed[] {
       return { id, status: "up", state, lastWrite: own.lastWrite };
     }
     if (id === primary) return { id, status: "up", state: "primary" };
-    return own ? { id, status: "unreachable", why: reasonOf(own) } : { id, status: "unknown" };
+    return own ? { id, status: "unreachable", why: formatReason(own) } : { id, status: "unknown" };
   });
 }

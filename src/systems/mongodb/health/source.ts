@@ -1,6 +1,6 @@
 import type { HealthSample, HealthSource } from "../../../core/contract/health";
 import { inSlices, withDeadline } from "../../../core/deadline";
-import { Failure, isFailure, mostTelling } from "../../../core/failure";
+import { Failure, isFailure, pickBestFailure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import { formatHostPort, parseHostPort } from "../../kit/fields";
 import { RecentCache } from "../../kit/recent-cache";
@@ -46,7 +46,7 @@ export class MongodbHealth implements HealthSource {
     const { reporter } = survey;
     const host = reporter && parseHostPort(reporter.address);
     if (!reporter || !host)
-      throw mostTelling(survey.contacts.map(({ hello }) => hello).filter(isFailure)) ?? noServers();
+      throw pickBestFailure(survey.contacts.map(({ hello }) => hello).filter(isFailure)) ?? noServers();
     this.previous = reporter;
     const { kind, role } = reporter.hello;
     const ask = this.clients.sequence({ host, loginFrom: role === "arbiter" ? undefined : location }, signal);

@@ -1,5 +1,5 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
-import { secretOf } from "../../../core/known-secrets";
+import { fetchSecret } from "../../../core/known-secrets";
 import { text } from "../../../core/text";
 import { fieldText, formatHostPort } from "../../kit/fields";
 import { HttpClient } from "../../kit/http/client";
@@ -15,7 +15,7 @@ const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
 const GUEST = { user: "guest", password: "guest" };
 
 async function fetchLogin(values: Values, context: SessionContext) {
-  const [user, password] = [fieldText(values.user), await secretOf(context, "password")];
+  const [user, password] = [fieldText(values.user), await fetchSecret(context, "password")];
   // A token belongs to no user: RabbitMQ takes it as the password of any.
   return user === undefined && !password ? GUEST : { user: user ?? "", password: password ?? "" };
 }

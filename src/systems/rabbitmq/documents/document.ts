@@ -1,5 +1,5 @@
-import { bytesOf } from "../../../core/bytes";
-import type { Preview, Range } from "../../../core/contract/system";
+import { encodeUtf8 } from "../../../core/bytes";
+import type { DocumentPart, Range } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
 import { Failure } from "../../../core/failure";
@@ -33,9 +33,9 @@ export async function readDocument(
   part: string | undefined,
   range: Range,
   signal: AbortSignal,
-): Promise<Preview> {
+): Promise<DocumentPart> {
   const value = inOrder(await readContent(api, target, signal));
-  const documentPart = partOfBytes(bytesOf(`${decodedJson(value)}\n`), part, range);
+  const documentPart = partOfBytes(encodeUtf8(`${decodedJson(value)}\n`), part, range);
   const notice = target.is === "queue" ? (value.get("type") === "stream" ? NO_STREAM : NO_MESSAGES) : undefined;
   return { ...documentPart, language: "json", ...(notice && !documentPart.notice ? { notice } : {}) };
 }

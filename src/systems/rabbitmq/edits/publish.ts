@@ -40,7 +40,7 @@ function listWrites(
 ): readonly WrittenBytes[] {
   const withRule = queues.filter((name) => decoder?.hasRule({ name, role: "value" }));
   const names = withRule.length ? withRule : [queues[0] ?? ""];
-  return names.map((name) => ({ label: text("Message"), bytes, thing: { name, role: "value" } }));
+  return names.map((name) => ({ label: text("Message"), bytes, source: { name, role: "value" } }));
 }
 
 /** Publishes one message, at most once. */

@@ -1,4 +1,4 @@
-import { parentOf } from "../../../core/address";
+import { toParentAddress } from "../../../core/address";
 import type { Loss } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edit-plan";
 import { count, type Text, text } from "../../../core/text";
@@ -67,7 +67,7 @@ const removal = (kind: Removal): RabbitEditKind => ({
           async (queue) => {
             const { vhost, name, address } = queue;
             await api.send(kind.request, [vhost, name], signal, { query: kind.query?.(queue) });
-            tally.change(...(kind.endsRows ? [parentOf(address) ?? address] : [address]));
+            tally.change(...(kind.endsRows ? [toParentAddress(address) ?? address] : [address]));
           },
           (error, { shownName }) => changeFailure(error, shownName),
           (left) => kind.notBegun(count(left.length)),

@@ -1,5 +1,5 @@
 import type { MissingHealth } from "../../../core/contract/health";
-import { type Failure, isFailure, reasonOf } from "../../../core/failure";
+import { type Failure, formatReason, isFailure } from "../../../core/failure";
 import { count, joinSentences, type Text, text } from "../../../core/text";
 import { known } from "../../kit/health";
 import { type Cluster, listedNodes } from "./cluster";
@@ -49,7 +49,7 @@ export function listMissingParts(readings: Readings, cluster: Cluster, totals: Q
 }
 
 const failed = (what: Text, reading: unknown, hides?: MissingHealth["hides"]): MissingHealth | false =>
-  isFailure(reading) && { what, why: reasonOf(reading), hides };
+  isFailure(reading) && { what, why: formatReason(reading), hides };
 
 function missingNodes(
   { user, overview, vhosts, hasAlarm }: Readings,
@@ -72,7 +72,7 @@ function missingNodes(
 
 /** The alarm check involves no other node, unlike all lists. */
 function explainWaiting(failure: Failure, hasAlarm: Readings["hasAlarm"]): Text {
-  if (failure.code !== "timeout" || isFailure(hasAlarm)) return reasonOf(failure);
+  if (failure.code !== "timeout" || isFailure(hasAlarm)) return formatReason(failure);
   return joinSentences(failure.what, text("The API is running, but may be waiting for a node that does not respond."));
 }
 

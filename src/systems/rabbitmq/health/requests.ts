@@ -1,4 +1,4 @@
-import { hasCode, messageOf } from "../../../core/failure";
+import { errorMessage, hasCode } from "../../../core/failure";
 import type { Api } from "../client/api";
 import {
   NODE_COLUMNS,
@@ -42,7 +42,7 @@ export async function readHasAlarm(api: Api, signal: AbortSignal): Promise<boole
     await api.object("GET /api/health/checks/alarms", [], signal);
     return false;
   } catch (error) {
-    if (hasCode(error, "unavailable") && messageOf(error).includes("alarms in effect")) return true;
+    if (hasCode(error, "unavailable") && errorMessage(error).includes("alarms in effect")) return true;
     throw error;
   }
 }

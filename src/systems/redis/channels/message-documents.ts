@@ -1,6 +1,6 @@
 import { type Address, child, formatAddress } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { Node, Preview, Range } from "../../../core/contract/system";
+import type { DocumentPart, Node, Range } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { partOfBytes } from "../../kit/document-part";
@@ -32,9 +32,9 @@ export function messageNode(address: Address): Node | undefined {
   return { address, kind: "redis.message", label, icon: "mail", expandable: false, readable: true, hasBytes: true };
 }
 
-export function readMessage(address: Address, range: Range): Preview {
+export function readMessage(address: Address, range: Range): DocumentPart {
   const message = messageAt(address);
-  if (message) return { ...partOfBytes(message.value, address.part, range), thing: keyValue(message.channel) };
+  if (message) return { ...partOfBytes(message.value, address.part, range), source: keyValue(message.channel) };
   throw new Failure({
     code: "notFound",
     what: text("There is no such message."),

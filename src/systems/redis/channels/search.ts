@@ -136,10 +136,10 @@ export class ChannelSearch implements SearchSource {
 
   private createItem(message: Message): SearchedItem {
     const { channel, value } = message;
-    const thing = keyValue(channel);
-    const plain = plainText(value, thing, this.decoder);
+    const source = keyValue(channel);
+    const plain = plainText(value, source, this.decoder);
     // Refers to the message, which keeps its document available as long as the hit exists.
-    const decode = (signal: AbortSignal) => searchedValue(message.value, plain, thing, this.decoder, signal);
+    const decode = (signal: AbortSignal) => searchedValue(message.value, plain, source, this.decoder, signal);
     const item = namedItem(channel, { bytes: value, text: plain, decode }, NEVER);
     return Object.assign(item, { facts: new Map([["time", new Date(message.time).toISOString()]]) });
   }

@@ -12,7 +12,7 @@ import { type HangUps, Suspects } from "./hang-ups";
 import type { KeyPipeline } from "./key-pipeline";
 import { isConnectionRejected } from "./refusals";
 import { isReply, isReplyError, MAX_LINES, type Reply, type Scanned, scanIn } from "./replies";
-import { ScanReply } from "./scan-answer";
+import { ScanReply } from "./scan-reply";
 
 export interface ClientOptions {
   /** the server's name in messages: "Redis at localhost:6379" */

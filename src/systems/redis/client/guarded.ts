@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { AbstractConnector, type Command as LibraryCommand, Redis, type RedisOptions } from "ioredis";
 import DataHandler from "ioredis/built/DataHandler";
 import type { SentEnd, SentLog } from "../../../core/contract/sent";
-import { isFailure, messageOf } from "../../../core/failure";
+import { errorMessage, isFailure } from "../../../core/failure";
 import { type Command, fullName, HANDSHAKE, refusal } from "../allowed";
 import { isReplyError } from "./replies";
 
@@ -111,7 +111,7 @@ Object.defineProperty(DataHandler.prototype, "dispatch", {
     try {
       handle();
     } catch (error) {
-      this.redis.stream.destroy(new Error(`Protocol error: ${messageOf(error)}`));
+      this.redis.stream.destroy(new Error(`Protocol error: ${errorMessage(error)}`));
     }
   },
 });

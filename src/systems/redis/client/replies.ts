@@ -98,7 +98,7 @@ export function replyFailure(message: string, server: Message): Failure {
   return new Failure({ code: "unknown", what: text("{0} refused a command.", server), why });
 }
 
-type Meaning = readonly [said: RegExp, what: Text, fix?: Text];
+type Meaning = readonly [pattern: RegExp, what: Text, fix?: Text];
 
 /** How Redis, proxies and managed services say that they do not offer a command. */
 const COMMAND_ABSENT =

@@ -1,5 +1,5 @@
 import { shown } from "../../../core/bytes";
-import type { Preview, Range } from "../../../core/contract/system";
+import type { DocumentPart, Range } from "../../../core/contract/system";
 import { Failure, orNothing } from "../../../core/failure";
 import { size, text } from "../../../core/text";
 import { type Piece, readPart, readPiece } from "../../kit/document-part";
@@ -23,7 +23,7 @@ export async function readKey(
   part: string | undefined,
   range: Range,
   namesOnly: boolean,
-): Promise<Preview> {
+): Promise<DocumentPart> {
   const type = await readType(reader);
   if (type === "string") return markWritable(type, await readString(reader, part ?? "", range));
   const documentPart = await readPiece(part, range, (piece) => readCollectionPiece(reader, type, piece, namesOnly));
@@ -100,7 +100,7 @@ async function readJson(reader: KeyReader): Promise<Piece> {
 const MAX_READ_BYTES = 16 * 1024 * 1024;
 
 /** A part of a string, as its exact bytes. */
-const readString = (reader: KeyReader, part: string, range: Range): Promise<Preview> =>
+const readString = (reader: KeyReader, part: string, range: Range): Promise<DocumentPart> =>
   readPart(part, { ...range, length: Math.min(MAX_READ_BYTES, range.length) }, (offset, length) =>
     withFallback(readRange(reader, offset, length), async () => {
       const whole = await readWhole(reader);
@@ -146,7 +146,7 @@ export type WritableType = (typeof WRITABLE)[number];
 export const isWritable = (type: string): type is WritableType => WRITABLE.some((known) => known === type);
 
 /** Marks the document as writable if it contains the complete value. */
-function markWritable(type: string, documentPart: Preview): Preview {
+function markWritable(type: string, documentPart: DocumentPart): DocumentPart {
   const { bytes, previous, next, notice, total } = documentPart;
   const part = previous !== undefined || next !== undefined || notice !== undefined;
   if (!isWritable(type) || part || (total !== undefined && total !== bytes.length)) return documentPart;

@@ -23,7 +23,7 @@ export function memberJson(bytes: Uint8Array): string {
 export function decodedMemberJson(bytes: Uint8Array, decoding: Decoding): string {
   const { format, value } = decoding;
   if (format.at(-1) === "bytes" || (format.length === 1 && format[0] === "text")) return memberJson(bytes);
-  return decodedJson(new Tagged(fieldTag(decoding), value), { indent: "  ", most: MAX_MEMBER_BYTES });
+  return decodedJson(new Tagged(fieldTag(decoding), value), { indent: "  ", maxLength: MAX_MEMBER_BYTES });
 }
 
 export function clippedJson(beginning: Uint8Array, length: number): string {

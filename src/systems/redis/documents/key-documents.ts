@@ -1,6 +1,6 @@
 import { type Address, formatAddress } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
-import type { Access, Preview, Range } from "../../../core/contract/system";
+import type { Access, DocumentPart, Range } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { keyValue } from "../../kit/names/name-address";
@@ -30,7 +30,7 @@ export class KeyDocuments {
     private readonly decoder?: ValueDecoder,
   ) {}
 
-  async read(address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
+  async read(address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
     const { position: part, pin } = unpinnedPart(address.part);
     const name = formatAddress({ ...address, part: undefined });
     const readVia = async (route: Route) => {
@@ -42,18 +42,18 @@ export class KeyDocuments {
   }
 
   /** Like `read`, from the nodes of a scan. */
-  readAlong(scan: Route, address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
+  readAlong(scan: Route, address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
     const { position: part, pin } = unpinnedPart(address.part);
     return this.readVia(scan.fork(pin), { ...address, part }, range, signal);
   }
 
-  private async readVia(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
+  private async readVia(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
     const { writable, ...documentPart } = await this.readContent(route, address, range, signal);
     const allowed = writable && this.access === "edit" ? { ...documentPart, writable } : documentPart;
     return withOrigin(pinParts(allowed, route.pin), route.origin);
   }
 
-  private async readContent(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<Preview> {
+  private async readContent(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
     const { decoder } = this;
     const entry = parseEntry(address);
     if (entry) return readEntry(new KeyReader(route, entry.db, entry.key, signal), address, entry, range);
@@ -61,8 +61,8 @@ export class KeyDocuments {
     if (target.kind !== "key") throw new Failure({ code: "invalid", what: text("Only keys can be opened.") });
     const reader = new KeyReader(route, target.db, target.key, signal, range.decoded ? decoder : undefined);
     const { writable, ...read } = await readKey(reader, address.part, range, this.opened.namesOnly);
-    const thing = keyValue(target.key);
-    const decodable = read.decodable || (read.language !== undefined && decoder?.hasRule(thing));
-    return { ...read, thing, writable: writable && !range.decoded, ...(decodable ? { decodable } : {}) };
+    const source = keyValue(target.key);
+    const decodable = read.decodable || (read.language !== undefined && decoder?.hasRule(source));
+    return { ...read, source, writable: writable && !range.decoded, ...(decodable ? { decodable } : {}) };
   }
 }

@@ -1,7 +1,7 @@
 import { isReadable, utf8 } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import { isJsonText } from "../../../core/json-layout";
-import { mayBeKryoNumber } from "../../../decoders/frameworks/place";
+import { mayBeKryoNumber } from "../../../decoders/frameworks/location";
 import { DocumentDecoder, isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { aboutKey, type Command } from "../allowed";
@@ -42,10 +42,10 @@ export class KeyReader {
 
   /** Fields and values as JSON. The values are JSON already. */
   async pairs(pairs: readonly Pair[], indent?: string): Promise<string> {
-    const thing = { ...keyValue(this.key), role: "header" } as const;
+    const source = { ...keyValue(this.key), role: "header" } as const;
     const decoded = new Map<Uint8Array, string>();
-    for (const [name] of pairs.filter(([name]) => mayBeEncoded(name, thing, UNDECODED))) {
-      const decoding = await this.decoder?.decode(name, thing);
+    for (const [name] of pairs.filter(([name]) => mayBeEncoded(name, source, UNDECODED))) {
+      const decoding = await this.decoder?.decode(name, source);
       if (!decoding) this.hasEncodedMembers = true;
       else if (!isAsWritten(decoding)) decoded.set(name, decodedMemberJson(name, decoding));
     }

@@ -44,17 +44,17 @@ function difference(before: readonly Entry[], after: readonly Entry[]): Differen
 
 /** The parts of a value that are new or changed. */
 export function writtenParts(key: Buffer, after: Value, before?: Value): readonly (WrittenBytes | ValuePreview)[] {
-  const [label, thing] = [text("Value"), keyValue(key)];
+  const [label, source] = [text("Value"), keyValue(key)];
   if (after.type === "ReJSON-RL") return [{ label, text: after.json.replace(/\r?\n\s*/g, " ") }];
   if (after.type === "string")
-    return [{ label, thing, bytes: after.bytes, replaces: before?.type === "string" ? before.bytes : undefined }];
+    return [{ label, source, bytes: after.bytes, replaces: before?.type === "string" ? before.bytes : undefined }];
   const { written } = difference(before && isCollection(before) ? listEntries(before) : [], listEntries(after));
   return written.map(({ entry: [name, content], old }): WrittenBytes => {
-    if (content === undefined) return { label, thing, bytes: name };
+    if (content === undefined) return { label, source, bytes: name };
     if (typeof content === "number")
-      return { label: text("Member with score {0}", content), thing, bytes: name, replaces: old?.[0] };
+      return { label: text("Member with score {0}", content), source, bytes: name, replaces: old?.[0] };
     const replaces = Buffer.isBuffer(old?.[1]) ? old[1] : undefined;
-    return { label: text("Field {0}", shownKey(name)), thing, bytes: content, replaces };
+    return { label: text("Field {0}", shownKey(name)), source, bytes: content, replaces };
   });
 }
 

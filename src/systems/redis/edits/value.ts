@@ -1,4 +1,4 @@
-import { bytesOf, utf8 } from "../../../core/bytes";
+import { encodeUtf8, utf8 } from "../../../core/bytes";
 import { Failure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import type { WritableType } from "../documents/document";
@@ -104,7 +104,7 @@ function scoredIn(item: unknown, index: number): readonly [Buffer, number] {
 /** Reads a text in quotes or `{"base64": "…"}`. Numbers are refused, since they could be written in several ways. */
 function memberIn(item: unknown, index: number): Buffer {
   if (typeof item === "string") {
-    if (item.isWellFormed()) return Buffer.from(bytesOf(item));
+    if (item.isWellFormed()) return Buffer.from(encodeUtf8(item));
     throw wrong(text("has a string with an incomplete character (a lone surrogate)"));
   }
   if (hasOnly(item, "base64") && typeof item.base64 === "string") {

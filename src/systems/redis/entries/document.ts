@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { Node, Preview, Range } from "../../../core/contract/system";
+import type { DocumentPart, Node, Range } from "../../../core/contract/system";
 import { Failure, nothingAt } from "../../../core/failure";
 import { size, text } from "../../../core/text";
 import { partOfBytes } from "../../kit/document-part";
@@ -40,13 +40,13 @@ export async function readEntry(
   address: Address,
   { name }: EntryTarget,
   range: Range,
-): Promise<Preview> {
+): Promise<DocumentPart> {
   const value = await readValue(reader, name);
   const bytes = typeof value === "number" ? await readLongField(reader, name, value) : value;
   if (!bytes) throw nothingAt(address);
   const documentPart = partOfBytes(bytes, address.part, range);
   const writable = typeof value !== "number" && documentPart.bytes.length === bytes.length;
-  return { ...documentPart, thing: keyValue(reader.key), ...(writable && { writable }) };
+  return { ...documentPart, source: keyValue(reader.key), ...(writable && { writable }) };
 }
 
 async function readLongField(reader: KeyReader, name: Buffer, length: number): Promise<Buffer | undefined> {

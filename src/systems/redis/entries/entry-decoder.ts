@@ -1,5 +1,5 @@
 import { clip, utf8 } from "../../../core/bytes";
-import type { DecodedThing, ValueDecoder } from "../../../core/contract/decoding";
+import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import type { CollectionType, Entry, EntryContent } from "../../../core/contract/entries";
 import { decodedLine } from "../../../core/decoded-json";
 import { problemText } from "../../../decoders/decoding-text";
@@ -14,8 +14,8 @@ import { computeVersion, digest, entryAddress } from "./target";
 /** Turns the stored entries of one step into what a user sees. */
 export class EntryDecoder {
   private readonly budgeted: DocumentDecoder;
-  private readonly valueThing: DecodedThing;
-  private readonly nameThing: DecodedThing;
+  private readonly valueSource: ValueSource;
+  private readonly nameSource: ValueSource;
 
   constructor(
     private readonly collection: KeyTarget,
@@ -24,14 +24,14 @@ export class EntryDecoder {
     signal: AbortSignal,
   ) {
     this.budgeted = new DocumentDecoder(decoder, signal);
-    this.valueThing = keyValue(collection.key);
+    this.valueSource = keyValue(collection.key);
     // Rules apply to members, but not to the names of fields.
-    this.nameThing = type === "set" || type === "zset" ? this.valueThing : { ...this.valueThing, role: "header" };
+    this.nameSource = type === "set" || type === "zset" ? this.valueSource : { ...this.valueSource, role: "header" };
   }
 
   /** Whether the name may be shown as something other than its bytes. */
   isEncoded({ name }: StoredEntry): boolean {
-    return mayBeEncoded(name, this.nameThing, this.decoder);
+    return mayBeEncoded(name, this.nameSource, this.decoder);
   }
 
   async entry(stored: StoredEntry): Promise<Entry> {
@@ -43,23 +43,23 @@ export class EntryDecoder {
     };
     if (type === "list") return { ...common, id: name.toString(), value: await this.content(content) };
     if (type === "stream") return { ...common, id: name.toString(), fields: await this.fields(stored) };
-    const named = { ...common, id: digest(name), name: await this.content(name, this.nameThing) };
+    const named = { ...common, id: digest(name), name: await this.content(name, this.nameSource) };
     if (type === "hash") return { ...named, value: await this.content(content) };
     return type === "zset" ? { ...named, score: content.toString() } : named;
   }
 
   private fields({ fields = [] }: StoredEntry): Promise<Entry["fields"]> {
     return Promise.all(
-      pairsIn(fields).map(([name, value]) => Promise.all([this.content(name, this.nameThing), this.content(value)])),
+      pairsIn(fields).map(([name, value]) => Promise.all([this.content(name, this.nameSource), this.content(value)])),
     );
   }
 
-  private async content(bytes: FieldValue, thing = this.valueThing): Promise<EntryContent> {
+  private async content(bytes: FieldValue, source = this.valueSource): Promise<EntryContent> {
     if (typeof bytes === "number") return { text: "", size: bytes, isTruncated: true };
     const size = bytes.length;
     const exact = utf8(bytes);
-    if (exact !== undefined && !mayBeEncoded(bytes, thing, this.decoder)) return bounded({ text: exact, size });
-    const decoding = await this.budgeted.decode(bytes, thing);
+    if (exact !== undefined && !mayBeEncoded(bytes, source, this.decoder)) return bounded({ text: exact, size });
+    const decoding = await this.budgeted.decode(bytes, source);
     const [failed] = decoding.problems ?? [];
     const problem = failed && problemText(failed);
     if (exact !== undefined && isAsWritten(decoding)) return bounded({ text: exact, size, problem });

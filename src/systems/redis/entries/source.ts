@@ -3,11 +3,11 @@ import { shown } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import {
   type CollectionType,
-  contentsOf,
   type Entry,
   type EntryPage,
   type EntryRequest,
   type EntrySource,
+  listContents,
 } from "../../../core/contract/entries";
 import type { Access } from "../../../core/contract/system";
 import { TimeSlice } from "../../../core/deadline";
@@ -111,7 +111,7 @@ class Step {
     do {
       const next = await readBatch(reader, { ...batch, pattern, cursor });
       for (const [at, entry] of (await this.decode(next.entries)).entries()) {
-        const contents = searchesValues ? contentsOf(entry) : [entry.name];
+        const contents = searchesValues ? listContents(entry) : [entry.name];
         const stored = next.entries[at];
         const isMatch = contents.some((one) => one && matches(one.text)) || (type === "stream" && matches(entry.id));
         if (stored && isMatch) found.push(stored);

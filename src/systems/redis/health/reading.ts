@@ -1,4 +1,4 @@
-import { type Failure, isFailure, reasonOf } from "../../../core/failure";
+import { type Failure, formatReason, isFailure } from "../../../core/failure";
 import type { Text } from "../../../core/text";
 import { isCommandRefused, isLost, refusalText } from "../client/refusals";
 import { serverMessage } from "../client/replies";
@@ -40,4 +40,4 @@ export const detectSymptom = (outcome: unknown): Symptom | undefined =>
 
 /** Why a command gave no result; names the permission if one is missing. */
 export const whyUnread = (command: string, failure: Failure): Text =>
-  isCommandRefused(failure) ? refusalText(command, failure) : reasonOf(failure);
+  isCommandRefused(failure) ? refusalText(command, failure) : formatReason(failure);

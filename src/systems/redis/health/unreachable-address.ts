@@ -1,5 +1,5 @@
 import type { Finding, NodeSample } from "../../../core/contract/health";
-import { isFailure, isUnanswered, reasonOf } from "../../../core/failure";
+import { formatReason, isFailure, isUnanswered } from "../../../core/failure";
 import { joinSentences, text } from "../../../core/text";
 import type { Reading } from "./reading";
 
@@ -12,7 +12,7 @@ export function unreachableAddress({ name, status }: NodeSample, { info }: Readi
       severity: "info",
       text: joinSentences(
         text("Other nodes report that {0} is up, but it is unreachable from here.", name),
-        reasonOf(info),
+        formatReason(info),
       ),
       fix: text("Check the network, or map its address with “hostMap” in the connection."),
       impact: { state: "unconfirmed", clause: text("{0} is unreachable from here", name) },

@@ -10,7 +10,7 @@ import { arrayIn, bytesIn, ifUnavailable, numberIn, type Reply, textIn } from ".
 /** "notWoken": the lock was deleted, but the waiting clients could not be notified. */
 export type Result = Exclude<ActionResult["result"], "failed" | "unconfirmed"> | "notWoken";
 
-const ANSWERS: Readonly<Record<string, Result>> = {
+const RESULTS: Readonly<Record<string, Result>> = {
   "2": "notWoken",
   "1": "done",
   "0": "changed",
@@ -86,8 +86,8 @@ async function evaluate(
 ): Promise<Result> {
   const guard = guardArguments(guarded.guard);
   const all = [guarded.key, ...keys];
-  const [answer] = await guarded.ask(["EVAL", script, `${all.length}`, ...all, ...guard, ...args]);
-  const result = ANSWERS[textIn(answer)];
+  const [reply] = await guarded.ask(["EVAL", script, `${all.length}`, ...all, ...guard, ...args]);
+  const result = RESULTS[textIn(reply)];
   if (result) return result;
   throw new Failure({ code: "protocol", what: text("The server sent an invalid Redis response.") });
 }
@@ -103,8 +103,8 @@ async function watched(guarded: GuardedKey, commands: () => Promise<readonly Com
   }
   // Sent alone: if MULTI was refused, the following commands would be executed without a transaction.
   await guarded.ask(["MULTI"]);
-  const answers = await guarded.ask(...changes, ["EXEC"]);
-  return answers.at(-1) === null ? "changed" : "done";
+  const replies = await guarded.ask(...changes, ["EXEC"]);
+  return replies.at(-1) === null ? "changed" : "done";
 }
 
 async function compare(guarded: GuardedKey): Promise<"same" | "changed" | "gone"> {
@@ -183,7 +183,7 @@ const bytes = (value: Uint8Array): Buffer => Buffer.from(value);
 
 /**
  * Scripts compare and change in one step. Both begin with the guard: its type, the number of its arguments, then a
- * value, or fields and values, which must match exactly. They return one of `ANSWERS`.
+ * value, or fields and values, which must match exactly. They return one of `RESULTS`.
  */
 const GUARD = `
 local is = redis.call('TYPE', KEYS[1])['ok']

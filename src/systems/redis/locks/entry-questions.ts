@@ -68,7 +68,7 @@ const AGAIN: EntryResult = {};
 
 /** The commands to read an entry, depending on what is known about its key. */
 export function questionFor(
-  { as, most: max = ELEMENTS }: EntryRead,
+  { as, max = ELEMENTS }: EntryRead,
   known: Known | undefined,
   refused: Refused = {},
 ): Question {

@@ -59,7 +59,7 @@ export class LockMaster {
       return await this.use(signal, (open) => this.read(open, request, wants, signal));
     } catch (error) {
       const failure = orFailure(signal)(error);
-      const sample = { id: this.id, problem: toProblem(failure), sentAt, answeredAt: Date.now(), locks: [] };
+      const sample = { id: this.id, problem: toProblem(failure), sentAt, receivedAt: Date.now(), locks: [] };
       return { sample, missing: [], failure };
     }
   }
@@ -153,7 +153,7 @@ export class LockMaster {
       };
     });
     const { clock, clients } = around;
-    const sample = { id: this.id, sentAt, answeredAt: receivedAt, locks, ...clock, ...(clients ? { clients } : {}) };
+    const sample = { id: this.id, sentAt, receivedAt, locks, ...clock, ...(clients ? { clients } : {}) };
     const unsure = open.role.why ? [{ what: text("Whether {0} is a master", this.id), why: open.role.why }] : [];
     return { sample, missing: [...around.missing, ...unsure] };
   }

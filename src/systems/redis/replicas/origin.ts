@@ -1,4 +1,4 @@
-import type { Origin } from "../../../core/contract/origin";
+import type { ReadSource } from "../../../core/contract/read-source";
 import type { Fact, Node, Page } from "../../../core/contract/system";
 import { text } from "../../../core/text";
 
@@ -11,9 +11,9 @@ export const FROM_PRIMARY = {
 } as const;
 
 /** For an answer of several replicas, whose addresses would not fit into a line. */
-export const FROM_REPLICAS: Origin = { isReplica: true, label: text("From replicas, may be stale") };
+export const FROM_REPLICAS: ReadSource = { isReplica: true, label: text("From replicas, may be stale") };
 
-export const replicaOrigin = ([first, second]: readonly string[]): Origin =>
+export const replicaOrigin = ([first, second]: readonly string[]): ReadSource =>
   first === undefined || second !== undefined
     ? FROM_REPLICAS
     : { isReplica: true, label: text("From replica {0}, may be stale", first) };
@@ -21,20 +21,20 @@ export const replicaOrigin = ([first, second]: readonly string[]): Origin =>
 /** Why a replica's idle times are not shown: a key that is read all day would look unused, and might get deleted. */
 export const NO_IDLE_TIME = text("a replica does not know when a key was last used on the primary");
 
-export const withOrigin = <T extends object>(result: T, origin: Origin | undefined): T & { origin?: Origin } =>
+export const withOrigin = <T extends object>(result: T, origin: ReadSource | undefined): T & { origin?: ReadSource } =>
   origin ? { ...result, origin } : result;
 
 /** The label comes first, since a narrow sidebar cuts off the end. */
-export function labelRow(node: Node, origin: Origin | undefined): Node {
+export function labelRow(node: Node, origin: ReadSource | undefined): Node {
   if (!origin) return node;
   return { ...node, detail: [origin.isReplica ? text("replica") : text("primary"), ...(node.detail ?? [])] };
 }
 
-export function labelPage(page: Page, origin: Origin | undefined): Page {
+export function labelPage(page: Page, origin: ReadSource | undefined): Page {
   if (!origin) return page;
   const nodes = page.nodes.map((node) => labelRow(node, origin));
   return { ...page, nodes, ...(page.parent && { parent: labelRow(page.parent, origin) }) };
 }
 
-export const labelFacts = (facts: readonly Fact[], origin: Origin | undefined): readonly Fact[] =>
+export const labelFacts = (facts: readonly Fact[], origin: ReadSource | undefined): readonly Fact[] =>
   origin ? [{ label: text("Source"), value: origin.label }, ...facts] : facts;

@@ -1,4 +1,4 @@
-import type { Preview } from "../../../core/contract/system";
+import type { DocumentPart } from "../../../core/contract/system";
 
 /** Adds the node that a position belongs to. The empty position is the beginning, which every node has. */
 export const pinned = (position: string, pin: string | undefined): string =>
@@ -19,7 +19,7 @@ export function unpinnedPart(part: string | undefined): ReturnType<typeof unpinn
 }
 
 /** Keeps the other parts of a collection on the node of this one. The byte offsets of a string are the same on all. */
-export function pinParts(documentPart: Preview, pin: string | undefined): Preview {
+export function pinParts(documentPart: DocumentPart, pin: string | undefined): DocumentPart {
   if (!pin || documentPart.language === undefined) return documentPart;
   const { previous, next, last } = documentPart;
   return {

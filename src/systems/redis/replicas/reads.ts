@@ -1,4 +1,4 @@
-import type { Origin } from "../../../core/contract/origin";
+import type { ReadSource } from "../../../core/contract/read-source";
 import type { Fact } from "../../../core/contract/system";
 import type { Deployment, KeyAccess, ReadNode, ServerNode } from "../client/deployment";
 
@@ -11,7 +11,7 @@ export type ReadKind = "databases" | "row" | "tooltip" | "document" | "entries" 
 /** The nodes that serve one read or one scan. It stays on the node that it has chosen for a shard while that works. */
 export interface Route extends KeyAccess {
   /** who has answered so far; undefined if the connection reads from the primary */
-  readonly origin: Origin | undefined;
+  readonly origin: ReadSource | undefined;
   /** identifies the server process that a cursor from this route belongs to; undefined: no need to */
   readonly pin: string | undefined;
   /** The node that serves the keys of this primary. */

@@ -1,4 +1,4 @@
-import type { Origin } from "../../../core/contract/origin";
+import type { ReadSource } from "../../../core/contract/read-source";
 import { type Failure, hasCode, isFailure, isUnanswered, orFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import type { Text } from "../../../core/text";
@@ -57,7 +57,7 @@ export class ReplicaRoute implements Route {
     return this.context.deployment.mode;
   }
 
-  get origin(): Origin | undefined {
+  get origin(): ReadSource | undefined {
     const { replicas, fromPrimary } = this.itinerary;
     if (replicas.size) return replicaOrigin([...replicas]);
     return fromPrimary && { isReplica: false, label: fromPrimary };
@@ -107,9 +107,9 @@ export class ReplicaRoute implements Route {
   }
 
   private async batchByShard(db: number, commands: readonly KeyCommand[], signal: AbortSignal): Promise<Outcome[]> {
-    const primaryOf = await this.context.deployment.locate(signal);
+    const findPrimary = await this.context.deployment.locate(signal);
     const outcomes = new Array<Outcome>(commands.length).fill(null);
-    const groups = groupBy(commands.entries(), ([, { key }]) => primaryOf(key));
+    const groups = groupBy(commands.entries(), ([, { key }]) => findPrimary(key));
     await Promise.all(
       [...groups].map(async ([primary, group]) => {
         const own = group.map(([, command]) => command);

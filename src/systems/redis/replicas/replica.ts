@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from "node:crypto";
 import { withDeadline } from "../../../core/deadline";
-import { type Failure, isFailure, isUnanswered, reasonOf, unexpected } from "../../../core/failure";
+import { type Failure, formatReason, isFailure, isUnanswered, unexpected } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import type { ReplicaConnection } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
@@ -73,7 +73,7 @@ export class Replica {
   problem(primary: Replication | undefined): Text | undefined {
     const { state, name } = this;
     if (!state) return text("{0} has not been checked yet.", name);
-    if (isFailure(state)) return reasonOf(state);
+    if (isFailure(state)) return formatReason(state);
     if (!state.isReplica) return text("{0} is not a replica.", name);
     if (!state.isLinked) return text("{0} is not linked to its primary, or is still loading its data.", name);
     // From here, an announced address may lead to an unrelated server.

@@ -1,6 +1,6 @@
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
-import { reasonOf } from "../../../core/failure";
+import { formatReason } from "../../../core/failure";
 import type { Source } from "../../kit/names/scanner";
 import type { ServerNode } from "../client/deployment";
 import { numberIn } from "../client/replies";
@@ -27,7 +27,7 @@ export function shardSource(route: Route, primary: ServerNode, shards: number, d
           return step;
         } catch (error) {
           if (error instanceof NoReplica && shards > 1) {
-            skipped = gap(reasonOf(error));
+            skipped = gap(formatReason(error));
             return { cursor: "0", items: [] };
           }
           if (!(error instanceof ScanInterrupted)) throw error;

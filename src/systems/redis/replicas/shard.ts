@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { isFailure, isUnanswered, reasonOf } from "../../../core/failure";
+import { formatReason, isFailure, isUnanswered } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import type { Balancer } from "../../kit/balancer";
@@ -124,7 +124,7 @@ export class Shard {
     const addresses = await context.discover(primary, isFailure(reported) ? undefined : reported).catch(asFailure);
     if (addresses && !isFailure(addresses) && !context.closing.aborted) this.replaceReplicas(addresses);
     const failure = [addresses, reported].find(isFailure);
-    this.discoveryProblem = failure && reasonOf(failure);
+    this.discoveryProblem = failure && formatReason(failure);
     return !isUnanswered(failure);
   }
 

@@ -1,6 +1,6 @@
 import { type Address, child, root } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { Origin } from "../../../core/contract/origin";
+import type { ReadSource } from "../../../core/contract/read-source";
 import type {
   Connection,
   Fact,
@@ -121,7 +121,7 @@ export class RedisTree {
   }
 
   /** Who has answered the latest scan of a database, or those of all. */
-  scanOrigin(db: number | undefined): Origin | undefined {
+  scanOrigin(db: number | undefined): ReadSource | undefined {
     if (db !== undefined) return this.scanRoute(db).origin;
     const origins = [...this.scans.values()].flatMap(({ origin }) => origin ?? []);
     return origins.length > 1 ? FROM_REPLICAS : origins[0];

@@ -4,7 +4,7 @@ import { ByteList } from "../../kit/names/byte-list";
 import type { Command } from "../allowed";
 import { MAX_REPLY_BYTES } from "../client/client";
 import type { Scanned } from "../client/replies";
-import { PackedScan } from "../client/scan-answer";
+import { PackedScan } from "../client/scan-reply";
 
 /** COUNT of the scan: with more, other clients wait longer; with less, the scan takes longer. */
 const SCAN_COUNT = 1000;

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { type Address, child } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
-import type { Origin } from "../../../core/contract/origin";
+import type { ReadSource } from "../../../core/contract/read-source";
 import type { UsageEntry, UsageSource, UsageStep } from "../../../core/contract/usage";
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
@@ -52,7 +52,7 @@ export class RedisUsage implements UsageSource {
     const counts = { ...this.opened, deployment: this.reads.route("databases") };
     const gaps = cursor === undefined && target.kind === "root" ? [await otherDatabases(counts, signal)] : [];
     let route = this.reads.route("analysis", position.pin);
-    let origin: Origin | undefined;
+    let origin: ReadSource | undefined;
     const end = performance.now() + STEP;
     do {
       const node = nodes[position.done];

@@ -1,4 +1,4 @@
-import { type Address, child, parentOf } from "../../../core/address";
+import { type Address, child, toParentAddress } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
@@ -38,4 +38,4 @@ export const changedMeanwhile = (path: ZnodePath): Failure =>
   });
 
 /** The row above, whose children must be loaded again. */
-export const above = (address: Address): Address => parentOf(address) ?? address;
+export const above = (address: Address): Address => toParentAddress(address) ?? address;

@@ -76,7 +76,7 @@ export const creation: ZnodeEditKind = {
       question: text("Create {0}?", shownZnode(path)),
       destroys: NO_LOSS,
       sideEffects: [],
-      writes: [{ label: text("Data"), bytes: data, thing: { name: path, role: "value" } }],
+      writes: [{ label: text("Data"), bytes: data, source: { name: path, role: "value" } }],
       detail: [
         lifetimeText(life),
         text("It gets the ACL of {0}.", shownZnode(nearest)),

@@ -56,7 +56,7 @@ function change(
     question: text("Save {0}?", name),
     destroys: overwriteLoss(before.length),
     sideEffects: lineBreakChange(before, data),
-    writes: [{ label: text("Data"), bytes: data, thing: { name: path, role: "value" }, replaces: before }],
+    writes: [{ label: text("Data"), bytes: data, source: { name: path, role: "value" }, replaces: before }],
     detail: [
       text("It is saved only if it is still at version {0}.", count(stat.version)),
       ...(data.length > ACCEPTED ? [TOO_LARGE] : []),

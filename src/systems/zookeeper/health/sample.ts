@@ -1,5 +1,5 @@
 import type { HealthSample, MissingHealth, NodeSample, QuorumMember, Requirement } from "../../../core/contract/health";
-import { isFailure, reasonOf } from "../../../core/failure";
+import { formatReason, isFailure } from "../../../core/failure";
 import { joinSentences, type Text, text } from "../../../core/text";
 import { majoritySize } from "../../kit/health";
 import { hasQuorum, type ServerStatus } from "../client/four-letter-words";
@@ -93,7 +93,7 @@ function buildNodeSample(
 ): NodeSample {
   const node = { id, name: serverName(id) };
   if (status || verdict === "up") return { ...node, status: "up" };
-  const reason = failure && reasonOf(failure);
+  const reason = failure && formatReason(failure);
   if (verdict === "down") {
     const absent = text("It is not connected to the leader.");
     return { ...node, status: "down", why: reason ? joinSentences(absent, reason) : absent };
@@ -145,7 +145,7 @@ function majority(
 
 function missingMembership({ membership }: EnsembleReading): readonly MissingHealth[] {
   if (isFailure(membership))
-    return [{ what: text("The members of the ensemble"), why: reasonOf(membership), hides: "tolerance" }];
+    return [{ what: text("The members of the ensemble"), why: formatReason(membership), hides: "tolerance" }];
   if (!membership.isHierarchical) return [];
   const why = text("The ensemble has a hierarchical quorum, whose groups and weights are not evaluated.");
   return [{ what: text("The failure tolerance"), why, hides: "tolerance" }];
@@ -164,6 +164,6 @@ function missingCounts(leader: Peer | undefined, voters: Attendance, observers: 
 function whyUncounted(leader: Peer | undefined): Text {
   if (!leader) return text("Only the leader counts them, and it does not respond from here.");
   return isFailure(leader.counts)
-    ? reasonOf(leader.counts)
+    ? formatReason(leader.counts)
     : text("The leader does not report a count that includes them.");
 }

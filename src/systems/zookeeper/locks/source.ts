@@ -38,7 +38,7 @@ export function zooKeeperLocks(client: Client, connection: Connection): LockSour
         next += lock.entries.length;
         return { entries: entries.slice(begin, next) };
       });
-      const sample = { id, sentAt: takenAt, answeredAt: Date.now(), locks: found };
+      const sample = { id, sentAt: takenAt, receivedAt: Date.now(), locks: found };
       // The other servers may have given the locks to somebody else long ago.
       const { isReadOnly } = await client.about(signal);
       const problem = { kind: "unreachable", why: NO_QUORUM } as const;
@@ -71,7 +71,7 @@ async function readEntries(
   const wanted = lists.map((list, index) => {
     const path = paths[index] ?? "";
     if (isFailure(list) || !list.names.length) return [];
-    const first = inOrder(list.names).slice(0, reads[index]?.most ?? NODES);
+    const first = inOrder(list.names).slice(0, reads[index]?.max ?? NODES);
     return [path, ...first.map((name) => pathBelow(path, name))];
   });
   const nodes = await askAll(client, wanted.flat().map(getData), signal);

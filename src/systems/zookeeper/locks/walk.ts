@@ -1,4 +1,4 @@
-import { bytesOf } from "../../../core/bytes";
+import { encodeUtf8 } from "../../../core/bytes";
 import type { Missing } from "../../../core/contract/lag";
 import type { DiscoverRequest, DiscoveryCoverage } from "../../../core/contract/locks";
 import { coverageOf, gap, IN_PROGRESS, isComplete } from "../../../core/coverage";
@@ -51,7 +51,7 @@ export class LockWalk {
   /** The names of locks that were found in this step. */
   async step(client: Client, request: DiscoverRequest, signal: AbortSignal): Promise<readonly Uint8Array[]> {
     const { patterns, filter, budget } = request;
-    const globs = patterns.map((pattern) => globber(bytesOf(pattern)));
+    const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
     const from = this.next.length ? this.next : this.later;
     const paths = from.slice(0, Math.min(STEP, budget));
     const responses = await client.ask(paths.map(getChildren), signal);
@@ -59,7 +59,7 @@ export class LockWalk {
     this.looked += paths.length;
     const found = new Map<ZnodePath, Uint8Array>();
     const consider = (path: ZnodePath, length?: number) => {
-      const name = bytesOf(path);
+      const name = encodeUtf8(path);
       if (globs.length && !globs.some((matches) => matches(name))) return;
       const verdict = filter.name(name);
       const isQueue = length !== undefined && filter.shape({ name, type: "children", length, ttl: null });

@@ -1,4 +1,4 @@
-import { type Address, parentOf } from "../../../core/address";
+import { type Address, toParentAddress } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { isComplete, warningLines } from "../../../core/coverage";
 import { count, type LocaleContext, size, type Text, text } from "../../../core/text";
@@ -45,7 +45,7 @@ export function diskFrame(reader: LocaleContext, directory: Address): FrameParts
       { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
       { id: "copyPath", label: write.say(text("Copy Path")), icon: "copy" },
     ],
-    toolbar: parentOf(directory) ? [{ id: "up", label: write.say(text("Go Up")), icon: "arrow-up" }] : [],
+    toolbar: toParentAddress(directory) ? [{ id: "up", label: write.say(text("Go Up")), icon: "arrow-up" }] : [],
     noRows: write.say(text("No files or directories were found.")),
   };
 }

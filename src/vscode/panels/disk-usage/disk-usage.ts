@@ -1,4 +1,4 @@
-import { type Address, child, formatAddress, parentOf, segmentText } from "../../../core/address";
+import { type Address, child, formatAddress, segmentText, toParentAddress } from "../../../core/address";
 import { text } from "../../../core/text";
 import { createDiskTask, type DiskSnapshot } from "../../../features/disk-usage/disk-task";
 import { Measurement } from "../../../features/disk-usage/measurement";
@@ -51,7 +51,7 @@ function diskUsagePanel(
     details: diskDetails,
     exported: exportedDiskUsage,
     async act(action, name, directory, snapshot) {
-      const parent = parentOf(directory);
+      const parent = toParentAddress(directory);
       if (action === "up" && parent) return goTo(directory, parent, snapshot?.parent);
       if (!snapshot?.measurement.rows.has(name)) return;
       const address = child(directory, name);

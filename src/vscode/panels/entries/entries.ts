@@ -1,7 +1,7 @@
 import { window } from "vscode";
-import { type Address, addressOf, formatAddress } from "../../../core/address";
+import { type Address, addressFromUriParts, formatAddress } from "../../../core/address";
 import type { Entry, EntryRequest } from "../../../core/contract/entries";
-import type { Origin } from "../../../core/contract/origin";
+import type { ReadSource } from "../../../core/contract/read-source";
 import { Failure } from "../../../core/failure";
 import type { TimeZone } from "../../../core/input/time";
 import { type Text, text } from "../../../core/text";
@@ -10,14 +10,14 @@ import { type ParsedStart, parsePosition, parseScore, parseStreamStart } from ".
 import { entries as feature } from "../../../features/features";
 import type { MonitorState } from "../../../features/subscription";
 import { copyText } from "../../commands/copy-value";
-import { openDocument, uriOf } from "../../documents/uris";
+import { openDocument, toUri } from "../../documents/uris";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
 import { copiedValue, entryDetails, exportedEntries, GONE } from "./entry-details";
-import { entryFrame, queryOf } from "./entry-frame";
+import { buildQuery, entryFrame } from "./entry-frame";
 import { entryTable, type LabeledEntries } from "./entry-rows";
 
 /** The lists of the open panels, by the addresses of their collections. */
@@ -39,7 +39,7 @@ export function activateEntries(context: FeatureContext): void {
   context.extension.subscriptions.push(
     // After an edit, also one that was made in the tree or in a document.
     documents.onDidChangeFile((events) => {
-      for (const { uri } of events) refresh(addressOf(uri));
+      for (const { uri } of events) refresh(addressFromUriParts(uri));
     }),
     documents.onDidRefresh((isMeant) => {
       for (const { address, list } of open.values()) if (isMeant(address)) list.refresh();
@@ -58,7 +58,7 @@ function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<Label
     gone: GONE,
     frame: (reader, _, snapshot) => entryFrame(reader, snapshot),
     subscribe(address, { listener }) {
-      let origin: Origin | undefined;
+      let origin: ReadSource | undefined;
       let state: MonitorState<LabeledEntries> = { status: "waiting" };
       const readPage = async (request: EntryRequest, signal: AbortSignal) => {
         const page = await read(address, request, signal);
@@ -75,7 +75,7 @@ function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<Label
         get state() {
           return state;
         },
-        choose: (choices) => list.select(queryOf(choices)),
+        choose: (choices) => list.select(buildQuery(choices)),
         set: (options) => list.set(options),
         setVisibleRows: (ids) => list.setVisibleRows(ids),
         read: () => list.read(),
@@ -110,7 +110,7 @@ function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<Label
 
   function openCurrent(address: Address): Promise<void> {
     services.documents.refreshAt(address);
-    return openDocument(uriOf(address));
+    return openDocument(toUri(address));
   }
 }
 

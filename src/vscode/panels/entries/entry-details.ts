@@ -1,5 +1,5 @@
 import { clip } from "../../../core/bytes";
-import { contentsOf, type Entry, type EntryContent } from "../../../core/contract/entries";
+import { type Entry, type EntryContent, listContents } from "../../../core/contract/entries";
 import { coverageOf, gap } from "../../../core/coverage";
 import { chosenBy } from "../../../core/group-by";
 import { count, size, type Text, text, timestamp, verbatim } from "../../../core/text";
@@ -9,7 +9,7 @@ import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Section } from "../../../webview/panel/protocol";
 import type { Details, RowView } from "../kind";
 import { MAX_CODE_LENGTH, TableWriter } from "../table-writer";
-import { actionsOf, type LabeledEntries, progressText, timeOf } from "./entry-rows";
+import { type LabeledEntries, listActions, parseIdTime, progressText } from "./entry-rows";
 
 const MAX_FIELD_SECTIONS = 100;
 
@@ -27,7 +27,7 @@ export function entryDetails(snapshot: EntriesSnapshot, id: string, { reader }: 
     };
   const { name, value, fields = [], score, position } = entry;
   const main = value ?? name;
-  const at = timeOf(entry);
+  const at = parseIdTime(entry);
   const facts = write.facts("facts", [
     [text("Time"), at === undefined ? undefined : timestamp(at)],
     [text("Rank"), score === undefined || position === undefined ? undefined : count(position)],
@@ -41,18 +41,20 @@ export function entryDetails(snapshot: EntriesSnapshot, id: string, { reader }: 
   ]);
   return {
     title: clip(name?.text ?? id, 200),
-    actions: actionsOf(entry, snapshot),
+    actions: listActions(entry, snapshot),
     sections: [
       facts,
-      ...(main ? sectionsOf("value", value ? text("Value") : text("Member"), main, write) : []),
+      ...(main ? buildSections("value", value ? text("Value") : text("Member"), main, write) : []),
       ...fields
         .slice(0, MAX_FIELD_SECTIONS)
-        .flatMap(([field, content], at) => sectionsOf(`field ${at}`, verbatim(clip(field.text, 200)), content, write)),
+        .flatMap(([field, content], at) =>
+          buildSections(`field ${at}`, verbatim(clip(field.text, 200)), content, write),
+        ),
     ],
   };
 }
 
-function sectionsOf(id: string, title: Text, content: EntryContent, write: TableWriter): readonly Section[] {
+function buildSections(id: string, title: Text, content: EntryContent, write: TableWriter): readonly Section[] {
   const { text: written, format, problem, isTruncated } = content;
   const code = write.code(id, title, written);
   const notes = [
@@ -74,17 +76,17 @@ function sectionsOf(id: string, title: Text, content: EntryContent, write: Table
 }
 
 /** Pairs, since a stream entry may have a field twice. */
-const pairsOf = ({ fields = [] }: Entry): readonly (readonly string[])[] =>
+const listPairs = ({ fields = [] }: Entry): readonly (readonly string[])[] =>
   fields.map((pair) => pair.map(({ text }) => text));
 
 /** The text that “Copy Value” copies; undefined if only its beginning is known. */
 export function copiedValue(entry: Entry): string | undefined {
   if (isTruncated(entry)) return undefined;
-  const members = pairsOf(entry).map((pair) => pair.map((part) => JSON.stringify(part)).join(": "));
+  const members = listPairs(entry).map((pair) => pair.map((part) => JSON.stringify(part)).join(": "));
   return (entry.value ?? entry.name)?.text ?? `{${members.join(", ")}}`;
 }
 
-const isTruncated = (entry: Entry): boolean => contentsOf(entry).some((content) => content?.isTruncated);
+const isTruncated = (entry: Entry): boolean => listContents(entry).some((content) => content?.isTruncated);
 
 type Exported = Readonly<Record<string, (entry: Entry) => Field>>;
 
@@ -101,7 +103,7 @@ const EXPORTED: Readonly<Record<EntriesSnapshot["type"], Exported>> = {
     member: NAME,
     score: ({ score }) => (Number.isFinite(Number(score)) ? Number(score) : score),
   },
-  stream: { id: ({ id }) => id, fields: (entry) => JSON.stringify(pairsOf(entry)) },
+  stream: { id: ({ id }) => id, fields: (entry) => JSON.stringify(listPairs(entry)) },
 };
 
 export function exportedEntries(snapshot: LabeledEntries, ids: readonly string[]): ExportedRows {
@@ -123,7 +125,7 @@ export function exportedEntries(snapshot: LabeledEntries, ids: readonly string[]
     lines: entries.map((entry) => columns.map(([, read]) => read(entry))),
     json: entries.map((entry) => ({
       ...Object.fromEntries(columns.map(([name, read]) => [name, read(entry)])),
-      ...(entry.fields && { fields: pairsOf(entry) }),
+      ...(entry.fields && { fields: listPairs(entry) }),
     })),
   };
 }

@@ -48,7 +48,7 @@ const LAYOUTS: Readonly<Record<CollectionType, { find: Text; views: readonly Nam
   },
 };
 
-export const queryOf = ({ filter, view }: Choices): EntryQuery => ({
+export const buildQuery = ({ filter, view }: Choices): EntryQuery => ({
   find: filter.trim(),
   inValues: view === "values",
   reversed: view === "reversed",
@@ -66,7 +66,7 @@ export function entryFrame(reader: LocaleContext, snapshot?: EntriesSnapshot): F
     ...frame,
     filterLabel: write.say(find),
     // Sorting the loaded rows would look like sorting the collection.
-    columns: columnsOf(type, write).map((column) => ({ ...column, sortable: false })),
+    columns: buildColumns(type, write).map((column) => ({ ...column, sortable: false })),
     ...(views.length ? { views: views.map(([id, label]) => ({ id, label: write.say(label) })) } : {}),
     actions: [
       { id: "open", label: write.say(text("Open Value")), icon: "go-to-file", isDefault: true },
@@ -91,7 +91,7 @@ function noRowsText(snapshot: EntriesSnapshot | undefined): Text {
   return text("No field matches. To search the values too, choose “Find in Fields and Values”.");
 }
 
-function columnsOf(type: CollectionType, write: TableWriter): readonly Column[] {
+function buildColumns(type: CollectionType, write: TableWriter): readonly Column[] {
   const wide = (id: string, label: Text, grow: number) =>
     write.column(id, label, { grow, minWidth: 120, essential: true });
   const narrow = (id: string, label: Text, minWidth: number) => ({ ...write.figures(id, label, minWidth), grow: 0 });

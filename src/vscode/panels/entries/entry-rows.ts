@@ -1,6 +1,6 @@
 import { clip } from "../../../core/bytes";
 import type { Entry, EntryContent } from "../../../core/contract/entries";
-import type { Origin } from "../../../core/contract/origin";
+import type { ReadSource } from "../../../core/contract/read-source";
 import { count, size, type Text, text, timestamp, verbatim } from "../../../core/text";
 import { decodeGeohash } from "../../../decoders/values/geohash";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
@@ -13,7 +13,7 @@ const MAX_CELL_LENGTH = 400;
 const TIME_ID = /^([1-9]\d{12})-/;
 
 export interface LabeledEntries extends EntriesSnapshot {
-  readonly origin?: Origin;
+  readonly origin?: ReadSource;
 }
 
 export async function entryTable(snapshot: LabeledEntries, { reader }: RowView): Promise<Table> {
@@ -22,7 +22,7 @@ export async function entryTable(snapshot: LabeledEntries, { reader }: RowView):
   const summary = text("{0} · Entries: {1}", type, total === undefined ? text("unknown") : count(total));
   const note = progressText(snapshot);
   return {
-    rows: await writeRows(snapshot.entries, (entry) => rowOf(entry, snapshot, write)),
+    rows: await writeRows(snapshot.entries, (entry) => buildRow(entry, snapshot, write)),
     facets: [],
     takenAt,
     summary: write.say(origin ? text("{0} · {1}", summary, origin.label) : summary),
@@ -47,29 +47,29 @@ export function progressText({ type, query, entries, dropped, rest, progress }: 
   return parts.length ? parts.reduce((all, part) => text("{0} · {1}", all, part)) : undefined;
 }
 
-export function actionsOf({ value }: Entry, { edits }: EntriesSnapshot): readonly string[] {
+export function listActions({ value }: Entry, { edits }: EntriesSnapshot): readonly string[] {
   return [...(value ? ["open"] : []), ...(edits.change ? ["change"] : []), ...(edits.delete ? ["delete"] : []), "copy"];
 }
 
-export function timeOf({ id, fields }: Entry): number | undefined {
+export function parseIdTime({ id, fields }: Entry): number | undefined {
   const [, milliseconds] = (fields && TIME_ID.exec(id)) ?? [];
   return milliseconds === undefined ? undefined : Number(milliseconds);
 }
 
-function rowOf(entry: Entry, snapshot: EntriesSnapshot, write: TableWriter): Row {
+function buildRow(entry: Entry, snapshot: EntriesSnapshot, write: TableWriter): Row {
   const { id, name, value, fields, position, score } = entry;
   const cells: Record<string, Cell> = {};
   const main = value ?? name;
-  const at = timeOf(entry);
-  if (name) cells.name = cellOf(name, write);
-  if (value) cells.value = cellOf(value, write);
+  const at = parseIdTime(entry);
+  if (name) cells.name = buildCell(name, write);
+  if (value) cells.value = buildCell(value, write);
   if (main) cells.size = write.muted(size(main.size));
   if (main?.format) cells.format = write.muted(verbatim(main.format));
   if (position !== undefined) cells.position = write.muted(count(position));
   if (at !== undefined) cells.time = write.say(timestamp(at));
   if (fields) {
     cells.id = id;
-    const pairs = fields.slice(0, MAX_CELL_LENGTH).map((pair) => pair.map(lineOf).join(": "));
+    const pairs = fields.slice(0, MAX_CELL_LENGTH).map((pair) => pair.map(formatLine).join(": "));
     cells.value = clip(pairs.join(" · "), MAX_CELL_LENGTH);
   }
   if (score !== undefined) {
@@ -78,13 +78,13 @@ function rowOf(entry: Entry, snapshot: EntriesSnapshot, write: TableWriter): Row
     cells.longitude = coordinates?.longitude.toFixed(6) ?? write.muted();
     cells.latitude = coordinates?.latitude.toFixed(6) ?? write.muted();
   }
-  return { id, cells, actions: actionsOf(entry, snapshot) };
+  return { id, cells, actions: listActions(entry, snapshot) };
 }
 
-function cellOf(content: EntryContent, write: TableWriter): Cell {
+function buildCell(content: EntryContent, write: TableWriter): Cell {
   if (content.text === "") return write.muted(content.isTruncated ? text("too large for the table") : text("empty"));
-  const line = lineOf(content);
+  const line = formatLine(content);
   return content.problem ? { text: line, tone: "warning", title: write.say(content.problem) } : line;
 }
 
-const lineOf = ({ text }: EntryContent): string => clip(text, MAX_CELL_LENGTH).replace(/\s*\n\s*/g, " ");
+const formatLine = ({ text }: EntryContent): string => clip(text, MAX_CELL_LENGTH).replace(/\s*\n\s*/g, " ");

@@ -20,10 +20,10 @@ export function healthDetails(
 ): Details {
   const write = new TableWriter(reader);
   const loading: Section = { kind: "sentences", id: "verdict", lines: [{ text: write.say(text("Loading…")) }] };
-  return { title: connectionLabel(connection), sections: health ? sectionsOf(health, write) : [loading], actions };
+  return { title: connectionLabel(connection), sections: health ? buildSections(health, write) : [loading], actions };
 }
 
-function sectionsOf(health: HealthSnapshot, write: TableWriter): Section[] {
+function buildSections(health: HealthSnapshot, write: TableWriter): Section[] {
   const { level, summary, findings, missing, nodes, balance } = health;
   const critical = criticalNodes(health);
   const verdict: Sentence = {
@@ -122,5 +122,5 @@ const timeline = ({ events }: HealthSnapshot, write: TableWriter): Section => ({
       ? text("Changes of leaders, nodes and state, with the time of the refresh that noticed them.")
       : text("No change of leaders, nodes or state has been noticed yet."),
   ),
-  events: events.map(({ at, text: said, severity }) => ({ at, text: write.say(said), tone: severity })),
+  events: events.map(({ at, text: message, severity }) => ({ at, text: write.say(message), tone: severity })),
 });

@@ -26,12 +26,12 @@ interface Box {
 /** Each quorum with its leader and members, then the nodes that are in none. */
 export function healthDiagram(health: Health, write: TableWriter): Section {
   const byId = new Map(health.nodes.map((node) => [node.id, node]));
-  const boxesOf = ({ members, leader }: QuorumSample): Box[] =>
+  const buildBoxes = ({ members, leader }: QuorumSample): Box[] =>
     members.flatMap((member) => {
       const node = byId.get(member.id);
       return node ? [{ node, member, isLeader: member.id === leader }] : [];
     });
-  const quorums = keepWorst(health.quorums, MAX_QUORUMS, (quorum) => boxesOf(quorum).some(isInTrouble));
+  const quorums = keepWorst(health.quorums, MAX_QUORUMS, (quorum) => buildBoxes(quorum).some(isInTrouble));
   const drawn = new Set(quorums.flatMap(({ members }) => members.map(({ id }) => id)));
   const others = health.nodes.filter(({ id }) => !drawn.has(id)).map((node) => ({ node }));
   const group = (id: string, title: Text | undefined, boxes: readonly Box[]): DiagramGroup => {
@@ -53,7 +53,7 @@ export function healthDiagram(health: Health, write: TableWriter): Section {
     note: write.say(left ? joinSentences(hint, text("The export has {0} more quorums.", count(left))) : hint),
     groups: [
       ...quorums.map((quorum) =>
-        group(`quorum ${quorum.name}`, health.nodes.length > 1 ? quorumTitle(quorum) : undefined, boxesOf(quorum)),
+        group(`quorum ${quorum.name}`, health.nodes.length > 1 ? quorumTitle(quorum) : undefined, buildBoxes(quorum)),
       ),
       ...(others.length ? [group("others", quorums.length ? text("Other nodes") : undefined, others)] : []),
     ],

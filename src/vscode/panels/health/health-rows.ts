@@ -5,7 +5,7 @@ import { HEALTH_STATES, type Health, type HealthState, type NodeHealth } from ".
 import { connectionLabel } from "../../../systems/index";
 import type { Row } from "../../../webview/panel/protocol";
 import type { FrameParts, Table } from "../kind";
-import { atLeast, NONE, type StateWord, TableWriter } from "../table-writer";
+import { formatLowerBound, NONE, type StateWord, TableWriter } from "../table-writer";
 import type { WatchMessage } from "../watches";
 
 export const STATES: Readonly<Record<HealthState, StateWord>> = {
@@ -46,11 +46,11 @@ export function healthFrame(reader: LocaleContext): FrameParts {
 export function healthTable(
   { takenAt, connections }: ProfileHealth,
   reader: LocaleContext,
-  actionsOf: (connection: Connection) => readonly string[],
+  listActions: (connection: Connection) => readonly string[],
 ): Table {
   const write = new TableWriter(reader);
   return {
-    rows: connections.map((row) => ({ ...tableRow(row, write), actions: actionsOf(row.connection) })),
+    rows: connections.map((row) => ({ ...tableRow(row, write), actions: listActions(row.connection) })),
     facets: [],
     takenAt,
     summary: write.say(headline(connections)),
@@ -72,7 +72,7 @@ function tableRow({ connection, health }: ConnectionHealth, write: TableWriter):
   const { tone } = STATES[level];
   const up = nodes.filter(({ status }) => status === "up").length;
   const isExact = nodes.every(({ status }) => status === "up" || status === "down");
-  const nodesUp = text("{0} of {1}", atLeast(up, isExact), count(nodes.length));
+  const nodesUp = text("{0} of {1}", formatLowerBound(up, isExact), count(nodes.length));
   const severity = findings[0]?.severity;
   return {
     id: connection.name,
@@ -121,7 +121,7 @@ export function treeFacts(health: Health): readonly Fact[] {
  * A watch reports each change of the state or level, and trouble that it finds at the start.
  * @param name of the profile and the connection
  */
-export function noticeOf(
+export function buildNotice(
   told: string | undefined,
   { state, level, summary }: Health,
   name: Text,

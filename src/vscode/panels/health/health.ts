@@ -16,10 +16,10 @@ import type { TreeRows } from "../feature-overlay";
 import type { PanelKind } from "../kind";
 import type { Watches } from "../watches";
 import { healthDetails } from "./health-details";
-import { healthFrame, healthTable, noticeOf, STATES, treeFacts } from "./health-rows";
+import { buildNotice, healthFrame, healthTable, STATES, treeFacts } from "./health-rows";
 
 /** A snapshot is one row, whose id is the name of its connection. */
-const rowsOf = indexBy(
+const healthById = indexBy(
   (snapshot: HealthSnapshot) => [snapshot],
   ({ connection }) => connection.connection,
 );
@@ -28,7 +28,7 @@ export function activateHealth(context: FeatureContext, service: HealthService):
   const { observer, consent } = context.services;
   const watches = addWatches<HealthSnapshot, HealthSnapshot, string>(context, feature, {
     service,
-    rowsOf,
+    rowsOf: healthById,
     idAt: ({ connection }) => connection,
     show: (connection, open): void => panels.show(connection, { open }),
     kind: {
@@ -36,11 +36,11 @@ export function activateHealth(context: FeatureContext, service: HealthService):
       noticeOf(told, health) {
         const { profile, connection } = health.connection;
         const profileName = observer.connection(health.connection)?.profile.name ?? profile;
-        return noticeOf(told, health, verbatim(`${profileName} › ${connection}`));
+        return buildNotice(told, health, verbatim(`${profileName} › ${connection}`));
       },
     },
     words: {
-      nameOf: (id) => id,
+      getName: (id) => id,
       noWatches: text("No connections are being watched."),
       selectWatches: text("Select what to stop watching"),
       watching: (name) => text("You will be notified when the health of “{0}” changes.", name),
@@ -50,17 +50,17 @@ export function activateHealth(context: FeatureContext, service: HealthService):
     kind: healthPanel(service, watches, context),
     noConnection: text("No profile has a connection yet."),
     async wanted({ profile, connection }) {
-      const connections = connectionsOf(service, profile);
+      const connections = listConnections(service, profile);
       for (const one of connections) if (!(await consent.request(one))) break;
       const open = connection || (connections.length === 1 ? connections[0]?.name : undefined);
       return open === undefined ? {} : { open, filter: "" };
     },
   });
   addPolling(context, feature, { service, panels });
-  addTreeRows(context, feature, { service, watches, rowsOf, tree: treeRows(service) });
+  addTreeRows(context, feature, { service, watches, rowsOf: healthById, tree: treeRows(service) });
 }
 
-const connectionsOf = (service: HealthService, profile: string): readonly Connection[] =>
+const listConnections = (service: HealthService, profile: string): readonly Connection[] =>
   service.connections().filter((connection) => connection.profile.id === profile);
 
 const TREE_ICONS: Partial<Record<HealthState, string>> = {
@@ -83,7 +83,7 @@ function healthPanel(
   watches: Watches<HealthSnapshot, HealthSnapshot, string>,
   { services: { observer, profiles }, reveal }: FeatureContext,
 ): PanelKind<ProfileHealth> {
-  const actionsOf = ({ profile, name }: Connection): readonly string[] => [
+  const listActions = ({ profile, name }: Connection): readonly string[] => [
     "reveal",
     watches.isWatched(root(profile.id, name), name) ? "unwatch" : "watch",
     "test",
@@ -97,16 +97,16 @@ function healthPanel(
     subscribe: ({ profile }, options) =>
       new ProfileSubscription(
         {
-          connections: () => connectionsOf(service, profile),
+          connections: () => listConnections(service, profile),
           subscribe: (connection, own) => service.subscribe(connection, own),
           onDidChange: profiles.onDidChange,
         },
         options,
       ),
-    table: async (snapshot, { reader }) => healthTable(snapshot, reader, actionsOf),
+    table: async (snapshot, { reader }) => healthTable(snapshot, reader, listActions),
     details: ({ connections }, name, { reader }) => {
       const row = connections.find(({ connection }) => connection.name === name);
-      return row && healthDetails(row, reader, actionsOf(row.connection));
+      return row && healthDetails(row, reader, listActions(row.connection));
     },
     exported: exportedHealth,
     async act(action, row, { profile }) {

@@ -3,7 +3,7 @@ import type { MemberSample } from "../../../core/contract/lag";
 import { groupBy } from "../../../core/group-by";
 import { count, duration, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
 import type { GroupLag, LagSnapshot, PartitionLag, TrendPoint } from "../../../features/lag/snapshot";
-import { streamOf } from "../../../features/lag/snapshot";
+import { streamFigures } from "../../../features/lag/snapshot";
 import type { Row, Section, Sentence, Series } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
@@ -39,8 +39,8 @@ export function groupDetails(
 }
 
 function verdictSection({ verdict, partitions, sample }: GroupLag, write: TableWriter): Section {
-  const line = (said: Text | undefined, tone: Sentence["tone"]): Sentence[] =>
-    said ? [{ text: write.say(said), tone }] : [];
+  const line = (message: Text | undefined, tone: Sentence["tone"]): Sentence[] =>
+    message ? [{ text: write.say(message), tone }] : [];
   const others = partitions
     .map((partition) => partition.verdict)
     .filter((other) => other.warning || !["OK", "TXN_TAIL"].includes(other.state))
@@ -74,7 +74,7 @@ const inputText = (value: string | number | boolean | null): string =>
 
 function factsSection(group: GroupLag, write: TableWriter): Section {
   const { sample, verdict, rates } = group;
-  const stream = streamOf(sample);
+  const stream = streamFigures(sample);
   return write.facts("facts", [
     [text("Lag"), groupLag(group)],
     ...(stream ? streamFacts(stream) : []),
@@ -92,7 +92,7 @@ function factsSection(group: GroupLag, write: TableWriter): Section {
 
 function memberSection(group: GroupLag, write: TableWriter): Section {
   const { sample } = group;
-  if (streamOf(sample)) return consumerTable(sample, write);
+  if (streamFigures(sample)) return consumerTable(sample, write);
   const nobody = sample.members || sample.phase === "empty" || sample.phase === "dead";
   if (isQueue(group))
     return write.table(

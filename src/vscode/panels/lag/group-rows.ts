@@ -5,7 +5,7 @@ import {
   type GroupLag,
   type LagSnapshot,
   type PartitionLag,
-  streamOf,
+  streamFigures,
   type TimeLag,
   VERDICTS,
   type Verdict,
@@ -13,7 +13,7 @@ import {
 } from "../../../features/lag/snapshot";
 import type { Cell, Facet, Row } from "../../../webview/panel/protocol";
 import type { Table } from "../kind";
-import { atLeast, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
+import { formatLowerBound, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
 
 /** Number of points in a row's line chart. */
 const SPARK = 60;
@@ -34,7 +34,7 @@ export async function groupTable(
     facets: groupFacets(groups, write),
     takenAt,
     summary: write.say(
-      groups.some((group) => isQueue(group) && !streamOf(group.sample))
+      groups.some((group) => isQueue(group) && !streamFigures(group.sample))
         ? text("Queues: {0}, unhealthy: {1}", ...figures)
         : text("Groups: {0}, unhealthy: {1}", ...figures),
     ),
@@ -47,8 +47,8 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
   const write = new TableWriter(reader);
   const { sample, verdict, rates } = group;
   const { state, problem } = sample;
-  const stream = streamOf(sample);
-  const topics = topicsOf(group);
+  const stream = streamFigures(sample);
+  const topics = listTopics(group);
   const names = topics.length > NAMES ? [...topics.slice(0, NAMES), "…"] : topics;
   return {
     id: sample.id,
@@ -135,23 +135,23 @@ export const isQueue = ({ partitions }: GroupLag): boolean => partitions[0]?.sam
 /** What its second rate counts. */
 export const outWord = (group: GroupLag): Text => (isQueue(group) ? text("Read") : text("Committed"));
 
-const topicsOf = ({ partitions }: GroupLag): string[] => [
+const listTopics = ({ partitions }: GroupLag): string[] => [
   ...new Set(partitions.map((partition) => partition.sample.topic)),
 ];
 
 function groupFacets(rows: readonly GroupLag[], write: TableWriter): Facet[] {
   const verdicts = rows.map(({ verdict }) => verdict.state);
   const states = write.states("verdict", text("Verdict"), VERDICTS, VERDICT, verdicts);
-  if (rows.some(({ sample }) => streamOf(sample)))
-    return [states, write.facet("topic", text("Stream"), { rows, valuesOf: topicsOf })];
+  if (rows.some(({ sample }) => streamFigures(sample)))
+    return [states, write.facet("topic", text("Stream"), { rows, getValues: listTopics })];
   return [
     states,
     write.facet("type", text("Type"), {
       rows,
-      valuesOf: ({ sample }) => [sample.type ?? ""],
-      labelOf: (type) => (type ? verbatim(type) : text("unknown")),
+      getValues: ({ sample }) => [sample.type ?? ""],
+      getLabel: (type) => (type ? verbatim(type) : text("unknown")),
     }),
-    ...(rows.some(isQueue) ? [] : [write.facet("topic", text("Topic"), { rows, valuesOf: topicsOf })]),
+    ...(rows.some(isQueue) ? [] : [write.facet("topic", text("Topic"), { rows, getValues: listTopics })]),
   ];
 }
 
@@ -171,7 +171,7 @@ export const problemWord = ({ kind }: Problem): Text => PROBLEMS[kind];
 
 /** "1,204", "≥ 1,204" if some partitions are unknown, "denied", "unknown", or "–" if nothing was committed. */
 export function groupLag({ sample, lag: { total, complete }, partitions }: GroupLag): Text {
-  if (total !== undefined) return atLeast(total, complete);
+  if (total !== undefined) return formatLowerBound(total, complete);
   const problem = sample.problem ?? partitions.find((partition) => partition.sample.problem)?.sample.problem;
   if (!problem) return NONE;
   // "deleted" is about the topic, and would be misleading as a lag.
@@ -191,7 +191,7 @@ export function timeLag(lag: TimeLag | undefined): Text {
 }
 
 export function timeLagMethod({ method }: TimeLag, sample?: GroupSample | PartitionSample): Text {
-  if (method === "record" && sample && "partitions" in sample && streamOf(sample))
+  if (method === "record" && sample && "partitions" in sample && streamFigures(sample))
     return text("The age of the oldest pending or undelivered entry, based on its ID.");
   return method === "record"
     ? text("Exact: the timestamp of the next record to read.")
@@ -207,7 +207,7 @@ export function rate(perSecond: number | undefined): Text {
 
 export function members(sample: GroupSample): Text {
   const { phase } = sample;
-  const known = sample.members?.length ?? streamOf(sample)?.consumers;
+  const known = sample.members?.length ?? streamFigures(sample)?.consumers;
   if (known !== undefined) return count(known);
   return phase === "empty" || phase === "dead" ? count(0) : NONE;
 }
@@ -247,7 +247,7 @@ interface Notice {
  * well, and when it has recovered. A rebalance or a missing sample causes none.
  * @param told the verdict of the last notification
  */
-export function noticeOf(told: VerdictState | undefined, state: VerdictState): Notice | undefined {
+export function buildNotice(told: VerdictState | undefined, state: VerdictState): Notice | undefined {
   const wasInTrouble = told !== undefined && inTrouble(told);
   if (inTrouble(state)) {
     const isWorse = state === "DATA_LOSS" && told !== "DATA_LOSS";

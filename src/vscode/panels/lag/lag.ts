@@ -17,11 +17,11 @@ import type { Watches } from "../watches";
 import { lagFrame } from "./frame";
 import { groupDetails } from "./group-details";
 import {
+  buildNotice,
   groupLag,
   groupName,
   groupRow,
   groupTable,
-  noticeOf,
   outWord,
   rate,
   timeLag,
@@ -30,7 +30,7 @@ import {
   verdictWords,
 } from "./group-rows";
 
-const rowsOf = indexBy(
+const groupsById = indexBy(
   ({ groups }: LagSnapshot) => groups,
   ({ sample }) => sample.id,
 );
@@ -39,24 +39,24 @@ export function activateLag(context: FeatureContext, service: LagService, search
   const tree = treeRows(service);
   const watches = addWatches<LagSnapshot, GroupLag, VerdictState>(context, feature, {
     service,
-    rowsOf,
+    rowsOf: groupsById,
     idAt: (address) => tree.at(address)?.id,
     show: (connection, open): void => panels.show(connection, { open }),
     kind: {
       readTold: (value) => VERDICTS.find((state) => state === value),
       noticeOf: (told, { sample, verdict: { state, text: why } }) => {
-        const notice = noticeOf(told, state);
+        const notice = buildNotice(told, state);
         if (!notice) return undefined;
         const name = verbatim(groupName(sample.id));
         const isWarning = notice.kind === "trouble";
-        const said = isWarning
+        const message = isWarning
           ? text("{0} is {1}. {2}", name, VERDICT[state].word, why)
           : text("{0} has recovered. {1}", name, why);
-        return { told: state, message: { text: said, isWarning } };
+        return { told: state, message: { text: message, isWarning } };
       },
     },
     words: {
-      nameOf: groupName,
+      getName: groupName,
       noWatches: text("No groups or queues are being watched."),
       selectWatches: text("Select what to stop watching"),
       watching: (name) => text("You will be notified when “{0}” becomes unhealthy or recovers.", name),
@@ -75,7 +75,7 @@ export function activateLag(context: FeatureContext, service: LagService, search
     },
   });
   addPolling(context, feature, { service, panels });
-  addTreeRows(context, feature, { service, watches, rowsOf, tree });
+  addTreeRows(context, feature, { service, watches, rowsOf: groupsById, tree });
 }
 
 const treeRows = (service: LagService): TreeRows<GroupLag> => ({
@@ -83,7 +83,7 @@ const treeRows = (service: LagService): TreeRows<GroupLag> => ({
     const { group } = service.target(address);
     if (group === undefined) return undefined;
     const snapshot = service.current(address);
-    return { id: group, row: snapshot && rowsOf(snapshot).get(group) };
+    return { id: group, row: snapshot && groupsById(snapshot).get(group) };
   },
   detail: (lag) => [verdictWords(lag.verdict), text("lag {0}", groupLag(lag))],
   icon: (lag) => {
@@ -101,7 +101,7 @@ function lagPanel(
   { reveal }: FeatureContext,
   search: OpenSearch,
 ): PanelKind<LagSnapshot> {
-  const addressOf = (connection: Address, group: string) =>
+  const readGroupAddress = (connection: Address, group: string) =>
     service.groupAddress(connection, group, new AbortController().signal);
 
   const areQueues = (connection: Address) => service.offer(connection)?.areQueues === true;
@@ -120,7 +120,7 @@ function lagPanel(
     subscribe: (connection, options) => service.subscribe(connection, options),
     table: (snapshot, { reader, connection }) => groupTable(snapshot, reader, actions(connection)),
     visibleRow: (snapshot, id, { reader, connection }) => {
-      const group = rowsOf(snapshot).get(id);
+      const group = groupsById(snapshot).get(id);
       return group && groupRow(group, reader, actions(connection)(id), true);
     },
     details: (snapshot, id, { reader, connection }) => groupDetails(snapshot, id, reader, actions(connection)(id)),
@@ -131,8 +131,8 @@ function lagPanel(
     act: async (action, group, connection) => {
       if (action === "watch") await watches.watch(connection, group);
       else if (action === "unwatch") await watches.stop(connection, group);
-      else if (action === "reveal") await reveal(await addressOf(connection, group));
-      else if (action === "unread") search(await addressOf(connection, group));
+      else if (action === "reveal") await reveal(await readGroupAddress(connection, group));
+      else if (action === "unread") search(await readGroupAddress(connection, group));
     },
     onDidChange: (listener) => watches.onDidChange(listener),
   };

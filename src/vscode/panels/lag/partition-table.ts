@@ -4,7 +4,7 @@ import { groupBy } from "../../../core/group-by";
 import { count, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
 import { type GroupLag, type PartitionLag, VERDICTS } from "../../../features/lag/snapshot";
 import type { Cell, Mark, Row, Section } from "../../../webview/panel/protocol";
-import { atLeast, NONE, TableWriter } from "../table-writer";
+import { formatLowerBound, NONE, TableWriter } from "../table-writer";
 import { offset, partitionLag, problemWord, rate, timeLagCell, VERDICT, verdictWords } from "./group-rows";
 
 /** A tree of topics and their partitions, each with a bar and its offsets. */
@@ -48,18 +48,18 @@ function topicRow(topic: string, partitions: readonly PartitionLag[], write: Tab
   const known = partitions.filter(({ sample }) => sample.lag !== undefined);
   const total = known.reduce((sum, { sample }) => sum + (sample.lag ?? 0n), 0n);
   const complete = partitions.every(({ sample }) => sample.lag !== undefined || !sample.problem);
-  const [worst] = [...partitions].sort((one, other) => rankOf(one) - rankOf(other));
+  const [worst] = [...partitions].sort((one, other) => verdictRank(one) - verdictRank(other));
   return {
     id: topicId(topic),
     cells: {
       partition: write.cell(verbatim(topic), { title: text("Partitions: {0}", count(partitions.length)) }),
       ...(worst ? { verdict: verdictCell(worst, write) } : {}),
-      lag: known.length ? write.figure(atLeast(total, complete), total.toString()) : write.muted(),
+      lag: known.length ? write.figure(formatLowerBound(total, complete), total.toString()) : write.muted(),
     },
   };
 }
 
-const rankOf = ({ verdict }: PartitionLag): number => VERDICTS.indexOf(verdict.state);
+const verdictRank = ({ verdict }: PartitionLag): number => VERDICTS.indexOf(verdict.state);
 
 function partitionRow(partition: PartitionLag, owner: MemberSample | undefined, write: TableWriter): Row {
   const { sample, rates, hot } = partition;
@@ -101,7 +101,7 @@ function partitionRow(partition: PartitionLag, owner: MemberSample | undefined, 
 const verdictCell = (partition: PartitionLag, write: TableWriter): Cell =>
   write.state(
     { word: verdictWords(partition.verdict), tone: VERDICT[partition.verdict.state].tone },
-    { title: partition.verdict.text, sort: rankOf(partition) },
+    { title: partition.verdict.text, sort: verdictRank(partition) },
   );
 
 /** The bar covers all offsets, even if the commit lies before the start of the log or beyond its end. */

@@ -1,6 +1,6 @@
 import { l10n, window } from "vscode";
 import type { Address } from "../../../core/address";
-import { holdersOf, holderText, lockName } from "../../../features/locks/labels";
+import { holderText, listHolders, lockName } from "../../../features/locks/labels";
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
 import type { LockChanges } from "../../../observer/edits/lock-changes";
 import type { LockEditId } from "../../../observer/edits/lock-edits";
@@ -62,7 +62,7 @@ async function pickLock(
     .map((lock) => ({
       label: escapeMarkup(lockName(lock)),
       description: localize(LOCK_STATE[lock.state].word),
-      detail: holdersOf(lock)
+      detail: listHolders(lock)
         .map((holder) => escapeMarkup(localize(holderText(holder))))
         .join(", "),
       lock,

@@ -1,6 +1,6 @@
 import type { ActionResult } from "../../../core/contract/lock-actions";
 import { count, duration, type LocaleContext, type Text, text, time, verbatim } from "../../../core/text";
-import { holdersOf, lockName } from "../../../features/locks/labels";
+import { listHolders, lockName } from "../../../features/locks/labels";
 import { clockDifference } from "../../../features/locks/observe";
 import { explainResult } from "../../../features/locks/plan-steps";
 import type { LockSnapshot, LockStatus, TimelineEntry } from "../../../features/locks/snapshot";
@@ -29,7 +29,7 @@ export function lockDetails(
   const write = new TableWriter(reader);
   const { actions, change, listening } = extras;
   const [rule, evidence] = [ruleSection(lock, write), evidenceSection(lock, write)];
-  const holders = holdersOf(lock);
+  const holders = listHolders(lock);
   const sections =
     lock.state === "plain"
       ? [rule, evidence]
@@ -72,13 +72,13 @@ function factsSection(lock: LockStatus, snapshot: LockSnapshot, write: TableWrit
     [text("Quorum"), quorum && count(quorum.need)],
     [text("Unreachable masters"), quorum && count(quorum.unreachable)],
     [text("Valid for"), quorum?.validityMs === undefined ? undefined : duration(quorum.validityMs)],
-    [text("Clock difference"), clocksOf(lock, snapshot)],
+    [text("Clock difference"), describeClockDifference(lock, snapshot)],
     [text("Waiters"), waitersText(lock)],
   ]);
 }
 
 /** The largest clock difference between the masters of a lock, if known. */
-function clocksOf({ masters: own, quorum }: LockStatus, { masters }: LockSnapshot): Text | undefined {
+function describeClockDifference({ masters: own, quorum }: LockStatus, { masters }: LockSnapshot): Text | undefined {
   const names = new Set(own.map(({ master }) => master));
   const difference = quorum && clockDifference(masters.filter(({ id }) => names.has(id)));
   return difference && text("{0} ± {1} ms", count(Math.round(difference.ms)), count(Math.ceil(difference.error)));
@@ -103,9 +103,13 @@ function timelineSection({ timeline }: LockStatus, write: TableWriter, listening
     id: "timeline",
     title: write.say(text("Timeline")),
     note: write.say(note),
-    events: timeline.map(({ at, source, what, text: said }) => {
+    events: timeline.map(({ at, source, what, text: message }) => {
       const tone = EVENT_TONES[what];
-      return { at, text: write.say(source === "sampled" ? text("{0} (sampled)", said) : said), ...(tone && { tone }) };
+      return {
+        at,
+        text: write.say(source === "sampled" ? text("{0} (sampled)", message) : message),
+        ...(tone && { tone }),
+      };
     }),
   };
 }

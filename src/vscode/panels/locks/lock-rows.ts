@@ -1,7 +1,7 @@
 import { segmentBytes } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { count, duration, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
-import { holdersOf, holderText, lockName } from "../../../features/locks/labels";
+import { holderText, listHolders, lockName } from "../../../features/locks/labels";
 import {
   LOCK_STATES,
   type LockSnapshot,
@@ -11,7 +11,7 @@ import {
 } from "../../../features/locks/snapshot";
 import type { Cell, Facet, Row, Scan } from "../../../webview/panel/protocol";
 import type { FrameParts, Table } from "../kind";
-import { atLeast, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
+import { formatLowerBound, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
 
 /** Number of holders that a cell names. */
 const NAMED = 2;
@@ -28,15 +28,15 @@ export async function lockTable(
     facets: lockFacets(locks, write),
     takenAt,
     summary: write.say(text("Locks: {0}, unhealthy: {1}", count(locks.length), count(trouble))),
-    ...(coverage ? { scan: scanOf(coverage, write) } : {}),
+    ...(coverage ? { scan: describeScan(coverage, write) } : {}),
     missing: write.missing(missing),
   };
 }
 
-function scanOf({ text: said, completeAt }: ScanCoverage, write: TableWriter): Scan {
-  if (completeAt === undefined) return { text: write.say(said) };
+function describeScan({ text: message, completeAt }: ScanCoverage, write: TableWriter): Scan {
+  if (completeAt === undefined) return { text: write.say(message) };
   const complete = { at: completeAt, text: write.say(text("Last complete scan: {0} ago.", "{0}")) };
-  return { text: write.say(said), complete };
+  return { text: write.say(message), complete };
 }
 
 /** @param closely what only visible rows have: their actions */
@@ -65,7 +65,7 @@ export function lockRow(
       waiters: write.figure(waitersText(lock), waiters === "unknown" ? undefined : waiters.count),
       fencing: fencing === undefined ? write.muted() : { text: fencing, sort: fencing },
     },
-    search: holdersOf(lock)
+    search: listHolders(lock)
       .flatMap(({ id, parts, client }) => [
         id,
         ...parts.map(({ value }) => `${value}`),
@@ -78,11 +78,11 @@ export function lockRow(
 }
 
 function holderCell(lock: LockStatus, write: TableWriter): Cell {
-  const holders = holdersOf(lock);
+  const holders = listHolders(lock);
   if (!holders.length) return write.muted();
-  const said = holders.slice(0, NAMED).map((holder) => write.say(holderText(holder)));
-  const rest = holders.length - said.length;
-  const all = rest > 0 ? [...said, write.say(text("{0} more", count(rest)))] : said;
+  const names = holders.slice(0, NAMED).map((holder) => write.say(holderText(holder)));
+  const rest = holders.length - names.length;
+  const all = rest > 0 ? [...names, write.say(text("{0} more", count(rest)))] : names;
   return { text: all.join(", "), ...(lock.holders.length ? {} : { tone: "muted" }) };
 }
 
@@ -97,12 +97,12 @@ const NEVER = Number.MAX_SAFE_INTEGER;
 
 function mastersCell(lock: LockStatus, write: TableWriter): Cell {
   const { quorum } = lock;
-  const said = quorumText(lock);
-  if (!quorum || !said) return write.muted();
+  const message = quorumText(lock);
+  if (!quorum || !message) return write.muted();
   const needed = write.say(text("The quorum is {0}.", count(quorum.need)));
   const away = quorum.unreachable ? write.say(text("Unreachable: {0}", count(quorum.unreachable))) : undefined;
   const short = quorum.state !== "free" && quorum.have < quorum.of;
-  return write.cell(said, {
+  return write.cell(message, {
     sort: quorum.have / quorum.of,
     title: away ? `${needed} ${away}` : needed,
     ...(short ? { tone: quorum.have < quorum.need ? "error" : "warning" } : {}),
@@ -119,14 +119,14 @@ function lockFacets(rows: readonly LockStatus[], write: TableWriter): Facet[] {
     write.states("state", text("State"), LOCK_STATES, LOCK_STATE, states),
     write.facet("type", text("Type"), {
       rows,
-      valuesOf: ({ convention }) => [convention.id],
-      labelOf: (id) => titles.get(id) ?? verbatim(id),
+      getValues: ({ convention }) => [convention.id],
+      getLabel: (id) => titles.get(id) ?? verbatim(id),
     }),
-    write.facet("holder", text("Holder"), { rows, valuesOf: holderIds, most: HOLDERS }),
+    write.facet("holder", text("Holder"), { rows, getValues: holderIds, max: HOLDERS }),
   ];
 }
 
-const holderIds = (lock: LockStatus): readonly string[] => holdersOf(lock).map(({ id }) => id);
+const holderIds = (lock: LockStatus): readonly string[] => listHolders(lock).map(({ id }) => id);
 
 export function lockFrame(reader: LocaleContext): FrameParts {
   const write = new TableWriter(reader);
@@ -199,7 +199,7 @@ export const quorumText = ({ quorum }: LockStatus): Text | undefined =>
 
 export function waitersText({ waiters }: Pick<LockStatus, "waiters">): Text {
   if (waiters === "unknown") return text("unknown");
-  return atLeast(waiters.count, waiters.exact);
+  return formatLowerBound(waiters.count, waiters.exact);
 }
 
 export function typeText({ convention, confidence }: LockStatus): Text {
@@ -252,11 +252,11 @@ export type LockNotice =
  * holder took it at once), and when it no longer has a time to live. An unknown state causes none.
  * @param before the last known state; undefined when the watch begins
  */
-export function lockNoticeOf(
+export function buildLockNotice(
   before: Seen | undefined,
   lock: LockStatus,
 ): { readonly told: Seen; readonly notice?: LockNotice } | undefined {
-  const now = seenOf(lock);
+  const now = toSeen(lock);
   if (now === undefined || now === before) return undefined;
   if (now === "leaked") return { told: now, notice: { kind: "leaked" } };
   if (before === undefined) return { told: now === "free" ? "awaited" : now };
@@ -274,7 +274,7 @@ export const isSeen = (value: unknown): value is Seen =>
 
 const HELD = "held ";
 
-function seenOf({ state, holders }: LockStatus): Seen | undefined {
+function toSeen({ state, holders }: LockStatus): Seen | undefined {
   if (state === "leaked") return "leaked";
   if (state === "free") return "free";
   const [holder] = holders;

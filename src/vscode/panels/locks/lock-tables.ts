@@ -175,7 +175,7 @@ export function clientTable(holders: readonly Holder[], write: TableWriter): Sec
 /** The waiting clients in their order, with their deadlines, if the library stores them. */
 export function queueSection({ waiters, masters }: LockStatus, snapshot: LockSnapshot, write: TableWriter): Section {
   const title = text("Waiters");
-  const line = (said: Text): Section => write.sentences("queue", title, [{ text: write.say(said) }]);
+  const line = (message: Text): Section => write.sentences("queue", title, [{ text: write.say(message) }]);
   if (waiters === "unknown") {
     return line(text("Unknown: clients that wait for a lock of this kind leave no trace on the server."));
   }

@@ -5,11 +5,11 @@ import { coverageOf, missingGap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import { locks as feature } from "../../../features/features";
-import { holdersOf, holderText, lockName } from "../../../features/locks/labels";
+import { holderText, listHolders, lockName } from "../../../features/locks/labels";
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
 import { LockChanges } from "../../../observer/edits/lock-changes";
 import { lockRecords } from "../../../observer/exports/lock-export";
-import { LockEvents, type LockService, rowsOf } from "../../../observer/monitors/lock-service";
+import { LockEvents, type LockService, locksById } from "../../../observer/monitors/lock-service";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches } from "../feature";
 import type { TreeRows } from "../feature-overlay";
@@ -18,13 +18,13 @@ import type { Watches } from "../watches";
 import { changeCommands, runLockEdit } from "./lock-commands";
 import { type LockExtras, lockDetails } from "./lock-details";
 import {
+  buildLockNotice,
   inTrouble,
   isSeen,
   LOCK_STATE,
   type LockNotice,
   lifeText,
   lockFrame,
-  lockNoticeOf,
   lockOfId,
   lockRow,
   lockTable,
@@ -39,7 +39,7 @@ export function activateLocks(context: FeatureContext, service: LockService): vo
   const tree = treeRows(service);
   const watches = addWatches<LockSnapshot, LockStatus, Seen>(context, feature, {
     service,
-    rowsOf,
+    rowsOf: locksById,
     idAt: (address) => tree.at(address)?.id,
     show: (connection, open): void => panels.show(connection, { open }),
     kind: {
@@ -50,7 +50,7 @@ export function activateLocks(context: FeatureContext, service: LockService): vo
       },
       readTold: (value) => (isSeen(value) ? value : undefined),
       noticeOf: (before, lock) => {
-        const next = lockNoticeOf(before, lock);
+        const next = buildLockNotice(before, lock);
         if (!next?.notice) return next && { told: next.told };
         return {
           told: next.told,
@@ -59,7 +59,7 @@ export function activateLocks(context: FeatureContext, service: LockService): vo
       },
     },
     words: {
-      nameOf: (id) => shown(lockOfId(id).name),
+      getName: (id) => shown(lockOfId(id).name),
       noWatches: text("No locks are being watched."),
       selectWatches: text("Select the locks to stop watching"),
       watching: (name) => text("You will be notified when “{0}” is released or leaks.", name),
@@ -68,10 +68,10 @@ export function activateLocks(context: FeatureContext, service: LockService): vo
   const panels = addPanel(context, feature, {
     kind: lockPanel({ service, watches, events, changes, editor, reveal: context.reveal }),
     noConnection: text("No profile has a connection with locks yet."),
-    wanted: (address) => wantedOf(address, service),
+    wanted: (address) => chooseInitialView(address, service),
   });
   addPolling(context, feature, { service, panels });
-  addTreeRows(context, feature, { service, watches, rowsOf, tree });
+  addTreeRows(context, feature, { service, watches, rowsOf: locksById, tree });
   context.addCommands(changeCommands({ service, changes, editor, panels }));
   context.extension.subscriptions.push(events);
 }
@@ -89,7 +89,7 @@ const treeRows = (service: LockService): TreeRows<LockStatus> => ({
 });
 
 /** A key is opened; a prefix filters the table by the locks below it that have been found. */
-async function wantedOf(address: Address, service: LockService): Promise<InitialChoices> {
+async function chooseInitialView(address: Address, service: LockService): Promise<InitialChoices> {
   const { name, prefix, database } = service.target(address);
   if (!name && !prefix && database === undefined) return {};
   // It may be a lock, or have locks below it: the filter finds both.
@@ -115,7 +115,7 @@ const treeFacts = (lock: LockStatus): readonly Fact[] => [
   { label: text("Lock"), value: LOCK_STATE[lock.state].word },
   { label: text("Why"), value: lock.rule },
   { label: text("Type"), value: typeText(lock) },
-  ...holdersOf(lock).map((holder) => ({ label: text("Holder"), value: holderText(holder) })),
+  ...listHolders(lock).map((holder) => ({ label: text("Holder"), value: holderText(holder) })),
   ...(lock.ttlMs === undefined ? [] : [{ label: text("Time to live"), value: lifeText(lock) }]),
 ];
 
@@ -153,21 +153,21 @@ function lockPanel(parts: PanelParts): PanelKind<LockSnapshot> {
     subscribe: (connection, options) => service.subscribe(connection, options),
     table: (snapshot, { reader }) => lockTable(snapshot, reader),
     visibleRow: (snapshot, id, { reader, connection }) => {
-      const lock = rowsOf(snapshot).get(id);
-      return lock && lockRow(lock, reader, extrasOf(parts, connection, lock));
+      const lock = locksById(snapshot).get(id);
+      return lock && lockRow(lock, reader, buildExtras(parts, connection, lock));
     },
     details: (snapshot, id, { reader, connection }) => {
-      const lock = rowsOf(snapshot).get(id);
-      return lock && lockDetails(snapshot, lock, reader, extrasOf(parts, connection, lock));
+      const lock = locksById(snapshot).get(id);
+      return lock && lockDetails(snapshot, lock, reader, buildExtras(parts, connection, lock));
     },
     exported: (snapshot, ids) => ({
       ...lockRecords(snapshot, ids),
       coverage: coverageOf(ids.length, ...(snapshot.coverage?.gaps ?? []), ...snapshot.missing.map(missingGap)),
     }),
     act: async (action, id, connection, snapshot) => {
-      const lock = snapshot && rowsOf(snapshot).get(id);
+      const lock = snapshot && locksById(snapshot).get(id);
       // The webview may send anything, so only actions that the row offers are accepted.
-      if (!lock || !extrasOf(parts, connection, lock).actions.includes(action)) throw notOffered();
+      if (!lock || !buildExtras(parts, connection, lock).actions.includes(action)) throw notOffered();
       await act(parts, action, lock, connection);
     },
     onDidChange: (listener) => {
@@ -179,7 +179,7 @@ function lockPanel(parts: PanelParts): PanelKind<LockSnapshot> {
   };
 }
 
-function extrasOf({ watches, events, changes }: PanelParts, connection: Address, lock: LockStatus): LockExtras {
+function buildExtras({ watches, events, changes }: PanelParts, connection: Address, lock: LockStatus): LockExtras {
   const listening = events.of(connection, lock);
   const isWatched = watches.isWatched(connection, lock.id);
   const change = changes.of(connection, lock.id);

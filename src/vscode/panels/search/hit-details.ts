@@ -5,16 +5,16 @@ import { count, type LocaleContext, size, type Text, text, timestamp, verbatim }
 import type { Section } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
-import { actionsOf, matchedLine, partsOf, patternOf } from "./hit-rows";
-import type { PlacesSnapshot } from "./panel-search";
+import { compileHighlight, getParts, listActions, matchedLine } from "./hit-rows";
+import type { LocationsSnapshot } from "./panel-search";
 
-const textOf = (value: Decoded): string => (typeof value === "string" ? value : decodedJson(value));
+const formatValue = (value: Decoded): string => (typeof value === "string" ? value : decodedJson(value));
 
 const CONTEXT_LINES = 5;
 
 /** A hit keeps many kilobytes of a file, in which the match would be hard to find. */
-function aroundMatch(content: string, wanted: PlacesSnapshot["wanted"]): string {
-  const at = patternOf(wanted)?.exec(content)?.index;
+function aroundMatch(content: string, wanted: LocationsSnapshot["wanted"]): string {
+  const at = compileHighlight(wanted)?.exec(content)?.index;
   if (at === undefined) return content;
   const lines = content.split("\n");
   const line = content.slice(0, at).split("\n").length - 1;
@@ -22,12 +22,12 @@ function aroundMatch(content: string, wanted: PlacesSnapshot["wanted"]): string 
   return [...(from > 0 ? ["…"] : []), ...lines.slice(from, to), ...(to < lines.length - 1 ? ["…"] : [])].join("\n");
 }
 
-export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: PlacesSnapshot["wanted"]): Details {
+export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: LocationsSnapshot["wanted"]): Details {
   const write = new TableWriter(reader);
   const { item, time: at, outcome, file } = hit;
-  const { key = null, value = null, headers = [] } = partsOf(hit) ?? {};
+  const { key = null, value = null, headers = [] } = getParts(hit) ?? {};
   const fact = (name: string) => (item.facts.has(name) ? verbatim(String(item.facts.get(name))) : undefined);
-  const code = (id: string, title: Text, of: Decoded): Section => write.code(id, title, textOf(of));
+  const code = (id: string, title: Text, of: Decoded): Section => write.code(id, title, formatValue(of));
   const problems = (["key", "value"] as const).flatMap((role) => item.problem(role) ?? []);
   const isRecord = item.facts.has("offset");
   const name = Buffer.from(item.key ?? []).toString();
@@ -35,7 +35,7 @@ export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: Place
     title: isRecord
       ? `${["topic", "partition"].map((part) => String(item.facts.get(part))).join("/")}@${String(item.facts.get("offset"))}`
       : name,
-    actions: actionsOf(hit),
+    actions: listActions(hit),
     sections: [
       write.facts("facts", [
         [text("Time"), at === undefined ? undefined : timestamp(at)],

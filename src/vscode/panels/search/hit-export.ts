@@ -7,15 +7,15 @@ import { decodedLine } from "../../../core/decoded-json";
 import { count, text } from "../../../core/text";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import { exportedMatch } from "../../../observer/operations/search";
-import { partsOf } from "./hit-rows";
-import type { PlacesSnapshot } from "./panel-search";
-import { placeWarning } from "./search-view";
+import { getParts } from "./hit-rows";
+import type { LocationsSnapshot } from "./panel-search";
+import { locationWarning } from "./search-view";
 
 const HEADER = ["address", "time", "key", "value", "headers", "found"] as const;
 
 /** What was found, for programs: values as JSON with every digit, times by ISO 8601. */
 export function exportedHits(hits: readonly SearchHit[]): ExportedRows {
-  const all = hits.map(contentOf);
+  const all = hits.map(exportHit);
   return {
     header: HEADER,
     lines: all.map((content) => HEADER.map((name) => written(content.get(name)))),
@@ -24,11 +24,11 @@ export function exportedHits(hits: readonly SearchHit[]): ExportedRows {
 }
 
 /** What an export of the hits so far lacks, as the panel says it. */
-export function exportCoverage({ hits, places, order }: PlacesSnapshot): Coverage {
-  const gaps = places.flatMap((place) => {
-    const warning = placeWarning(place, order);
-    const dropped = place.dropped ? gap(text("Older matches dropped: {0}.", count(place.dropped))) : undefined;
-    return [place.state === "searching" ? IN_PROGRESS : undefined, warning && gap(warning), dropped];
+export function exportCoverage({ hits, locations, order }: LocationsSnapshot): Coverage {
+  const gaps = locations.flatMap((location) => {
+    const warning = locationWarning(location, order);
+    const dropped = location.dropped ? gap(text("Older matches dropped: {0}.", count(location.dropped))) : undefined;
+    return [location.state === "searching" ? IN_PROGRESS : undefined, warning && gap(warning), dropped];
   });
   return coverageOf(hits.length, ...gaps);
 }
@@ -38,9 +38,9 @@ const written = (value: Decoded | undefined): string | undefined =>
     ? (value ?? undefined)
     : decodedLine(value, Number.POSITIVE_INFINITY);
 
-function contentOf(hit: SearchHit): ReadonlyMap<Decoded, Decoded> {
+function exportHit(hit: SearchHit): ReadonlyMap<Decoded, Decoded> {
   const { address, time, item } = hit;
-  const { key = item.key, value = item.value, headers = [] } = partsOf(hit) ?? {};
+  const { key = item.key, value = item.value, headers = [] } = getParts(hit) ?? {};
   const names = new Set(headers.map(([name]) => name));
   return new Map<Decoded, Decoded>([
     ["address", formatAddress(address)],

@@ -10,23 +10,23 @@ import { hitId } from "../../../features/search/running-search";
 import { type Cell, FIELD, type Row } from "../../../webview/panel/protocol";
 import type { FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
-import type { PlacesSnapshot } from "./panel-search";
+import type { LocationsSnapshot } from "./panel-search";
 import { searchView } from "./search-view";
 
 /** characters of a value in a cell */
-const CELL_MOST = 400;
+const MAX_CELL_LENGTH = 400;
 
 /** what can be done with a hit; only records can be sent again */
 const ACTIONS = ["open", "compare", "copyAddress"];
 const RECORD_ACTIONS = ["open", "copyValue", "compare", "send", "resend", "hide", "copyAddress"];
-export const actionsOf = ({ item }: SearchHit): readonly string[] =>
+export const listActions = ({ item }: SearchHit): readonly string[] =>
   item.facts.has("offset") ? RECORD_ACTIONS : ACTIONS;
 
 /** @param mayEdit whether there is a profile that records can be sent to */
-export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: PlacesSnapshot): FrameParts {
+export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: LocationsSnapshot): FrameParts {
   const write = new TableWriter(reader);
   const send = { id: "send", label: write.say(text("Send Again…")), icon: "export" };
-  const isUnfinished = snapshot?.places.some(({ state, canContinue }) => canContinue || state === "searching");
+  const isUnfinished = snapshot?.locations.some(({ state, canContinue }) => canContinue || state === "searching");
   return {
     searches: true,
     readsOnce: true,
@@ -49,46 +49,46 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
   };
 }
 
-export async function searchTable(snapshot: PlacesSnapshot, { reader, choices }: RowView): Promise<Table> {
+export async function searchTable(snapshot: LocationsSnapshot, { reader, choices }: RowView): Promise<Table> {
   const write = new TableWriter(reader);
-  const { hits, takenAt, places, wanted } = snapshot;
+  const { hits, takenAt, locations, wanted } = snapshot;
   const { fields = [] } = choices.search ?? {};
-  const placeOf = (hit: SearchHit) => `${hit.address.connection} › ${placeName(hit)}`;
+  const formatLocation = (hit: SearchHit) => `${hit.address.connection} › ${locationName(hit)}`;
   const rows: Row[] = [];
   const slice = new TimeSlice();
   for (const hit of hits) {
-    rows.push(await rowOf(hit, write, fields));
+    rows.push(await buildRow(hit, write, fields));
     if (slice.isOver) await slice.next(new AbortController().signal);
   }
   const found = foundText(hits);
-  const dropped = places.reduce((sum, place) => sum + place.dropped, 0);
+  const dropped = locations.reduce((sum, location) => sum + location.dropped, 0);
   return {
     rows,
     facets:
-      places.length > 1
-        ? [write.facet("place", text("Location"), { rows: hits, valuesOf: (hit) => [placeOf(hit)] })]
+      locations.length > 1
+        ? [write.facet("place", text("Location"), { rows: hits, getValues: (hit) => [formatLocation(hit)] })]
         : [],
     takenAt,
     summary: write.say(dropped ? text("{0}, older ones dropped: {1}", found, count(dropped)) : found),
     search: await searchView(snapshot, write),
-    missing: places.flatMap(({ searched }) =>
+    missing: locations.flatMap(({ searched }) =>
       searched.flatMap(({ what, problem }) =>
         problem ? [{ text: write.say(text("{0}: {1}", what, problem)), tone: "warning" as const }] : [],
       ),
     ),
   };
 
-  async function rowOf(hit: SearchHit, write: TableWriter, fields: readonly string[]): Promise<Row> {
+  async function buildRow(hit: SearchHit, write: TableWriter, fields: readonly string[]): Promise<Row> {
     const { item, time: at, outcome } = hit;
     const { key, value } = await readParts(item);
-    const where = [places.length > 1 ? placeOf(hit) : placeName(hit), item.facts.get("offset")]
+    const where = [locations.length > 1 ? formatLocation(hit) : locationName(hit), item.facts.get("offset")]
       .filter((part) => part !== undefined)
       .join("@");
-    const shownValue = item.value ? cellOf(item.text("value") ?? value) : undefined;
+    const shownValue = item.value ? formatCell(item.text("value") ?? value) : undefined;
     const cells: Record<string, Cell> = {
       time: at === undefined ? write.muted() : write.cell(timestamp(at), { sort: at }),
       place: { text: where, sort: where.replace(/\d+/g, (digits) => digits.padStart(20, "0")) },
-      key: item.key ? cellOf(item.text("key") ?? key) : write.muted(),
+      key: item.key ? formatCell(item.text("key") ?? key) : write.muted(),
       // What was found may stand far behind the beginning.
       value:
         shownValue === undefined
@@ -99,7 +99,7 @@ export async function searchTable(snapshot: PlacesSnapshot, { reader, choices }:
       const { values: all } = await parseField(field).read(item);
       // A list is followed by its items.
       const values = all.filter((one, at) => !(Array.isArray(one) && one.length > 0 && all[at + 1] === one[0]));
-      cells[FIELD + field] = values.length ? clip(values.map(cellOf).join(", "), CELL_MOST) : write.muted();
+      cells[FIELD + field] = values.length ? clip(values.map(formatCell).join(", "), MAX_CELL_LENGTH) : write.muted();
     }
     if (outcome === "aborted") {
       const title = write.say(text("Part of an aborted transaction"));
@@ -108,8 +108,8 @@ export async function searchTable(snapshot: PlacesSnapshot, { reader, choices }:
     return {
       id: hitId(hit),
       cells,
-      actions: actionsOf(hit),
-      ...(places.length > 1 ? { facets: { place: [placeOf(hit)] } } : {}),
+      actions: listActions(hit),
+      ...(locations.length > 1 ? { facets: { place: [formatLocation(hit)] } } : {}),
     };
   }
 }
@@ -127,31 +127,31 @@ function foundText(hits: readonly SearchHit[]): Text {
 const LEAD = 40;
 
 /** The line of a text that has the match. `found` also has parts of other lines, with escaped line breaks. */
-export function matchedLine({ item, found }: SearchHit, wanted: PlacesSnapshot["wanted"]): string {
+export function matchedLine({ item, found }: SearchHit, wanted: LocationsSnapshot["wanted"]): string {
   const content = item.text("value") ?? "";
-  const at = /\\[nrt]/.test(found) ? (patternOf(wanted)?.exec(content)?.index ?? -1) : -1;
+  const at = /\\[nrt]/.test(found) ? (compileHighlight(wanted)?.exec(content)?.index ?? -1) : -1;
   if (at < 0) return found;
   const begin = content.lastIndexOf("\n", at) + 1;
   const from = Math.max(begin, at - LEAD);
-  const [line = ""] = content.slice(from, from + 2 * CELL_MOST).split("\n", 1);
-  return (from > begin ? "…" : "") + cellOf(line.replace(/^\p{Cs}|\p{Cs}$/gu, ""));
+  const [line = ""] = content.slice(from, from + 2 * MAX_CELL_LENGTH).split("\n", 1);
+  return (from > begin ? "…" : "") + formatCell(line.replace(/^\p{Cs}|\p{Cs}$/gu, ""));
 }
 
 /** Finds the searched text as it was typed; undefined if there is none. */
-export function patternOf(wanted: PlacesSnapshot["wanted"]): RegExp | undefined {
+export function compileHighlight(wanted: LocationsSnapshot["wanted"]): RegExp | undefined {
   const typed = wanted?.text.trim();
   return typed ? new RegExp(typed.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), wanted?.matchCase ? "" : "i") : undefined;
 }
 
 /** `orders/2` for a record, the folder for everything else */
-function placeName({ address, item }: SearchHit): string {
+function locationName({ address, item }: SearchHit): string {
   const topic = item.facts.get("topic");
   if (topic !== undefined) return `${String(topic)}/${String(item.facts.get("partition"))}`;
   return shownPath(address.path.slice(0, -1)) || "/";
 }
 
 const withMatch = (value: string, found: string): string =>
-  value.length < CELL_MOST || value.includes(found.replace(/^…|…$/g, "")) ? value : found;
+  value.length < MAX_CELL_LENGTH || value.includes(found.replace(/^…|…$/g, "")) ? value : found;
 
 /** A hit is decoded once, when its row is written. */
 export interface HitParts {
@@ -163,7 +163,7 @@ export interface HitParts {
 const parts = new WeakMap<SearchedItem, HitParts>();
 
 /** undefined until the row of the hit was written */
-export const partsOf = ({ item }: SearchHit): HitParts | undefined => parts.get(item);
+export const getParts = ({ item }: SearchHit): HitParts | undefined => parts.get(item);
 
 async function readParts(item: SearchedItem): Promise<HitParts> {
   const known = parts.get(item);
@@ -179,12 +179,12 @@ async function readParts(item: SearchedItem): Promise<HitParts> {
 }
 
 /** A value in one line. */
-const cellOf = (value: Decoded): string =>
+const formatCell = (value: Decoded): string =>
   shown(
     clip(
-      (typeof value === "string" ? clip(value, CELL_MOST * 2) : decodedLine(value, CELL_MOST))
+      (typeof value === "string" ? clip(value, MAX_CELL_LENGTH * 2) : decodedLine(value, MAX_CELL_LENGTH))
         .replace(/\s*[\n\t]\s*/g, " ")
         .trim(),
-      CELL_MOST,
+      MAX_CELL_LENGTH,
     ),
   );

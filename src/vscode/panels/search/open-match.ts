@@ -2,10 +2,10 @@ import { Selection, type TextEditor, TextEditorRevealType, type Uri, window } fr
 import { isContinuation } from "../../../core/bytes";
 import type { SearchHit } from "../../../core/contract/search";
 import type { DocumentCache } from "../../documents/document-cache";
-import { openDocument, partUri, sourceUri, uriOf } from "../../documents/uris";
+import { openDocument, partUri, sourceUri, toUri } from "../../documents/uris";
 import { settings } from "../../settings";
-import { patternOf } from "./hit-rows";
-import type { PlacesSnapshot } from "./panel-search";
+import { compileHighlight } from "./hit-rows";
+import type { LocationsSnapshot } from "./panel-search";
 
 /** A search reads parts of this size, and an editor's parts may be smaller. */
 const SEARCHED_PART_BYTES = 1024 * 1024;
@@ -16,10 +16,10 @@ const REPLACEMENT_MS = 10_000;
 export async function openMatch(
   documents: DocumentCache,
   hit: SearchHit,
-  wanted: PlacesSnapshot["wanted"],
+  wanted: LocationsSnapshot["wanted"],
 ): Promise<void> {
-  const hinted = uriOf({ ...hit.address, part: hit.part });
-  const pattern = patternOf(wanted);
+  const hinted = toUri({ ...hit.address, part: hit.part });
+  const pattern = compileHighlight(wanted);
   if (!pattern) return openDocument(hinted);
   const uri = (await findPart(documents, hinted, pattern)) ?? hinted;
   const visited = new Set<string>();
@@ -39,7 +39,7 @@ async function findPart(documents: DocumentCache, first: Uri, pattern: RegExp): 
   const { signal } = new AbortController();
   let uri = first;
   for (let read = 0; read <= SEARCHED_PART_BYTES; read += settings.previewSize()) {
-    const { bytes, begin, language, next } = (await documents.read(uri, signal)).preview;
+    const { bytes, begin, language, next } = (await documents.read(uri, signal)).part;
     if (pattern.test(Buffer.from(bytes).toString())) {
       if (begin === undefined || language !== undefined) return uri;
       // A search's parts may begin inside a character, and the editor would take such a part for binary.

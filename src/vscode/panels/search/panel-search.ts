@@ -1,6 +1,6 @@
 import { connectionKey } from "../../../connections/session-pool";
 import { type Address, formatAddress, parseAddress } from "../../../core/address";
-import type { Origin } from "../../../core/contract/origin";
+import type { ReadSource } from "../../../core/contract/read-source";
 import type { SearchHit, SearchPosition, Subscriber } from "../../../core/contract/search";
 import { Failure, isFailure, unexpected } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
@@ -16,27 +16,27 @@ import type { Position, Query } from "../../../webview/panel/protocol";
 import type { PanelSubscription } from "../kind";
 
 /** What was found in several places, and how far each of them was searched. */
-export interface PlacesSnapshot {
+export interface LocationsSnapshot {
   readonly takenAt: number;
   /** of all places, newest or oldest first */
   readonly hits: readonly SearchHit[];
   readonly order?: Query["order"];
   readonly wanted?: Pick<Query, "text" | "matchCase">;
-  readonly places: readonly (SearchSnapshot & { readonly address: Address; readonly origin?: Origin })[];
+  readonly locations: readonly (SearchSnapshot & { readonly address: Address; readonly origin?: ReadSource })[];
   /** records that match, but that the rules in the settings hide */
   readonly hidden: number;
 }
 
-interface Place {
+interface SearchLocation {
   readonly address: Address;
   readonly search: RunningSearch;
 }
 
 /** The search of one panel, in one place or several. Each query replaces the one before. */
-export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
-  state: MonitorState<PlacesSnapshot> = { status: "waiting" };
-  private places: readonly Place[] = [];
-  private readonly origins = new WeakMap<RunningSearch, Origin>();
+export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
+  state: MonitorState<LocationsSnapshot> = { status: "waiting" };
+  private locations: readonly SearchLocation[] = [];
+  private readonly origins = new WeakMap<RunningSearch, ReadSource>();
   /** when the search began, or its last step succeeded */
   private readAt = 0;
   private paused = false;
@@ -54,45 +54,48 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     private readonly sessions: Sessions,
     private readonly address: Address,
     private readonly rules: () => readonly string[],
-    private readonly options: SubscribeOptions<PlacesSnapshot>,
+    private readonly options: SubscribeOptions<LocationsSnapshot>,
   ) {}
 
   search(query: Query, isRestored = false): void {
     if (isRestored && this.query && conditionsText(query) === conditionsText(this.query)) return;
-    const before = this.places;
+    const before = this.locations;
     this.stopSearches();
     // Restoring a panel must not subscribe again after the user has paused it.
     this.paused = this.pausedByUser = isRestored && query.live && this.pausedByUser;
     this.updateSubscription(query);
     try {
-      const isSameRange = JSON.stringify(rangeOf(query)) === JSON.stringify(this.query && rangeOf(this.query));
+      const isSameRange = JSON.stringify(pickRange(query)) === JSON.stringify(this.query && pickRange(this.query));
       // Repeating a search asks for the current data.
       const isRepeated = this.query !== undefined && conditionsText(query) === conditionsText(this.query);
       this.query = query;
       // Each is checked alone, so that an error names its position in what the user typed.
       for (const condition of query.conditions) parseExpression(condition, query.timeZone);
-      const { filter, hidden } = hiding(compileFilter(conditionsOf(query)), this.rules());
+      const { filter, hidden } = hiding(compileFilter(pickConditions(query)), this.rules());
       this.hidden = hidden;
       this.readAt = Date.now();
-      const plan = { filter, ...planOf(query) };
+      const plan = { filter, ...buildPlan(query) };
       const addresses = query.places.length
-        ? query.places.flatMap((place) => parseAddress(place) ?? [])
+        ? query.places.flatMap((location) => parseAddress(location) ?? [])
         : [this.address];
-      this.places = addresses.map((address) => ({ address, search: this.begin(address, plan, 1 / addresses.length) }));
-      for (const { address, search } of isSameRange && !isRepeated ? this.places : []) {
-        const known = before.find((place) => formatAddress(place.address) === formatAddress(address));
+      this.locations = addresses.map((address) => ({
+        address,
+        search: this.begin(address, plan, 1 / addresses.length),
+      }));
+      for (const { address, search } of isSameRange && !isRepeated ? this.locations : []) {
+        const known = before.find((location) => formatAddress(location.address) === formatAddress(address));
         if (known) void search.remember(known.search.snapshot.hits);
       }
       if (!this.paused) return;
-      for (const { search } of this.places) search.pause(true);
+      for (const { search } of this.locations) search.pause(true);
       this.changed();
     } catch (error) {
       this.tell({ ...this.state, status: "failed", failure: isFailure(error) ? error : unexpected(error) });
     }
   }
 
-  more(place: string): void {
-    const found = this.places.find(({ address }) => formatAddress(address) === place);
+  more(location: string): void {
+    const found = this.locations.find(({ address }) => formatAddress(address) === location);
     if (found?.search.snapshot.state === "paused") this.continued.add(connectionKey(found.address));
     found?.search.more();
     this.changed();
@@ -104,7 +107,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     this.updateSubscription(this.query);
     if (paused === this.paused) return;
     this.paused = paused;
-    for (const { search } of this.places) search.pause(paused);
+    for (const { search } of this.locations) search.pause(paused);
     this.changed();
   }
 
@@ -122,7 +125,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   private stopSearches(): void {
-    for (const { search } of this.places) search.dispose();
+    for (const { search } of this.locations) search.dispose();
   }
 
   /** A subscription outlasts a change of the conditions, so that no message is missed in between. */
@@ -160,14 +163,14 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   private changed(): void {
-    const places = this.places.map(({ address, search }) => ({
+    const locations = this.locations.map(({ address, search }) => ({
       address,
       origin: this.origins.get(search),
       ...search.snapshot,
     }));
-    if (!places.length) return;
+    if (!locations.length) return;
     const hits = inOrder(
-      places.flatMap((place) => place.hits),
+      locations.flatMap((location) => location.hits),
       this.query?.order,
     );
     const snapshot = {
@@ -175,19 +178,20 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       hits,
       order: this.query?.order,
       wanted: this.query,
-      places,
+      locations,
       hidden: this.hidden(),
     };
-    const isAny = (...states: readonly SearchSnapshot["state"][]) => places.some(({ state }) => states.includes(state));
-    const isLive = places.some(({ live }) => live);
-    const atRest = places.some(({ canContinue, failure }) => canContinue && !failure) ? "paused" : "done";
+    const isAny = (...states: readonly SearchSnapshot["state"][]) =>
+      locations.some(({ state }) => states.includes(state));
+    const isLive = locations.some(({ live }) => live);
+    const atRest = locations.some(({ canContinue, failure }) => canContinue && !failure) ? "paused" : "done";
     // Of several places, each one says itself why it has failed.
-    const failure = places.length === 1 ? places[0]?.failure : undefined;
+    const failure = locations.length === 1 ? locations[0]?.failure : undefined;
     const status = this.paused ? "paused" : isAny("searching") ? "searching" : isLive ? "live" : atRest;
     this.tell(failure ? { status: "failed", snapshot, failure } : { status, snapshot });
   }
 
-  private tell(state: MonitorState<PlacesSnapshot>): void {
+  private tell(state: MonitorState<LocationsSnapshot>): void {
     this.state = state;
     this.options.listener(state);
   }
@@ -196,9 +200,9 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
 /** Without times: “10 minutes ago” is another one each time. */
 const conditionsText = ({ from: _, to: __, ...query }: Query): string => JSON.stringify(query);
 
-const rangeOf = ({ from, to, partitions, order, timeZone }: Query) => [from, to, partitions, order, timeZone];
+const pickRange = ({ from, to, partitions, order, timeZone }: Query) => [from, to, partitions, order, timeZone];
 
-const conditionsOf = ({ text: wanted, matchCase, conditions, key, timeZone }: Query) => ({
+const pickConditions = ({ text: wanted, matchCase, conditions, key, timeZone }: Query) => ({
   timeZone,
   text: wanted,
   matchCase,
@@ -207,20 +211,28 @@ const conditionsOf = ({ text: wanted, matchCase, conditions, key, timeZone }: Qu
 });
 
 /** Throws a `Failure` where the list of partitions cannot be read. */
-function planOf({ places, from, to, partitions, order, live, timeZone }: Query): Omit<SearchPlan, "filter"> {
-  const only = partitionsOf(partitions);
+function buildPlan({
+  places: locations,
+  from,
+  to,
+  partitions,
+  order,
+  live,
+  timeZone,
+}: Query): Omit<SearchPlan, "filter"> {
+  const only = parsePartitions(partitions);
   return {
     order,
     live,
-    asksFirst: places.length > 0,
-    ...(from ? { from: positionOf(from, timeZone) } : {}),
-    ...(to ? { to: positionOf(to, timeZone) } : {}),
+    asksFirst: locations.length > 0,
+    ...(from ? { from: parsePosition(from, timeZone) } : {}),
+    ...(to ? { to: parsePosition(to, timeZone) } : {}),
     ...(only ? { partitions: only } : {}),
   };
 }
 
 /** Throws a `Failure` for an invalid time or offset: without that bound, the search would show other records. */
-export function positionOf(position: Position, zone: TimeZone): SearchPosition {
+export function parsePosition(position: Position, zone: TimeZone): SearchPosition {
   if ("at" in position) {
     const time = parseTime(position.at, zone);
     if (typeof time === "number") return { time };
@@ -235,16 +247,16 @@ export function positionOf(position: Position, zone: TimeZone): SearchPosition {
   throw new Failure({ code: "invalid", what, fix: text("Example: {0}.", "1042") });
 }
 
-const PARTITIONS_MOST = 100_000;
+const MAX_PARTITIONS = 100_000;
 
 /** `0, 3-5` → 0, 3, 4, 5 */
-export function partitionsOf(typed: string): readonly number[] | undefined {
+export function parsePartitions(typed: string): readonly number[] | undefined {
   if (!typed.trim()) return undefined;
   const partitions = new Set<number>();
   for (const part of halfWidth(typed).split(",")) {
     const [, first, last = first] = /^\s*(\d{1,9})\s*(?:[-–]\s*(\d{1,9}))?\s*$/.exec(part) ?? [];
     const [from, to] = [Number(first), Number(last)];
-    if (first === undefined || to < from || to - from + partitions.size >= PARTITIONS_MOST) {
+    if (first === undefined || to < from || to - from + partitions.size >= MAX_PARTITIONS) {
       const what = text("“{0}” is not a list of partitions.", typed);
       throw new Failure({ code: "invalid", what, fix: text("Example: {0}.", "0, 3-5") });
     }

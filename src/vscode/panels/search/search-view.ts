@@ -6,7 +6,7 @@ import type { SearchSnapshot } from "../../../features/search/running-search";
 import { seenFields } from "../../../features/search/seen-fields";
 import type { SearchView } from "../../../webview/panel/protocol";
 import type { TableWriter } from "../table-writer";
-import type { PlacesSnapshot } from "./panel-search";
+import type { LocationsSnapshot } from "./panel-search";
 
 /** hits whose fields are offered for columns and conditions */
 const SAMPLES = 50;
@@ -21,7 +21,7 @@ function limitText(hits: readonly SearchHit[], order: SearchRequest["order"]): T
 }
 
 /** Why the hits of a place may not be all: where the search stopped, and what it skipped. */
-export function placeWarning(
+export function locationWarning(
   { failure, state, hits, why }: SearchSnapshot,
   order: SearchRequest["order"],
 ): Text | undefined {
@@ -31,23 +31,23 @@ export function placeWarning(
 
 /** What the panel shows above its rows: the progress in each place, and the histogram. */
 export async function searchView(
-  { places, hits, hidden, order, wanted }: PlacesSnapshot,
+  { locations, hits, hidden, order, wanted }: LocationsSnapshot,
   write: TableWriter,
 ): Promise<SearchView> {
-  const sum = (of: "records" | "bytes" | "spent") => places.reduce((all, place) => all + place[of], 0);
-  const seconds = Math.max(...places.map(({ spent }) => spent)) / 1_000;
-  const isSearching = places.some(({ state }) => state === "searching");
+  const sum = (of: "records" | "bytes" | "spent") => locations.reduce((all, location) => all + location[of], 0);
+  const seconds = Math.max(...locations.map(({ spent }) => spent)) / 1_000;
+  const isSearching = locations.some(({ state }) => state === "searching");
   const speed = (of: "records" | "bytes") => Math.round(sum(of) / seconds);
-  const rates = places.flatMap(({ rate }) => rate ?? []);
+  const rates = locations.flatMap(({ rate }) => rate ?? []);
   const rate = rates.length
     ? text("New records per second: {0}", count(rates.reduce((all, one) => all + one, 0)))
     : undefined;
   return {
-    places: places.map((place) => {
-      const { address, searched, state, progress, canContinue, origin } = place;
+    locations: locations.map((location) => {
+      const { address, searched, state, progress, canContinue, origin } = location;
       let [read, all] = [0n, 0n];
       for (const { from, to, of = 0n } of searched) [read, all] = [read + to - from, all + of];
-      const reason = placeWarning(place, order);
+      const reason = locationWarning(location, order);
       const path = shownPath(address.path);
       return {
         id: formatAddress(address),
@@ -89,11 +89,11 @@ function histogram(hits: readonly SearchHit[]): SearchView["times"] {
   if (times.length < 2) return undefined;
   let [first, last] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (const at of times) [first, last] = [Math.min(first, at), Math.max(last, at)];
-  const least = (last - first) / BARS;
-  const step = STEPS.find((one) => one >= least) ?? Math.ceil(least / DAY) * DAY;
+  const minStep = (last - first) / BARS;
+  const step = STEPS.find((one) => one >= minStep) ?? Math.ceil(minStep / DAY) * DAY;
   const from = Math.floor(first / step) * step;
-  const barOf = (at: number) => Math.floor((at - from) / step);
-  const counts = new Array<number>(barOf(last) + 1).fill(0);
-  for (const at of times) counts[barOf(at)] = (counts[barOf(at)] ?? 0) + 1;
+  const barIndex = (at: number) => Math.floor((at - from) / step);
+  const counts = new Array<number>(barIndex(last) + 1).fill(0);
+  for (const at of times) counts[barIndex(at)] = (counts[barIndex(at)] ?? 0) + 1;
   return { from, step, counts };
 }

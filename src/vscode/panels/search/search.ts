@@ -11,7 +11,7 @@ import { findSystem, offering } from "../../../systems/index";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Command, pickProfile, type Target } from "../../commands/command";
 import { copyValueAt } from "../../commands/copy-value";
-import { uriOf } from "../../documents/uris";
+import { toUri } from "../../documents/uris";
 import { localize } from "../../localize";
 import { copy } from "../../notifications";
 import { SECTION, settings } from "../../settings";
@@ -23,9 +23,9 @@ import { compare } from "./compare";
 import { hitDetails } from "./hit-details";
 import { exportCoverage, exportedHits } from "./hit-export";
 import { searchFrame, searchTable } from "./hit-rows";
+import { chooseLocations } from "./locations";
 import { openMatch } from "./open-match";
-import { PanelSearch, type PlacesSnapshot } from "./panel-search";
-import { choosePlaces } from "./places";
+import { type LocationsSnapshot, PanelSearch } from "./panel-search";
 import { editAndResend, sendAgain } from "./send";
 
 /** Opens the Search panel at an address. @param wanted a text to look for; absent: everything, or what a group has not read */
@@ -58,9 +58,9 @@ export function activateSearch(context: FeatureContext) {
       ignoreFocusOut: true,
       value: selected.includes("\n") ? "" : selected,
     });
-    const places = wanted && (await choosePlaces(services, profile, []));
-    if (places)
-      panels.show(root(profile, ""), { search: { ...EVERYTHING, text: wanted, places: places.map(formatAddress) } });
+    const locations = wanted && (await chooseLocations(services, profile, []));
+    if (locations)
+      panels.show(root(profile, ""), { search: { ...EVERYTHING, text: wanted, places: locations.map(formatAddress) } });
   };
 
   context.addCommands({ [feature.showProfile]: findEverywhere });
@@ -68,9 +68,9 @@ export function activateSearch(context: FeatureContext) {
   function active() {
     const { panel: address, search = EVERYTHING } = panels.active?.chosen ?? {};
     if (address === undefined) return undefined;
-    const place = shownPath(parseAddress(address)?.path.filter(Boolean).slice(-1) ?? []);
+    const location = shownPath(parseAddress(address)?.path.filter(Boolean).slice(-1) ?? []);
     const query = [search.text, search.key, ...search.conditions].filter(Boolean).join(", ");
-    return { address, search, name: [place, query].filter(Boolean).join(": ") || l10n.t("Search") };
+    return { address, search, name: [location, query].filter(Boolean).join(": ") || l10n.t("Search") };
   }
 
   function restore(address: Address, stored: unknown): void {
@@ -93,10 +93,10 @@ function initialChoices({ path: [kind, group] }: Address, wanted?: string): Init
   return { search: { ...EVERYTHING, from: { kind: "group", group }, order: "oldest" } };
 }
 
-function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
+function searchPanel(context: FeatureContext): PanelKind<LocationsSnapshot> {
   const { services, reveal } = context;
   const mayEdit = () => services.observer.connections().some(({ profile }) => profile.access === "edit");
-  const find = ({ hits }: PlacesSnapshot, id: string) => hits.find((hit) => hitId(hit) === id);
+  const find = ({ hits }: LocationsSnapshot, id: string) => hits.find((hit) => hitId(hit) === id);
   return {
     id: feature.id,
     title: text("Search"),
@@ -104,7 +104,7 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
     gone: text("This item is not in the search results."),
     frame: (reader, address, snapshot) => ({
       ...searchFrame(reader, mayEdit(), snapshot),
-      ...controlsFor(snapshot?.places.map((place) => place.address) ?? [address]),
+      ...controlsFor(snapshot?.locations.map((location) => location.address) ?? [address]),
     }),
     subscribe: (address, options) => new PanelSearch(services.observer, address, settings.hidden, options),
     table: searchTable,
@@ -115,18 +115,18 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
     exported: (snapshot, ids) => ({
       ...exportedHits(chosenBy(ids, snapshot.hits, hitId)),
       coverage: exportCoverage(snapshot),
-      fromReplica: snapshot.places.some(({ origin }) => origin?.isReplica),
+      fromReplica: snapshot.locations.some(({ origin }) => origin?.isReplica),
     }),
-    async choosePlaces({ profile, ...address }, places) {
+    async chooseLocations({ profile, ...address }, locations) {
       const own = address.connection ? [{ profile, ...address }] : [];
-      const chosen = places.length ? places.flatMap((place) => parseAddress(place) ?? []) : own;
-      return (await choosePlaces(services, profile, chosen))?.map(formatAddress);
+      const chosen = locations.length ? locations.flatMap((location) => parseAddress(location) ?? []) : own;
+      return (await chooseLocations(services, profile, chosen))?.map(formatAddress);
     },
     async act(action, id, _, snapshot) {
       const hit = snapshot && find(snapshot, id);
       if (!hit) return;
       if (action === "open") await open(hit, snapshot);
-      else if (action === "copyAddress") await copy(uriOf(hit.address).toString(), localize(text("Address copied")));
+      else if (action === "copyAddress") await copy(toUri(hit.address).toString(), localize(text("Address copied")));
       else if (action === "copyValue") await copyValueAt(services, hit.address);
       else if (action === "compare") await compare(services.observer, hit, snapshot.hits);
       else if (action === "send") await sendAgain(context, [hit]);
@@ -136,20 +136,21 @@ function searchPanel(context: FeatureContext): PanelKind<PlacesSnapshot> {
     actOnAll: (_, ids, { hits }) => sendAgain(context, chosenBy(ids, hits, hitId)),
   };
 
-  function controlsFor(places: readonly Address[]): Pick<FrameParts, "withoutRange" | "withoutLive"> {
-    const offerAt = (place: Address) => findSystem(services.observer.connection(place)?.system ?? "")?.offers?.search;
+  function controlsFor(locations: readonly Address[]): Pick<FrameParts, "withoutRange" | "withoutLive"> {
+    const offerAt = (location: Address) =>
+      findSystem(services.observer.connection(location)?.system ?? "")?.offers?.search;
     return {
-      withoutRange: !places.some((place) => offerAt(place)?.hasTimes),
-      withoutLive: !places.some((place) => offerAt(place)?.follows?.(place)),
+      withoutRange: !locations.some((location) => offerAt(location)?.hasTimes),
+      withoutLive: !locations.some((location) => offerAt(location)?.follows?.(location)),
     };
   }
 
-  async function open(hit: SearchHit, { wanted }: PlacesSnapshot): Promise<void> {
+  async function open(hit: SearchHit, { wanted }: LocationsSnapshot): Promise<void> {
     const { address } = hit;
     const { signal } = new AbortController();
     const node = await services.observer.find(address, signal);
     if (node && !node.readable) await reveal(address);
-    else if (hit.file?.row !== undefined) await services.wantedRows.show(uriOf(address), hit.file.row);
+    else if (hit.file?.row !== undefined) await services.wantedRows.show(toUri(address), hit.file.row);
     else await openMatch(services.documents, hit, wanted);
   }
 }

@@ -28,7 +28,7 @@ export async function sendAgain(
   let to = await askTarget(title);
   while (to) {
     try {
-      return await editor.send(connection, await recordsOf(observer, found), to);
+      return await editor.send(connection, await readRecords(observer, found), to);
     } catch (error) {
       if (to.to !== "topic" || !isFailure(error) || error.unconfirmed || hasCode(error, "cancelled")) throw error;
       // Nothing was sent, so the typed topic is offered for correction.
@@ -46,7 +46,7 @@ export async function editAndResend({ services, editor }: FeatureContext, { addr
 }
 
 /** One search may have hits in several connections. */
-async function recordsOf(
+async function readRecords(
   observer: FeatureContext["services"]["observer"],
   hits: readonly SearchHit[],
 ): Promise<readonly SentRecord[]> {

@@ -7,7 +7,7 @@ import type { UsageSnapshot } from "../../../features/usage/usage-task";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Details, RowView } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
-import { keyActions, keyAt, ROWS_MOST, sizeText, sumActions, sumAt } from "./usage-rows";
+import { keyActions, keyAt, MAX_ROWS, sizeText, sumActions, sumAt } from "./usage-rows";
 
 export function usageDetails(
   { table }: UsageSnapshot,
@@ -59,8 +59,8 @@ export function exportedUsage({ table, coverage, origin }: UsageSnapshot, ids: r
   });
   // The panel goes on reading, but the exported rows stay as they are.
   const gaps = coverage.gaps.map((one) => (one.state === "scanning" ? UNFINISHED : one));
-  if (ids.length === ROWS_MOST && table.size > ROWS_MOST)
-    gaps.unshift(gap(text("These are only the {0} rows that the table shows.", count(ROWS_MOST))));
+  if (ids.length === MAX_ROWS && table.size > MAX_ROWS)
+    gaps.unshift(gap(text("These are only the {0} rows that the table shows.", count(MAX_ROWS))));
   return {
     coverage: { ...coverage, gaps },
     fromReplica: origin?.isReplica,

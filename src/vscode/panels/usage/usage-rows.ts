@@ -29,7 +29,7 @@ import type { FrameParts, InitialChoices, RowView, Table } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
 
 /** rows that are sent: of a million keys the first ones in the chosen order */
-export const ROWS_MOST = 2_000;
+export const MAX_ROWS = 2_000;
 
 const SORTS = [...MEASURES, "name"] as const;
 
@@ -62,7 +62,7 @@ export const keyActions = (edits: readonly Edit[]): readonly string[] => [
 
 export function usageFrame(reader: LocaleContext, edits: readonly Edit[]): FrameParts {
   const write = new TableWriter(reader);
-  const actionOf = ({ id, title }: Edit) => ({ id: EDIT + id, label: write.say(title) });
+  const toAction = ({ id, title }: Edit) => ({ id: EDIT + id, label: write.say(title) });
   return {
     selects: true,
     readsOnce: true,
@@ -83,9 +83,9 @@ export function usageFrame(reader: LocaleContext, edits: readonly Edit[]): Frame
       { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
       { id: "copyName", label: write.say(text("Copy Name")), icon: "copy" },
       { id: "keysOf", label: write.say(text("Show Keys")), icon: "search" },
-      ...edits.map(actionOf),
+      ...edits.map(toAction),
     ],
-    allActions: edits.filter(({ many }) => many).map(actionOf),
+    allActions: edits.filter(({ many }) => many).map(toAction),
     noRows: write.say(text("No keys were found.")),
   };
 }
@@ -101,7 +101,7 @@ export async function usageTable(snapshot: UsageSnapshot, view: RowView, edits: 
     isComplete(coverage) || of === undefined || of <= total.count
       ? sum
       : text("{0} of about {1} keys, {2}", seen, count(of), sizeText(total));
-  const { rows, note } = await rowsOf(table, view, write, keyActions(edits));
+  const { rows, note } = await buildRows(table, view, write, keyActions(edits));
   return {
     rows,
     facets: KEYS.includes(view.choices.view ?? "keys") ? keyFacets(table, write) : [],
@@ -133,7 +133,7 @@ function keyFacets({ types, expiry }: UsageTable, write: TableWriter): readonly 
   ];
 }
 
-async function rowsOf(
+async function buildRows(
   table: UsageTable,
   { choices }: RowView,
   write: TableWriter,
@@ -170,7 +170,7 @@ async function rowsOf(
       const { filter, facets } = choices;
       const matchesLasting = filter.trim().toLowerCase() === write.say(text("never")).toLowerCase();
       const [types, expiry] = [facets.type ?? [], facets.ttl?.map(Number)];
-      const wanted = { filter, types, expiry, matchesLasting, sort, descending, limit: ROWS_MOST };
+      const wanted = { filter, types, expiry, matchesLasting, sort, descending, limit: MAX_ROWS };
       const { indexes, count: matching } = await select(table, wanted, new AbortController().signal);
       const rows = indexes.map((index) => ({ ...keyRow(table, index, write), actions }));
       const note = matching > rows.length ? text("Showing {0} of {1}", count(rows.length), count(matching)) : undefined;
@@ -186,8 +186,8 @@ function keyRow(table: UsageTable, index: number, write: TableWriter): Row {
   const name = table.nameAt(index);
   const type = table.typeAt(index);
   const [bytes, length, ttl, idle] = MEASURES.map((measure) => table.at(measure, index));
-  const figure = (value: number | undefined, said: (value: number) => Text) =>
-    write.figure(value === undefined ? NONE : said(value), value);
+  const figure = (value: number | undefined, format: (value: number) => Text) =>
+    write.figure(value === undefined ? NONE : format(value), value);
   return {
     id: rowId(name, index),
     cells: {
@@ -234,10 +234,10 @@ export function sizeText({ count: keys, withSize, bytes }: UsageSum): Text {
 }
 
 function expiryText(at: number): Text {
-  const most = EXPIRY[at];
-  if (most === undefined) return text("never");
+  const max = EXPIRY[at];
+  if (max === undefined) return text("never");
   const last = EXPIRY.at(-2) ?? 0;
-  return Number.isFinite(most) ? text("within {0}", duration(most)) : text("in more than {0}", duration(last));
+  return Number.isFinite(max) ? text("within {0}", duration(max)) : text("in more than {0}", duration(last));
 }
 
 const rowId = (name: Uint8Array, index: number): string => `key ${index} ${segment(name)}`;

@@ -5,7 +5,7 @@ import { usage as feature } from "../../../features/features";
 import { PausableScan } from "../../../features/pausable-scan";
 import { type UsageSnapshot, UsageTask } from "../../../features/usage/usage-task";
 import { findSystem } from "../../../systems/index";
-import { openDocument, uriOf } from "../../documents/uris";
+import { openDocument, toUri } from "../../documents/uris";
 import { localize } from "../../localize";
 import { copy } from "../../notifications";
 import type { FeatureContext } from "../context";
@@ -30,7 +30,7 @@ function usagePanel(
   { services: { observer }, reveal, editor }: FeatureContext,
   showKeys: (address: Address, choices: InitialChoices) => void,
 ): PanelKind<UsageSnapshot> {
-  const keyOf = ({ table, top }: UsageSnapshot, id: string): Address | undefined => {
+  const keyAddress = ({ table, top }: UsageSnapshot, id: string): Address | undefined => {
     const index = keyAt(table, id);
     return index === undefined ? undefined : child(top, table.nameAt(index));
   };
@@ -41,7 +41,7 @@ function usagePanel(
     const kind = offers?.usage?.keyKind;
     return profile?.access === "edit" && kind ? edits.filter(({ on }) => on.includes(kind)) : [];
   };
-  const editOf = (action: string, address: Address) => editsAt(address).find(({ id }) => EDIT + id === action);
+  const findEdit = (action: string, address: Address) => editsAt(address).find(({ id }) => EDIT + id === action);
   return {
     id: feature.id,
     title: text("Keys"),
@@ -59,17 +59,17 @@ function usagePanel(
       if (!snapshot) return;
       const choices = keysOfSum(snapshot.table, id);
       if (action === "keysOf" && choices) return showKeys(address, choices);
-      const key = keyOf(snapshot, id);
+      const key = keyAddress(snapshot, id);
       if (!key) return;
-      const edit = editOf(action, key);
+      const edit = findEdit(action, key);
       if (edit) await editor.run(edit, [key]);
-      else if (action === "open") await openDocument(uriOf(key));
+      else if (action === "open") await openDocument(toUri(key));
       else if (action === "reveal") await reveal(key);
       else if (action === "copyName") await copy(key.path.at(-1) ?? "", localize(text("Name copied")));
     },
     async actOnAll(action, ids, snapshot) {
-      const keys = ids.flatMap((id) => keyOf(snapshot, id) ?? []);
-      const edit = editOf(action, snapshot.top);
+      const keys = ids.flatMap((id) => keyAddress(snapshot, id) ?? []);
+      const edit = findEdit(action, snapshot.top);
       if (edit && keys.length) await editor.run(edit, keys);
     },
   };

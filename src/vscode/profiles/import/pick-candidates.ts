@@ -1,7 +1,7 @@
 import { l10n, type QuickPickItem, ThemeIcon, Uri, window, workspace } from "vscode";
 import { type Candidate, isSameAs } from "../../../connections/import/candidate";
 import type { Source } from "../../../connections/import/context";
-import { localUses, remarks, targetOf } from "../../../connections/import/describe";
+import { formatTarget, localUses, remarks } from "../../../connections/import/describe";
 import type { Profile } from "../../../connections/profile";
 import { shown } from "../../../core/bytes";
 import { escapeMarkup } from "../../escape-markup";
@@ -15,7 +15,7 @@ export const sourceLabel = ({ file, section }: Source): string =>
   shown(`${workspace.asRelativePath(file)}${section ? ` (${section})` : ""}`);
 
 export const candidateLabel = (candidate: Candidate): string =>
-  shown(`${candidate.system.title} ${targetOf(candidate)}`);
+  shown(`${candidate.system.title} ${formatTarget(candidate)}`);
 
 /** Nothing is selected at first: the files may be somebody else's. Undefined if the pick is cancelled. */
 export function pickCandidates(
@@ -29,7 +29,7 @@ export function pickCandidates(
   pick.ignoreFocusOut = true;
   pick.matchOnDescription = true;
   pick.buttons = [{ iconPath: new ThemeIcon("folder-opened"), tooltip: l10n.t("Choose a File…") }];
-  pick.items = candidates.map((candidate) => itemOf(candidate, profiles));
+  pick.items = candidates.map((candidate) => buildItem(candidate, profiles));
   return new Promise<readonly Candidate[] | "chooseFile" | undefined>((resolve) => {
     pick.onDidAccept(() => {
       const items = pick.selectedItems.length ? pick.selectedItems : pick.activeItems;
@@ -45,7 +45,7 @@ export function pickCandidates(
   }).finally(() => pick.dispose());
 }
 
-function itemOf(candidate: Candidate, profiles: readonly Profile[]): Item {
+function buildItem(candidate: Candidate, profiles: readonly Profile[]): Item {
   const owner = profiles.find(({ connections }) => connections.some((connection) => isSameAs(candidate, connection)));
   const uses = localUses(candidate);
   const sentences = [

@@ -1,5 +1,5 @@
 import { env, l10n, window, workspace } from "vscode";
-import { profileId, sourcesOf } from "../../../connections/profile";
+import { profileId, splitByScope } from "../../../connections/profile";
 import { Failure } from "../../../core/failure";
 import { isRecord } from "../../../core/is-record";
 import { text } from "../../../core/text";
@@ -50,7 +50,7 @@ export function userEntry(name: string): RawProfile {
 }
 
 const sources = () =>
-  sourcesOf(workspace.getConfiguration(SECTION).inspect<unknown>("profiles") ?? {}, env.remoteName !== undefined);
+  splitByScope(workspace.getConfiguration(SECTION).inspect<unknown>("profiles") ?? {}, env.remoteName !== undefined);
 
 export function freeName(wanted: string, taken: ReadonlySet<string>): string {
   let name = wanted;

@@ -6,7 +6,7 @@ import { findSystem, systems } from "../../../systems/index";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { formatValue } from "./answer";
-import { notesOf, withReferences } from "./draft";
+import { listNotes, withReferences } from "./draft";
 import type { Ask, Suggested } from "./steps";
 
 export interface ConnectionChoice {
@@ -32,7 +32,7 @@ function itemsFor(typed: string): readonly Item[] {
   if (input === undefined)
     return [{ label: `$(warning) ${l10n.t("This variable is not set where the extension runs")}` }, ...all];
   const readings = parseConnectionString(variable ? `${variable}=${input}` : input);
-  const items = readings.flatMap((found) => itemOf(found, variable && typed) ?? []);
+  const items = readings.flatMap((found) => buildItem(found, variable && typed) ?? []);
   // The question is the active item, so that Enter does not choose a system by accident.
   if (items.length > 1) return [{ label: `$(question) ${l10n.t("Which system is this?")}` }, ...items];
   if (items.length) return items;
@@ -41,7 +41,7 @@ function itemsFor(typed: string): readonly Item[] {
 }
 
 /** @param reference the `${env:…}` to save in place of what it holds */
-function itemOf(parsed: FoundConnection, reference: string | undefined): Item | undefined {
+function buildItem(parsed: FoundConnection, reference: string | undefined): Item | undefined {
   const system = findSystem(parsed.system);
   const address = system?.fields.find(({ required }) => required);
   if (!system || !address) return undefined;
@@ -51,7 +51,7 @@ function itemOf(parsed: FoundConnection, reference: string | undefined): Item | 
   const hasSecrets = Object.keys(found.secrets).length > 0;
   const remarks = [
     ...(hasSecrets ? [l10n.t("Passwords go to secret storage")] : []),
-    ...notesOf(found).map((note) => localize(note)),
+    ...listNotes(found).map((note) => localize(note)),
   ];
   return {
     label: system.title,

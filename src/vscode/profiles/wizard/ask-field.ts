@@ -3,7 +3,7 @@ import type { Field, Value } from "../../../core/contract/system";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { type Answer, formatValue, isCommand, readAnswer } from "./answer";
-import { type DraftConnection, getValue, notesOf } from "./draft";
+import { type DraftConnection, getValue, listNotes } from "./draft";
 import { answerProblem } from "./questions";
 import type { Ask } from "./steps";
 
@@ -42,7 +42,7 @@ export async function askField(ask: Ask, question: FieldQuestion): Promise<Answe
       const { found } = read(typed);
       return (
         found &&
-        notesOf(found)
+        listNotes(found)
           .map((note) => localize(note))
           .join(" · ")
       );

@@ -134,8 +134,8 @@ export class ConnectionSteps {
     const { checked, problems } = checkConnection(connection, draft.origin, draft.kept);
     if (!checked) {
       const [problem] = problems;
-      const said = problem ? `${problem.field} ${localize(problem.why)}` : l10n.t("This connection cannot be used.");
-      void window.showErrorMessage(escapeMarkup(said));
+      const message = problem ? `${problem.field} ${localize(problem.why)}` : l10n.t("This connection cannot be used.");
+      void window.showErrorMessage(escapeMarkup(message));
       return undefined;
     }
     const access = checked.foreign ? checked.profile.access : (draft.answers.access ?? "observe");

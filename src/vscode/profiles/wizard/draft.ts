@@ -1,7 +1,7 @@
-import { flattened, nested, type Origin, type Problem, type Profile } from "../../../connections/profile";
+import { flattened, nested, type Problem, type Profile, type SettingsScope } from "../../../connections/profile";
 import { checkProfiles } from "../../../connections/profile-check";
 import { ASKED_FIELDS, PROFILE_FIELDS, type ProfileValues } from "../../../connections/profile-fields";
-import { routeOf, securityOf } from "../../../connections/secret-keys";
+import { pickRouteFields, securityOf } from "../../../connections/secret-keys";
 import { isVariable } from "../../../connections/url-login";
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import type { Connection, System, Value, Values } from "../../../core/contract/system";
@@ -20,7 +20,7 @@ export interface Draft {
   readonly kept?: RawProfile;
   /** the entries of `connections` that name no known system */
   readonly unknownConnections?: readonly unknown[];
-  readonly origin: Origin;
+  readonly origin: SettingsScope;
   /** the name of the settings entry that this draft replaces */
   readonly replaces?: string;
 }
@@ -53,7 +53,7 @@ const systemIn = (entry: unknown): System | undefined =>
   isRecord(entry) && typeof entry.system === "string" ? findSystem(entry.system) : undefined;
 
 /** Reads a settings entry as far as possible: the user can correct invalid fields in the wizard. */
-export function draftOf(raw: RawProfile, profile: Profile): Draft {
+export function toDraft(raw: RawProfile, profile: Profile): Draft {
   const connections = Array.isArray(raw.connections) ? raw.connections : [];
   return {
     name: profile.name,
@@ -89,7 +89,7 @@ const valuesIn = (values: Readonly<Record<string, unknown>>): Record<string, Val
   Object.fromEntries(Object.entries(values).filter((entry): entry is [string, Value] => entry[1] !== null));
 
 /** The settings entry: the access and what differs from the defaults, but never a secret. */
-export function rawOf(draft: Draft): RawProfile {
+export function toRawProfile(draft: Draft): RawProfile {
   const written = ASKED_FIELDS.filter(
     (name) => name === "access" || draft.answers[name] !== PROFILE_FIELDS[name].fallback,
   );
@@ -97,18 +97,22 @@ export function rawOf(draft: Draft): RawProfile {
     name: draft.name.trim(),
     ...Object.fromEntries(written.map((name) => [name, draft.answers[name]])),
     ...draft.kept,
-    connections: [...draft.connections.map(entryOf), ...(draft.unknownConnections ?? [])],
+    connections: [...draft.connections.map(toEntry), ...(draft.unknownConnections ?? [])],
   };
 }
 
-const entryOf = ({ system, name, values }: DraftConnection) => ({
+const toEntry = ({ system, name, values }: DraftConnection) => ({
   system: system.id,
   ...(name && name !== system.id ? { name } : {}),
   ...nested(values),
 });
 
 export function checkDraft(draft: Draft): { readonly profile?: Profile; readonly problems: readonly Problem[] } {
-  const { profiles, problems } = checkProfiles([{ origin: draft.origin, value: [rawOf(draft)] }], systems, process.env);
+  const { profiles, problems } = checkProfiles(
+    [{ origin: draft.origin, value: [toRawProfile(draft)] }],
+    systems,
+    process.env,
+  );
   return { profile: profiles[0], problems };
 }
 
@@ -118,7 +122,7 @@ export function checkDraft(draft: Draft): { readonly profile?: Profile; readonly
  */
 export function checkConnection(
   connection: DraftConnection,
-  origin: Origin,
+  origin: SettingsScope,
   kept: RawProfile = {},
 ): { readonly checked?: Connection; readonly problems: readonly Problem[] } {
   const route = Object.entries(kept).filter(([key]) => ROUTE_FIELDS.some(({ name }) => name === key));
@@ -150,7 +154,7 @@ export function setValue(connection: DraftConnection, field: string, value: Valu
   else values[writtenName(connection, field)] = value;
   const after = effectiveValues(connection);
   const security = securityOf(system, before);
-  if ((security && security !== securityOf(system, after)) || (routeOf(before) && !routeOf(after)))
+  if ((security && security !== securityOf(system, after)) || (pickRouteFields(before) && !pickRouteFields(after)))
     connection.secrets = {};
 }
 
@@ -171,7 +175,7 @@ export function applyFound(connection: DraftConnection, found: FoundConnection):
     delete connection.values[field];
     connection.secrets[field] = secret;
   }
-  const notes = notesOf(found);
+  const notes = listNotes(found);
   if (notes.length) connection.notes = notes;
 }
 
@@ -187,7 +191,7 @@ export function withReferences(found: FoundConnection): FoundConnection {
   return { ...found, values, secrets, notes };
 }
 
-export const notesOf = ({ ignored, notes }: FoundConnection): readonly Text[] =>
+export const listNotes = ({ ignored, notes }: FoundConnection): readonly Text[] =>
   ignored.length ? [text("Ignored options: {0}", ignored.join(", ")), ...notes] : notes;
 
 /** A further connection of a draft. The caller adds it to `draft.connections`. */
@@ -195,7 +199,7 @@ export function connectionFrom(draft: Draft, found: FoundConnection): DraftConne
   const system = findSystem(found.system);
   if (!system) throw new Error(`Unknown system: ${found.system}`);
   const { values, secrets } = found;
-  return { ...newConnection(draft, system), values: { ...values }, secrets: { ...secrets }, notes: notesOf(found) };
+  return { ...newConnection(draft, system), values: { ...values }, secrets: { ...secrets }, notes: listNotes(found) };
 }
 
 /** A further connection of a draft, with the values of localhost. */

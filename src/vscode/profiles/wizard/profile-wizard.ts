@@ -15,9 +15,9 @@ import {
   connectionFrom,
   type Draft,
   type DraftConnection,
-  draftOf,
   fingerprint,
   newConnection,
+  toDraft,
 } from "./draft";
 import { saveDraft } from "./save-draft";
 import { runSteps, type Step } from "./steps";
@@ -166,5 +166,5 @@ export class ProfileWizard {
 export function wizardFor(services: Services, id: string): ProfileWizard | undefined {
   const profile = services.profiles.byId(id);
   const raw = profile && readRawProfile(profile);
-  return raw && new ProfileWizard(services, draftOf(raw, profile));
+  return raw && new ProfileWizard(services, toDraft(raw, profile));
 }

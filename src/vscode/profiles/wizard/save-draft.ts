@@ -1,6 +1,6 @@
 import type { Services } from "../../services";
 import { saveProfile } from "../profile-settings";
-import { checkDraft, type Draft, rawOf } from "./draft";
+import { checkDraft, type Draft, toRawProfile } from "./draft";
 
 /** Writes a draft's secrets to secret storage, and the rest to the settings. */
 export async function saveDraft({ consent, secrets }: Services, draft: Draft): Promise<void> {
@@ -16,5 +16,5 @@ export async function saveDraft({ consent, secrets }: Services, draft: Draft): P
     for (const [field, secret] of Object.entries(connection.secrets))
       await secrets.set(connection.system, known, field, secret);
   }
-  await saveProfile(rawOf(draft), draft.origin, draft.replaces);
+  await saveProfile(toRawProfile(draft), draft.origin, draft.replaces);
 }

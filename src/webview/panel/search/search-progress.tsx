@@ -4,7 +4,7 @@ import { figure } from "../../shared/text";
 import { moment, tick } from "../format";
 import { usePanel } from "../hooks";
 import type { PanelModel } from "../model";
-import type { SearchedPlace, SearchView } from "../protocol";
+import type { SearchedLocation, SearchView } from "../protocol";
 import { EVERYTHING } from "./choices";
 
 interface ProgressProps {
@@ -13,18 +13,18 @@ interface ProgressProps {
 }
 
 /** What was read in each place, why the search has stopped, and the way on. */
-export function SearchProgress({ model, search: { places, speed, hidden, times, isExpression } }: ProgressProps) {
+export function SearchProgress({ model, search: { locations, speed, hidden, times, isExpression } }: ProgressProps) {
   return (
     <>
       {isExpression ? <ConditionHint model={model} /> : null}
       {times ? <Histogram model={model} times={times} /> : null}
       <ul class="search-progress">
-        {places.map((place) => (
-          <PlaceLine
-            key={place.id}
-            place={place}
-            name={places.length > 1 ? place.label : undefined}
-            onContinue={() => model.post({ type: "more", place: place.id })}
+        {locations.map((location) => (
+          <LocationLine
+            key={location.id}
+            location={location}
+            name={locations.length > 1 ? location.label : undefined}
+            onContinue={() => model.post({ type: "more", location: location.id })}
           />
         ))}
       </ul>
@@ -50,8 +50,8 @@ function ConditionHint({ model }: { readonly model: PanelModel }) {
   );
 }
 
-interface PlaceLineProps {
-  readonly place: SearchedPlace;
+interface LocationLineProps {
+  readonly location: SearchedLocation;
   /** absent if there is only one place */
   readonly name?: string;
   readonly onContinue: () => void;
@@ -59,9 +59,9 @@ interface PlaceLineProps {
 
 const ICONS = { searching: "search", enough: "info", paused: "info", complete: "ok", failed: "error" } as const;
 
-function PlaceLine({ place, name, onContinue }: PlaceLineProps) {
+function LocationLine({ location, name, onContinue }: LocationLineProps) {
   const { words } = usePanel();
-  const { state, text, progress, why, canContinue } = place;
+  const { state, text, progress, why, canContinue } = location;
   const label = state === "enough" ? words.loadMore : words.searchOn;
   return (
     <li class="tools">

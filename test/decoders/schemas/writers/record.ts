@@ -48,8 +48,8 @@ async function apicurio(
       response.writeHead(real.status, { "content-type": type }).end(body);
     },
     async (registry) => {
-      for (const { bytes, thing } of records.map(parseRecord))
-        await createDecoder({ registry }).decode(bytes, thing, NEVER);
+      for (const { bytes, source } of records.map(parseRecord))
+        await createDecoder({ registry }).decode(bytes, source, NEVER);
     },
     { prefix, timeout: 60_000 },
   );

@@ -1,4 +1,4 @@
-import type { DecodedThing } from "../../../../src/core/contract/decoding";
+import type { ValueSource } from "../../../../src/core/contract/decoding";
 
 /** What one library wrote, and what its registry responded when the records were decoded. */
 export interface Recording {
@@ -9,12 +9,12 @@ export interface Recording {
   readonly responses: Record<string, readonly [number, string, string]>;
 }
 
-export function parseRecord(line: string): { bytes: Uint8Array; thing: DecodedThing } {
+export function parseRecord(line: string): { bytes: Uint8Array; source: ValueSource } {
   const [name = "", hex = "", ...rest] = line.split(" ");
   const headers = rest
     .map((header) => header.split("="))
     .map(([key = "", value = ""]) => ({ key: Buffer.from(key), value: Buffer.from(value, "hex") }));
-  return { bytes: Buffer.from(hex, "hex"), thing: { name, role: "value", headers } };
+  return { bytes: Buffer.from(hex, "hex"), source: { name, role: "value", headers } };
 }
 
 export const PARCEL = '{"properties":"fragile","size":{"grams":750}}';

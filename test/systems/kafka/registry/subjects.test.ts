@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { RequestListener } from "node:http";
-import type { DecodedThing, SchemaRegistry, SchemaVersion } from "../../../../src/core/contract/decoding";
+import type { SchemaRegistry, SchemaVersion, ValueSource } from "../../../../src/core/contract/decoding";
 import { createDecoder } from "../../../../src/decoders/decode";
 import { hex, summary } from "../../../decoders/schemas/summary";
 import { NEVER } from "../../../support/session";
@@ -49,7 +49,7 @@ const confluent: RequestListener = ({ url = "" }, response) => {
 
 function reader(registry: SchemaRegistry, rules = {}) {
   const decoder = createDecoder({ registry, rules });
-  return async (name: string, bytes: string, more: Partial<DecodedThing> = {}) =>
+  return async (name: string, bytes: string, more: Partial<ValueSource> = {}) =>
     summary(await decoder.decode(hex(bytes), { name, role: "value", ...more }, NEVER));
 }
 

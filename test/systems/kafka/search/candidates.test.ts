@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { bytesOf } from "../../../../src/core/bytes";
+import { encodeUtf8 } from "../../../../src/core/bytes";
 import type { SearchQuery } from "../../../../src/core/contract/search";
 import { createDecoder } from "../../../../src/decoders/decode";
 import { compileFilter } from "../../../../src/features/search/filter";
@@ -21,18 +21,20 @@ const text = fc.oneof(
   fc.array(word, { maxLength: 4 }).map((words) => escaped(JSON.stringify({ words }))),
 );
 const bytes = fc.oneof(
-  { weight: 4, arbitrary: text.map(bytesOf) },
+  { weight: 4, arbitrary: text.map(encodeUtf8) },
   // MessagePack: { "id": <number> }
   fc.integer({ min: 0, max: 127 }).map((id) => Uint8Array.of(0x81, 0xa2, 0x69, 0x64, id)),
   fc.uint8Array({ maxLength: 12 }),
   // Kafka Connect's, which means 1970-01-01T00:00:00.007Z
-  fc.constant(bytesOf('{"schema":{"type":"int64","name":"org.apache.kafka.connect.data.Timestamp"},"payload":7}')),
+  fc.constant(encodeUtf8('{"schema":{"type":"int64","name":"org.apache.kafka.connect.data.Timestamp"},"payload":7}')),
 );
 const header = fc.oneof(word, fc.constantFrom("kafka_dlt-original-offset", "__value_schema_id"));
 const record = fc.record({
   key: fc.option(bytes, { nil: null }),
   value: fc.option(bytes, { nil: null }),
-  headers: fc.array(fc.record({ key: header.map(bytesOf), value: fc.option(bytes, { nil: null }) }), { maxLength: 2 }),
+  headers: fc.array(fc.record({ key: header.map(encodeUtf8), value: fc.option(bytes, { nil: null }) }), {
+    maxLength: 2,
+  }),
 });
 const query: fc.Arbitrary<SearchQuery> = fc.oneof(
   fc.record({ text: word, matchCase: fc.boolean() }),
@@ -68,7 +70,7 @@ describe("the records that a search stops at", () => {
     await fc.assert(property, { numRuns: 1_000 });
     const plain = Array.from({ length: 10_000 }, (_, index) => ({
       offset: BigInt(index),
-      value: bytesOf(`{"id":${index}}`),
+      value: encodeUtf8(`{"id":${index}}`),
     }));
     const [batch] = readBatches(batchOf(plain));
     assert.ok(batch);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { bytesOf } from "../../../../src/core/bytes";
+import { encodeUtf8 } from "../../../../src/core/bytes";
 import type { SearchFilter, SearchRequest, SearchStep } from "../../../../src/core/contract/search";
 import { verbatim } from "../../../../src/core/text";
 import type { Cluster } from "../../../../src/systems/kafka/client/cluster";
@@ -34,7 +34,7 @@ function logOf(batches: readonly Batch[], index = 0): MemoryPartition {
   const log: MemoryPartition = { batches: [], start: 0n, end: 0n, leader: 1 + (index % 2) };
   for (const { words, isCorrupt, isLarge } of batches) {
     const first = log.end;
-    const records = words.map((word) => ({ offset: log.end++, timestamp: log.end % 7n, value: bytesOf(word) }));
+    const records = words.map((word) => ({ offset: log.end++, timestamp: log.end % 7n, value: encodeUtf8(word) }));
     const pack = (bytes: Uint8Array) => (isLarge ? Buffer.concat([bytes, PADDING]) : bytes);
     const bytes = batchOf(records, { codec: isCorrupt ? "gzip" : "none", pack });
     log.batches.push({ first, last: log.end - 1n, bytes, times: [] });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { bytesOf } from "../../../../src/core/bytes";
+import { encodeUtf8 } from "../../../../src/core/bytes";
 import type { SchemaRegistry } from "../../../../src/core/contract/decoding";
 import type { SearchQuery, SearchRequest } from "../../../../src/core/contract/search";
 import { Failure } from "../../../../src/core/failure";
@@ -43,7 +43,7 @@ function written({ batches, tail }: Model): { readonly log: MemoryPartition; rea
       next = offset + 1n;
       const timestamp = BigInt(times[index] ?? 0);
       if (kind === "mark") return { offset, timestamp, ...markOf("abort") };
-      return { offset, timestamp, value: bytesOf(words[index] ?? "") };
+      return { offset, timestamp, value: encodeUtf8(words[index] ?? "") };
     });
     const some = kind === "mark" ? own.slice(0, 1) : own;
     const isTransaction = kind !== "plain";
@@ -135,8 +135,8 @@ describe("a search through the records of Kafka", () => {
     const records = words.map((word, index) => ({
       offset: BigInt(index),
       timestamp: BigInt((options.time ?? 0) + index),
-      key: options.key === undefined ? null : bytesOf(options.key),
-      value: bytesOf(word),
+      key: options.key === undefined ? null : encodeUtf8(options.key),
+      value: encodeUtf8(word),
     }));
     const times = records.map(({ offset, timestamp }) => ({ offset, time: timestamp }));
     const last = BigInt(words.length - 1);
@@ -151,7 +151,7 @@ describe("a search through the records of Kafka", () => {
 
   it("looks for a key where Java puts it, and elsewhere when it is not there or when asked to go on", async () => {
     const key = "O-1042";
-    const own = choosePartition(bytesOf(key), 3);
+    const own = choosePartition(encodeUtf8(key), 3);
     const other = (own + 1) % 3;
     const topicWith = (...wanted: readonly number[]) => {
       const topic = [0, 1, 2].map((partition) => plain(["a"], { key: wanted.includes(partition) ? key : "else" }));
@@ -182,7 +182,7 @@ describe("a search through the records of Kafka", () => {
       const batches = records.map(([offset, timestamp]) => {
         const time = appendTime === undefined ? timestamp : offset;
         const options = appendTime === undefined ? {} : { appendTime: offset };
-        const bytes = batchOf([{ offset, timestamp, value: bytesOf("x") }], options);
+        const bytes = batchOf([{ offset, timestamp, value: encodeUtf8("x") }], options);
         return { first: offset, last: offset, bytes, times: [{ offset, time }] };
       });
       return { batches, start: 0n, end: far + 1n };
@@ -259,7 +259,7 @@ describe("a search through the records of Kafka", () => {
         return { type: "AVRO", id, subjects: [], text: '"int"', references: new Map() };
       },
     };
-    const [before, avro] = [bytesOf("1042"), Uint8Array.of(0, 0, 0, 0, 7, 0xa4, 0x10)];
+    const [before, avro] = [encodeUtf8("1042"), Uint8Array.of(0, 0, 0, 0, 7, 0xa4, 0x10)];
     const records = [before, avro, before].map((value, index) => ({ offset: BigInt(index), value }));
     const log = { batches: [{ first: 0n, last: 2n, bytes: batchOf(records), times: [] }], start: 0n, end: 3n };
     const search = searchOf(new MemoryCluster({ orders: [log] }), registry);
@@ -276,7 +276,12 @@ describe("a search through the records of Kafka", () => {
     const cluster = new MemoryCluster({ orders: [log] });
     const grow = () => {
       const offset = log.end;
-      log.batches.push({ first: offset, last: offset, bytes: batchOf([{ offset, value: bytesOf("x") }]), times: [] });
+      log.batches.push({
+        first: offset,
+        last: offset,
+        bytes: batchOf([{ offset, value: encodeUtf8("x") }]),
+        times: [],
+      });
       log.end++;
     };
     cluster.onFetch = grow;
@@ -327,7 +332,10 @@ describe("a search through the records of Kafka", () => {
     const [one, two, three] = [0n, 1n, 2n].map((offset) => ({
       first: offset,
       last: offset,
-      bytes: batchOf([{ offset, value: bytesOf("x") }], offset === 1n ? { codec: "gzip", pack: (bytes) => bytes } : {}),
+      bytes: batchOf(
+        [{ offset, value: encodeUtf8("x") }],
+        offset === 1n ? { codec: "gzip", pack: (bytes) => bytes } : {},
+      ),
       times: [],
     }));
     const log = { batches: [one, two, three] as MemoryPartition["batches"], start: 0n, end: 3n };

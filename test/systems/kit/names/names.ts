@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { bytesOf } from "../../../../src/core/bytes";
+import { encodeUtf8 } from "../../../../src/core/bytes";
 import type { Source } from "../../../../src/systems/kit/names/scanner";
 
 /** Names with few different bytes, so that they share beginnings, hold delimiters and come twice. */
@@ -11,7 +11,7 @@ export const someName: fc.Arbitrary<Uint8Array> = fc
   )
   .map((bytes) => Uint8Array.from(bytes));
 
-export const someDelimiter: fc.Arbitrary<Uint8Array> = fc.constantFrom(":", "/", "::", "a", "", "b:a").map(bytesOf);
+export const someDelimiter: fc.Arbitrary<Uint8Array> = fc.constantFrom(":", "/", "::", "a", "", "b:a").map(encodeUtf8);
 
 /** A name as something that can be compared and stand in a set. */
 export const hex = (name: Uint8Array): string => Buffer.from(name).toString("hex");

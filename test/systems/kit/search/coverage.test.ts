@@ -75,7 +75,7 @@ function searchIn(
     },
     read: async (address, range) => ({
       ...partOfBytes(open(address) as Buffer, address.part, { ...range, length: Math.min(range.length, partSize) }),
-      thing: { name: `/${address.path.join("/")}`, role: "value" },
+      source: { name: `/${address.path.join("/")}`, role: "value" },
     }),
   };
   return new WalkSearch(session, { together: 3 });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { servers } from "../../../../dev/servers/shared";
-import type { Preview, Session } from "../../../../src/core/contract/system";
+import type { DocumentPart, Session } from "../../../../src/core/contract/system";
 import caches from "../../../decoders/vectors/caches.json";
 import frameworks from "../../../decoders/vectors/frameworks.json";
 import values from "../../../decoders/vectors/values.json";
@@ -17,7 +17,7 @@ const DB = 7;
 const URL = `redis://127.0.0.1:${redis.port}/${DB}`;
 
 const vector = (name: string): Buffer => Buffer.from(values.find((one) => one.name === name)?.hex ?? "", "hex");
-const textOf = ({ bytes }: Preview): string => Buffer.from(bytes).toString();
+const textOf = ({ bytes }: DocumentPart): string => Buffer.from(bytes).toString();
 
 describe("collections of a real Redis, decoded", () => {
   const client: Redis = writer(redis, DB);
@@ -34,7 +34,7 @@ describe("collections of a real Redis, decoded", () => {
     client.disconnect();
   });
 
-  const read = (key: string, decoded: boolean): Promise<Preview> =>
+  const read = (key: string, decoded: boolean): Promise<DocumentPart> =>
     session.read(keyAt(DB, key), { offset: 0, length: 1024 * 1024, decoded }, NEVER);
   const decoded = async (key: string): Promise<unknown> => {
     assert.equal((await read(key, false)).decodable, true);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import type { Redis } from "ioredis";
 import { servers } from "../../../../dev/servers/shared";
-import type { Preview, Session } from "../../../../src/core/contract/system";
+import type { DocumentPart, Session } from "../../../../src/core/contract/system";
 import { NEVER, say } from "../../../support/session";
 import { keyAt, opened } from "../opened";
 import { writer } from "../own-server";
@@ -28,9 +28,9 @@ describe("the values of a real Redis", () => {
     client.disconnect();
   });
 
-  const read = (key: string, part?: string, offset = 0, length = MB): Promise<Preview> =>
+  const read = (key: string, part?: string, offset = 0, length = MB): Promise<DocumentPart> =>
     session.read({ ...keyAt(DB, key), part }, { offset, length }, NEVER);
-  const textOf = (preview: Preview): string => Buffer.from(preview.bytes).toString();
+  const textOf = (preview: DocumentPart): string => Buffer.from(preview.bytes).toString();
   const json = async (key: string): Promise<unknown> => {
     const preview = await read(key);
     assert.equal(preview.language, "json");
@@ -47,8 +47,8 @@ describe("the values of a real Redis", () => {
     assert.deepEqual(Buffer.from(preview.bytes), bytes);
     assert.equal(preview.total, 256);
     assert.equal(preview.language, undefined);
-    const thing = { name: "empty", role: "value", isCached: true };
-    assert.deepEqual(await read("empty"), { bytes: new Uint8Array(), total: 0, thing });
+    const source = { name: "empty", role: "value", isCached: true };
+    assert.deepEqual(await read("empty"), { bytes: new Uint8Array(), total: 0, source });
     assert.deepEqual(Buffer.from((await read("bytes", undefined, 250, 100)).bytes), bytes.subarray(250));
     assert.deepEqual(Buffer.from((await read("bytes", undefined, 300, 100)).bytes), Buffer.alloc(0));
   });

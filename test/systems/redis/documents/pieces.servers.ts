@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { servers } from "../../../../dev/servers/shared";
-import type { Preview, Session } from "../../../../src/core/contract/system";
+import type { DocumentPart, Session } from "../../../../src/core/contract/system";
 import { NEVER, say } from "../../../support/session";
 import { keyAt, opened } from "../opened";
 import { writer } from "../own-server";
@@ -42,12 +42,12 @@ describe("large collections of a real Redis", () => {
     client.disconnect();
   });
 
-  const read = (key: string, part?: string): Promise<Preview> =>
+  const read = (key: string, part?: string): Promise<DocumentPart> =>
     session.read({ ...keyAt(DB, key), part }, { offset: 0, length: MB }, NEVER);
-  const parsed = (preview: Preview): Parsed => JSON.parse(Buffer.from(preview.bytes).toString()) as Parsed;
+  const parsed = (preview: DocumentPart): Parsed => JSON.parse(Buffer.from(preview.bytes).toString()) as Parsed;
 
   /** All pieces from the first on. */
-  async function pieces(key: string): Promise<readonly Preview[]> {
+  async function pieces(key: string): Promise<readonly DocumentPart[]> {
     const list = [await read(key)];
     for (let next = list[0]?.next; next !== undefined; next = list.at(-1)?.next) list.push(await read(key, next));
     return list;
@@ -103,7 +103,7 @@ describe("large collections of a real Redis", () => {
   it("a stream, forwards and backwards", async () => {
     const forwards = await pieces("stream");
     assert.equal(forwards.length, 20);
-    const ids = (list: readonly Preview[]) =>
+    const ids = (list: readonly DocumentPart[]) =>
       list.flatMap((piece) => (parsed(piece) as readonly { id: string }[]).map(({ id }) => id));
     const expected = Array.from({ length: MANY }, (_, i) => `${i + 1}-0`);
     assert.deepEqual(ids(forwards), expected);

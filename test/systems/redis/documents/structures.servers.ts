@@ -45,8 +45,8 @@ describe("a HyperLogLog or bitmap", () => {
   });
 
   async function bitsOf(key: string) {
-    const thing = { name: key, role: "value", isCached: true } as const;
-    const { value, problems } = await createDecoder({}).decodeAs(await stored(key), "bits", thing, NEVER);
+    const source = { name: key, role: "value", isCached: true } as const;
+    const { value, problems } = await createDecoder({}).decodeAs(await stored(key), "bits", source, NEVER);
     assert.ok(value instanceof Map);
     return { ...Object.fromEntries(value), problem: say(problems?.[0]?.why) };
   }

@@ -15,7 +15,7 @@ import { parseInfo } from "../../../../src/systems/redis/health/info";
 import { parsed } from "../../../../src/systems/redis/health/read-server";
 import type { Reading } from "../../../../src/systems/redis/health/reading";
 import { assemble, type SampleParts } from "../../../../src/systems/redis/health/sample-parts";
-import type { SentinelResponse } from "../../../../src/systems/redis/health/sentinel/answers";
+import type { SentinelResponse } from "../../../../src/systems/redis/health/sentinel/responses";
 import { sentinelParts } from "../../../../src/systems/redis/health/sentinel/sample";
 import {
   type Instance,

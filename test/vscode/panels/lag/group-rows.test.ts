@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { english, text, verbatim } from "../../../../src/core/text";
 import { type GroupLag, VERDICTS, type VerdictState } from "../../../../src/features/lag/snapshot";
 import { lagFrame } from "../../../../src/vscode/panels/lag/frame";
-import { groupRow, groupTable, noticeOf } from "../../../../src/vscode/panels/lag/group-rows";
+import { buildNotice, groupRow, groupTable } from "../../../../src/vscode/panels/lag/group-rows";
 import { sortKey } from "../../../../src/webview/panel/lines";
 import type { Cell } from "../../../../src/webview/panel/protocol";
 import { group, partition, snapshot, TAKEN_AT, verdict } from "./snapshot";
@@ -152,7 +152,7 @@ describe("the table of the lag panel", () => {
 function told(...states: VerdictState[]): string[] {
   let last: VerdictState | undefined;
   return states.map((state) => {
-    const notice = noticeOf(last, state);
+    const notice = buildNotice(last, state);
     if (notice) last = state;
     return notice?.kind ?? "";
   });

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import type { LockStatus } from "../../../../src/features/locks/snapshot";
-import { lockNoticeOf, type Seen } from "../../../../src/vscode/panels/locks/lock-rows";
+import { buildLockNotice, type Seen } from "../../../../src/vscode/panels/locks/lock-rows";
 import { held, lock, split } from "./snapshot";
 
 /** What is told while a watched lock goes through these. */
 function told(...statuses: readonly LockStatus[]): string[] {
   let seen: Seen | undefined;
   return statuses.map((status) => {
-    const noticed = lockNoticeOf(seen, status);
+    const noticed = buildLockNotice(seen, status);
     seen = noticed?.told ?? seen;
     return noticed?.notice?.kind ?? "";
   });

@@ -1,5 +1,5 @@
 import { segment } from "../../../../src/core/address";
-import { bytesOf } from "../../../../src/core/bytes";
+import { encodeUtf8 } from "../../../../src/core/bytes";
 import { IN_PROGRESS } from "../../../../src/core/coverage";
 import { verbatim } from "../../../../src/core/text";
 import type {
@@ -17,7 +17,7 @@ export const holder = (id: string, more: Partial<Holder> = {}): Holder => ({ id,
 export function lock(name: string, state: LockState, more: Partial<LockStatus> = {}): LockStatus {
   return {
     id: segment(name),
-    name: bytesOf(name),
+    name: encodeUtf8(name),
     convention: { id: "cas", title: verbatim("CAS lock") },
     confidence: "pattern",
     asked: false,

@@ -4,7 +4,7 @@ import { root } from "../../../../src/core/address";
 import { coverageOf, IN_PROGRESS } from "../../../../src/core/coverage";
 import { Failure } from "../../../../src/core/failure";
 import { verbatim } from "../../../../src/core/text";
-import { partitionsOf, positionOf } from "../../../../src/vscode/panels/search/panel-search";
+import { parsePartitions, parsePosition } from "../../../../src/vscode/panels/search/panel-search";
 import { Listener } from "../../../systems/redis/channels/listener";
 
 describe("a search that fails when it is continued", () => {
@@ -38,25 +38,26 @@ describe("a search that fails when it is continued", () => {
 
 describe("a list of partitions", () => {
   it("has numbers and ranges, each once", () => {
-    assert.deepEqual(partitionsOf("0, 3-5,4"), [0, 3, 4, 5]);
-    assert.equal(partitionsOf("  "), undefined);
+    assert.deepEqual(parsePartitions("0, 3-5,4"), [0, 3, 4, 5]);
+    assert.equal(parsePartitions("  "), undefined);
   });
 
   it("is refused with a way out if it cannot be read", () => {
-    for (const typed of ["a", "5-3", "0-999999999", "1,,2"]) assert.throws(() => partitionsOf(typed), /0, 3-5/, typed);
+    for (const typed of ["a", "5-3", "0-999999999", "1,,2"])
+      assert.throws(() => parsePartitions(typed), /0, 3-5/, typed);
   });
 });
 
 describe("a typed bound of a search", () => {
   it("is read in the zone of the rows", () => {
     for (const at of ["2027-05-06T18:00", "2027年5月6日 18：00", "May 6, 2027, 6:00:00 PM", "2027-05-06 10:00 UTC"])
-      assert.deepEqual(positionOf({ at }, "Asia/Shanghai"), { time: Date.UTC(2027, 4, 6, 10) }, at);
-    assert.deepEqual(positionOf({ offset: "12,345" }, "UTC"), { offset: 12_345n });
+      assert.deepEqual(parsePosition({ at }, "Asia/Shanghai"), { time: Date.UTC(2027, 4, 6, 10) }, at);
+    assert.deepEqual(parsePosition({ offset: "12,345" }, "UTC"), { offset: 12_345n });
   });
 
   it("is an error if it is invalid", () => {
-    assert.throws(() => positionOf({ at: "05/06/2027" }, "UTC"), /is not a time/);
+    assert.throws(() => parsePosition({ at: "05/06/2027" }, "UTC"), /is not a time/);
     for (const offset of ["-1", "1,5", "9".repeat(19)])
-      assert.throws(() => positionOf({ offset }, "UTC"), /not an offset/);
+      assert.throws(() => parsePosition({ offset }, "UTC"), /not an offset/);
   });
 });

@@ -1,26 +1,26 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { Origin } from "../../../../src/connections/profile";
+import type { SettingsScope } from "../../../../src/connections/profile";
 import { checkProfiles } from "../../../../src/connections/profile-check";
 import { parseConnectionString } from "../../../../src/systems/connection-strings";
 import { systems } from "../../../../src/systems/index";
 import {
   checkConnection,
   checkDraft,
-  draftOf,
-  rawOf,
   setValue,
+  toDraft,
+  toRawProfile,
   withReferences,
 } from "../../../../src/vscode/profiles/wizard/draft";
 
 const url = "redis://127.0.0.1:6379";
 
 /** The draft of the one profile in these settings. */
-function draft(raw: Readonly<Record<string, unknown>>, origin: Origin) {
+function draft(raw: Readonly<Record<string, unknown>>, origin: SettingsScope) {
   const { profiles } = checkProfiles([{ origin, value: [raw] }], systems, {});
   const [profile] = profiles;
   assert.ok(profile);
-  return draftOf(raw, profile);
+  return toDraft(raw, profile);
 }
 
 describe("a profile in the wizard", () => {
@@ -50,14 +50,14 @@ describe("a profile in the wizard", () => {
   it("keeps the rules of decode, also those that it does not understand", () => {
     const decode = { "orders*": "avro", "users*": "avor" };
     const own = draft({ name: "p", decode, connections: [{ system: "redis", url }] }, "user");
-    assert.deepEqual(rawOf(own).decode, decode);
+    assert.deepEqual(toRawProfile(own).decode, decode);
   });
 
   it("keeps all that it does not edit, and tests with the profile's route", () => {
     const connections = [{ system: "redis", url, tls: true, password: `\${env:PATH}` }, { system: "pulsar" }];
     const raw = { name: "p", access: "observe", ssh: "bastion", search: ["redis/0"], connections };
     const own = draft(raw, "user");
-    assert.deepEqual(rawOf(own), raw);
+    assert.deepEqual(toRawProfile(own), raw);
     const [connection] = own.connections;
     assert.ok(connection);
     assert.equal(checkConnection(connection, "user", own.kept).checked?.values.ssh, "bastion");

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
 import { type FileHandle, link, lstat, mkdir, open, realpath, rename, unlink } from "node:fs/promises";
 import { basename, dirname, join, relative, sep } from "node:path";
-import { Failure, type FailureParts, isFailure, messageOf } from "../../../../core/failure";
+import { errorMessage, Failure, type FailureParts, isFailure } from "../../../../core/failure";
 import { count, text, verbatim } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import { errorCode } from "../../../kit/network-failure";
@@ -100,7 +100,7 @@ export const onDisk = (path: string) => (error: unknown) => {
 
 export function diskFailure(error: unknown, path: string): Failure {
   if (isFailure(error)) return error;
-  return new Failure({ ...explainFileError(errorCode(error), path), why: verbatim(messageOf(error)), cause: error });
+  return new Failure({ ...explainFileError(errorCode(error), path), why: verbatim(errorMessage(error)), cause: error });
 }
 
 function explainFileError(code: string, path: string): FailureParts {

@@ -1,5 +1,5 @@
 import type { Finding, MissingHealth, NodeSample, QuorumMember } from "../../../../core/contract/health";
-import { type Failure, isFailure, isUnanswered, reasonOf } from "../../../../core/failure";
+import { type Failure, formatReason, isFailure, isUnanswered } from "../../../../core/failure";
 import { duration, joinSentences, type Text, text } from "../../../../core/text";
 import { namesText } from "../../../kit/health";
 import { serverWords } from "../../../kit/network-failure";
@@ -84,7 +84,7 @@ function buildNodeSample({ id, report, heartbeat }: NameNodeReading, { heartbeat
   // DataNodes count in whole seconds.
   if (!isFailure(report) || (heartbeat && heartbeat.ageMs <= heartbeatMs + 1_000)) return { ...node, status: "up" };
   if (!isUnanswered(report)) return { ...node, status: "unknown", why: explain(report) };
-  if (!heartbeat || heartbeat.ageMs <= staleMs) return { ...node, status: "unreachable", why: reasonOf(report) };
+  if (!heartbeat || heartbeat.ageMs <= staleMs) return { ...node, status: "unreachable", why: formatReason(report) };
   // A DataNode that never got a response counts from the start of its machine.
   const why = text("It has not responded to the DataNodes for more than {0}.", duration(staleMs));
   return { ...node, status: "down", why };
@@ -176,7 +176,7 @@ const missingSettings = (failure: Failure, hidesActive: boolean): MissingHealth 
 const stateLabel = (id: string): Text => text("The state of NameNode {0}", id);
 
 function explain(failure: Failure): Text {
-  const reason = reasonOf(failure);
+  const reason = formatReason(failure);
   if (failure.code === "denied") {
     const setting = "hadoop.security.instrumentation.requires.admin";
     const permission = text("With {0}, /jmx and /conf require a user in dfs.cluster.administrators.", setting);

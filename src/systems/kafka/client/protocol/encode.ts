@@ -1,4 +1,4 @@
-import { viewOf } from "../../../../core/bytes";
+import { toDataView } from "../../../../core/bytes";
 import { getOrCreate } from "../../../../core/group-by";
 import {
   type FieldType,
@@ -141,7 +141,7 @@ function fail(name: string): never {
 export class ByteWriter {
   private buffer = Buffer.allocUnsafe(256);
   /** Writes numbers faster than a Buffer's own methods: a request may have 10,000 of them. */
-  private view = viewOf(this.buffer);
+  private view = toDataView(this.buffer);
   private length = 0;
 
   get bytes(): Buffer {
@@ -202,7 +202,7 @@ export class ByteWriter {
       const larger = Buffer.allocUnsafe(Math.max(this.length, this.buffer.length * 2));
       this.buffer.copy(larger, 0, 0, start);
       this.buffer = larger;
-      this.view = viewOf(larger);
+      this.view = toDataView(larger);
     }
     return start;
   }

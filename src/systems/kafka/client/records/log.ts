@@ -1,4 +1,4 @@
-import { Failure, messageOf } from "../../../../core/failure";
+import { errorMessage, Failure } from "../../../../core/failure";
 import { size, text, verbatim } from "../../../../core/text";
 import { DecodeError, LimitError, MissingCodecError } from "../../../../decoders/budget";
 import type { Cluster } from "../cluster";
@@ -160,7 +160,7 @@ export function batchFailure(name: PartitionName, batch: RecordBatch, cause: unk
   return new Failure({
     code: "protocol",
     what: text("{0}: the records cannot be decompressed ({1}).", where, codec),
-    why: cause instanceof DecodeError ? cause.why : verbatim(messageOf(cause)),
+    why: cause instanceof DecodeError ? cause.why : verbatim(errorMessage(cause)),
     cause,
   });
 }

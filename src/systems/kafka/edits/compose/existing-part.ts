@@ -1,5 +1,5 @@
 import { isReadable, utf8 } from "../../../../core/bytes";
-import type { DecodedThing, Decoding } from "../../../../core/contract/decoding";
+import type { Decoding, ValueSource } from "../../../../core/contract/decoding";
 import { decodedJson, decodedLine } from "../../../../core/decoded-json";
 import { parseInput } from "../../../../decoders/encode/json-input";
 import { InputError, Problems } from "../../../../decoders/encode/problems";
@@ -7,9 +7,9 @@ import { schemaEncoder } from "../../../../decoders/encode/schema-encoder";
 import { namedMessage, namedSchema } from "../../../../decoders/schemas/wire-format";
 import { isAsWritten, mayBeEncoded } from "../../../kit/decoded-value";
 import { inBase64, isJsonDocument, writeBytes, writeJson } from "../../documents/json";
-import { valueThing } from "../../records/record-decoder";
+import { recordValueSource } from "../../records/record-decoder";
 import type { NewRecord } from "../produce/record-batch";
-import { confluentFrame, loadSchema, partEncoder, reasonOf } from "./part-encoder";
+import { confluentFrame, explainError, loadSchema, partEncoder } from "./part-encoder";
 import { BYTES, type PartFormat, PLAIN, type SchemaFormat } from "./part-format";
 import type { PartSource } from "./source";
 
@@ -23,33 +23,37 @@ export interface ExistingPart {
   readonly note?: "reformatted" | "raw";
 }
 
-export const thingOf = ({ topic, role }: PartSource, record: ExistingRecord): DecodedThing => ({
-  ...valueThing(topic.name, record),
+export const toValueSource = ({ topic, role }: PartSource, record: ExistingRecord): ValueSource => ({
+  ...recordValueSource(topic.name, record),
   role,
 });
 
 /** Undefined for text, JSON and unknown bytes. */
 export async function decodePart(
   bytes: Uint8Array,
-  thing: DecodedThing,
+  valueSource: ValueSource,
   source: PartSource,
 ): Promise<Decoding | undefined> {
-  if (!mayBeEncoded(bytes, thing, source.decoder)) return undefined;
-  const decoding = await source.decoder.decode(bytes, thing, source.signal);
+  if (!mayBeEncoded(bytes, valueSource, source.decoder)) return undefined;
+  const decoding = await source.decoder.decode(bytes, valueSource, source.signal);
   return isAsWritten(decoding) ? undefined : decoding;
 }
 
 /** Each form is encoded and compared with the original, so that sending it unchanged loses nothing. */
-export async function existingPart(bytes: Uint8Array, thing: DecodedThing, source: PartSource): Promise<ExistingPart> {
-  const meaning = await decodePart(bytes, thing, source);
+export async function existingPart(
+  bytes: Uint8Array,
+  valueSource: ValueSource,
+  source: PartSource,
+): Promise<ExistingPart> {
+  const meaning = await decodePart(bytes, valueSource, source);
   if (meaning && !meaning.problems) {
     const json = decodedJson(meaning.value);
-    for (const format of await listLikelyFormats(bytes, thing, meaning, source)) {
+    for (const format of await listLikelyFormats(bytes, valueSource, meaning, source)) {
       const again = await tryEncode({ format, json }, source);
       if (again && Buffer.compare(again, bytes) === 0) return { format, json };
       // Other bytes are another key.
       if (!again || source.role === "key") continue;
-      const { value, problems } = await source.decoder.decode(again, thing, source.signal);
+      const { value, problems } = await source.decoder.decode(again, valueSource, source.signal);
       if (!problems && decodedLine(value) === decodedLine(meaning.value)) return { format, json, note: "reformatted" };
     }
   }
@@ -77,7 +81,7 @@ async function tryEncode({ format, json }: ExistingPart, source: PartSource): Pr
     // JSON that violates its schema is still exact, and is shown with its problems.
     return problems.errorCount && encoder.registered?.type !== "JSON" ? undefined : bytes;
   } catch (error) {
-    if (!(error instanceof InputError)) reasonOf(error, source);
+    if (!(error instanceof InputError)) explainError(error, source);
     return undefined;
   }
 }
@@ -85,7 +89,7 @@ async function tryEncode({ format, json }: ExistingPart, source: PartSource): Pr
 /** The formats that may have produced these bytes, the likeliest first. */
 export async function listLikelyFormats(
   bytes: Uint8Array,
-  thing: DecodedThing,
+  valueSource: ValueSource,
   { format, schema }: Decoding,
   source: PartSource,
 ): Promise<readonly PartFormat[]> {
@@ -96,7 +100,7 @@ export async function listLikelyFormats(
   if (format.length > 1) return file ? [rule] : [];
   const own: SchemaFormat = file ? { file, message } : { id, message };
   const unframed = file ? rule : { ...own, prefix: "" };
-  const named = namedSchema(bytes, thing);
+  const named = namedSchema(bytes, valueSource);
   if (!named || (!file && named.id !== id)) return [unframed];
   try {
     const frame = Buffer.from(
@@ -110,7 +114,7 @@ export async function listLikelyFormats(
     const isUsual = typeof id === "number" && prefix === confluentFrame(registered, schemaEncoder(registered, message));
     return [isUsual ? own : { ...own, prefix }];
   } catch (error) {
-    reasonOf(error, source);
+    explainError(error, source);
     return file ? [unframed] : [own];
   }
 }

@@ -1,7 +1,7 @@
 import { promisify } from "node:util";
 import { brotliCompress, deflate, deflateRaw, gzip } from "node:zlib";
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
-import { bytesOf } from "../../../../core/bytes";
+import { encodeUtf8 } from "../../../../core/bytes";
 import type { RegisteredSchema } from "../../../../core/contract/decoding";
 import { hasCode, isFailure } from "../../../../core/failure";
 import { joinSentences, type Text, text } from "../../../../core/text";
@@ -26,7 +26,7 @@ export interface PartEncoder {
   example(now: number): Example;
 }
 
-/** Rejects with a `DecodeError` or a `Failure` if the format cannot be written; see `reasonOf`. */
+/** Rejects with a `DecodeError` or a `Failure` if the format cannot be written; see `explainError`. */
 export async function partEncoder(format: PartFormat, source: PartSource): Promise<PartEncoder> {
   if (typeof format !== "string") return withSchema(format, source);
   const simple = simpleEncoder(format);
@@ -51,7 +51,7 @@ export async function partEncoder(format: PartFormat, source: PartSource): Promi
 }
 
 /** Why a format or its schema is unusable. Rethrows anything else, and everything after a cancellation. */
-export function reasonOf(error: unknown, { signal }: PartSource): Text {
+export function explainError(error: unknown, { signal }: PartSource): Text {
   if (signal.aborted) throw error;
   if (error instanceof DecodeError) return error.why;
   if (!isFailure(error)) throw error;
@@ -81,8 +81,8 @@ function simpleEncoder(name: string): PartEncoder | undefined {
     encode: async (input) => encode(input),
     example: () => ({ value }),
   });
-  const json = (input: Input) => bytesOf(compactJson(input));
-  const string = (input: Input) => bytesOf(requireText(input));
+  const json = (input: Input) => encodeUtf8(compactJson(input));
+  const string = (input: Input) => encodeUtf8(requireText(input));
   if (name === PLAIN)
     return of("{}", (input) => (isBytes(input) ? requireBinary : input.type === "string" ? string : json)(input));
   if (name === "text") return of('""', string);

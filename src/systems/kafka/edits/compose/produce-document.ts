@@ -9,12 +9,12 @@ import { mayBeEncoded } from "../../../kit/decoded-value";
 import { type EditorSupport, invalid, requiredContent } from "../../../kit/edits";
 import { RecentCache } from "../../../kit/recent-cache";
 import { findEntry } from "../../records/find-entry";
-import { valueThing } from "../../records/record-decoder";
+import { recordValueSource } from "../../records/record-decoder";
 import { type KafkaEditContext, type KafkaEditKind, type KafkaEditOptions, singleTarget } from "../context";
 import { isCompacted } from "../produce/compaction";
 import { type EncodedPart, findBinaryExample, LABELS } from "../produce/encode-part";
 import { recordPlan } from "../produce/produce";
-import { encoded, framingOf, schemaOf } from "../produce/registry-format";
+import { detectFraming, encoded, readSchemaId } from "../produce/registry-format";
 import { sampleTopic } from "../produce/topic-sample";
 import { writableTopic } from "../produce/write-record";
 import type { DocumentRecord, RecordPart } from "./read-document";
@@ -128,21 +128,23 @@ async function planPart(
   { key, headers }: DocumentRecord,
   source: DocumentSource,
 ): Promise<EncodedPart> {
-  const thing = { ...valueThing(source.topic.name, { key: key?.bytes ?? null, headers }), role };
-  const part = { label: LABELS[role], thing, bytes };
+  const valueSource = { ...recordValueSource(source.topic.name, { key: key?.bytes ?? null, headers }), role };
+  const part = { label: LABELS[role], source: valueSource, bytes };
   const sample = source.sample ?? [];
-  const framing = framingOf(sample.map((record) => record[role]));
+  const framing = detectFraming(sample.map((record) => record[role]));
   if (schema) {
     const [{ subject, version } = { subject: "", version: 0 }] = schema.subjects;
     const name = subject ? `${schema.id} (${subject} v${version})` : String(schema.id);
     const detail = [text("{0} is encoded with schema {1}.", part.label, name)];
-    if (role === "key" && framing && framing.schema !== schemaOf(bytes))
+    if (role === "key" && framing && framing.schema !== readSchemaId(bytes))
       detail.push(text("The newest keys begin with schema ID {0}, so this key will not match them.", framing.schema));
-    return { ...part, isEncoded: namedSchema(bytes, thing) !== undefined, detail };
+    return { ...part, isEncoded: namedSchema(bytes, valueSource) !== undefined, detail };
   }
   // The document names its format, so a difference from the topic's is a warning and not an error.
   const { decoder, signal } = source;
-  const decoding = mayBeEncoded(bytes, thing, decoder) ? await decoder.decode(bytes, thing, signal) : undefined;
+  const decoding = mayBeEncoded(bytes, valueSource, decoder)
+    ? await decoder.decode(bytes, valueSource, signal)
+    : undefined;
   const [problem] = decoding?.problems ?? [];
   if (problem) return { ...part, detail: [text("{0} cannot be decoded: {1}", part.label, problemText(problem))] };
   if (!isReadable(bytes) && (!framing || bytes.length === 8)) return { ...part, detail: [] };
@@ -150,7 +152,7 @@ async function planPart(
   if (!findBinaryExample(sample, role)) return { ...part, detail: [] };
   const warning =
     role === "key"
-      ? text("The key is text, but most of the newest keys of {0} are binary.", thing.name)
+      ? text("The key is text, but most of the newest keys of {0} are binary.", valueSource.name)
       : text("The value is text, but most of the newest values are binary.");
   return { ...part, detail: [warning] };
 }

@@ -1,4 +1,4 @@
-import { bytesOf } from "../../../../core/bytes";
+import { encodeUtf8 } from "../../../../core/bytes";
 import type { RegisteredSchema } from "../../../../core/contract/decoding";
 import type { InputProblem } from "../../../../core/contract/edit";
 import { size, text } from "../../../../core/text";
@@ -14,7 +14,7 @@ import {
 import { type Input, type InputFields, parseInput } from "../../../../decoders/encode/json-input";
 import { InputError, Problems } from "../../../../decoders/encode/problems";
 import type { NewRecord } from "../produce/record-batch";
-import { partEncoder, reasonOf } from "./part-encoder";
+import { explainError, partEncoder } from "./part-encoder";
 import { parseFormat } from "./part-format";
 import type { DocumentSource, PartSource } from "./source";
 import { topicFormat } from "./topic-format";
@@ -99,13 +99,13 @@ async function encodePart(
     return { bytes: await encoder.encode(input, problems), schema: encoder.registered };
   } catch (error) {
     if (error instanceof InputError) problems.add(error.span, error.why);
-    else problems.add(blamed, reasonOf(error, source));
+    else problems.add(blamed, explainError(error, source));
     return undefined;
   }
 }
 
 function parseHeaders(input: Input, problems: Problems): NewRecord["headers"] {
-  const bytes = (value: Input): Uint8Array => (isBytes(value) ? requireBinary(value) : bytesOf(requireText(value)));
+  const bytes = (value: Input): Uint8Array => (isBytes(value) ? requireBinary(value) : encodeUtf8(requireText(value)));
   const header = (key: Input, value: Input) => ({
     key: bytes(key),
     value: value.type === "null" ? null : bytes(value),

@@ -1,4 +1,4 @@
-import { bytesOf } from "../../../../core/bytes";
+import { encodeUtf8 } from "../../../../core/bytes";
 import type { Decoding } from "../../../../core/contract/decoding";
 import { isRecord } from "../../../../core/is-record";
 import { type Text, text } from "../../../../core/text";
@@ -23,7 +23,7 @@ export async function encodeScalarText(
   if (schema?.language !== "json") return undefined;
   const root = parseSchemaJson(schema.text);
   if (format.join() === "json-schema" && isRecord(root) && root.type === "string")
-    return bytesOf(typed.startsWith('"') && isJson(bytesOf(typed)) ? typed : JSON.stringify(typed));
+    return encodeUtf8(typed.startsWith('"') && isJson(encodeUtf8(typed)) ? typed : JSON.stringify(typed));
   if (format.join() !== "avro") return undefined;
 
   const [branch, ...others] = Array.isArray(root) ? root.filter((type) => type !== "null") : [root];
@@ -46,7 +46,7 @@ function findScalarType(schema: unknown): "string" | "int" | "long" | undefined 
 }
 
 function parseString(value: string): Input | Text {
-  const bytes = bytesOf(value);
+  const bytes = encodeUtf8(value);
   // A file with an encoded UUID is printable, too: "H" is the length 36.
   if (bytes.length <= 64 && bytes[0] === 2 * (bytes.length - 1))
     return text("It may already be encoded. Choose a file with the encoded bytes, beginning with the schema ID.");

@@ -3,10 +3,10 @@ import { hasCode } from "../../../../core/failure";
 import { groupBy } from "../../../../core/group-by";
 import { isSchemaFormat } from "../../../../decoders/rule";
 import { defaultSubject } from "../../../../decoders/schemas/subjects";
-import { framingOf } from "../produce/registry-format";
+import { detectFraming } from "../produce/registry-format";
 import type { SampledRecord } from "../produce/topic-sample";
-import { decodePart, listLikelyFormats, thingOf } from "./existing-part";
-import { partEncoder, reasonOf } from "./part-encoder";
+import { decodePart, listLikelyFormats, toValueSource } from "./existing-part";
+import { explainError, partEncoder } from "./part-encoder";
 import { BYTES, type PartFormat, PLAIN } from "./part-format";
 import type { PartSource } from "./source";
 
@@ -22,15 +22,16 @@ export async function topicFormat(source: PartSource): Promise<TopicFormat> {
   const subject = defaultSubject({ name: topic.name, role });
   const parts = [];
   for (const record of source.sample ?? []) {
-    const [bytes, thing] = [record[role], thingOf(source, record)];
-    if (bytes) parts.push({ record, bytes, thing, meaning: await decodePart(bytes, thing, source) });
+    const [bytes, valueSource] = [record[role], toValueSource(source, record)];
+    if (bytes)
+      parts.push({ record, bytes, source: valueSource, meaning: await decodePart(bytes, valueSource, source) });
   }
   const groups = groupBy(parts, ({ meaning, bytes }) => meaning?.format.join() ?? isReadable(bytes));
   const [typical] = [...groups.values()].sort((one, other) => other.length - one.length)[0] ?? [];
   const rule = decoder.ruleFor?.({ name: topic.name, role });
   if (typical?.meaning?.schema) {
-    const { record, bytes, thing, meaning } = typical;
-    const [format = BYTES] = await listLikelyFormats(bytes, thing, meaning, source);
+    const { record, bytes, source: valueSource, meaning } = typical;
+    const [format = BYTES] = await listLikelyFormats(bytes, valueSource, meaning, source);
     // The schema ID is a part of a key, so keys stay with the one that they have.
     if (typeof format === "string" || format.prefix !== undefined || role === "key") return { format, record };
     const latest = { subject, message: format.message };
@@ -46,7 +47,7 @@ export async function topicFormat(source: PartSource): Promise<TopicFormat> {
   // Without a registry, eight bytes that begin like a schema ID are decoded as the number that they probably are.
   if (name !== undefined && !meaning?.problems && (await isWritable(name, source))) return { format: name, record };
   // The schema is unavailable, which the document then reports. Plain data would be unreadable for consumers.
-  const framing = framingOf(parts.map((part) => part.bytes));
+  const framing = detectFraming(parts.map((part) => part.bytes));
   if (framing) return { format: { id: framing.schema } };
   return { format: isReadable(bytes) ? PLAIN : BYTES, record };
 }
@@ -54,7 +55,7 @@ export async function topicFormat(source: PartSource): Promise<TopicFormat> {
 const isWritable = (format: PartFormat, source: PartSource): Promise<boolean> =>
   partEncoder(format, source).then(
     () => true,
-    (error: unknown) => !reasonOf(error, source),
+    (error: unknown) => !explainError(error, source),
   );
 
 /** Also true if the registry cannot be asked, so that the document shows why. */

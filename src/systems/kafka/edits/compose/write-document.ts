@@ -4,8 +4,8 @@ import { type Text, text } from "../../../../core/text";
 import { type Example, exampleLines } from "../../../../decoders/encode/example";
 import { inBase64, type Json, writeJson } from "../../documents/json";
 import { keyPlacer } from "../produce/key-placement";
-import { type ExistingPart, type ExistingRecord, existingPart, thingOf } from "./existing-part";
-import { partEncoder, reasonOf } from "./part-encoder";
+import { type ExistingPart, type ExistingRecord, existingPart, toValueSource } from "./existing-part";
+import { explainError, partEncoder } from "./part-encoder";
 import { formatJson, type PartFormat } from "./part-format";
 import type { DocumentSource, PartSource, Role } from "./source";
 import { type TopicFormat, topicFormat } from "./topic-format";
@@ -33,7 +33,7 @@ export async function copyDocument(source: DocumentSource, record: ExistingRecor
   const part = async (role: Role): Promise<Part> => {
     const [bytes, partSource] = [record[role], { ...source, role }];
     if (!bytes) return { format: (await topicFormat(partSource)).format, example: { value: "null" } };
-    const { format, json, note } = await existingPart(bytes, thingOf(partSource, record), partSource);
+    const { format, json, note } = await existingPart(bytes, toValueSource(partSource, record), partSource);
     if (note) notes.add(NOTES[note]);
     return { format, example: { value: json } };
   };
@@ -62,14 +62,14 @@ async function buildExample({ format, record }: TopicFormat, source: PartSource)
   // A copied key would overwrite that key's value in a compacted topic.
   if (!hasSchema && source.role === "key") return { value: "null" };
   if (!hasSchema && record?.value && record.value.length <= MAX_EXAMPLE_BYTES) {
-    const copy = await existingPart(record.value, thingOf(source, record), source);
+    const copy = await existingPart(record.value, toValueSource(source, record), source);
     if (copy.format === format) return { value: copy.json };
   }
   try {
     return (await partEncoder(format, source)).example(Date.now());
   } catch (error) {
     // Validation shows the reason at the format.
-    reasonOf(error, source);
+    explainError(error, source);
     return { value: "{}" };
   }
 }

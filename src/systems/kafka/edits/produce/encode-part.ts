@@ -1,19 +1,19 @@
 import { isReadable, utf8 } from "../../../../core/bytes";
-import type { DecodedThing } from "../../../../core/contract/decoding";
+import type { ValueSource } from "../../../../core/contract/decoding";
 import { Failure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
 import { namedSchema } from "../../../../decoders/schemas/wire-format";
 import { invalid } from "../../../kit/edits";
 import type { WrittenBytes } from "../../../kit/read-back";
 import type { KafkaEditContext } from "../context";
-import { encoded, framedAs, framingOf, isJson, schemaOf } from "./registry-format";
+import { detectFraming, encoded, framedAs, isJson, readSchemaId } from "./registry-format";
 import { SCALAR_SIZES, scalarEncoder } from "./scalars";
 import type { SampledRecord } from "./topic-sample";
 
 export const LABELS = { key: text("Key"), value: text("Value") } as const;
 
 export interface PartInput {
-  readonly thing: DecodedThing & { readonly role: "key" | "value" };
+  readonly source: ValueSource & { readonly role: "key" | "value" };
   readonly bytes: Uint8Array;
   /** the answer to the question for a schema ID; "" if it was not asked */
   readonly schema: string;
@@ -26,35 +26,37 @@ export interface EncodedPart extends WrittenBytes {
 /** Turns an entered key or value into the bytes to send. Throws if they would not mean what was entered. */
 export async function encodePart(
   context: KafkaEditContext,
-  { thing, bytes, schema }: PartInput,
+  { source, bytes, schema }: PartInput,
   sample: readonly SampledRecord[] = [],
 ): Promise<EncodedPart> {
-  const { role } = thing;
+  const { role } = source;
   const label = LABELS[role];
   const existing = sample.map((record) => record[role]).filter((part) => part !== null);
   const binaryExample = findBinaryExample(sample, role);
-  const hasRule = context.decoder.hasRule(thing);
+  const hasRule = context.decoder.hasRule(source);
   const input = isReadable(bytes) ? utf8(bytes) : undefined;
 
   // A rule for the whole topic also applies to its binary keys.
-  const scalar = await scalarRule(context, thing, hasRule ? undefined : binaryExample ? [binaryExample] : []);
+  const scalar = await scalarRule(context, source, hasRule ? undefined : binaryExample ? [binaryExample] : []);
   if (scalar) {
     const result = input === undefined ? bytes : scalar.encode(input.trim());
-    if (result instanceof Uint8Array) return { label, thing, bytes: result, isEncoded: true, detail: [] };
+    if (result instanceof Uint8Array) return { label, source, bytes: result, isEncoded: true, detail: [] };
     throw invalid(text("{0} cannot be encoded as {1}, so nothing was written.", label, scalar.format), result);
   }
 
-  const framing = framingOf(existing);
-  const typed = input === undefined ? undefined : await encodeBySchema(context, thing, input, Number(schema), existing);
+  const framing = detectFraming(existing);
+  const typed =
+    input === undefined ? undefined : await encodeBySchema(context, source, input, Number(schema), existing);
   const framed = typed ? framedAs(role, Number(schema), typed) : encoded(role, bytes, schema, framing);
   // Eight bytes that begin like a schema ID may well be a number.
   const expectsSchema = framing || (context.origin.registry && bytes.length !== 8);
-  if (framed.bytes !== bytes || (expectsSchema && namedSchema(bytes, thing))) {
-    if (schemaOf(framed.bytes) !== undefined) await assertHasSchema(context, { label, thing, bytes: framed.bytes });
-    return { label, thing, ...framed, isEncoded: true };
+  if (framed.bytes !== bytes || (expectsSchema && namedSchema(bytes, source))) {
+    if (readSchemaId(framed.bytes) !== undefined)
+      await assertHasSchema(context, { label, source, bytes: framed.bytes });
+    return { label, source, ...framed, isEncoded: true };
   }
 
-  const part = { label, thing, ...framed, isEncoded: hasRule && bytes.length === 0 };
+  const part = { label, source, ...framed, isEncoded: hasRule && bytes.length === 0 };
   if (input === undefined) return part;
   const isExistingKey = role === "key" && existing.some((key) => Buffer.compare(key, bytes) === 0);
   if (hasRule) {
@@ -63,7 +65,7 @@ export async function encodePart(
   }
   if (!binaryExample) return part;
   // Even if this text exists as a key, a binary key may be shown in the same way.
-  if (role === "key") throw textKey(thing.name);
+  if (role === "key") throw textKey(source.name);
   return framing ? part : { ...part, detail: [text("The value is text, but most of the newest values are binary.")] };
 }
 
@@ -75,39 +77,39 @@ export function findBinaryExample(sample: readonly SampledRecord[], role: "key" 
 }
 
 /** An Avro string whose schema is named in a header can be printable, including its length. */
-const isBinary = (bytes: Uint8Array, place: Pick<DecodedThing, "role" | "headers">): boolean =>
-  !isReadable(bytes) || (namedSchema(bytes, place) !== undefined && !isJson(bytes));
+const isBinary = (bytes: Uint8Array, source: Pick<ValueSource, "role" | "headers">): boolean =>
+  !isReadable(bytes) || (namedSchema(bytes, source) !== undefined && !isJson(bytes));
 
 /** Undefined unless an existing record has this schema ID, and the schema is a plain string or integer. */
 async function encodeBySchema(
   { decoder, signal }: KafkaEditContext,
-  thing: PartInput["thing"],
+  source: PartInput["source"],
   input: string,
   id: number,
   existing: readonly Uint8Array[],
 ): Promise<Uint8Array | undefined> {
-  const example = existing.find((bytes) => schemaOf(bytes) === id);
-  const decoding = example && (await decoder.decode(example, thing, signal));
+  const example = existing.find((bytes) => readSchemaId(bytes) === id);
+  const decoding = example && (await decoder.decode(example, source, signal));
   // A key with more parts than its schema, such as a window, cannot be built from one text.
   if (!decoding || decoding.problems || decoding.value instanceof Map) return undefined;
   const { recordDocuments } = await import("../compose/record-document");
   const result = await recordDocuments.encodeScalarText(decoding, input, signal);
   if (result === undefined || result instanceof Uint8Array) return result;
   const format = decoding.format.join(" > ");
-  throw invalid(text("{0} cannot be encoded as {1}, so nothing was written.", LABELS[thing.role], format), result);
+  throw invalid(text("{0} cannot be encoded as {1}, so nothing was written.", LABELS[source.role], format), result);
 }
 
 /** Without its schema, a value may still be shown as JSON or a number, which does not prove that consumers can read it. */
 async function assertHasSchema(
   { decoder, signal, origin }: KafkaEditContext,
-  { label, bytes, thing }: WrittenBytes,
+  { label, bytes, source }: WrittenBytes,
 ): Promise<void> {
-  const { schema, problems, chosen } = await decoder.decode(bytes, thing, signal);
+  const { schema, problems, chosen } = await decoder.decode(bytes, source, signal);
   // The read-back of the plan reports problems.
   if (schema || problems || chosen === "rule") return;
   throw new Failure({
     code: "invalid",
-    what: text("{0} could not be decoded with schema {1}, so nothing was written.", label, String(schemaOf(bytes))),
+    what: text("{0} could not be decoded with schema {1}, so nothing was written.", label, String(readSchemaId(bytes))),
     fix: origin.registry ? text("Choose a file with the encoded bytes.") : text("Add “registry” to the connection."),
   });
 }
@@ -118,11 +120,11 @@ async function assertHasSchema(
  */
 export async function scalarRule(
   { decoder, signal }: KafkaEditContext,
-  thing: DecodedThing,
+  source: ValueSource,
   probes: readonly Uint8Array[] = SCALAR_SIZES.map((size) => new Uint8Array(size)),
 ) {
   for (const probe of probes) {
-    const decoding = await decoder.decode(probe, thing, signal);
+    const decoding = await decoder.decode(probe, source, signal);
     const format = decoding.format.join(" > ");
     const encode = decoding.chosen === "rule" ? scalarEncoder(format) : undefined;
     if (encode) return { format, encode };
@@ -136,13 +138,13 @@ const TEXT_SYNTAXES: readonly string[] = ["text", "json", "json-schema", "jsonl"
 /** Text often decodes without an error as something else: "1042" is two characters in UTF-16. */
 async function assertReadAsEntered(
   { decoder, signal }: KafkaEditContext,
-  { label, bytes, thing }: WrittenBytes,
+  { label, bytes, source }: WrittenBytes,
   input: string,
 ): Promise<void> {
-  const { chosen, format, value } = await decoder.decode(bytes, thing, signal);
+  const { chosen, format, value } = await decoder.decode(bytes, source, signal);
   if (chosen !== "rule" || value === input || TEXT_SYNTAXES.includes(format.join())) return;
   // An encoded message of strings may consist of printable bytes; the plan shows its fields.
-  if (thing.role === "value" && typeof value === "object") return;
+  if (source.role === "value" && typeof value === "object") return;
   throw new Failure({
     code: "invalid",
     what: text("{0} cannot be encoded as {1}, so nothing was written.", label, format.join(" > ")),

@@ -20,7 +20,7 @@ const ONLY_PARTITION: Placement = { partition: 0, basis: "observed", why: text("
 export function keyPlacer(partitions: number, sample: readonly SampledRecord[] = []): (key: Uint8Array) => Placement {
   if (partitions === 1) return () => ONLY_PARTITION;
   const keyed = sample.flatMap(({ key, partition }) => (key ? [{ key, partition }] : []));
-  const byKey = groupBy(keyed, ({ key }) => idOf(key));
+  const byKey = groupBy(keyed, ({ key }) => keyId(key));
   const matching = PARTITIONERS.filter(({ choosePartition }) => {
     const explained = [...byKey.values()].filter((records) =>
       records.some(({ key, partition }) => choosePartition(key, partitions) === partition),
@@ -35,7 +35,7 @@ export function keyPlacer(partitions: number, sample: readonly SampledRecord[] =
   );
   return (key) => {
     const partition = chosen.choosePartition(key, partitions);
-    const seen = [...new Set(byKey.get(idOf(key))?.map((record) => record.partition))];
+    const seen = [...new Set(byKey.get(keyId(key))?.map((record) => record.partition))];
     const [first] = seen;
     if (first !== undefined && seen.length === 1) return { partition: first, basis: "observed", why: SAME_KEY };
     const agree =
@@ -45,4 +45,4 @@ export function keyPlacer(partitions: number, sample: readonly SampledRecord[] =
   };
 }
 
-const idOf = (key: Uint8Array): string => Buffer.from(key).toString("latin1");
+const keyId = (key: Uint8Array): string => Buffer.from(key).toString("latin1");

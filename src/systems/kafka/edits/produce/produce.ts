@@ -4,13 +4,13 @@ import { size, type Text, text } from "../../../../core/text";
 import { type EditDraft, invalid, readContentAnswer, typed, unusable } from "../../../kit/edits";
 import { arePairs, HEADERS, headerPreviews, parsePairs } from "../../../kit/pairs";
 import { isLed, type Topic } from "../../client/metadata";
-import { valueThing } from "../../records/record-decoder";
+import { recordValueSource } from "../../records/record-decoder";
 import { type KafkaEditContext, type KafkaEditKind, singleTarget } from "../context";
 import { compactionLoss, isCompacted } from "./compaction";
 import { type EncodedPart, encodePart, scalarRule } from "./encode-part";
 import { keyPlacer, type Placement } from "./key-placement";
 import type { NewRecord } from "./record-batch";
-import { framingOf, SCHEMA_OF, schemaInput } from "./registry-format";
+import { detectFraming, SCHEMA_OF, schemaInput } from "./registry-format";
 import { type SampledRecord, sampleTopic } from "./topic-sample";
 import { writableTopic, writeRecord } from "./write-record";
 
@@ -23,18 +23,18 @@ export const producing: KafkaEditKind = {
     const target = singleTarget(addresses, "topic", "partition");
     const topic = await writableTopic(context, target.topic);
     const sample = await sampleTopic(context, topic, target.is === "partition" ? target.partition : undefined);
-    const schemaOf = async (role: "key" | "value") => {
-      const newest = sample && framingOf(sample.map((record) => record[role]));
-      const thing = { name: topic.name, role };
+    const findSchema = async (role: "key" | "value") => {
+      const newest = sample && detectFraming(sample.map((record) => record[role]));
+      const source = { name: topic.name, role };
       // Large numbers begin like a schema ID.
-      const isScalar = newest && context.decoder.hasRule(thing) && (await scalarRule(context, thing));
+      const isScalar = newest && context.decoder.hasRule(source) && (await scalarRule(context, source));
       return newest && !isScalar ? [schemaInput(role, newest)] : [];
     };
     return [
       ...VALUE,
-      ...(await schemaOf("value")),
+      ...(await findSchema("value")),
       KEY,
-      ...(await schemaOf("key")),
+      ...(await findSchema("key")),
       HEADERS,
       ...(target.is === "topic" ? [partitionInput(topic)] : []),
     ];
@@ -65,8 +65,8 @@ export const producing: KafkaEditKind = {
       typedKey && isCompacted(context, topic.name),
     ]);
     const encode = (role: "key" | "value", plain: Uint8Array, recordKey: Uint8Array | null = null) => {
-      const thing = { ...valueThing(topic.name, { key: recordKey, headers }), role };
-      return encodePart(context, { thing, bytes: plain, schema: typed(answers, SCHEMA_OF[role]) }, sample);
+      const source = { ...recordValueSource(topic.name, { key: recordKey, headers }), role };
+      return encodePart(context, { source, bytes: plain, schema: typed(answers, SCHEMA_OF[role]) }, sample);
     };
     const key = typedKey && (await encode("key", typedKey));
     const value = content && (await encode("value", content, key?.bytes));

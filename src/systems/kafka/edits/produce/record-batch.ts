@@ -12,18 +12,18 @@ export const crc32c = (bytes: Uint8Array): number => ~advanceCrc(tables, -1, byt
 
 /** A record batch of format 2: without compression, transaction and producer id. All records get the time of the first. */
 export const writeBatch = (records: readonly NewRecord[]): Uint8Array =>
-  batchOf(records, UNCOMPRESSED, bodyOf(records));
+  encodeBatch(records, UNCOMPRESSED, encodeBody(records));
 
 /** Like `writeBatch`, with the codec that every broker and client supports. */
 export const writeGzipBatch = async (records: readonly NewRecord[]): Promise<Uint8Array> =>
-  batchOf(records, GZIP, await promisify(gzip)(bodyOf(records)));
+  encodeBatch(records, GZIP, await promisify(gzip)(encodeBody(records)));
 
 const UNCOMPRESSED = 0;
 const GZIP = 1;
 
-const bodyOf = (records: readonly NewRecord[]): Uint8Array => Buffer.concat(records.map(recordBytes));
+const encodeBody = (records: readonly NewRecord[]): Uint8Array => Buffer.concat(records.map(recordBytes));
 
-function batchOf(records: readonly NewRecord[], codec: number, body: Uint8Array): Uint8Array {
+function encodeBatch(records: readonly NewRecord[], codec: number, body: Uint8Array): Uint8Array {
   const { timestamp = 0n } = records[0] ?? {};
   const checked = new ByteWriter();
   // No other flags: the time is the producer's.

@@ -17,10 +17,10 @@ export interface Framing {
  * The format of most records, newest first. Null values are ignored, and a single record without a schema does not
  * change the result.
  */
-export function framingOf(newestFirst: readonly (Uint8Array | null)[]): Framing | undefined {
+export function detectFraming(newestFirst: readonly (Uint8Array | null)[]): Framing | undefined {
   const all = newestFirst.filter((bytes) => bytes !== null);
-  const framed = all.filter((bytes) => schemaOf(bytes) !== undefined);
-  const schema = framed[0] && schemaOf(framed[0]);
+  const framed = all.filter((bytes) => readSchemaId(bytes) !== undefined);
+  const schema = framed[0] && readSchemaId(framed[0]);
   if (schema === undefined || framed.length * 2 < all.length) return undefined;
   const json = framed.filter((bytes) => isPlainlyJson(bytes.subarray(HEADER)));
   return { schema, json: json.length * 2 > framed.length };
@@ -29,7 +29,7 @@ export function framingOf(newestFirst: readonly (Uint8Array | null)[]): Framing 
 const HEADER = 5;
 
 /** The schema ID after the zero byte at the beginning of such keys and values. */
-export function schemaOf(bytes: Uint8Array): number | undefined {
+export function readSchemaId(bytes: Uint8Array): number | undefined {
   const { writer, id } = namedSchema(bytes, { role: "value" }) ?? {};
   return writer === "confluent" && typeof id === "number" ? id : undefined;
 }
@@ -47,9 +47,9 @@ export function isJson(bytes: Uint8Array): boolean {
 }
 
 /** A JSON object, list or string. A number could be a byte or two of anything. */
-const isPlainlyJson = (bytes: Uint8Array): boolean => /[{["]/.test(firstOf(bytes)) && isJson(bytes);
+const isPlainlyJson = (bytes: Uint8Array): boolean => /[{["]/.test(firstCharacter(bytes)) && isJson(bytes);
 
-const firstOf = (bytes: Uint8Array): string =>
+const firstCharacter = (bytes: Uint8Array): string =>
   Buffer.from(bytes.subarray(0, 100)).toString("latin1").trimStart()[0] ?? "";
 
 type Part = "key" | "value";
@@ -71,7 +71,7 @@ export const schemaInput = (part: Part, { schema, json }: Framing): EditInput =>
   onlyIf: (answers) => {
     const bytes = answers[part];
     if (part === "value" && answers.kind === "tombstone") return false;
-    return bytes instanceof Uint8Array && schemaOf(bytes) !== schema;
+    return bytes instanceof Uint8Array && readSchemaId(bytes) !== schema;
   },
   options: [
     {
@@ -101,7 +101,7 @@ export const SCHEMA_OF = { key: "keySchema", value: "schema" } as const;
  */
 export function encoded(part: Part, bytes: Uint8Array, typed: string, newest: Framing | undefined): Encoded {
   const schema = schemaIn(typed);
-  const own = schemaOf(bytes);
+  const own = readSchemaId(bytes);
   if (schema === undefined) {
     if (!newest) return { bytes, detail: [] };
     return { bytes, detail: [own === undefined ? asItIs(part, newest.schema) : hasOne(part, own)] };

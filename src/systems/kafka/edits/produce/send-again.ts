@@ -6,7 +6,7 @@ import type { KafkaEditContext } from "../context";
 import { topicNameProblem } from "../typed";
 import { compactionLoss, isCompacted } from "./compaction";
 import { countRecords, type PartitionQueue, sendQueues } from "./send-batches";
-import { assertReadable, compareSchemas, previewsOf } from "./send-formats";
+import { assertReadable, buildPreviews, compareSchemas } from "./send-formats";
 import { inLogOrder, route, targetTopic } from "./send-routes";
 import { writableTopic } from "./write-record";
 
@@ -39,8 +39,8 @@ export async function sendAgain(
     sideEffects.push(...routes.sideEffects);
     for (const [partition, queued] of routes.byPartition) queues.push({ topic, partition, records: queued });
   }
-  const writes = records.length === 1 ? await previewsOf(context, targetTopic(first, to), first) : [];
-  return { ...draftOf(queues, { compacted, sideEffects }), writes };
+  const writes = records.length === 1 ? await buildPreviews(context, targetTopic(first, to), first) : [];
+  return { ...buildDraft(queues, { compacted, sideEffects }), writes };
 }
 
 /** A copy is not part of a transaction, so consumers would get what was never committed. */
@@ -55,7 +55,7 @@ function omissions(records: readonly SentRecord[]): readonly Text[] {
   ];
 }
 
-function draftOf(queues: readonly PartitionQueue[], findings: Findings): CheckedDraft<KafkaEditContext> {
+function buildDraft(queues: readonly PartitionQueue[], findings: Findings): CheckedDraft<KafkaEditContext> {
   const total = countRecords(queues);
   const topics = [...groupBy(queues, ({ topic }) => topic.name)].map(([topic, own]) => ({
     topic,
@@ -91,7 +91,7 @@ function draftOf(queues: readonly PartitionQueue[], findings: Findings): Checked
     review: reviewList(text("Records to send"), lines),
     async run(context, progress) {
       const { unsent, ...outcome } = await sendQueues(context, queues, progress);
-      return unsent.length ? { ...outcome, rest: draftOf(unsent, findings) } : outcome;
+      return unsent.length ? { ...outcome, rest: buildDraft(unsent, findings) } : outcome;
     },
   };
 }

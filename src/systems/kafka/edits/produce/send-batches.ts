@@ -75,7 +75,7 @@ async function sendQueue(
       }
       if (error.code !== "tooLarge" || length === 1)
         return { rest: { ...queue, records }, failure: stoppedAt(batch, error) };
-      maxBytes = batch.records.reduce((sum, record) => sum + sizeOf(record), 0) / 2;
+      maxBytes = batch.records.reduce((sum, record) => sum + estimateSize(record), 0) / 2;
     }
   }
   return { rest: { ...queue, records } };
@@ -84,12 +84,12 @@ async function sendQueue(
 function firstBatch(records: readonly SentRecord[], maxBytes: number): readonly SentRecord[] {
   let bytes = 0;
   return records.slice(0, MAX_BATCH_RECORDS).filter((record, at) => {
-    bytes += sizeOf(record);
+    bytes += estimateSize(record);
     return at === 0 || bytes <= maxBytes;
   });
 }
 
-const sizeOf = ({ key, value, headers }: SentRecord): number =>
+const estimateSize = ({ key, value, headers }: SentRecord): number =>
   headers.reduce(
     (sum, header) => sum + header.key.length + (header.value?.length ?? 0) + 10,
     (key?.length ?? 0) + (value?.length ?? 0) + 20,

@@ -1,4 +1,4 @@
-import type { DecodedThing, RegisteredSchema, SchemaRegistry } from "../../../../core/contract/decoding";
+import type { RegisteredSchema, SchemaRegistry, ValueSource } from "../../../../core/contract/decoding";
 import type { SentRecord, ValuePreview } from "../../../../core/contract/edit";
 import { TimeSlice } from "../../../../core/deadline";
 import { decodedJson } from "../../../../core/decoded-json";
@@ -10,14 +10,14 @@ import { namedSchema } from "../../../../decoders/schemas/wire-format";
 import { parseJson } from "../../../../decoders/values/json";
 import { UNDECODED } from "../../../kit/decoded-value";
 import { readBack, type WrittenBytes } from "../../../kit/read-back";
-import { valueThing } from "../../records/record-decoder";
+import { recordValueSource } from "../../records/record-decoder";
 import type { KafkaEditContext } from "../context";
 import { LABELS } from "./encode-part";
 
-const partsOf = (topic: string, record: SentRecord): readonly WrittenBytes[] =>
+const listWrittenParts = (topic: string, record: SentRecord): readonly WrittenBytes[] =>
   (["key", "value"] as const).flatMap((role) => {
     const bytes = record[role];
-    return bytes ? [{ label: LABELS[role], bytes, thing: { ...valueThing(topic, record), role } }] : [];
+    return bytes ? [{ label: LABELS[role], bytes, source: { ...recordValueSource(topic, record), role } }] : [];
   });
 
 /** Throws if a rule of the topic cannot read a record that comes from elsewhere. */
@@ -30,20 +30,20 @@ export async function assertReadable(
   for (const record of records) {
     if (record.origin === origin && record.topic === topic) continue;
     if (slice.isOver) await slice.next(signal);
-    for (const part of partsOf(topic, record))
-      if (decoder.hasRule(part.thing))
+    for (const part of listWrittenParts(topic, record))
+      if (decoder.hasRule(part.source))
         await readBack({ ...part, label: text("{0} ({1})", part.label, record.name) }, decoder, signal);
   }
 }
 
 /** A record that its own topic's rule cannot read is shown as bytes. */
-export const previewsOf = (
+export const buildPreviews = (
   { decoder, signal }: KafkaEditContext,
   topic: string,
   record: SentRecord,
 ): Promise<readonly ValuePreview[]> =>
   Promise.all(
-    partsOf(topic, record).map(async (part) => {
+    listWrittenParts(topic, record).map(async (part) => {
       const preview = await readBack(part, decoder, signal).catch(orFailure(signal));
       return isFailure(preview) ? readBack(part, UNDECODED, signal) : preview;
     }),
@@ -69,14 +69,14 @@ export async function compareSchemas(
     // Within one registry, only a proven difference is worth reporting.
     const weight = isLocal ? 0 : 1;
     unknown += weight * uses.splice(MAX_COMPARED_SCHEMAS).length;
-    for (const { id, thing } of uses) {
+    for (const { id, source: valueSource } of uses) {
       const lookUp = (registry: SchemaRegistry | undefined, name: string) =>
         registry &&
         new RegistryLookup(registry)
-          .find(id, { ...thing, name }, signal)
+          .find(id, { ...valueSource, name }, signal)
           .then(({ schema }) => schema, orFailure(signal));
       const [source, target] = await Promise.all([
-        lookUp(origin.registry, thing.name),
+        lookUp(origin.registry, valueSource.name),
         lookUp(context.origin.registry, topic),
       ]);
       if (!source || isFailure(source)) unknown += weight;
@@ -97,15 +97,15 @@ export async function compareSchemas(
 }
 
 /** One example for each ID in each subject, the most frequent first. */
-function schemaUses(records: readonly SentRecord[]): { readonly id: number | string; readonly thing: DecodedThing }[] {
+function schemaUses(records: readonly SentRecord[]): { readonly id: number | string; readonly source: ValueSource }[] {
   const uses = records
-    .flatMap((record) => partsOf(record.topic, record))
-    .flatMap(({ bytes, thing }) => {
-      const named = namedSchema(bytes, thing);
+    .flatMap((record) => listWrittenParts(record.topic, record))
+    .flatMap(({ bytes, source }) => {
+      const named = namedSchema(bytes, source);
       // Fingerprints and Glue's version IDs mean the same everywhere.
-      return named?.writer === "confluent" || named?.writer === "apicurio" ? [{ id: named.id, thing }] : [];
+      return named?.writer === "confluent" || named?.writer === "apicurio" ? [{ id: named.id, source }] : [];
     });
-  return [...groupBy(uses, ({ id, thing }) => `${id} ${thing.role} ${thing.name}`).values()]
+  return [...groupBy(uses, ({ id, source }) => `${id} ${source.role} ${source.name}`).values()]
     .sort((one, other) => other.length - one.length)
     .flatMap((group) => group.slice(0, 1));
 }

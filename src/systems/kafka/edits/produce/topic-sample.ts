@@ -47,10 +47,10 @@ export const sampleTopic = (
   topic: Topic,
   preferred?: number,
 ): Promise<readonly SampledRecord[] | undefined> =>
-  optionalRead(context, topic.name, (cluster) => newestOf(cluster, topic, preferred));
+  optionalRead(context, topic.name, (cluster) => readNewest(cluster, topic, preferred));
 
 /** The newest records first. Empty partitions are skipped. */
-async function newestOf(
+async function readNewest(
   cluster: Cluster,
   topic: Topic,
   preferred: number | undefined,

@@ -21,7 +21,7 @@ export async function writeRecord(context: KafkaEditContext, target: Target, rec
   const { topic, partition } = target;
   const nothing = nothingWritten(topic.name, partition);
   const outcome = (produced: Produced | UncertainFailure) =>
-    outcomeOf(context, topic.name, partition, produced, nothing);
+    buildOutcome(context, topic.name, partition, produced, nothing);
   try {
     return outcome(await produce(context, target, [record]));
   } catch (error) {
@@ -53,7 +53,7 @@ export async function produce(
     if (leader < 0) throw leaderless(name, partition);
     const batch = compress ? await writeGzipBatch(records) : writeBatch(records);
     const request = produceRequest(name, partition, batch, context.brokerTimeout);
-    return await context.send(leader, "Produce", request, (answer) => readProduced(answer, name, partition));
+    return await context.send(leader, "Produce", request, (response) => readProduced(response, name, partition));
   } catch (error) {
     throw notDone(error, nothing);
   }
@@ -90,8 +90,8 @@ const produceRequest = (topic: string, partition: number, batch: Uint8Array, tim
   topicData: [{ name: topic, partitionData: [{ index: partition, records: batch }] }],
 });
 
-function readProduced(answer: Fields, topic: string, partition: number): Produced {
-  const found = answer
+function readProduced(response: Fields, topic: string, partition: number): Produced {
+  const found = response
     .list("responses")
     .find((response) => response.string("name") === topic)
     ?.list("partitionResponses")
@@ -107,7 +107,7 @@ function readProduced(answer: Fields, topic: string, partition: number): Produce
 }
 
 /** The outcome for the user. Throws if nothing was written. */
-function outcomeOf(
+function buildOutcome(
   context: KafkaEditContext,
   topic: string,
   partition: number,

@@ -104,7 +104,7 @@ async function addNamed(
         : [["ZADD", key, score, value], text("Member with score {0}", score)];
   return {
     question: text("Add {0}?", entryName(entry)),
-    writes: [{ label, thing: keyValue(key), bytes: value }],
+    writes: [{ label, source: keyValue(key), bytes: value }],
     async run(context) {
       await changeChecked(context, entry, async () => [command]);
       return entryChanged(context, target, entry.name, text("Added {0}.", entryName(entry)));
@@ -118,7 +118,7 @@ function addElement(target: KeyTarget, value: Buffer, isAtHead: boolean): Additi
     question: isAtHead
       ? text("Add an element at the beginning of {0}?", name)
       : text("Add an element at the end of {0}?", name),
-    writes: [{ label: text("Value"), thing: keyValue(target.key), bytes: value }],
+    writes: [{ label: text("Value"), source: keyValue(target.key), bytes: value }],
     sideEffects: [text("If the list is a queue, a consumer may take the element at once.")],
     async run(context) {
       const length = numberIn(await append(context, target, isAtHead ? "LPUSHX" : "RPUSHX", value));
@@ -133,7 +133,7 @@ function addStreamEntry(target: KeyTarget, json: Buffer): Addition {
   const fields = parseFields(json);
   return {
     question: text("Add an entry to {0}?", shownKey(key)),
-    writes: fields.map(([name, bytes]) => ({ label: text("Field {0}", shownKey(name)), thing: keyValue(key), bytes })),
+    writes: fields.map(([name, bytes]) => ({ label: text("Field {0}", shownKey(name)), source: keyValue(key), bytes })),
     sideEffects: [text("Consumers of the stream will get it.")],
     async run(context): Promise<EditOutcome> {
       // XADD would create a missing stream, and NOMKSTREAM needs Redis 6.2.

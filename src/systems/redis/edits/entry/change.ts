@@ -77,7 +77,7 @@ async function valuePlan(context: RedisEditContext, entry: EditedEntry, value: B
       ...(old ? lineBreakChange(old, value) : []),
       ...fieldTtlEffects(await readFieldTtls(createReader(context, entry), fields)),
     ],
-    writes: [{ label: text("Value"), thing: keyValue(key), bytes: value, replaces: old }],
+    writes: [{ label: text("Value"), source: keyValue(key), bytes: value, replaces: old }],
     detail: [databaseLine(entry, type), OTHERS_UNCHANGED],
     button: text("Change"),
     async run(context) {
@@ -116,7 +116,7 @@ async function memberPlan(context: RedisEditContext, entry: EditedEntry, member:
     question: text("Change {0}?", entryName(entry)),
     destroys: withEviction(loss, await mayEvict(context, db, key, member.length)),
     sideEffects: [],
-    writes: [{ label: text("Member"), thing: keyValue(key), bytes: member, replaces: name }],
+    writes: [{ label: text("Member"), source: keyValue(key), bytes: member, replaces: name }],
     detail: [databaseLine(entry, type), OTHERS_UNCHANGED],
     button: text("Change"),
     async run(context) {

@@ -1,5 +1,5 @@
 import type { NodeSample } from "../../../../core/contract/health";
-import { isFailure, reasonOf } from "../../../../core/failure";
+import { formatReason, isFailure } from "../../../../core/failure";
 import { joinSentences, text } from "../../../../core/text";
 import { formatHostPort, type HostPort } from "../../../kit/fields";
 import { parseNodeAddress } from "../parsing";
@@ -42,7 +42,7 @@ export function judgeStatus({ flags, isConnected, reading }: Member): Pick<NodeS
   if (isResponse(reading?.info) || (isConnected && !flags.has("fail?"))) return { status: "up" };
   const doubt = text("Another node has lost contact with it, but no majority of the masters has confirmed a failure.");
   if (!isFailure(reading?.info)) return { status: "unknown", why: doubt };
-  return { status: "unreachable", why: joinSentences(reasonOf(reading.info), doubt) };
+  return { status: "unreachable", why: joinSentences(formatReason(reading.info), doubt) };
 }
 
 /** Whether it has failed or is suspected to have. Without a majority of masters, a suspicion is never confirmed. */

@@ -1,5 +1,5 @@
 import type { NodeSample, QuorumMember } from "../../../../core/contract/health";
-import { isFailure, reasonOf } from "../../../../core/failure";
+import { formatReason, isFailure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import { formatHostPort } from "../../../kit/fields";
 import { known, majoritySize } from "../../../kit/health";
@@ -7,7 +7,7 @@ import type { ServerInfo } from "../info";
 import { isResponse, type Reading } from "../reading";
 import { computeLag } from "../replicas";
 import { nodeName } from "../subject";
-import { announcedId, type SentinelReading } from "./answers";
+import { announcedId, type SentinelReading } from "./responses";
 import { type Instance, isFlaggedDown, type SentinelView } from "./view";
 
 /** A master with its replicas and Sentinels. */
@@ -70,7 +70,7 @@ function judgeStatus(instance: Instance): Pick<NodeSample, "status" | "why"> {
 function masterStatus(master: Instance, { info }: Reading): Pick<NodeSample, "status" | "why"> {
   if (!isFailure(info) || isResponse(info)) return { status: "up" };
   const reported = judgeStatus(master);
-  return reported.status === "unknown" ? { status: "unreachable", why: reasonOf(info) } : reported;
+  return reported.status === "unknown" ? { status: "unreachable", why: formatReason(info) } : reported;
 }
 
 function buildReplicas(instances: readonly Instance[], master: ServerInfo | undefined): GroupReplica[] {

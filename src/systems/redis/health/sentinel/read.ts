@@ -8,8 +8,8 @@ import type { Location } from "../../client/servers";
 import type { Peer } from "../peers";
 import { parsed, readServer, type Sampling } from "../read-server";
 import { isResponse, whyUnread } from "../reading";
-import type { SentinelReading, SentinelResponse } from "./answers";
-import { bestResponse } from "./answers";
+import type { SentinelReading, SentinelResponse } from "./responses";
+import { bestResponse } from "./responses";
 import { parseInstances, parseMaster, parseMasterAddress } from "./view";
 
 /**

@@ -10,9 +10,9 @@ import type { SampleParts } from "../sample-parts";
 import { serverFindings, serverMissing } from "../server-findings";
 import { nodeName, type Subject } from "../subject";
 import { unreachableAddress } from "../unreachable-address";
-import { bestResponse, type SentinelReading, type SentinelResponse } from "./answers";
 import { sentinelFindings } from "./findings";
 import { buildGroup, type Group } from "./group";
+import { bestResponse, type SentinelReading, type SentinelResponse } from "./responses";
 
 const PROTOCOL = "Redis Sentinel";
 

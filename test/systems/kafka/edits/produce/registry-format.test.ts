@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import {
+  detectFraming,
   encoded,
-  framingOf,
+  readSchemaId,
   schemaInput,
-  schemaOf,
 } from "../../../../../src/systems/kafka/edits/produce/registry-format";
 import { say } from "../../../../support/session";
 
@@ -15,10 +15,10 @@ const said = ({ detail }: ReturnType<typeof encoded>) => detail.map(say).join(" 
 
 describe("a schema registry's format", () => {
   it("is a zero byte and the schema's number", () => {
-    assert.equal(schemaOf(Uint8Array.of(0, 0, 0, 1, 2, 9)), 258);
-    assert.equal(schemaOf(Buffer.from('{"a":1}')), undefined);
+    assert.equal(readSchemaId(Uint8Array.of(0, 0, 0, 1, 2, 9)), 258);
+    assert.equal(readSchemaId(Buffer.from('{"a":1}')), undefined);
     for (const bytes of [[], [0], [0, 0, 0, 0], [0, 0, 0, 0, 0], [0, 255, 0, 0, 1], [1, 0, 0, 0, 1]])
-      assert.equal(schemaOf(Uint8Array.from(bytes)), undefined, bytes.join());
+      assert.equal(readSchemaId(Uint8Array.from(bytes)), undefined, bytes.join());
   });
 
   it("is not that of a number, as a time is one", () => {
@@ -34,21 +34,21 @@ describe("a schema registry's format", () => {
       Date.UTC(2026, 10, 24),
       Date.UTC(2026, 10, 24) * 1_000,
     ])
-      assert.equal(schemaOf(long(value)), undefined, String(value));
-    assert.equal(framingOf([long(Date.UTC(2026, 10, 24)), long(Date.UTC(2026, 10, 23))]), undefined);
-    assert.equal(schemaOf(framed(9, 4, 0x6f, 0x31)), 9);
+      assert.equal(readSchemaId(long(value)), undefined, String(value));
+    assert.equal(detectFraming([long(Date.UTC(2026, 10, 24)), long(Date.UTC(2026, 10, 23))]), undefined);
+    assert.equal(readSchemaId(framed(9, 4, 0x6f, 0x31)), 9);
   });
 
   it("is that of most of the newest, with the schema of the newest of them", () => {
-    assert.deepEqual(framingOf([framed(9, 2), framed(8, 2)]), avro);
-    assert.deepEqual(framingOf([null, json(9, '{"a":1}'), json(8, "[]"), null]), jsonSchema);
+    assert.deepEqual(detectFraming([framed(9, 2), framed(8, 2)]), avro);
+    assert.deepEqual(detectFraming([null, json(9, '{"a":1}'), json(8, "[]"), null]), jsonSchema);
     // A number is not taken for JSON: it is a byte of Avro as well.
-    assert.deepEqual(framingOf([framed(9, 0x35)]), avro);
+    assert.deepEqual(detectFraming([framed(9, 0x35)]), avro);
     // One that was written without a schema does not hide what the topic holds.
-    assert.deepEqual(framingOf([Buffer.from("{}"), framed(9, 2), framed(9, 2)]), avro);
-    assert.deepEqual(framingOf([json(9, "{}"), framed(9, 2), framed(9, 2)]), avro);
+    assert.deepEqual(detectFraming([Buffer.from("{}"), framed(9, 2), framed(9, 2)]), avro);
+    assert.deepEqual(detectFraming([json(9, "{}"), framed(9, 2), framed(9, 2)]), avro);
     for (const none of [[], [null], [Buffer.from("{}"), Buffer.from("x"), framed(9)]])
-      assert.equal(framingOf(none), undefined);
+      assert.equal(detectFraming(none), undefined);
   });
 });
 

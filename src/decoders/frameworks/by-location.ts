@@ -1,4 +1,4 @@
-import type { DecodedThing, Decoding, DecodingProblem } from "../../core/contract/decoding";
+import type { Decoding, DecodingProblem, ValueSource } from "../../core/contract/decoding";
 import type { Decoded } from "../../core/decoded";
 import { count, english, render, text } from "../../core/text";
 import { type Budget, LimitError } from "../budget";
@@ -9,11 +9,11 @@ import { subscriptionFrame } from "./foreign-key-join";
 import type { Frame, ReadFrame } from "./frame";
 import { guessId, guessScalar, listFrame } from "./kafka-client";
 import { bufferFrame, changeFrame, joinFrame, windowFrame } from "./kafka-streams";
-import { isRecordPart, mayBeKryoNumber } from "./place";
+import { isRecordPart, mayBeKryoNumber } from "./location";
 import { mapCacheFrame } from "./redisson";
 import { embeddedHeadersFrame } from "./spring";
 
-export interface PlaceSearch extends Search {
+export interface LocationSearch extends Search {
   /** Decodes what a frame encloses, within the frame's budget. Absent inside a frame, since frames are not nested. */
   readonly decodePart?: (bytes: Uint8Array, budget: Budget) => Promise<Decoding>;
 }
@@ -28,40 +28,40 @@ const RECORD_FRAMES = [
   listFrame,
 ];
 
-const framesAt = (thing: DecodedThing): readonly ReadFrame[] =>
-  isRecordPart(thing) ? RECORD_FRAMES : [thing.isCached ? mapCacheFrame : embeddedHeadersFrame];
+const framesAt = (source: ValueSource): readonly ReadFrame[] =>
+  isRecordPart(source) ? RECORD_FRAMES : [source.isCached ? mapCacheFrame : embeddedHeadersFrame];
 
 /**
  * Reads what Java's frameworks write by default in this place. Undefined if nothing fits better than `content`.
  * @param content what the bytes say themselves
  */
-export async function byPlace(
+export async function byLocation(
   bytes: Uint8Array,
-  thing: DecodedThing,
+  source: ValueSource,
   content: Content,
-  search: PlaceSearch,
+  search: LocationSearch,
 ): Promise<Content | undefined> {
   const isUnknown = content.format[0] === "bytes";
-  if (!isUnknown && !content.guess && !mayBeKryoNumber(bytes, thing)) return undefined;
-  const found = (await byFrame(bytes, thing, search)) ?? (await byKryo(bytes, thing, search));
-  if (found || !isRecordPart(thing)) return found;
-  return guessScalar(bytes, thing.role) ?? (isUnknown && thing.role === "key" ? guessId(bytes) : undefined);
+  if (!isUnknown && !content.guess && !mayBeKryoNumber(bytes, source)) return undefined;
+  const found = (await byFrame(bytes, source, search)) ?? (await byKryo(bytes, source, search));
+  if (found || !isRecordPart(source)) return found;
+  return guessScalar(bytes, source.role) ?? (isUnknown && source.role === "key" ? guessId(bytes) : undefined);
 }
 
-async function byKryo(bytes: Uint8Array, thing: DecodedThing, search: Search): Promise<Content | undefined> {
+async function byKryo(bytes: Uint8Array, source: ValueSource, search: Search): Promise<Content | undefined> {
   const evidence = kryoEvidence(bytes);
-  if (!evidence || (evidence === "id" && !thing.isCached)) return undefined;
+  if (!evidence || (evidence === "id" && !source.isCached)) return undefined;
   const value = await attempt("kryo", search, () => decodeKryo(bytes, search.budget(), search.problems));
   return value === undefined ? undefined : { format: ["kryo"], value, guess: evidence === "id" };
 }
 
-async function byFrame(bytes: Uint8Array, thing: DecodedThing, search: PlaceSearch): Promise<Content | undefined> {
+async function byFrame(bytes: Uint8Array, source: ValueSource, search: LocationSearch): Promise<Content | undefined> {
   const { decodePart, problems } = search;
   if (!decodePart) return undefined;
   const budget = search.budget();
-  for (const read of framesAt(thing)) {
+  for (const read of framesAt(source)) {
     const found = await attempt("frame", search, () => {
-      const frame = read(new Reader(bytes, budget), thing);
+      const frame = read(new Reader(bytes, budget), source);
       return frame && decodeFrame(frame, (part) => decodePart(part, budget), problems);
     });
     if (found) return found;

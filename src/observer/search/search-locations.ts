@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import type { Coverage } from "../../core/contract/coverage";
 import { UNITS } from "../../core/contract/coverage";
-import type { Origin } from "../../core/contract/origin";
+import type { ReadSource } from "../../core/contract/read-source";
 import type { SearchedRange, SearchHit, SearchStep } from "../../core/contract/search";
 import { addCoverage, coverageOf, gap, IN_PROGRESS } from "../../core/coverage";
 import { Failure } from "../../core/failure";
@@ -21,38 +21,38 @@ const cursorSchema = v.object({
   gaps: v.optional(v.array(v.object({ why: v.string(), amount: v.optional(amount) })), []),
 });
 
-interface OpenPlace {
+interface OpenLocation {
   readonly place: number;
   readonly cursor?: string;
 }
 
-export interface PlacesResult {
+export interface LocationsResult {
   readonly hits: readonly SearchHit[];
   readonly searched: readonly SearchedRange[];
   readonly coverage: Coverage;
   readonly cursor?: string;
   /** present if a replica has served any step */
-  readonly origin?: Origin;
+  readonly origin?: ReadSource;
 }
 
-export type PlaceStep = (limit: number, cursor: string | undefined) => Promise<SearchStep>;
+export type LocationStep = (limit: number, cursor: string | undefined) => Promise<SearchStep>;
 
 /** Searches one place after the other. A place that pauses does not hold up the others, and the cursor returns to it. */
-export async function searchPlaces(
-  places: readonly PlaceStep[],
+export async function searchLocations(
+  locations: readonly LocationStep[],
   limit: number,
   cursor?: string,
-): Promise<PlacesResult> {
-  const start = readCursor(cursor, places.length);
+): Promise<LocationsResult> {
+  const start = readCursor(cursor, locations.length);
   const hits: SearchHit[] = [];
   let searched: readonly SearchedRange[] = [];
-  let origin: Origin | undefined;
+  let origin: ReadSource | undefined;
   let { finished } = start;
   let unfinished = coverageOf(0);
-  const next: OpenPlace[] = [];
-  const paused: OpenPlace[] = [];
+  const next: OpenLocation[] = [];
+  const paused: OpenLocation[] = [];
   for (const open of start.open) {
-    const search = places[open.place];
+    const search = locations[open.place];
     if (!search) throw invalidCursor();
     if (hits.length >= limit) {
       next.push(open);
@@ -81,16 +81,19 @@ export async function searchPlaces(
   };
 }
 
-function writeCursor([first, ...rest]: readonly OpenPlace[], { read, gaps }: Coverage): string | undefined {
+function writeCursor([first, ...rest]: readonly OpenLocation[], { read, gaps }: Coverage): string | undefined {
   const rendered = gaps.map((one) => ({ why: render(one.why, english()), amount: one.amount }));
   return first && JSON.stringify({ ...first, rest, read, gaps: rendered });
 }
 
-function readCursor(written: string | undefined, places: number): { open: readonly OpenPlace[]; finished: Coverage } {
+function readCursor(
+  written: string | undefined,
+  locationCount: number,
+): { open: readonly OpenLocation[]; finished: Coverage } {
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), cursorSchema), written ?? '{"place":0}');
   if (!parsed.success) throw invalidCursor();
   const { place, cursor, rest, read, gaps } = parsed.output;
-  const following = Array.from({ length: places }, (_, at) => ({ place: at })).slice(place + 1);
+  const following = Array.from({ length: locationCount }, (_, at) => ({ place: at })).slice(place + 1);
   return {
     open: [{ place, cursor }, ...(rest ?? following)],
     finished: coverageOf(read, ...gaps.map((one) => gap(verbatim(one.why), one.amount))),

@@ -4,14 +4,14 @@ import { root } from "../../../src/core/address";
 import type { Gap } from "../../../src/core/contract/coverage";
 import { coverageOf, gap, IN_PROGRESS, isComplete, searchStatus } from "../../../src/core/coverage";
 import { verbatim } from "../../../src/core/text";
-import { type PlaceStep, searchPlaces } from "../../../src/observer/search/search-places";
+import { type LocationStep, searchLocations } from "../../../src/observer/search/search-locations";
 import { itemOf } from "../../features/search/items";
 
 const PAUSED: Gap = { why: verbatim("Paused."), state: "resume" };
 
 /** A place with one event per step. */
 const placeOf =
-  (events: readonly string[], place: number): PlaceStep =>
+  (events: readonly string[], place: number): LocationStep =>
   async (_, cursor = "0") => {
     const at = Number(cursor);
     const skips = events.slice(0, at + 1).filter((event) => event === "skip");
@@ -31,11 +31,11 @@ describe("a search of several places", () => {
     const places = fc.array(fc.array(fc.constantFrom("hit", "pause", "skip")), { minLength: 1, maxLength: 4 });
     const property = fc.asyncProperty(places, fc.integer({ min: 1, max: 5 }), async (events, limit) => {
       const steps = events.map(placeOf);
-      let page = await searchPlaces(steps, limit);
+      let page = await searchLocations(steps, limit);
       const hits = [...page.hits];
       while (page.cursor) {
         assert.ok(page.hits.length <= limit && !isComplete(page.coverage));
-        page = await searchPlaces(steps, limit, page.cursor);
+        page = await searchLocations(steps, limit, page.cursor);
         hits.push(...page.hits);
       }
       const expected = events.flatMap((own, place) =>
@@ -54,12 +54,12 @@ describe("a search of several places", () => {
 
   it("continues a released cursor, and rejects an invalid one", async () => {
     const steps = [["hit"], ["hit", "hit"], ["hit"]].map(placeOf);
-    const { hits } = await searchPlaces(steps, 9, '{"place":1,"cursor":"1"}');
+    const { hits } = await searchLocations(steps, 9, '{"place":1,"cursor":"1"}');
     assert.deepEqual(
       hits.map(({ found }) => found),
       ["1/1", "2/0"],
     );
     for (const cursor of ["", "{}", '{"place":3}'])
-      await assert.rejects(searchPlaces(steps, 9, cursor), { code: "invalid" });
+      await assert.rejects(searchLocations(steps, 9, cursor), { code: "invalid" });
   });
 });

@@ -45,7 +45,7 @@ describe("bytes that begin like a schema ID", () => {
   });
 
   it("are not written as an encoded key if they only pass as a Long", async () => {
-    const key = { label: text("Key"), bytes: LONG, thing: KEY, isEncoded: true };
+    const key = { label: text("Key"), bytes: LONG, source: KEY, isEncoded: true };
     const written = readBack(key, createDecoder({ registry: strings }), new AbortController().signal);
     await assert.rejects(written, { code: "invalid" });
   });
@@ -79,11 +79,11 @@ describe("a guess by place", () => {
   });
 
   it("does not take the last byte of a repartitioned number for a flag", async () => {
-    const thing = { ...VALUE, name: "app-a-repartition" };
+    const source = { ...VALUE, name: "app-a-repartition" };
     for (const bits of [16, 32, 64])
       for (const number of ["0", "1", "2"])
-        assert.equal(await show(hex(number.padStart(bits / 4, "0")), thing), `int${bits} (a guess): ${number}`);
-    assert.equal(await show(hex("0000000701"), thing), 'streams-change > int32 (a guess): {"new":7,"old":null}');
+        assert.equal(await show(hex(number.padStart(bits / 4, "0")), source), `int${bits} (a guess): ${number}`);
+    assert.equal(await show(hex("0000000701"), source), 'streams-change > int32 (a guess): {"new":7,"old":null}');
   });
 
   it("yields to a rule, as far as that names a format", async () => {

@@ -1,12 +1,12 @@
 import { l10n, type QuickPickItem, window } from "vscode";
 import { type Address, formatAddress, shownPath } from "../../../core/address";
-import { profilePlaces } from "../../../observer/search/profile-places";
+import { profileLocations } from "../../../observer/search/profile-locations";
 import { pickConnection } from "../../commands/command";
-import { askPlace } from "../../commands/go-to";
+import { askLocation } from "../../commands/go-to";
 import { escapeMarkup } from "../../escape-markup";
 import type { Services } from "../../services";
 
-interface PlaceItem extends QuickPickItem {
+interface LocationItem extends QuickPickItem {
   readonly address?: Address;
 }
 
@@ -14,15 +14,15 @@ interface PlaceItem extends QuickPickItem {
  * Asks which places of a profile to search: its connections, what its `search` names, and what was searched before.
  * @param chosen those that are ticked; none: what the profile names, or else all connections
  */
-export async function choosePlaces(
+export async function chooseLocations(
   services: Services,
   profile: string,
   chosen: readonly Address[],
 ): Promise<readonly Address[] | undefined> {
-  const { searchable, connections, named, usual } = profilePlaces(services.observer, profile);
+  const { searchable, connections, named, usual } = profileLocations(services.observer, profile);
   const ticked = new Set((chosen.length ? chosen : usual).map(formatAddress));
   const all = new Map([...connections, ...named, ...chosen].map((address) => [formatAddress(address), address]));
-  const items: PlaceItem[] = [...all].map(([id, address]) => ({
+  const items: LocationItem[] = [...all].map(([id, address]) => ({
     label: escapeMarkup(address.connection),
     description: escapeMarkup(shownPath(address.path) || l10n.t("everything")),
     picked: ticked.has(id),
@@ -36,10 +36,10 @@ export async function choosePlaces(
     // An open panel takes the focus back a moment after the box before this one has closed.
     ignoreFocusOut: true,
   };
-  const picked = await window.showQuickPick<PlaceItem>([...items, another], options);
-  const places = picked?.flatMap(({ address }) => address ?? []);
-  if (!picked?.includes(another)) return places?.length ? places : undefined;
+  const picked = await window.showQuickPick<LocationItem>([...items, another], options);
+  const locations = picked?.flatMap(({ address }) => address ?? []);
+  if (!picked?.includes(another)) return locations?.length ? locations : undefined;
   const connection = await pickConnection(searchable, { title: another.label, none: "" });
-  const added = connection && (await askPlace(services.observer, connection));
-  return choosePlaces(services, profile, [...(places ?? []), ...(added ? [added] : [])]);
+  const added = connection && (await askLocation(services.observer, connection));
+  return chooseLocations(services, profile, [...(locations ?? []), ...(added ? [added] : [])]);
 }

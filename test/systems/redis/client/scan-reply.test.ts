@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { ScanReply } from "../../../../src/systems/redis/client/scan-answer";
+import { ScanReply } from "../../../../src/systems/redis/client/scan-reply";
 
 const written = (cursor: string, names: readonly Uint8Array[]): Buffer =>
   Buffer.concat([
