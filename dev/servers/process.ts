@@ -102,12 +102,12 @@ function processState(pid: number): string[] | undefined {
   return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
 }
 
-/** Stops the whole process group with SIGTERM, and after `patience` ms with SIGKILL. */
-export async function stop(daemon: Daemon, patience = 15_000): Promise<void> {
+/** Stops the whole process group with SIGTERM, and after `timeoutMs` ms with SIGKILL. */
+export async function stop(daemon: Daemon, timeoutMs = 15_000): Promise<void> {
   signalGroup(daemon.pid, "SIGTERM");
   for (let waited = 0; isAlive(daemon.pid); waited += 50) {
-    if (waited >= patience) signalGroup(daemon.pid, "SIGKILL");
-    if (waited >= patience + 5_000) throw new Error(`${daemon.name} (pid ${daemon.pid}) does not end.`);
+    if (waited >= timeoutMs) signalGroup(daemon.pid, "SIGKILL");
+    if (waited >= timeoutMs + 5_000) throw new Error(`${daemon.name} (pid ${daemon.pid}) does not end.`);
     await sleep(50);
   }
   rmSync(join(daemon.dir, `${daemon.name}.pid`), { force: true });

@@ -13,7 +13,7 @@ const TOPIC = "bench";
 const LAST = 500;
 const AIM = 1 / 20;
 /** milliseconds until the consumer is taken to wait for ever */
-const MOST = 120_000;
+const TIMEOUT_MS = 120_000;
 
 /** The newest records of a large partition: ours against Kafka's own tool and a consumer, in the same run. Milliseconds. */
 export interface KafkaBench {
@@ -100,7 +100,7 @@ async function throwaway(server: KafkaServer, messages: number): Promise<KafkaBe
       const seek = () => consumer.seek({ topic: TOPIC, partition: 0, offset: String(messages - LAST) });
       consumer.on(consumer.events.GROUP_JOIN, seek);
       consumer.run({ autoCommit: false, eachMessage }).catch(reject);
-      late = setTimeout(() => reject(new Error(`The consumer has not read ${left} of ${LAST} records`)), MOST);
+      late = setTimeout(() => reject(new Error(`The consumer has not read ${left} of ${LAST} records`)), TIMEOUT_MS);
     }).finally(() => clearTimeout(late));
   });
   const leave = await timed(() => consumer.disconnect());

@@ -103,7 +103,7 @@ async function compare(
     ratios: { naive: ratio(naive), atOnce: ratio(atOnce), pipelined: ratio(pipelined) },
     idlePingP99: median(idle),
   };
-  const aim = (value: number, most: number) => ({ aim: most, met: value <= most });
+  const aim = (value: number, max: number) => ({ aim: max, met: value <= max });
   return smoke ? result : { ...result, aims: { naive: aim(result.ratios.naive, 0.1), pingP99: aim(ours.pingP99, 5) } };
 }
 

@@ -87,7 +87,7 @@ async function compare(
     firstRows: median(indexings.map(({ first, whole }) => first / whole)),
     pingP99: { idle, bareSocket: median(during.bare), redisCliScan: median(during.scan), index: median(during.index) },
   };
-  const aim = (value: number, most: number) => ({ aim: most, met: value <= most });
+  const aim = (value: number, max: number) => ({ aim: max, met: value <= max });
   const aims = {
     ratio: aim(result.ratio, 1.5),
     ping: aim(result.pingP99.index / result.pingP99.bareSocket, 2),

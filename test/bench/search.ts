@@ -70,7 +70,7 @@ async function measure(
     ms: Math.round(performance.now() - begin),
     processorMs: Math.round((user + system) / 1_000),
     delayP99Ms: Math.round(delay.percentile(99) / 1e5) / 10,
-    delayMostMs: Math.round(delay.max / 1e5) / 10,
+    maxDelayMs: Math.round(delay.max / 1e5) / 10,
     state: last.state,
     requests: cluster.fetches,
     megabytes: Math.round(cluster.fetched / 1e6),

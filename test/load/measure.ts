@@ -85,9 +85,9 @@ export function watchEventLoop() {
   return {
     /** The worst of the best 99 of 100, and the worst; then it begins anew. */
     take: () => {
-      const [p99, most] = [delays.percentile(99) / 1e6, delays.max / 1e6];
+      const [p99, max] = [delays.percentile(99) / 1e6, delays.max / 1e6];
       delays.reset();
-      return { p99, most };
+      return { p99, max };
     },
     stop: () => delays.disable(),
   };

@@ -101,7 +101,7 @@ describe(`${MINUTES} minutes with ${ROWS} rows, three connections that refresh, 
       await sleep(REFRESH);
       if (Date.now() < next) continue;
       next += SAMPLE;
-      const { p99, most } = loop.take();
+      const { p99, max } = loop.take();
       delays.push(p99);
       const sample = { at: (Date.now() - began) / 1_000, heap: heapInUse(), sockets: traffic(ports).sockets };
       // What the collection took is not ours.
@@ -112,7 +112,7 @@ describe(`${MINUTES} minutes with ${ROWS} rows, three connections that refresh, 
       loop.take();
       const said = [`heap ${sample.heap.toFixed(1)} MB`, `sockets ${sample.sockets}`];
       console.log(
-        `${sample.at.toFixed(0).padStart(4)} s: ${said.join(", ")}, delay p99 ${p99.toFixed(1)} ms, most ${most.toFixed(1)} ms`,
+        `${sample.at.toFixed(0).padStart(4)} s: ${said.join(", ")}, delay p99 ${p99.toFixed(1)} ms, max ${max.toFixed(1)} ms`,
       );
     }
     loop.stop();

@@ -13,7 +13,7 @@ export interface Looked {
 
 export interface Look {
   /** rows of one level that are followed at most */
-  readonly most?: number;
+  readonly maxRows?: number;
   /** only these of the root's rows, by label */
   readonly only?: readonly string[];
   /** called after the tree, with the session still open */
@@ -50,7 +50,7 @@ async function walk(session: Session, parent: Address, look: Look, only?: readon
     page = await session.children(parent, { limit: 20, cursor: page.next }, NEVER);
     nodes.push(...page.nodes);
   }
-  const wanted = only ? nodes.filter(({ label }) => only.includes(label)) : nodes.slice(0, look.most ?? 50);
+  const wanted = only ? nodes.filter(({ label }) => only.includes(label)) : nodes.slice(0, look.maxRows ?? 50);
   for (const node of wanted) {
     rows++;
     await session.find(node.address, NEVER);

@@ -43,7 +43,7 @@ describe("what was sent", () => {
       await session.describe({ ...ROOT, path: ["0", "name:1"] }, NEVER);
       await session.close();
     });
-    const most = (await arrived()) - before;
+    const max = (await arrived()) - before;
     client.disconnect();
     const calls = sent.after(0);
     const named = calls.flatMap(requestsOf);
@@ -52,7 +52,7 @@ describe("what was sent", () => {
     assert.ok(named.includes("AUTH") && named.includes("CLIENT SETNAME"));
     assert.ok(calls.every(({ outcome, ms, to }) => outcome === "answered" && ms > 0 && to === own.url.slice(8)));
     const bytesSent = calls.reduce((sum, call) => sum + (call.sent ?? 0), 0);
-    assert.ok(bytesSent > 1_000 && bytesSent <= most, `${bytesSent} of ${most}`);
+    assert.ok(bytesSent > 1_000 && bytesSent <= max, `${bytesSent} of ${max}`);
     assert.ok(calls.some(({ received = 0 }) => received > 100));
     assert.doesNotMatch(JSON.stringify(calls), /secret-word|name:|value-of/);
   });

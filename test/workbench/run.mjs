@@ -19,7 +19,7 @@ const USAGE =
 const LIMIT = Number(process.env.CLUSTER_OBSERVER_SUITE_LIMIT || 900);
 const GRACE = 300;
 /** Seconds that all processes have to end after SIGTERM. */
-const PATIENCE = 15;
+const STOP_TIMEOUT_SECONDS = 15;
 const HANGS = 2;
 
 const top = join(dirname(fileURLToPath(import.meta.url)), "..", "..");
@@ -55,7 +55,7 @@ function end(code) {
   if (endedBy) return;
   endedBy = code;
   signalGroup(child?.pid, "SIGINT");
-  setTimeout(() => signalGroup(child?.pid, "SIGKILL"), PATIENCE * 1_000).unref();
+  setTimeout(() => signalGroup(child?.pid, "SIGKILL"), STOP_TIMEOUT_SECONDS * 1_000).unref();
 }
 
 function signalGroup(pid, signal) {

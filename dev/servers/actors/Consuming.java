@@ -33,7 +33,7 @@ final class Consuming implements Actor, Runnable, ConsumerRebalanceListener {
   private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
   private final CompletableFuture<Void> assigned = new CompletableFuture<>();
   private final List<String> topics;
-  private final Duration patience;
+  private final Duration pollTimeout;
   private final boolean wait;
   private final boolean restart;
   private final long revoke;
@@ -50,16 +50,16 @@ final class Consuming implements Actor, Runnable, ConsumerRebalanceListener {
         "auto.offset.reset", "earliest", "allow.auto.create.topics", "false",
         "max.poll.records", wanted > 0 ? String.valueOf((int) Math.ceil(wanted)) : "500"));
     topics = StreamSupport.stream(command.get("topics").spliterator(), false).map(JsonNode::asText).toList();
-    patience = Duration.ofMillis(command.path("poll").asLong(500));
+    pollTimeout = Duration.ofMillis(command.path("poll").asLong(500));
     wait = command.path("wait").asBoolean(true);
     restart = command.path("restart").asBoolean(false);
     revoke = command.path("revoke").asLong(0);
     set(command, Long.MAX_VALUE, true);
   }
 
-  private void set(JsonNode command, long most, boolean polls) {
+  private void set(JsonNode command, long maxCommits, boolean polls) {
     rate = command.path("rate").asDouble(rate);
-    commits = command.path("commits").asLong(most);
+    commits = command.path("commits").asLong(maxCommits);
     polling = command.path("polling").asBoolean(polls);
   }
 
@@ -129,11 +129,11 @@ final class Consuming implements Actor, Runnable, ConsumerRebalanceListener {
     for (Task task = tasks.poll(); task != null; task = tasks.poll()) work(task);
     if (!running) return;
     if (!polling) {
-      rest(patience.toMillis());
+      rest(pollTimeout.toMillis());
       return;
     }
     try {
-      ConsumerRecords<byte[], byte[]> records = consumer.poll(patience);
+      ConsumerRecords<byte[], byte[]> records = consumer.poll(pollTimeout);
       if (commits > 0 && !records.isEmpty()) {
         consumer.commitSync();
         commits--;

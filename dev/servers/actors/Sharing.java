@@ -25,7 +25,7 @@ final class Sharing implements Actor, Runnable {
   private final JsonNode command;
   private final String bootstrap;
   private final Set<String> topics;
-  private final long most;
+  private final long maxRecords;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean running = true;
@@ -38,7 +38,7 @@ final class Sharing implements Actor, Runnable {
         "key.deserializer", bytes, "value.deserializer", bytes, "share.acknowledgement.mode", "explicit",
         "share.acquire.mode", "record_limit", "max.poll.records", "1"));
     topics = StreamSupport.stream(command.get("topics").spliterator(), false).map(JsonNode::asText).collect(Collectors.toSet());
-    most = command.path("most").asLong(Long.MAX_VALUE);
+    maxRecords = command.path("most").asLong(Long.MAX_VALUE);
   }
 
   @Override
@@ -61,9 +61,9 @@ final class Sharing implements Actor, Runnable {
   public void run() {
     try (consumer) {
       consumer.subscribe(topics);
-      for (long taken = 0; taken < most && running; ) {
+      for (long taken = 0; taken < maxRecords && running; ) {
         for (var record : consumer.poll(Duration.ofMillis(1_000))) {
-          consumer.acknowledge(record, taken++ < most ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
+          consumer.acknowledge(record, taken++ < maxRecords ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
         }
         consumer.commitSync();
       }

@@ -25,7 +25,7 @@ final class Streaming implements Actor {
 
   Streaming(String bootstrap, JsonNode command) {
     waits = command.has("most");
-    long most = command.path("most").asLong(Long.MAX_VALUE);
+    long maxRecords = command.path("most").asLong(Long.MAX_VALUE);
     Properties config = Actor.config(bootstrap, command,
         "group.protocol", "streams", "commit.interval.ms", String.valueOf(COMMIT_INTERVAL), "auto.offset.reset", "earliest",
         "max.poll.records", "1", "num.stream.threads", "1");
@@ -34,7 +34,7 @@ final class Streaming implements Actor {
     builder.stream(command.get("topics").get(0).asText(), Consumed.with(bytes, bytes)).foreach((key, value) -> {
       try {
         // Kafka Streams commits between two records once the commit interval is over.
-        if (taken.incrementAndGet() <= most) {
+        if (taken.incrementAndGet() <= maxRecords) {
           Thread.sleep(2 * COMMIT_INTERVAL);
           return;
         }

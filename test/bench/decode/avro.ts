@@ -14,7 +14,7 @@ import { AVRO, framed, register } from "../../../dev/shop/schemas";
 const execute = promisify(execFile);
 const TOPIC = "orders-avro";
 /** records that the others decode in a round: their rate does not depend on it */
-const PEERS_MOST = 50_000;
+const MAX_PEER_RECORDS = 50_000;
 
 /** Orders of the example shop, decoded by the schema that they name: records per second, the best of three runs. */
 export interface AvroBench {
@@ -39,7 +39,7 @@ export async function benchAvro(python: Python, smoke: boolean): Promise<AvroBen
     const program = await bundle(dir);
     for (let round = 0; round < (smoke ? 1 : 3); round++) {
       const ours = await execute(process.execPath, [program, file, `${records}`, server.url, TOPIC]);
-      const args = [script, file, `${Math.min(records, PEERS_MOST)}`, server.url, TOPIC];
+      const args = [script, file, `${Math.min(records, MAX_PEER_RECORDS)}`, server.url, TOPIC];
       const others = await execute(python.command, args, { env: python.env });
       rounds.push({ ...JSON.parse(ours.stdout), ...JSON.parse(others.stdout) });
     }

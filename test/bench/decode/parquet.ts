@@ -41,18 +41,18 @@ export interface ParquetBench {
 }
 
 interface Aim {
-  readonly most: number;
+  readonly max: number;
   readonly is: number;
   readonly met: boolean;
 }
 
 export async function benchParquet(python: Python, smoke: boolean): Promise<ParquetBench> {
-  const least = smoke ? 300_000 : 1_000_000_000;
+  const min = smoke ? 300_000 : 1_000_000_000;
   const rounds = smoke ? 1 : 5;
-  const dir = join(LOCAL, "bench", `parquet-${least}`);
+  const dir = join(LOCAL, "bench", `parquet-${min}`);
   try {
     const server = await startHdfs({ libs: LIBS, dir, httpPort: await freePort(), rpcPort: await freePort() });
-    const fileBytes = await fill(python, server, dir, least);
+    const fileBytes = await fill(python, server, dir, min);
     const { hostname, port } = new URL(server.url);
     const script = join(__dirname, "first_rows.py");
     const runs: { ours: Run; pyarrow: Run; wholeFile: Reading }[] = [];
@@ -73,7 +73,7 @@ export async function benchParquet(python: Python, smoke: boolean): Promise<Parq
     const [ours, pyarrow, wholeFile] = [median("ours"), median("pyarrow"), median("wholeFile")];
     const share = ours.bytes / fileBytes;
     const aims = {
-      bytes: { most: 0.02, is: share, met: share <= 0.02 },
+      bytes: { max: 0.02, is: share, met: share <= 0.02 },
       fasterThanBoth: { met: ours.ms <= Math.min(pyarrow.ms, wholeFile.ms) },
     };
     const result = { fileBytes, rounds, ours: { ...ours, slowest }, pyarrow, wholeFile };
@@ -89,13 +89,13 @@ interface Run extends Reading {
 }
 
 /** Writes the file once and returns its size. */
-async function fill(python: Python, server: HdfsServer, dir: string, least: number): Promise<number> {
+async function fill(python: Python, server: HdfsServer, dir: string, min: number): Promise<number> {
   const local = join(dir, FILE);
   const sizeOf = async () => Number((await hdfsDfs(server, ["-stat", "%b", `/${FILE}`]).catch(() => "")).trim());
   const known = await sizeOf();
-  if (known >= least && !existsSync(local)) return known;
+  if (known >= min && !existsSync(local)) return known;
   mkdirSync(dir, { recursive: true });
-  await promisify(execFile)(python.command, [join(__dirname, "parquet_file.py"), local, `${least}`], {
+  await promisify(execFile)(python.command, [join(__dirname, "parquet_file.py"), local, `${min}`], {
     env: python.env,
   });
   const { size } = statSync(local);

@@ -7,8 +7,8 @@ import datetime, decimal, os, random, sys
 import pyarrow as pa
 import pyarrow.parquet as pq
 
-path, least = sys.argv[1], int(sys.argv[2])
-rows = min(1_000_000, max(1_000, least // 200))
+path, min_bytes = sys.argv[1], int(sys.argv[2])
+rows = min(1_000_000, max(1_000, min_bytes // 200))
 chosen = random.Random(41)
 cities = ["Berlin", "上海", "København", "São Paulo", "北京", "Lyon", "東京", "Austin"]
 begin = datetime.datetime(2026, 1, 1)
@@ -28,5 +28,5 @@ group = pa.table(
     }
 )
 with pq.ParquetWriter(path, group.schema) as writer:
-    while os.path.getsize(path) < least:
+    while os.path.getsize(path) < min_bytes:
         writer.write_table(group)

@@ -40,7 +40,7 @@ export async function run({ smoke }: { readonly smoke: boolean }): Promise<objec
       sorts.push(figures);
     }
     const peak = Math.max(...sorts.map(({ peakRssMB }) => peakRssMB));
-    const aims = { peakRssMB: { most: MAX_RSS_MB, is: peak, met: peak < MAX_RSS_MB } };
+    const aims = { peakRssMB: { max: MAX_RSS_MB, is: peak, met: peak < MAX_RSS_MB } };
     return { rows, sorts, ...(!smoke && { aims }) };
   } finally {
     await rm(folder, { recursive: true });

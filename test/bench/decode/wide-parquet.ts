@@ -32,7 +32,7 @@ export async function run({ smoke }: { readonly smoke: boolean }): Promise<objec
       await measure(2_000, rows / 4),
       await measure(2_000, rows),
     ];
-    const aim = (is: number, most: number) => ({ most, is, met: is <= most });
+    const aim = (is: number, max: number) => ({ max, is, met: is <= max });
     const aims = {
       bytes: aim(wide.bytesRead / wide.fileBytes, MAX_READ_RATIO),
       cpu: aim(wide.cpuMs / Math.min(10 * narrow.cpuMs, 4 * short.cpuMs), MAX_CPU_RATIO),

@@ -9,7 +9,7 @@ import { median, tenths } from "../figures";
 export interface PanelCost {
   readonly groups: number;
   /** of script in the webview, from the message to the changed document */
-  readonly script: { readonly median: number; readonly most: number; readonly runs: number };
+  readonly script: { readonly median: number; readonly max: number; readonly runs: number };
   /** of layout and styles after it, on average */
   readonly layout: number;
 }
@@ -44,7 +44,7 @@ export async function measurePanel(groups: number, runs: number): Promise<PanelC
     await panel.close();
     return {
       groups,
-      script: { median: tenths(median(times)), most: tenths(Math.max(...times)), runs },
+      script: { median: tenths(median(times)), max: tenths(Math.max(...times)), runs },
       layout: tenths(layout),
     };
   } finally {

@@ -10,8 +10,8 @@ import type { Worker } from "./worker";
 /** Milliseconds. */
 export interface Runs {
   readonly median: number;
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
   readonly runs: number;
   readonly processor: ProcessorTime;
 }
@@ -112,8 +112,8 @@ class Clock {
     const { times, meter } = this;
     return {
       median: tenths(median(times)),
-      least: tenths(Math.min(...times)),
-      most: tenths(Math.max(...times)),
+      min: tenths(Math.min(...times)),
+      max: tenths(Math.max(...times)),
       runs: times.length,
       processor: meter.average,
     };

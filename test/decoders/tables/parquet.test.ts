@@ -138,14 +138,8 @@ describe("Parquet", () => {
   });
 
   it("takes no memory for what a small file only claims to hold", async () => {
-    const most = 0x7fff_ffff;
-    for (const claims of [
-      { values: most },
-      { run: most },
-      { values: most, run: most },
-      { size: most },
-      { footer: most },
-    ]) {
+    const max = 0x7fff_ffff;
+    for (const claims of [{ values: max }, { run: max }, { values: max, run: max }, { size: max }, { footer: max }]) {
       const before = process.memoryUsage().rss;
       const read = async () => (await openParquet(bytesSource(crafted(claims)), signal)).rows(0, 100, signal);
       await read().catch((error) => assert.ok(error instanceof DecodeError));

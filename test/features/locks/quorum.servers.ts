@@ -47,10 +47,10 @@ describe("the quorum of locks on five real masters", () => {
       const held = await redlock.acquire("q", 600_000);
       const whole = await watching.see("q");
       assert.deepEqual([whole.state, whole.quorum?.state, holdersOf(whole)], ["held", "whole", [held.value]]);
-      const least = Math.min(...whole.masters.flatMap(({ ttlMs }) => ttlMs ?? []));
+      const min = Math.min(...whole.masters.flatMap(({ ttlMs }) => ttlMs ?? []));
       // By the algorithm: the least that is left, less 1 % of what it was acquired for and 2 ms.
       const drift = (whole.largestTtlMs ?? 0) * 0.01 + 2;
-      assert.equal(whole.quorum?.validityMs, Math.floor(least - drift));
+      assert.equal(whole.quorum?.validityMs, Math.floor(min - drift));
       await Promise.all(at(1, 3).map((server) => server.end()));
       const fragile = await watching.see("q");
       assert.deepEqual([fragile.state, fragile.quorum?.unreachable, holdersOf(fragile)], ["fragile", 2, [held.value]]);

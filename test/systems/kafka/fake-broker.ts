@@ -61,13 +61,13 @@ export async function fakeBroker({ answers = {}, versions = {}, numberOff = 0 }:
   return { ...server, requests };
 }
 
-const versionsOf = (most: Faults["versions"]): Struct => ({
+const versionsOf = (max: Faults["versions"]): Struct => ({
   errorCode: 0,
   throttleTimeMs: 0,
-  apiKeys: NAMES.filter((name) => most?.[name] !== -1).map((name) => ({
+  apiKeys: NAMES.filter((name) => max?.[name] !== -1).map((name) => ({
     apiKey: api(name).key,
     minVersion: 0,
-    maxVersion: most?.[name] ?? (name === "ApiVersions" ? 2 : api(name).highest),
+    maxVersion: max?.[name] ?? (name === "ApiVersions" ? 2 : api(name).highest),
   })),
 });
 

@@ -17,7 +17,7 @@ class MemoryLog implements LogReader {
 
   constructor(private readonly model: Model) {}
 
-  async read(from: bigint, to: bigint, most: number): Promise<Piece | undefined> {
+  async read(from: bigint, to: bigint, max: number): Promise<Piece | undefined> {
     this.reads++;
     const { start, end } = this.model;
     if (from < start || from > end) return undefined;
@@ -25,7 +25,7 @@ class MemoryLog implements LogReader {
     const taken: Model["entries"][number][] = [];
     let bytes = 0;
     for (const entry of rest) {
-      if (taken.length && bytes + entry.bytes > most) break;
+      if (taken.length && bytes + entry.bytes > max) break;
       taken.push(entry);
       bytes += entry.bytes;
     }

@@ -15,7 +15,7 @@ import { lookAtAll } from "./walk";
 
 /** A cluster of its own: nobody has made a group or a topic in it, and its log is compacted without delay. */
 describe("a new cluster", () => {
-  const dir = mkdtempSync(join(tmpdir(), "kafka-virgin-"));
+  const dir = mkdtempSync(join(tmpdir(), "kafka-empty-"));
   let tools: Tools;
 
   before(async () => {
