@@ -264,6 +264,9 @@ function clusterId(dir: string): string {
 }
 
 async function isReady(server: KafkaServer): Promise<boolean> {
+  // The cluster can list a broker before that broker opens its port.
+  for (const broker of server.brokers)
+    if (!(await isListening(Number(broker.split(":")[1]), "localhost"))) return false;
   const kafka = kafkaClient(server.brokers, { retry: { retries: 0 }, connectionTimeout: 2_000 });
   const admin = kafka.admin();
   try {
