@@ -21,6 +21,7 @@ describe("data files as tables", () => {
     const rows = Array.from({ length: ROWS }, (_, n) => `{"id":${n},"sku":"P-${n * 7}","tags":["a",${n}]}`);
     writeFileSync(join(WORKSPACE, "events.jsonl"), `${rows.join("\n")}\n`);
     writeFileSync(join(WORKSPACE, "stock"), "Stock report\n\nitem;price\nGröße 1;2,50\nCafé;4,00\n", "latin1");
+    await saveLakeTable("iceberg-deletes", WORKSPACE);
     const settings = { "workbench.editorAssociations": { "*.jsonl": "clusterObserver.table" } };
     workbench = await useSharedWindow({ settings });
   });
@@ -59,7 +60,6 @@ describe("data files as tables", () => {
   });
 
   it("opens a folder of the Explorer as the current snapshot of its table", async () => {
-    await saveLakeTable("iceberg-deletes", WORKSPACE);
     await workbench.page.getByRole("treeitem", { name: "iceberg-deletes" }).click({ button: "right" });
     await chooseFromMenu(workbench.page, "Open as Table");
     await cell("Oslo").waitFor();

@@ -1,5 +1,6 @@
-import { type Admin, Kafka, logLevel } from "kafkajs";
+import type { Admin } from "kafkajs";
 import { Actors } from "../../dev/servers/actors/actors";
+import { kafkaClient } from "../../dev/servers/kafka-client";
 import { newTopics } from "../../dev/servers/new-topics";
 import { servers } from "../../dev/servers/shared";
 
@@ -15,8 +16,7 @@ export class LagGroups {
   ) {}
 
   static async start(): Promise<LagGroups> {
-    const kafka = new Kafka({ brokers: [...servers().kafka.brokers], logLevel: logLevel.NOTHING });
-    const admin = kafka.admin();
+    const admin = kafkaClient(servers().kafka.brokers).admin();
     await admin.connect();
     const topics = TOPICS.map((topic) => ({ topic, numPartitions: PARTITIONS }));
     await newTopics(admin, ...topics);

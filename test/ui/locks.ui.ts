@@ -178,7 +178,11 @@ describe("locks in the workbench", () => {
       async () => (await view.find(["shop", "db0", "shop:", "lock:", "newsletter"])).description,
       (said) => said.includes("watched"),
     );
-    await workbench.page.waitForTimeout(3_000);
+    // The watch must have seen the lock held. A longer time to live in the panel shows that a new sample has arrived.
+    await holders.renewAtShop("shop:lock:newsletter");
+    await panel.shows("the new time to live", (rows) =>
+      rows.some(({ lock, cells }) => lock === "shop:lock:newsletter" && /^(2 h|1 h 5\d min)/.test(cells[3] ?? "")),
+    );
     await holders.releaseAtShop("shop:lock:newsletter");
     await workbench.notification("shop:lock:newsletter is now free.");
     await workbench.dismiss("shop:lock:newsletter is now free.", "Stop Watching");

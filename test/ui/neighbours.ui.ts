@@ -1,4 +1,4 @@
-// @needs own:cassandra? own:memcached own:mongodb? own:rabbitmq own:zookeeper
+// @needs own:cassandra? own:memcached own:mongodb? own:rabbitmq own:zookeeper @window:standalone
 
 import assert from "node:assert/strict";
 import { cassandra, cassandraProblem } from "../../dev/servers/neighbours/cassandra";

@@ -33,7 +33,7 @@ describe("the views of the sidebar", () => {
   const shows = async (...titles: string[]) => {
     const found = await eventually(
       `the views ${titles.join(", ")}`,
-      () => workbench.page.locator(".sidebar .pane-header h3.title").allInnerTexts(),
+      () => workbench.page.locator(".sidebar .pane-header h3.title").allTextContents(),
       (now) => now.length === titles.length,
     );
     assert.deepEqual(found, titles);
@@ -49,7 +49,7 @@ describe("the views of the sidebar", () => {
 
   it("start expanded for the first three systems in use, and only once", async () => {
     const expanded = () =>
-      workbench.page.locator('.sidebar .pane-header[aria-expanded="true"] h3.title').allInnerTexts();
+      workbench.page.locator('.sidebar .pane-header[aria-expanded="true"] h3.title').allTextContents();
     const are = (...titles: string[]) => eventually(`${titles}`, expanded, (now) => `${now}` === `${titles}`);
     await are("Profiles", "Redis", "Kafka", "Memcached");
     await workbench.view("Kafka", { alone: true });

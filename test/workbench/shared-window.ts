@@ -63,6 +63,8 @@ export class SharedWorkbench extends WorkbenchPage {
     await this.page.setViewportSize(viewport);
     await this.configure("Global", this.window.settingsFile, { ...QUIET, ...TEST_SETTINGS, ...settings });
     await this.configure("Workspace", WORKSPACE_SETTINGS, workspaceSettings);
+    // VS Code's file watcher starts late, and may have missed what the test file has put into the folder.
+    await this.driver.send("execute", "workbench.files.action.refreshFilesExplorer");
     await this.driver.send("activate");
   }
 
