@@ -86,6 +86,8 @@ export class FaultCluster {
       if (cause) {
         await connection.look();
         await cause();
+        // The session must notice closed sockets before the call. Between two timers, the event loop polls all sockets.
+        for (let turn = 0; turn < 3; turn++) await pause(100);
       }
       let seen = await connection.suffer(timeout);
       if (heal) {
