@@ -2,10 +2,11 @@ import type { SearchHit } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { count, type LocaleContext, size, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { getParts } from "../../../observer/search/hit-parts";
 import type { Section } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
-import { compileHighlight, getParts, listActions, matchedLine } from "./hit-rows";
+import { compileHighlight, listActions, matchedLine } from "./hit-rows";
 import type { LocationsSnapshot } from "./panel-search";
 
 const formatValue = (value: Decoded): string => (typeof value === "string" ? value : decodedJson(value));

@@ -1,12 +1,13 @@
 import { shownPath } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
-import type { SearchedItem, SearchHit } from "../../../core/contract/search";
+import type { SearchHit } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
 import { count, type LocaleContext, type Text, text, timestamp } from "../../../core/text";
 import { parseField } from "../../../features/search/fields";
 import { hitId } from "../../../features/search/running-search";
+import { readParts } from "../../../observer/search/hit-parts";
 import { type Cell, FIELD, type Row } from "../../../webview/panel/protocol";
 import type { FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
@@ -152,31 +153,6 @@ function locationName({ address, item }: SearchHit): string {
 
 const withMatch = (value: string, found: string): string =>
   value.length < MAX_CELL_LENGTH || value.includes(found.replace(/^…|…$/g, "")) ? value : found;
-
-/** A hit is decoded once, when its row is written. */
-export interface HitParts {
-  readonly key: Decoded;
-  readonly value: Decoded;
-  readonly headers: readonly (readonly [name: string, value: Decoded])[];
-}
-
-const parts = new WeakMap<SearchedItem, HitParts>();
-
-/** undefined until the row of the hit was written */
-export const getParts = ({ item }: SearchHit): HitParts | undefined => parts.get(item);
-
-async function readParts(item: SearchedItem): Promise<HitParts> {
-  const known = parts.get(item);
-  if (known) return known;
-  const headers = item.headers.map(async ({ key }, at) => [shown(key), await item.decodedHeader(at)] as const);
-  const read = {
-    key: await item.decoded("key"),
-    value: await item.decoded("value"),
-    headers: await Promise.all(headers),
-  };
-  parts.set(item, read);
-  return read;
-}
 
 /** A value in one line. */
 const formatCell = (value: Decoded): string =>

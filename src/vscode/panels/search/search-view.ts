@@ -1,5 +1,7 @@
 import { formatAddress, shownPath } from "../../../core/address";
+import type { Coverage } from "../../../core/contract/coverage";
 import type { SearchHit, SearchRequest } from "../../../core/contract/search";
+import { coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
 import { count, size, type Text, text } from "../../../core/text";
 import { parseExpression } from "../../../features/search/expression";
 import type { SearchSnapshot } from "../../../features/search/running-search";
@@ -27,6 +29,16 @@ export function locationWarning(
 ): Text | undefined {
   const stop = failure?.what ?? (state === "enough" ? limitText(hits, order) : undefined);
   return stop && why ? text("{0} {1}", stop, why) : (stop ?? why);
+}
+
+/** What an export of the hits so far lacks, as the panel says it. */
+export function exportCoverage({ hits, locations, order }: LocationsSnapshot): Coverage {
+  const gaps = locations.flatMap((location) => {
+    const warning = locationWarning(location, order);
+    const dropped = location.dropped ? gap(text("Older matches dropped: {0}.", count(location.dropped))) : undefined;
+    return [location.state === "searching" ? IN_PROGRESS : undefined, warning && gap(warning), dropped];
+  });
+  return coverageOf(hits.length, ...gaps);
 }
 
 /** What the panel shows above its rows: the progress in each place, and the histogram. */

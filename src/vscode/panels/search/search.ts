@@ -7,6 +7,7 @@ import { text } from "../../../core/text";
 import { search as feature } from "../../../features/features";
 import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/running-search";
+import { exportedHits } from "../../../observer/exports/hit-export";
 import { findSystem, offering } from "../../../systems/index";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Command, pickProfile, type Target } from "../../commands/command";
@@ -21,11 +22,11 @@ import type { FrameParts, InitialChoices, PanelKind } from "../kind";
 import { keptSearch } from "../messages";
 import { compare } from "./compare";
 import { hitDetails } from "./hit-details";
-import { exportCoverage, exportedHits } from "./hit-export";
 import { searchFrame, searchTable } from "./hit-rows";
 import { chooseLocations } from "./locations";
 import { openMatch } from "./open-match";
 import { type LocationsSnapshot, PanelSearch } from "./panel-search";
+import { exportCoverage } from "./search-view";
 import { editAndResend, sendAgain } from "./send";
 
 /** Opens the Search panel at an address. @param wanted a text to look for; absent: everything, or what a group has not read */

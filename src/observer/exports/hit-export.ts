@@ -1,15 +1,10 @@
-import { formatAddress } from "../../../core/address";
-import type { Coverage } from "../../../core/contract/coverage";
-import type { SearchHit } from "../../../core/contract/search";
-import { coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
-import type { Decoded } from "../../../core/decoded";
-import { decodedLine } from "../../../core/decoded-json";
-import { count, text } from "../../../core/text";
-import type { ExportedRows } from "../../../observer/exports/exported-rows";
-import { exportedMatch } from "../../../observer/operations/search";
-import { getParts } from "./hit-rows";
-import type { LocationsSnapshot } from "./panel-search";
-import { locationWarning } from "./search-view";
+import { formatAddress } from "../../core/address";
+import type { SearchHit } from "../../core/contract/search";
+import type { Decoded } from "../../core/decoded";
+import { decodedLine } from "../../core/decoded-json";
+import { exportedMatch } from "../operations/search";
+import { getParts } from "../search/hit-parts";
+import type { ExportedRows } from "./exported-rows";
 
 const HEADER = ["address", "time", "key", "value", "headers", "found"] as const;
 
@@ -21,16 +16,6 @@ export function exportedHits(hits: readonly SearchHit[]): ExportedRows {
     lines: all.map((content) => HEADER.map((name) => written(content.get(name)))),
     jsonLines: () => all.map((content) => `${decodedLine(content, Number.POSITIVE_INFINITY)}\n`).join(""),
   };
-}
-
-/** What an export of the hits so far lacks, as the panel says it. */
-export function exportCoverage({ hits, locations, order }: LocationsSnapshot): Coverage {
-  const gaps = locations.flatMap((location) => {
-    const warning = locationWarning(location, order);
-    const dropped = location.dropped ? gap(text("Older matches dropped: {0}.", count(location.dropped))) : undefined;
-    return [location.state === "searching" ? IN_PROGRESS : undefined, warning && gap(warning), dropped];
-  });
-  return coverageOf(hits.length, ...gaps);
 }
 
 const written = (value: Decoded | undefined): string | undefined =>
