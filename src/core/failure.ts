@@ -146,7 +146,7 @@ const UNANSWERED: ReadonlySet<FailureCode> = new Set([
 /** Whether the server did not answer at all, so that further requests on this connection would fail as well. */
 export const isUnanswered = (error: unknown): boolean => isFailure(error) && UNANSWERED.has(error.code);
 
-/** Of several servers, one that rejects the login or the settings says more than one that is silent. */
+/** The failure to report for several servers: a rejected login or setting explains more than a missing response. */
 export const pickBestFailure = (failures: readonly Failure[]): Failure | undefined =>
   failures.find((failure) => !isUnanswered(failure)) ?? failures[0];
 

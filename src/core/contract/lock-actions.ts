@@ -1,13 +1,13 @@
 import type { Text } from "../text";
 
 /**
- * The only things that change a server: offered by a connection with `access: "edit"` alone. Both are a comparison and a
- * change in one step at the server; nothing is changed where the lock is not exactly the one that was shown.
+ * The changes to a lock, which only a connection with `access: "edit"` offers. Each compares and changes in one atomic
+ * step on the server, so nothing changes unless the lock is exactly the one that was shown.
  */
 export interface LockActions {
-  /** On every master of the plan, at the same time; one result for each, in the plan's order. Never a plain delete. */
+  /** Releases the lock on all masters of the plan at once. Returns one result for each, in the plan's order. */
   release(plan: ReleasePlan, signal: AbortSignal): Promise<readonly ActionResult[]>;
-  /** As `release`. Refused ("shorter", "noTtl") where it would shorten or the entry never expires. */
+  /** Extends the lock on all masters. Leaves a lock unchanged that has more time left ("shorter") or no expiry ("noTtl"). */
   extend(plan: ExtendPlan, signal: AbortSignal): Promise<readonly ActionResult[]>;
 }
 
@@ -26,12 +26,12 @@ export type Guard =
 
 interface Plan {
   readonly name: Uint8Array;
-  /** ids of the masters to act on, each with what was read there: the values of a split lock differ */
+  /** the masters to change, each with the value that was read there, since the values of a split lock differ */
   readonly at: readonly { readonly master: string; readonly guard: Guard }[];
 }
 
 export interface ReleasePlan extends Plan {
-  /** entries that the library deletes with the lock (they are meaningless without it), after the guard held */
+  /** side keys that the lock library deletes with the lock; they are deleted only if the guard matches */
   readonly remove: readonly Uint8Array[];
   /** what the library sends to wake the waiters; sent after the delete, in this order */
   readonly wake: readonly WakeSignal[];
@@ -43,9 +43,9 @@ export type WakeSignal =
   | { readonly how: "push"; readonly key: Uint8Array; readonly item: Uint8Array; readonly ttl: number };
 
 export interface ExtendPlan extends Plan {
-  /** entries that live as long as the lock: set to the same time to live where they exist and have a shorter one */
+  /** side keys that expire with the lock; they get the same time to live if theirs is shorter */
   readonly also: readonly Uint8Array[];
-  /** milliseconds from now on */
+  /** the new time to live in milliseconds */
   readonly ttl: number;
 }
 
