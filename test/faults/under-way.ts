@@ -6,11 +6,12 @@ import { isFailure } from "../../src/core/failure";
 import { LagMonitor } from "../../src/features/lag/monitor";
 import { LockMonitor } from "../../src/features/locks/monitor";
 import type { MonitorState } from "../../src/features/subscription";
+import { eventually } from "../support/eventually";
 import type { LaneTest } from "../support/lanes";
 import type { FaultCluster } from "./fault-cluster";
 import type { Mode } from "./proxy";
 import { SECURED, type Secured } from "./subjects";
-import { LONG_TIMEOUT, PooledConnection, pause, SHORT_TIMEOUT, withinDeadlines } from "./trial";
+import { LONG_TIMEOUT, PooledConnection, SHORT_TIMEOUT, withinDeadlines } from "./trial";
 
 const INTERVAL = 300;
 const never = new AbortController().signal;
@@ -35,11 +36,11 @@ export function underWay(cluster: FaultCluster, inLane: LaneTest): void {
         },
       });
       try {
-        await until(() => state.status === "live" && state.snapshot !== undefined);
+        await eventually("the first snapshot", () => state.status === "live" && state.snapshot !== undefined);
         const begin = performance.now();
         if (mode === "mute") connection.timeout = SHORT_TIMEOUT;
         proxy.spoil(mode);
-        await until(() => state.failure !== undefined || missingOf(state).length > 0);
+        await eventually("the fault", () => state.failure !== undefined || missingOf(state).length > 0);
         const ms = performance.now() - begin;
         const { failure } = state;
         assert.ok(state.snapshot, "the last good figures stay");
@@ -48,7 +49,7 @@ export function underWay(cluster: FaultCluster, inLane: LaneTest): void {
         const healed = performance.now();
         connection.timeout = LONG_TIMEOUT;
         proxy.set("pass");
-        await until(() => state.failure === undefined && missingOf(state).length === 0);
+        await eventually("the recovery", () => state.failure === undefined && missingOf(state).length === 0);
         const recovered = performance.now() - healed;
         const system = name === "kafka" ? "Kafka" : "Redis";
         cluster.add(`${mode}, with a live panel`, system, { code: failure?.code ?? "shown", words, ms, recovered });
@@ -133,7 +134,3 @@ const missingOf = ({ snapshot }: MonitorState<unknown>): readonly string[] =>
   ((snapshot as { missing?: readonly { failure: Error }[] } | undefined)?.missing ?? []).map(
     ({ failure }) => failure.message,
   );
-
-async function until(so: () => boolean, limit = 3 * LONG_TIMEOUT): Promise<void> {
-  for (const end = Date.now() + limit; !so(); await pause(20)) assert.ok(Date.now() < end, "it never was so");
-}

@@ -128,12 +128,11 @@ describeMongodb("many documents in a real MongoDB", () => {
 
   it("are not searched for longer than a call may take", async () => {
     // The query stalls until its own time limit ends it, which must come before the timeout of the call.
+    const configure = (name: string, mode: string) =>
+      tell("admin", { configureFailPoint: name, mode, data: { shouldCheckForInterrupt: true } });
+    // The second name is that of older servers.
     const stall = (mode: string) =>
-      tell("admin", {
-        configureFailPoint: "shardWaitInFindBeforeMakingBatch",
-        mode,
-        data: { shouldCheckForInterrupt: true },
-      });
+      configure("shardWaitInFindBeforeMakingBatch", mode).catch(() => configure("waitInFindBeforeMakingBatch", mode));
     await stall("alwaysOn");
     const slow = session.children(MANY, { limit: 3, filter: "{ rest: 99 }" }, NEVER);
     await assert.rejects(slow, { code: "tooLarge", message: /took too long.*index/ }).finally(() => stall("off"));
