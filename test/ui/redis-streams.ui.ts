@@ -31,10 +31,10 @@ describe("Redis streams, reports and channels in the workbench", () => {
     }
     await writes.xtrim("capped", "MAXLEN", 0).xgroup("CREATE", "jobs", "audit", "0").exec();
     client.disconnect();
-    // The second connection also offers lag. It is never opened.
+    // The second connection also offers lag. It is refused at once, so that no load is pending when the file ends.
     const connections = [
       { system: "redis", url: server.url },
-      { system: "kafka", brokers: [`127.0.0.1:${server.port}`] },
+      { system: "kafka", brokers: ["127.0.0.1:1"] },
     ];
     const settings = {
       "clusterObserver.profiles": [{ name: "mine", connections }],

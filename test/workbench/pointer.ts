@@ -14,6 +14,8 @@ export async function restPointer(page: Page): Promise<void> {
     const box = (await tooltip.count()) > 0 ? await tooltip.boundingBox({ timeout: 1_000 }).catch(() => null) : null;
     if (box) await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2);
     await page.mouse.move(2, 2);
+    // VS Code closes it 200 ms after the pointer has left. Moving over it again before that would keep it open.
+    if (box) await tooltip.waitFor({ state: "detached", timeout: 2_000 }).catch(() => undefined);
     return tooltip.count();
   };
   await eventually("the last tooltip to go", count, (shown) => shown === 0);

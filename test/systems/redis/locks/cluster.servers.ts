@@ -110,7 +110,13 @@ describe("locks in a real Redis cluster", () => {
     const [, , third] = nodes;
     await third?.end();
     const names = Array.from({ length: 200 }, (_, index) => `cl:${index}`);
-    const kinds = (await sampled(session, names, "string")).masters[0]?.locks.map(({ entries }) => entries[0]?.type);
+    // A sample fails as a whole if a connection closes while it is in progress.
+    const sample = await eventually(
+      "a sample",
+      () => sampled(session, names, "string"),
+      () => true,
+    );
+    const kinds = sample.masters[0]?.locks.map(({ entries }) => entries[0]?.type);
     assert.ok(kinds?.includes("string") && kinds.includes("failed") && !kinds.includes("none"), `${new Set(kinds)}`);
     await third?.start();
   });
