@@ -17,7 +17,10 @@ export interface ClusterObserverApi<Link = Uri> {
    */
   list(uri: Link, options?: ListOptions): Promise<ApiPage<Link>>;
 
-  /** A range of the bytes of the document at an address. `complete` is false if the document continues after them. */
+  /**
+   * A range of the bytes of the document at an address. `complete` is false if the document continues after them, or
+   * omits some of its content. To read all of it, compare the offset with `total`.
+   */
   read(uri: Link, options?: ReadOptions): Promise<ApiContent>;
 
   /**
@@ -162,6 +165,7 @@ export interface DecodeOptions {
   readonly as?: string;
   /** names of the columns to return; default: all */
   readonly columns?: readonly string[];
+  /** the `cursor` of the previous page */
   readonly cursor?: string;
   /** maximum number of rows; default 500 */
   readonly limit?: number;
@@ -392,6 +396,7 @@ export interface SearchOptions {
   readonly from?: ApiPosition;
   /** the end of the range, exclusive; default: the current end */
   readonly to?: ApiPosition;
+  /** the order of Kafka records; default "newest" */
   readonly order?: "newest" | "oldest";
   /** the time zone of times without an offset in `expression`, such as `Asia/Shanghai`; default: that of this machine */
   readonly timeZone?: string;
