@@ -45,7 +45,8 @@ export async function pickOne<T extends QuickPickItem>(
   items: readonly T[],
   { none, ...options }: QuickPickOptions & { readonly none: string },
 ): Promise<T | undefined> {
-  if (items.length) return window.showQuickPick(items, options);
+  // An open panel takes the focus back a moment after the palette has closed, which would close this list.
+  if (items.length) return window.showQuickPick(items, { ignoreFocusOut: true, ...options });
   await inform(none);
   return undefined;
 }

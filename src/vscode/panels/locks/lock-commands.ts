@@ -72,5 +72,5 @@ async function pickLock(
     return undefined;
   }
   const placeHolder = what === "release" ? l10n.t("Select a lock to release") : l10n.t("Select a lock to extend");
-  return (await window.showQuickPick(items, { placeHolder, matchOnDetail: true }))?.lock;
+  return (await window.showQuickPick(items, { placeHolder, matchOnDetail: true, ignoreFocusOut: true }))?.lock;
 }
