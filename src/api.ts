@@ -100,6 +100,8 @@ export interface ListOptions {
   readonly filter?: string;
   /** true: continues a scan that the previous page reported as a resumable gap */
   readonly resume?: boolean;
+  /** true: reads from the server even if the rows are cached, as they are for some seconds */
+  readonly refresh?: boolean;
   readonly signal?: AbortSignal;
 }
 

@@ -1,4 +1,5 @@
 // The entry point for plain Node, built as dist/observer.js: the observer with the smallest possible host.
+
 import type { ClusterObserverApi } from "./api";
 import type { Environment } from "./connections/profile";
 import { formatAddress, splitUri } from "./core/address";
@@ -7,6 +8,7 @@ import { FolderSchemas } from "./observer/decoding/folder-schemas";
 import { createObserver } from "./observer/observer";
 import type { FrontEnd } from "./observer/operations/call";
 import { exactJson } from "./observer/operations/exact-json";
+import { InvalidOption } from "./observer/operations/input";
 import type { OperationName } from "./observer/operations/operations";
 
 export interface StandaloneOptions {
@@ -28,14 +30,19 @@ export interface StandaloneObserver {
   readonly api: ClusterObserverApi<string>;
   /** Runs an operation by its name, and returns its result as exact JSON. */
   json(name: OperationName, address?: string, options?: object): Promise<string>;
-  /** Closes all connections, so that the process can end. */
+  /** Closes all connections, so that the process can end. Later calls reject. */
   close(): Promise<void>;
 }
+
+/** the same as for the setting `clusterObserver.timeout` */
+const MAX_TIMEOUT_MS = 600_000;
 
 const TEXT_ADDRESSES: FrontEnd<string> = { toLink: formatAddress, toParts: (link) => splitUri(String(link)) };
 
 export function openObserver(options: StandaloneOptions): StandaloneObserver {
   const { schemaFolder, environment = process.env, timeoutMs = 10_000, log } = options;
+  if (!(timeoutMs >= 1 && timeoutMs <= MAX_TIMEOUT_MS))
+    throw new InvalidOption(`timeoutMs must be from 1 to ${MAX_TIMEOUT_MS}, not ${timeoutMs}`);
   const observer = createObserver({
     sources: (setting) => [{ origin: "user", value: options[setting] }],
     environment,

@@ -13,7 +13,7 @@ import type { ApiGroupLag, ApiHit, ApiLock, ApiNode } from "../../src/api";
 import { formatAddress, splitUri } from "../../src/core/address";
 import { createApi } from "../../src/observer/create-api";
 import { createObserver } from "../../src/observer/observer";
-import { openObserver } from "../../src/standalone";
+import { openObserver, type StandaloneObserver } from "../../src/standalone";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { testHost } from "./test-host";
 
@@ -90,6 +90,63 @@ describe("the observer without the editor", () => {
       bytes: { base64: btoa("hello world") },
       total: 11,
       complete: true,
+    });
+  });
+
+  describe("with results that look whole but are not", () => {
+    const REDIS = "cluster://shop/redis";
+    let observer: StandaloneObserver;
+    let data: Redis;
+
+    before(() => {
+      observer = openObserver({ profiles: [{ name: "shop", connections: [{ system: "redis", url: server.url }] }] });
+      data = writer(server, 2);
+    });
+
+    after(async () => {
+      data.disconnect();
+      await observer.close();
+    });
+
+    it("says that a long member is truncated", async () => {
+      await data.hset("long", "field", "y".repeat(1_100_000));
+      await data.set("marker", '{ "clipped": "text of the user" }');
+      for (const method of ["read", "decode"] as const) {
+        const { complete, why } = await observer.api[method](`${REDIS}/2/long`);
+        assert.deepEqual({ complete, why }, { complete: false, why: "Long members or fields are truncated." });
+        assert.equal((await observer.api[method](`${REDIS}/2/marker`)).complete, true);
+      }
+    });
+
+    it("says how many elements of a large collection it has decoded", async () => {
+      await data.rpush("many", ...Array.from({ length: 3_000 }, (_, index) => index));
+      assert.match((await observer.api.decode(`${REDIS}/2/many`)).why ?? "", /1 to 1,000 of 3,000/);
+    });
+
+    it("says that another database is not scanned for locks", async () => {
+      const { complete, why } = await observer.api.locks(`${REDIS}/2`);
+      assert.equal(complete, false);
+      assert.match(why ?? "", /db2: This connection scans for locks in database 0, not in 2\./);
+    });
+
+    it("says that a named group was not found", async () => {
+      const { groups, complete, why } = await observer.api.lag(REDIS, { groups: ["0/orders/typo"] });
+      assert.deepEqual([groups, complete], [[], false]);
+      assert.match(why ?? "", /0\/orders\/typo: No such group was found\./);
+    });
+
+    it("lists a new key at once with refresh", async () => {
+      const labels = async () =>
+        (await observer.api.list(`${REDIS}/2`, { refresh: true })).nodes.map(({ label }) => label);
+      assert.ok(!(await labels()).includes("new"));
+      await data.set("new", "1");
+      assert.ok((await labels()).includes("new"));
+    });
+
+    it("rejects an unknown operation and an impossible timeout", async () => {
+      await assert.rejects(observer.json("toString" as never, REDIS), { code: "invalid", message: /one of profiles/ });
+      for (const timeoutMs of [0, Number.NaN, Number.POSITIVE_INFINITY])
+        assert.throws(() => openObserver({ profiles: [], timeoutMs }), { code: "invalid" });
     });
   });
 

@@ -2,7 +2,7 @@ import { connectionKey, type SessionPool } from "../../connections/session-pool"
 import { type Address, segment } from "../../core/address";
 import { indexBy } from "../../core/group-by";
 import { Listeners } from "../../core/listeners";
-import { text } from "../../core/text";
+import { text, verbatim } from "../../core/text";
 import { LockMonitor } from "../../features/locks/monitor";
 import type { LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { FeatureService } from "./feature-service";
@@ -62,7 +62,13 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
   async readOnce(address: Address, patterns: readonly string[], signal: AbortSignal): Promise<LockSnapshot> {
     const { name, database: asked } = this.target(address);
     const monitor = this.monitor(address);
-    if (!name) return monitor.once(signal, patterns);
+    if (!name) {
+      const snapshot = await monitor.once(signal, patterns);
+      const own = this.source(address)?.database;
+      if (asked === undefined || own === undefined || asked === own) return snapshot;
+      const why = text("This connection scans for locks in database {0}, not in {1}.", own, asked);
+      return { ...snapshot, missing: [...snapshot.missing, { what: verbatim(`db${asked}`), why }] };
+    }
     const database = (await this.otherDatabase(address, asked, signal)) === undefined ? undefined : asked;
     monitor.follow(name, "lock", database);
     const snapshot = await monitor.once(signal, patterns);

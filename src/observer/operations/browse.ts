@@ -3,7 +3,7 @@ import type { Fact, PageRequest, Range } from "../../core/contract/system";
 import { gap, missingGap } from "../../core/coverage";
 import { english, render, renderAll, text } from "../../core/text";
 import type { Call } from "./call";
-import { apiCompleteness, apiCoverage, apiOrigin } from "./completeness";
+import { apiCompleteness, apiCoverage, apiOrigin, listOmissions } from "./completeness";
 
 export async function list<Link>(
   { observer, address, signal, frontEnd }: Call<Link>,
@@ -25,13 +25,14 @@ export async function list<Link>(
 }
 
 export async function read({ observer, address, signal }: Call, range: Range): Promise<ApiContent> {
-  const { bytes, begin = 0, total, next, notice, omitted, origin } = await observer.read(address, range, signal);
+  const part = await observer.read(address, range, signal);
+  const { bytes, begin = 0, total, next, notice, origin } = part;
   const continues = next !== undefined || Math.max(begin, range.offset) + bytes.length < (total ?? 0);
   const rest = notice ? text("Only a part was read: {0}", notice) : text("Only a part was read.");
   return {
     bytes,
     total,
-    ...apiCompleteness([continues ? gap(rest) : undefined, omitted && gap(omitted)]),
+    ...apiCompleteness([continues ? gap(rest) : undefined, ...listOmissions(part).map((why) => gap(why))]),
     ...apiOrigin(origin),
   };
 }

@@ -2,8 +2,10 @@ import type { ApiCompleteness, ApiDecoded, ApiMissing, ApiOrigin, ApiPage } from
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { Missing } from "../../core/contract/lag";
 import type { ReadSource } from "../../core/contract/read-source";
+import type { DocumentPart } from "../../core/contract/system";
 import { coverageOf, gapText, isComplete, warningLines } from "../../core/coverage";
-import { english, render, type Text } from "../../core/text";
+import { english, render, type Text, text } from "../../core/text";
+import { hasTruncatedMember } from "../../systems/kit/document-part";
 
 /** `complete` and `why` of a result that has no `coverage`. */
 export function apiCompleteness(gaps: readonly (Gap | undefined)[]): ApiCompleteness {
@@ -26,6 +28,12 @@ export function apiCoverage(coverage: Coverage): Pick<ApiPage, "complete" | "cov
 export function apiDecodeCoverage(coverage: Coverage): Pick<ApiDecoded, "complete" | "coverage" | "why" | "problem"> {
   const members = apiCoverage(coverage);
   return members.why === undefined ? members : { ...members, problem: members.why };
+}
+
+/** Why content is missing from a part of a document, and from all other parts as well. */
+export function listOmissions({ bytes, language, omitted }: DocumentPart): readonly Text[] {
+  const isTruncated = language === "json" && hasTruncatedMember(Buffer.from(bytes).toString());
+  return [...(omitted ? [omitted] : []), ...(isTruncated ? [text("Long members or fields are truncated.")] : [])];
 }
 
 export const apiMissing = (missing: readonly Missing[]): readonly ApiMissing[] =>

@@ -7,7 +7,7 @@ import type { Decoded } from "../../core/decoded";
 import { plainValue } from "../../core/plain-value";
 import { size, text } from "../../core/text";
 import { problemText } from "../../decoders/decoding-text";
-import { apiDecodeCoverage } from "./completeness";
+import { apiDecodeCoverage, listOmissions } from "./completeness";
 
 /** Number of headers that are decoded. A crafted record may have half a million; the others are returned as bytes. */
 const MAX_HEADERS = 1_000;
@@ -30,6 +30,9 @@ export async function exportedValue(
   const reasons = (own.problems ?? []).map(problemText);
   if (next !== undefined || total > bytes.length)
     reasons.push(text("Only the first {0} were read.", size(bytes.length)));
+  // For a collection, the number of elements says more than the size of its JSON.
+  if (next !== undefined && part.language && part.notice) reasons.push(part.notice);
+  reasons.push(...listOmissions(part));
   let value = plainValue(own.value);
   const guesses: ApiGuess[] = chosen === "guess" ? [{ part: "value", format }] : [];
   if (source.recordKey !== undefined) {

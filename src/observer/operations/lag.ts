@@ -7,13 +7,20 @@ import { english, render, text, verbatim } from "../../core/text";
 import { type GroupLag, type LagSnapshot, type PartitionLag, streamFigures } from "../../features/lag/snapshot";
 import { apiCompleteness, apiMissing } from "./completeness";
 
-/** A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist. */
-export function apiLag({ takenAt, groups, missing }: LagSnapshot): ApiLag {
+/**
+ * A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist.
+ * @param requested ids of groups that the caller has named. One that is absent is a gap, so that a typo does not look healthy.
+ */
+export function apiLag({ takenAt, groups, missing }: LagSnapshot, requested: readonly string[] = []): ApiLag {
+  const found = new Set(requested.length ? groups.map(({ sample }) => sample.id) : []);
+  const absent = requested
+    .filter((id) => !found.has(id))
+    .map((id) => ({ what: verbatim(shown(id)), why: text("No such group was found.") }));
   return {
     takenAt,
     groups: groups.map(apiGroup),
     missing: apiMissing(missing),
-    ...apiCompleteness([...missing.map(missingGap), ...groups.flatMap(groupGaps)]),
+    ...apiCompleteness([...[...missing, ...absent].map(missingGap), ...groups.flatMap(groupGaps)]),
   };
 }
 

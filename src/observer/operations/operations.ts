@@ -45,6 +45,7 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
       limit: v.optional(wholeNumber(1), PAGE_SIZE),
       filter: v.optional(string),
       resume: v.optional(flag),
+      refresh: v.optional(flag),
     },
     list,
   ),
@@ -71,7 +72,8 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
   }),
   lag: operation("address", { groups: v.optional(strings) }, async ({ observer, address, signal }, { groups }) => {
     const { lag } = await observer.monitors();
-    return apiLag(await lag.readOnce(address, groups, signal));
+    const { group } = lag.target(address);
+    return apiLag(await lag.readOnce(address, groups, signal), groups ?? (group === undefined ? [] : [group]));
   }),
   locks: operation("address", { patterns: v.optional(strings, []) }, async (call, { patterns }) => {
     const { locks } = await call.observer.monitors();

@@ -21,6 +21,8 @@ export async function runOperation<Name extends OperationName, Link>(
 ): Promise<Results<Link>[Name]> {
   const signal = (isRecord(options) ? options.signal : undefined) ?? new AbortController().signal;
   if (!(signal instanceof AbortSignal)) throw new InvalidOption("signal must be an AbortSignal");
+  if (!Object.hasOwn(OPERATIONS, name))
+    throw new InvalidOption(`The operation must be one of ${Object.keys(OPERATIONS).join(", ")}`);
   try {
     const { target, run }: Operation<Name> = OPERATIONS[name];
     return await run({ observer, frontEnd, signal, address: resolveLink(link, target, frontEnd) }, options);

@@ -156,3 +156,6 @@ export function withoutCutCharacter(bytes: Uint8Array): number {
   const length = byte >= 0xf0 ? 4 : byte >= 0xe0 ? 3 : byte >= 0xc0 ? 2 : 1;
   return lead > 0 && lead + length > bytes.length ? lead : bytes.length;
 }
+
+/** Whether generated JSON has a marker for omitted data. It cannot match inside a string, where quotes are escaped. */
+export const hasTruncatedMember = (json: string): boolean => /\{\s*"\$omitted": ?"|\{ "clipped": /.test(json);

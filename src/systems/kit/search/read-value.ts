@@ -6,6 +6,7 @@ import { size, type Text, text } from "../../../core/text";
 import { asDecodeError } from "../../../decoders/budget";
 import { parseJson } from "../../../decoders/values/json";
 import { INCOMPLETE_MARK, mayBeEncoded, plainText, searchedValue, UNDECODED } from "../decoded-value";
+import { hasTruncatedMember } from "../document-part";
 import { type Content, type DecodedContent, textContent } from "./items";
 import { documentChunk, readText } from "./read-text";
 import { PART_BYTES, type Part, type Reading, type ReadPart } from "./reading";
@@ -21,11 +22,7 @@ const UNJOINED = text("The parts of a collection could only be searched one by o
 const UNDECODED_MEMBERS = text("Some binary members or fields were not decoded.");
 const TRUNCATED = text("Long members or fields are truncated, and their rest was not searched.");
 
-/**
- * The markers that generated JSON has for omitted data and for binary members. They cannot match inside a string, where
- * the quotes would be escaped.
- */
-const TRUNCATION = /\{\s*"\$omitted": ?"|\{ "clipped": /;
+/** The marker of a binary member in generated JSON. It cannot match inside a string, where the quotes would be escaped. */
 const BINARY_MEMBER = /\{\s*"base64": ?"([A-Za-z0-9+/=]+)"/g;
 
 const UNNAMED: ValueSource = { name: "", role: "value" };
@@ -116,7 +113,7 @@ function toPart(reading: Reading, { bytes, language, omitted, source = UNNAMED }
   );
   const document: Content = { bytes, text: written, decode: (signal) => decodeDocument(written, members, signal) };
   if (written.includes(`${INCOMPLETE_MARK}":`)) part.gaps.push(gap(UNDECODED_MEMBERS));
-  if (TRUNCATION.test(written)) part.gaps.push(gap(TRUNCATED));
+  if (hasTruncatedMember(written)) part.gaps.push(gap(TRUNCATED));
   return { ...part, contents: reading.isTextSearch ? [document, ...members] : [document] };
 }
 
