@@ -171,7 +171,8 @@ export class TreeView {
   async press(title: string): Promise<void> {
     const header = this.pane.locator(".pane-header");
     await header.hover();
-    await header.locator(`.actions .action-label[aria-label="${title}"]`).click();
+    // One event instead of a press and a release: VS Code can replace the buttons between the two, which loses the click.
+    await header.locator(`.actions .action-label[aria-label="${title}"]:visible`).dispatchEvent("click");
   }
 
   /** Calls `visit` with the visible rows, then scrolls from top to bottom, until `visit` returns a value. */
