@@ -6,6 +6,7 @@ import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protocol";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
+import { hasContent } from "./table-writer";
 
 interface PanelHost {
   readonly title: string;
@@ -294,7 +295,7 @@ export class PanelController<S> {
     if (!this.ready || snapshot === undefined || open === undefined) return;
     const view = this.view();
     const details = this.kind.details(snapshot, open, view) ?? goneDetails(open, render(this.kind.gone, view.reader));
-    const message: ToPanel = { type: "details", row: open, ...details };
+    const message: ToPanel = { type: "details", row: open, ...details, sections: details.sections.filter(hasContent) };
     if (same(message, this.details)) return;
     this.details = message;
     this.host.post(message);

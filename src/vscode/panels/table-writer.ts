@@ -129,6 +129,12 @@ export class TableWriter {
     return { kind: "sentences", id, title: this.say(title), lines };
   }
 
+  /** The rule, method and inputs behind a verdict, in a section that starts collapsed. */
+  why(lines: readonly Text[]): Section {
+    const sentences = lines.map((line) => ({ text: this.say(line) }));
+    return { kind: "sentences", id: "why", title: this.say(text("Why?")), lines: sentences, collapsed: true };
+  }
+
   /** A text of many lines for the details. JSON is formatted and colored. */
   code(id: string, title: Text, content: string): Extract<Section, { kind: "code" }> {
     const isJson = isJsonText(content);
@@ -142,6 +148,22 @@ export class TableWriter {
       value ? [{ label: this.say(label), value: this.say(value) }] : [],
     );
     return { kind: "facts", id, facts: known };
+  }
+}
+
+/** Whether a section of the details has anything to show. A table without rows has if it says why it is empty. */
+export function hasContent(section: Section): boolean {
+  switch (section.kind) {
+    case "sentences":
+      return section.lines.length > 0;
+    case "facts":
+      return section.facts.length > 0;
+    case "table":
+      return section.rows.length > 0 || section.empty !== undefined;
+    case "diagram":
+      return section.groups.length > 0;
+    default:
+      return true;
   }
 }
 

@@ -87,7 +87,7 @@ function SectionView({ section, scroller, theme, onAction }: SectionProps) {
   switch (section.kind) {
     case "sentences":
       return (
-        <Folding title={section.title}>
+        <Folding title={section.title} collapsed={section.collapsed}>
           <Sentences lines={section.lines} onAction={onAction} />
         </Folding>
       );

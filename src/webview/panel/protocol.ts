@@ -128,7 +128,13 @@ export interface Facet {
 
 /** The parts of the details, in this order. */
 export type Section =
-  | { readonly kind: "sentences"; readonly id: string; readonly title?: string; readonly lines: readonly Sentence[] }
+  | {
+      readonly kind: "sentences";
+      readonly id: string;
+      readonly title?: string;
+      readonly lines: readonly Sentence[];
+      readonly collapsed?: boolean;
+    }
   | {
       readonly kind: "facts";
       readonly id: string;
