@@ -112,7 +112,7 @@ export function rowItems(feature: Feature, system: System): Entry[] {
     ...(inline ? [item(showRow, opening, "inline@1")] : []),
     ...(polling ? [item(showRow, profileConnection, `2_panel@${menuOrder}`)] : []),
     ...listShortcuts(feature, [system]).flatMap(({ id: command, rows }) =>
-      (rows ? ["inline@1", `1_panel@${menuOrder}`] : []).map((group) =>
+      (rows ? [...(rows.icon ? ["inline@1"] : []), `1_panel@${menuOrder}`] : []).map((group) =>
         item(command, on(`node ${rowPattern([...(rows?.locations ?? []), ...(rows?.lists ?? [])])}\\b`), group),
       ),
     ),

@@ -21,6 +21,7 @@ import {
   featureTitleItems,
   SHORTCUTS,
 } from "./manifest-features";
+import { submenus, withTopicMenu } from "./manifest-topic-menu";
 import { views, walkthrough } from "./manifest-views";
 
 /** Commands of the palette: id → icon. Their titles are `command.<id>` of package.nls.json. */
@@ -151,7 +152,7 @@ function findCategory(id: string): string {
 const listToggleCommands = ({ id, settings = [] }: System): string[] =>
   settings.flatMap(({ toggle }) => (toggle === undefined ? [] : `${id}.${toggle}`));
 
-function menus(): Entry {
+function menus(): Record<string, Entry[]> {
   const inTree = `view =~ /^${ID}\\.(${systems.map((system) => system.id).join("|")}|tree)$/`;
   const row = (pattern: string) => `${inTree} && viewItem =~ /${pattern}/`;
   const inProfiles = `view =~ /^${ID}\\.(profilesView|tree)$/`;
@@ -379,7 +380,8 @@ export function contributes(): Entry {
     ...views(),
     walkthroughs: [walkthrough()],
     commands: commands(),
-    menus: menus(),
+    submenus: submenus(),
+    menus: withTopicMenu(menus()),
     configuration: configuration(),
     customEditors: customEditors(),
     ...savedByHand(),

@@ -184,7 +184,7 @@ describe("everyday jobs in the workbench", () => {
     await (await workbench.view("HDFS", { alone: true })).menu(["shop", TOP], "Search…");
     const panel = new SearchPanel(workbench);
     await panel.search("LINE 22000");
-    await panel.frame.getByText("Files with a match: 1").first().waitFor();
+    await panel.frame.getByRole("heading", { name: "1 result" }).waitFor();
     await panel.has("the hit", (rows) => rows.length === 1 && rows.join().includes("line 22000"));
     assert.doesNotMatch(`${await panel.rows()}`, /\\n|line 21999/);
     await panel.frame

@@ -51,7 +51,8 @@ describe("the table of a collection, in the single tree", () => {
   const starts = (...cells: string[]) => panel.has(`${cells}`, ([row]) => cells.every((cell, n) => row?.[n] === cell));
   const press = async (action: string) => {
     await firstRow().hover();
-    await firstRow().getByRole("button", { name: action }).click();
+    await firstRow().getByRole("button", { name: "All Actions" }).click();
+    await panel.frame.getByRole("menuitem", { name: action }).click();
   };
 
   it("opens a large hash with a click, and loads more rows at the end", async () => {

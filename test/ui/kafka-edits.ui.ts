@@ -67,11 +67,10 @@ describe("edits of Kafka in the workbench", () => {
   it("offers no change in a profile that observes", async () => {
     await view.expand("looks", "Topics");
     const entries = await view.entries("looks", "Topics", ORDERS);
-    assert.ok(entries.includes("Copy Address"), entries.join());
-    assert.deepEqual(
-      entries.filter((entry) => /New|Produce|Reset|Delete|Change|Add Part/.test(entry)),
-      [],
-    );
+    const looking = ["Browse Messages…", "Tail Topic…", "Consumer Lag", "Copy Name", "Add to Favorites", "More"];
+    assert.deepEqual(entries, looking);
+    const more = await view.submenuEntries(["looks", "Topics", ORDERS], "More");
+    assert.deepEqual(more, ["Open", "Open to the Side", "Refresh", "Copy Address", "Copy Link", "Select for Compare"]);
     await view.collapse("looks");
   });
 
@@ -160,7 +159,7 @@ describe("edits of Kafka in the workbench", () => {
   });
 
   it("changes the retention, and adds a partition", async () => {
-    await view.menu(["shop", "Topics", ORDERS], "Change Configuration…");
+    await view.menu(["shop", "Topics", ORDERS], "Change Configuration…", "More");
     await workbench.quickInput.says("retention.bytes");
     await workbench.picture("kafka-edits-settings");
     await workbench.quickInput.pick("retention.ms");
@@ -168,7 +167,7 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.quickInput.answer("1 d");
     assert.match(await workbench.dialog("Change Configuration"), /to 1 d \(86400000\)\?[\s\S]*older than 1 d/);
     await workbench.quickInput.answer("shop");
-    await view.menu(["shop", "Topics", ORDERS], "Add Partitions…");
+    await view.menu(["shop", "Topics", ORDERS], "Add Partitions…", "More");
     await workbench.quickInput.asks("Add Partitions: Total Partitions");
     await workbench.quickInput.answer("3");
     assert.match(await workbench.dialog("Add Partitions"), /from 2 to 3\?[\s\S]*67% of the keys/);

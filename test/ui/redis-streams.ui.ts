@@ -107,6 +107,8 @@ describe("Redis streams, reports and channels in the workbench", () => {
         await subscribers(1, "NUMSUB", "news");
         await view.action(["mine", "Channels", "news"], "Listen to Channel as a Subscriber…");
         await subscribers(2, "NUMSUB", "news");
+        await workbench.page.getByRole("tab", { name: /^Channel: mine › news/ }).waitFor();
+        await search.frame.getByText("Waiting for messages…").waitFor();
         await publish("news", '{"title":"first"}');
         await shows("first");
         await workbench.openDocument(view, ["mine", "Info"], "info");

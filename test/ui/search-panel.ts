@@ -27,9 +27,9 @@ export class SearchPanel {
     await box.press("Enter");
   }
 
-  /** What is said of each place that was searched. */
+  /** The status line, followed by the lines of the locations that are listed. */
   progress(): Promise<string[]> {
-    return this.frame.locator(".search-progress li").allInnerTexts();
+    return this.frame.locator(".search-state").allInnerTexts();
   }
 
   button(name: string): Locator {

@@ -52,25 +52,32 @@ describe("searching in the workbench", () => {
     await tools.cleanUp();
   });
 
-  it("shows the newest records of a topic, and where it has stopped", async () => {
+  const tab = (name: string) => workbench.page.getByRole("tab", { name });
+  const headers = () => panel.frame.locator("main .list thead th button").allInnerTexts();
+
+  it("shows the newest records of a clicked topic, and where it has stopped", async () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("shop", "Topics");
-    await view.menu(["shop", "Topics", TOPIC], "Search…");
-    await panel.has("the newest record", ([first]) => first?.[3]?.includes('"order":899') === true);
+    await (await view.row("shop", "Topics", TOPIC)).locator(".monaco-icon-label").click();
+    await tab(`Messages: shop › ${TOPIC}`).waitFor();
+    await panel.has("the newest record", ([first]) => first?.[4]?.includes('"order":899') === true);
     const [said = ""] = await eventually(
       "the progress",
       () => panel.progress(),
       (lines) => /Load More/.test(lines.join()),
     );
-    assert.match(said, /of 900 offsets/);
+    assert.match(said, /^Newest 200 results · Scanned \d+ of 900 offsets\s*Load More$/);
+    assert.deepEqual(await headers(), ["Time", "Partition", "Offset", "Key", "Value"]);
+    assert.equal((await view.find(["shop", "Topics", TOPIC])).expanded, false);
     await workbench.picture("search");
   });
 
   it("finds one record among all, and says that everything was read", async () => {
     await panel.search(NEEDLE);
-    await panel.has("the record", (rows) => rows.length === 1 && rows[0]?.[2] === NEEDLE);
-    const isWhole = (lines: readonly string[]) => /900 of 900 offsets, 3 of 3 partitions/.test(lines.join());
+    await panel.has("the record", (rows) => rows.length === 1 && rows[0]?.[3] === NEEDLE);
+    const isWhole = (lines: readonly string[]) => lines.join() === "1 result · Scanned 900 of 900 offsets";
     await eventually("all to be read", () => panel.progress(), isWhole);
+    assert.deepEqual(await panel.frame.locator("main .list mark").allInnerTexts(), [NEEDLE]);
   });
 
   it("takes conditions on fields, and shows a field as a column", async () => {
@@ -79,11 +86,11 @@ describe("searching in the workbench", () => {
     await panel.frame.getByRole("combobox", { name: "Field" }).fill("value.customer");
     await panel.frame.getByRole("textbox", { name: "Value", exact: true }).fill("Ada");
     await panel.button("Add").click();
-    await panel.has("only Ada's", (rows) => rows.length > 5 && rows.every((row) => row[3]?.includes("Ada")));
+    await panel.has("only Ada's", (rows) => rows.length > 5 && rows.every((row) => row[4]?.includes("Ada")));
     await panel.frame.getByRole("button", { name: /^Columns/ }).click();
     await panel.frame.getByRole("checkbox", { name: "value.amount" }).check();
     await panel.frame.locator("main thead th").filter({ hasText: "value.amount" }).waitFor();
-    await panel.has("amounts", ([first]) => /^\d+$/.test(first?.[3] ?? ""));
+    await panel.has("amounts", ([first]) => /^\d+$/.test(first?.[4] ?? ""));
     await workbench.picture("search-conditions");
   });
 
@@ -91,6 +98,10 @@ describe("searching in the workbench", () => {
     const row = panel.frame.locator("main .list table tbody tr").first();
     await row.locator("td").first().click();
     await panel.frame.locator("section.details").getByText('"customer": "Ada"').waitFor();
+    assert.deepEqual(
+      (await headers()).filter((name) => /Partition|Offset/.test(name)),
+      ["Partition", "Offset"],
+    );
     await panel.button("Compare with…").click();
     await workbench.quickInput.pick("Previous value of this key");
     await workbench.page.locator(".tab.active", { hasText: "↔" }).waitFor();
@@ -150,15 +161,20 @@ describe("searching in the workbench", () => {
     await panel.frame.getByText("Searched key names only. Searching").waitFor();
     await panel.frame.getByRole("button", { name: "Continue: redis › 0" }).click();
     const found = ["hdfs › data/shop/export/orders", "kafka › orders", "kafka › payments", "redis › 0"];
-    const where = (rows: readonly (readonly string[])[]) =>
-      rows.map((row) => row[1]?.replace(/\/(\d+@\d+|date=.*)$/, "")).sort();
+    const where = (rows: readonly (readonly string[])[]) => rows.map((row) => row[1]?.replace(/\/date=.*$/, "")).sort();
     await panel.has("the order in all places", (rows) => where(rows).join() === found.join());
     await eventually(
-      "four places",
+      "one line",
       () => panel.progress(),
-      (lines) => lines.length === 4,
+      (lines) => /^4 results\s*Searched 4 locations$/.test(lines.join()),
     );
+    await tab("Find Everywhere: shop").waitFor();
     await workbench.picture("find-everywhere");
+    await panel.button("Searched 4 locations").click();
+    await panel.frame
+      .getByRole("listitem")
+      .getByText(/Searched \d+ files/)
+      .waitFor();
   });
 
   it("tails a topic from the palette", async () => {
@@ -168,8 +184,31 @@ describe("searching in the workbench", () => {
     await workbench.quickInput.answer(TOPIC);
     const arrives = async () => {
       await tools.produce(TOPIC, [{ key: "tailed", value: "{}" }]);
-      return (await panel.rows()).filter((row) => row[2] === "tailed").length;
+      return (await panel.rows()).filter((row) => row[3] === "tailed").length;
     };
     await eventually("records that arrive later", arrives, (rows) => rows > 3);
+  });
+
+  it("reports a match of a hidden tail, and marks invalid JSON in its row, details and document", async () => {
+    await panel.search("card");
+    await panel.frame.getByText("Waiting for records…").waitFor();
+    await panel.button("Notify on Match").click();
+    await panel.frame.getByRole("button", { name: "Notify on Match", pressed: true }).waitFor();
+    await workbench.picture("tail-waiting");
+    const view = await workbench.view("Kafka", { alone: true });
+    await view.menu(["shop", "Topics", "orders"], "Browse Messages…");
+    await tab("Messages: shop › orders").waitFor();
+    await panel.has("other records", (rows) => rows.length > 0);
+    await tools.produce(TOPIC, [{ key: "broken", value: '{"order":900,"card":NaN}' }]);
+    await workbench.dismiss(`New match in shop › ${TOPIC}.`, "Show");
+    await workbench.page.locator(".tab.active", { hasText: `Tail: shop › ${TOPIC}` }).waitFor();
+    const warning = "Not valid JSON at character 21";
+    await panel.frame.getByTitle(warning).click({ position: { x: 40, y: 8 } });
+    const details = panel.frame.locator("section.details");
+    await details.getByText(warning).waitFor();
+    assert.deepEqual(await details.locator("mark").allInnerTexts(), ["card"]);
+    await workbench.picture("invalid-json");
+    await details.getByRole("button", { name: "Open Document" }).click();
+    await workbench.page.locator(".codelens-decoration", { hasText: warning }).waitFor();
   });
 });

@@ -27,9 +27,16 @@ export async function chooseFromMenu(page: Page, entry: string): Promise<void> {
 }
 
 /** Like `chooseFromMenu`, but returns false, having chosen nothing, if no open menu has the entry. */
-export async function tryChooseFromMenu(page: Page, entry: string): Promise<boolean> {
-  const menus = page.locator(".monaco-menu");
-  const isChosen = await menus.locator(".action-item .action-label").evaluateAll(async (labels, wanted) => {
+export async function tryChooseFromMenu(page: Page, entry: string, submenu?: string): Promise<boolean> {
+  const isChosen =
+    (submenu === undefined || (await tryClickEntry(page, submenu))) && (await tryClickEntry(page, entry));
+  if (isChosen) await page.locator(".monaco-menu").first().waitFor({ state: "detached" });
+  return isChosen;
+}
+
+/** Clicks an entry of the open menu, such as one that opens a submenu. Returns false if there is none. */
+export function tryClickEntry(page: Page, entry: string): Promise<boolean> {
+  return page.locator(".monaco-menu .action-item .action-label").evaluateAll(async (labels, wanted) => {
     // A menu ignores clicks until a timer of 100 ms has fired (`enableMouseUp` in VS Code's menu.ts). A later timer in
     // the same page fires after it, however slow the machine is.
     await new Promise((resolve) => setTimeout(resolve, 110));
@@ -37,6 +44,4 @@ export async function tryChooseFromMenu(page: Page, entry: string): Promise<bool
     label?.dispatchEvent(new label.ownerDocument.defaultView.MouseEvent("mouseup", { bubbles: true }));
     return label !== undefined;
   }, entry);
-  if (isChosen) await menus.first().waitFor({ state: "detached" });
-  return isChosen;
 }

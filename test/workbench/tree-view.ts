@@ -1,6 +1,6 @@
 import type { Locator, Page } from "playwright-core";
 import { eventually } from "../support/eventually";
-import { restPointer, tooltipOf, tryChooseFromMenu } from "./pointer";
+import { restPointer, tooltipOf, tryChooseFromMenu, tryClickEntry } from "./pointer";
 import { repeatUntil } from "./repeat";
 import { follow, type Row } from "./rows";
 
@@ -119,9 +119,9 @@ export class TreeView {
     return text;
   }
 
-  /** Chooses an entry of a row's context menu. */
-  async menu(path: string | readonly string[], entry: string): Promise<void> {
-    await this.openMenu([path].flat(), () => tryChooseFromMenu(this.page, entry));
+  /** Chooses an entry of a row's context menu, or of one of its submenus. */
+  async menu(path: string | readonly string[], entry: string, submenu?: string): Promise<void> {
+    await this.openMenu([path].flat(), () => tryChooseFromMenu(this.page, entry, submenu));
   }
 
   /**
@@ -145,12 +145,25 @@ export class TreeView {
   }
 
   /** Opens a row's context menu, returns its entries and closes it. */
-  async entries(...path: string[]): Promise<string[]> {
+  entries(...path: string[]): Promise<string[]> {
+    return this.readMenu(path, () => this.page.locator(".monaco-menu .action-label:visible").allInnerTexts());
+  }
+
+  /** Like `entries`, for a submenu. */
+  submenuEntries(path: readonly string[], submenu: string): Promise<string[]> {
+    return this.readMenu(path, async () => {
+      await tryClickEntry(this.page, submenu);
+      return this.page.locator(".monaco-submenu .action-label:visible").allInnerTexts();
+    });
+  }
+
+  private async readMenu(path: readonly string[], read: () => Promise<string[]>): Promise<string[]> {
     let entries: string[] = [];
     await this.openMenu(path, async () => {
-      entries = await this.page.locator(".monaco-menu .action-label:visible").allInnerTexts();
+      entries = await read();
       return entries.length > 0;
     });
+    if (await this.page.locator(".monaco-submenu").count()) await this.page.keyboard.press("Escape");
     await this.page.keyboard.press("Escape");
     await eventually(
       "the menu to close",

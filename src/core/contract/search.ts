@@ -86,7 +86,7 @@ export interface SearchStep {
   readonly hits: readonly SearchHit[];
   /** the ranges that were read since the search began */
   readonly searched: readonly SearchedRange[];
-  /** the same in one line: "812,004 of 1,000,000 offsets, 3 of 5 partitions to the end" */
+  /** the same in one line: "Scanned 812,004 of 1,000,000 offsets" */
   readonly progress: Text;
   /** since the search began. `searchStatus` derives `state` and `why` from it. */
   readonly coverage: Coverage;
@@ -145,6 +145,8 @@ export interface SearchedItem {
   readonly key: Uint8Array | null;
   /** null: a tombstone */
   readonly value: Uint8Array | null;
+  /** true: `value` may be only a part of a larger one */
+  readonly isPart?: boolean;
   readonly headers: readonly { readonly key: Uint8Array; readonly value: Uint8Array | null }[];
   /** metadata: `topic`, `partition`, `offset`, `time` */
   readonly facts: ReadonlyMap<string, Decoded>;

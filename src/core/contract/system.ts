@@ -285,6 +285,8 @@ export interface Node {
   readonly offers?: readonly FeatureId[];
   /** true: a click opens the table of its entries instead of its document */
   readonly opensEntries?: boolean;
+  /** true: a click opens the Search panel with its content, and only its twistie expands it */
+  readonly opensSearch?: boolean;
   /** for screen readers, where label and detail do not say what the row is: "directory", "hash" */
   readonly role?: Text;
 }
@@ -329,6 +331,8 @@ export interface DocumentPart {
   readonly last?: string;
   /** what this part leaves out: "Bytes 1 to 1,048,576 of 3,145,745" */
   readonly notice?: Text;
+  /** a defect of the value that a generated document describes, which the editor shows above it */
+  readonly warning?: Text;
   /** why some content is in no part of the document; a search reports it as a gap */
   readonly omitted?: Text;
   /** the language of a text that we generated ("json"); absent for raw content */
@@ -389,8 +393,8 @@ export interface Shortcut {
   readonly isLive?: boolean;
   /** asks for a location that the system's `GoTo` does not find */
   readonly prompt?: LocationPrompt;
-  /** kinds of rows that have it as a button: `locations` open at once, `lists` show the prompt */
-  readonly rows?: { readonly locations: readonly string[]; readonly lists: readonly string[]; readonly icon: string };
+  /** kinds of rows that have it in their menu, and with `icon` as a button: `locations` open at once, `lists` show the prompt */
+  readonly rows?: { readonly locations: readonly string[]; readonly lists: readonly string[]; readonly icon?: string };
 }
 
 export interface LocationPrompt {
@@ -407,6 +411,8 @@ interface SearchOffer extends Offer {
   readonly hasTimes?: boolean;
   /** Whether a search at this address can follow new data. Never asks the server. */
   follows?(address: Address): boolean;
+  /** The title of the panel at this address, if it is not "Search". Never asks the server. */
+  titleAt?(address: Address, isLive: boolean): Text | undefined;
 }
 
 interface UsageOffer extends Offer {

@@ -33,6 +33,8 @@ export interface SearchSnapshot {
   readonly canContinue: boolean;
   /** whether it follows new records */
   readonly live: boolean;
+  /** number of hits that were found by following */
+  readonly arrived: number;
   /** recent records per second that were written, whether they match or not; absent unless it is live */
   readonly rate?: number;
   readonly records: number;
@@ -73,6 +75,7 @@ export class RunningSearch {
   private readonly remembered = new Set<SearchHit>();
   private bytes = 0;
   private dropped = 0;
+  private arrived = 0;
   private read = { records: 0, bytes: 0, spent: 0 };
   private past: Partial<SearchStep> = {};
   /** the state of following new records; undefined if they are not followed, or cannot be */
@@ -139,6 +142,7 @@ export class RunningSearch {
       ...(failure ? { failure } : {}),
       canContinue: state === "failed" || state === "enough" || (state === "paused" && past.cursor !== undefined),
       live,
+      arrived: this.arrived,
       ...(live && rate !== undefined ? { rate } : {}),
       ...read,
     };
@@ -222,6 +226,7 @@ export class RunningSearch {
       // A source that cannot follow ends without a cursor, with or without gaps.
       this.follow = step.cursor === undefined ? undefined : { cursor: step.cursor, why: step.why };
       this.wanted = Math.min(MAX_HITS, this.wanted + step.hits.length);
+      this.arrived += step.hits.length;
       if (step.hits.length || hasNewGap) this.parts.changed();
     }
     if (!this.follow) return;

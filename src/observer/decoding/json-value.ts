@@ -1,10 +1,20 @@
 import { utf8 } from "../../core/bytes";
 import type { DocumentPart } from "../../core/contract/system";
 import { isJsonText } from "../../core/json-layout";
+import type { Text } from "../../core/text";
+import { findJsonError } from "../../decoders/json-error";
+
+const isWholeValue = ({ language, begin, next }: DocumentPart): boolean =>
+  language === undefined && begin === undefined && next === undefined;
+
+/** What is wrong with the value that a document shows. JSON that was read in part is not judged. */
+export const findValueWarning = (part: DocumentPart): Text | undefined =>
+  isWholeValue(part) ? findJsonError(part.bytes) : part.warning;
 
 /** Whether a document is the exact and complete text of a JSON object or array. */
-export function isJsonValue({ bytes, language, begin, next }: DocumentPart): boolean {
-  if (language !== undefined || begin !== undefined || next !== undefined) return false;
+export function isJsonValue(part: DocumentPart): boolean {
+  if (!isWholeValue(part)) return false;
+  const { bytes } = part;
   if (!/^\s*[{[]/.test(Buffer.from(bytes.subarray(0, 64)).toString("latin1"))) return false;
   return isJsonText(utf8(bytes) ?? "");
 }

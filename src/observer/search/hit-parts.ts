@@ -1,12 +1,16 @@
 import { shown } from "../../core/bytes";
 import type { SearchedItem, SearchHit } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
+import type { Text } from "../../core/text";
+import { findJsonError } from "../../decoders/json-error";
 
 /** The decoded content of a hit. It is cached, so that rows, details and exports decode it once. */
 export interface HitParts {
   readonly key: Decoded;
   readonly value: Decoded;
   readonly headers: readonly (readonly [name: string, value: Decoded])[];
+  /** set if the value is text that begins like JSON, but is not valid */
+  readonly jsonError?: Text;
 }
 
 const parts = new WeakMap<SearchedItem, HitParts>();
@@ -18,11 +22,12 @@ export async function readParts(item: SearchedItem): Promise<HitParts> {
   const known = parts.get(item);
   if (known) return known;
   const headers = item.headers.map(async ({ key }, at) => [shown(key), await item.decodedHeader(at)] as const);
-  const read = {
-    key: await item.decoded("key"),
-    value: await item.decoded("value"),
-    headers: await Promise.all(headers),
-  };
+  const key = await item.decoded("key");
+  const value = await item.decoded("value");
+  // The format is "text" only if a rule says so.
+  const mayBeJson = typeof value === "string" && !item.isPart && item.format !== "text";
+  const jsonError = mayBeJson ? findJsonError(Buffer.from(value)) : undefined;
+  const read = { key, value, headers: await Promise.all(headers), jsonError };
   parts.set(item, read);
   return read;
 }

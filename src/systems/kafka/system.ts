@@ -4,7 +4,9 @@ import { HEALTH_OFFER } from "../kit/health-offer";
 import { allowed } from "./allowed";
 import { EDITS_OF_KAFKA } from "./edits/list";
 import { connectionSchema } from "./fields";
-import { parseGroup, parseLagTarget, parseRecord } from "./tree/target";
+import { parseGroup, parseLagTarget, parseRecord, parseTarget } from "./tree/target";
+
+const ON_TOPICS = { locations: ["kafka.topic"], lists: [] };
 
 export const kafka: System = {
   id: "kafka",
@@ -44,10 +46,21 @@ export const kafka: System = {
     search: {
       hasTimes: true,
       follows: () => true,
-      menu: ["kafka.topic", "kafka.topics", "kafka.partition", "kafka.group"],
+      titleAt(address, isLive) {
+        const kind = parseTarget(address)?.is;
+        if (kind !== "topic" && kind !== "partition") return undefined;
+        return isLive ? text("Tail") : text("Messages");
+      },
+      menu: ["kafka.topics", "kafka.partition", "kafka.group"],
       shortcuts: [
-        { id: "browseMessages", title: text("Browse Messages…"), asksLocation: true },
-        { id: "tailTopic", title: text("Tail Topic…"), asksLocation: true, isLive: true },
+        { id: "browseMessages", title: text("Browse Messages…"), asksLocation: true, rows: ON_TOPICS },
+        {
+          id: "tailTopic",
+          title: text("Tail Topic…"),
+          asksLocation: true,
+          isLive: true,
+          rows: { ...ON_TOPICS, icon: "pulse" },
+        },
       ],
     },
   },

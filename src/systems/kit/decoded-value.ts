@@ -8,6 +8,7 @@ import { getOrCreate } from "../../core/group-by";
 import { english, render, type Text } from "../../core/text";
 import { problemText, schemaTitle } from "../../decoders/decoding-text";
 import { mayBeKryoNumber } from "../../decoders/frameworks/location";
+import { findJsonError } from "../../decoders/json-error";
 import { namedSchema } from "../../decoders/schemas/wire-format";
 import { parseJson } from "../../decoders/values/json";
 import { withoutCutCharacter } from "./document-part";
@@ -70,6 +71,12 @@ const schemaText = ({ schema }: Decoding): string => (schema ? ` · ${schemaTitl
 /** Whether decoding has found nothing but text, JSON or unknown bytes. */
 export const isAsWritten = ({ format, chosen }: Decoding): boolean =>
   chosen === "content" && format.length === 1 && ["text", "json", "bytes"].includes(format[0] ?? "");
+
+/** `findJsonError` for a value that was decoded to text, unless the user has chosen that format. */
+export function findDecodedJsonError({ format, chosen, value, problems }: Decoding): Text | undefined {
+  const isText = format.at(-1) === "text" && typeof value === "string";
+  return isText && chosen === "content" && !problems?.length ? findJsonError(Buffer.from(value)) : undefined;
+}
 
 /** The format as written in a rule: `gzip > avro`. */
 export const formatText = ({ format, chosen, variant }: Decoding): string =>

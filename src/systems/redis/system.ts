@@ -28,6 +28,7 @@ export const redis: System = {
       menu: ["redis.database", "redis.namespace"],
       shortcuts: [listenShortcut],
       follows: (address) => parseChannel(address) !== undefined,
+      titleAt: (address) => parseChannel(address) && text("Channel"),
     },
     usage: {
       menu: ["redis.database", "redis.namespace"],

@@ -11,12 +11,13 @@ import {
 } from "vscode";
 import { SCHEME } from "../../core/address";
 import type { DocumentPart } from "../../core/contract/system";
+import type { Text } from "../../core/text";
 import { decodingText, problemText, schemaTitle } from "../../decoders/decoding-text";
 import { AS_BYTES } from "../../observer/decoding/decoded-document";
-import { isCompactJson } from "../../observer/decoding/json-value";
+import { findValueWarning, isCompactJson } from "../../observer/decoding/json-value";
 import type { Sessions } from "../../observer/sessions";
 import { findSystem } from "../../systems/index";
-import { isAsWritten } from "../../systems/kit/decoded-value";
+import { findDecodedJsonError, isAsWritten } from "../../systems/kit/decoded-value";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import type { DecodedDocuments } from "./decoded-documents";
@@ -62,6 +63,7 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
     const schemas = (part.schemas ?? []).slice(0, MAX_SCHEMAS).map(schemaTitle);
     return [
       ...readSourceLenses(part),
+      ...warningLenses(findValueWarning(part)),
       ...(title ? [{ title, command: "" }] : []),
       ...parts,
       ...(part.hasEntries ? [command(l10n.t("Open as Table"), "showEntries", uri)] : []),
@@ -91,9 +93,8 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
       ...readSourceLenses(document),
       labelLens(decoding ? localize(decodingText(decoding)) : l10n.t("Decoded")),
       // If no format fits, the document itself has these lines.
-      ...(isRead ? (decoding?.problems ?? []) : []).map((problem) =>
-        labelLens(localize(problemText(problem)), "$(warning) "),
-      ),
+      ...(isRead ? (decoding?.problems ?? []) : []).map(problemText).flatMap(warningLenses),
+      ...warningLenses(decoding && findDecodedJsonError(decoding)),
       ...(notice ? [labelLens(localize(notice))] : []),
       ...otherParts(document).map(({ title, part }) => open(title, { source, part, as })),
       ...(document.hasEntries ? [command(l10n.t("Open as Table"), "showEntries", source)] : []),
@@ -124,6 +125,9 @@ function otherFormats(uri: Uri, part: DocumentPart): readonly Command[] {
 
 const readSourceLenses = (part: DocumentPart | undefined): readonly Command[] =>
   part?.origin ? [labelLens(localize(part.origin.label), "$(server) ")] : [];
+
+const warningLenses = (warning: Text | undefined): readonly Command[] =>
+  warning ? [labelLens(localize(warning), "$(warning) ")] : [];
 
 const command = (title: string, id: string, ...args: readonly unknown[]): Command => ({
   title,

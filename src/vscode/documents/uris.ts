@@ -55,6 +55,7 @@ export async function openDocument(uri: Uri, options: TextDocumentShowOptions = 
 }
 
 export const SHOW_ENTRIES = "clusterObserver.showEntries";
+export const SHOW_SEARCH = "clusterObserver.search";
 
 /** Opens what a click on a readable row opens. */
 export async function openRow({ address, opensEntries }: Pick<Node, "address" | "opensEntries">): Promise<void> {

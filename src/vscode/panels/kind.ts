@@ -24,6 +24,8 @@ export interface PanelKind<S> {
   readonly id: FeatureId;
   /** the beginning of the tab's title and of an exported file's name */
   readonly title: Text;
+  /** A more specific title for what one panel shows; undefined: `title`. */
+  titleAt?(address: Address, choices: InitialChoices): Text | undefined;
   /** true: there is a panel for each address, not for each connection */
   readonly perAddress?: boolean;
   /** true: there is a panel for each profile, whose address has no connection */

@@ -72,6 +72,7 @@ const choices = compactObject({
   panel: v.optional(string),
   view: v.optional(string),
   search: lenient(searchChoices),
+  notifies: lenient(v.boolean()),
 });
 
 const savedState = v.object({ choices });

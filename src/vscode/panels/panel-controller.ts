@@ -10,6 +10,8 @@ import { hasContent } from "./table-writer";
 
 interface PanelHost {
   readonly title: string;
+  /** Called after the choices have changed, since the title may depend on them. */
+  updateTitle?(choices: Choices): void;
   readonly intervalMs: number;
   post(message: ToPanel): void;
   /** See `Sessions.allowRetry`. */
@@ -75,6 +77,7 @@ export class PanelController<S> {
     } else {
       this.choices = choices;
       this.wanted = { ...this.wanted, ...wanted };
+      this.host.updateTitle?.(choices);
     }
   }
 
@@ -145,6 +148,7 @@ export class PanelController<S> {
     this.timeZone = timeZone;
     this.choices = { ...narrowed(kept ?? this.choices, this.wanted), panel: formatAddress(this.connection) };
     this.wanted = {};
+    this.host.updateTitle?.(this.choices);
     this.frame = this.currentFrame();
     this.host.post({ type: "frame", frame: this.frame, choices: this.choices });
     const { intervalMs, paused } = this.choices;
@@ -170,6 +174,7 @@ export class PanelController<S> {
   private choose(choices: Choices): void {
     const before = this.choices;
     this.choices = { ...choices, panel: before.panel };
+    this.host.updateTitle?.(this.choices);
     if (!this.ready) return;
     if (choices.intervalMs !== before.intervalMs || choices.paused !== before.paused) {
       this.subscription?.set({ intervalMs: choices.intervalMs, paused: choices.paused });

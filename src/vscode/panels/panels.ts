@@ -49,21 +49,22 @@ export class Panels<S> implements Disposable {
       return;
     }
     const options = { enableScripts: true, localResourceRoots: resourceRoots(this.context.extension.extensionUri) };
-    const title = this.title(root);
-    const dormant = this.dormantTabs(title);
+    const title = this.title(root, wanted);
+    const dormant = this.dormantTabs(this.subject(root));
     const webview = window.createWebviewPanel(this.viewType, title, ViewColumn.Active, options);
     if (dormant.length === 1) void window.tabGroups.close(dormant, true);
     this.take(webview, root).show(wanted);
   }
 
   /** After a reload, VS Code restores a hidden tab only when it is clicked, and offers no other way to reveal it. */
-  private dormantTabs(title: string): Tab[] {
-    if ([...this.open.values()].some((panel) => panel.title === title)) return [];
+  private dormantTabs(subject: string): Tab[] {
+    const hasSubject = (title: string) => title.slice(title.indexOf(": ") + 2) === subject;
+    if ([...this.open.values()].some((panel) => hasSubject(panel.title))) return [];
     return window.tabGroups.all
       .flatMap(({ tabs }) => tabs)
       .filter(
         ({ input, label }) =>
-          input instanceof TabInputWebview && input.viewType.endsWith(this.viewType) && label === title,
+          input instanceof TabInputWebview && input.viewType.endsWith(this.viewType) && hasSubject(label),
       );
   }
 
@@ -98,7 +99,11 @@ export class Panels<S> implements Disposable {
 
   private take(webview: WebviewPanel, connection: Address, kept?: ReturnType<typeof keptChoices>): Panel<S> {
     const key = formatAddress(connection);
-    const options = { title: this.title(connection), intervalMs: this.intervalMs(), kept };
+    const options = {
+      getTitle: (choices: InitialChoices) => this.title(connection, choices),
+      intervalMs: this.intervalMs(),
+      kept,
+    };
     const panel = new Panel(webview, this.kind, connection, options, this.context);
     this.open.set(key, panel);
     panel.onDidDispose(() => {
@@ -108,7 +113,12 @@ export class Panels<S> implements Disposable {
     return panel;
   }
 
-  private title(connection: Address): string {
+  private title(connection: Address, choices: InitialChoices): string {
+    return `${localize(this.kind.titleAt?.(connection, choices) ?? this.kind.title)}: ${this.subject(connection)}`;
+  }
+
+  /** The second part of a title: `local › orders`. */
+  subject(connection: Address): string {
     const { observer, profiles } = this.context.services;
     const known = observer.connection(connection);
     const profile = profiles.byId(connection.profile)?.name ?? connection.profile;
@@ -116,7 +126,7 @@ export class Panels<S> implements Disposable {
     // The address of a prefix ends with an empty segment.
     const below = shownPath(connection.path.filter(Boolean).slice(-1));
     const system = name || below ? undefined : this.ambiguousSystem(connection);
-    return `${localize(this.kind.title)}: ${[profile, name, system, below].filter(Boolean).join(" › ")}`;
+    return [profile, name, system, below].filter(Boolean).join(" › ");
   }
 
   /** The system's title, if the profile has other connections that can have such a panel. */
@@ -133,6 +143,12 @@ export class Panels<S> implements Disposable {
   }
 }
 
+interface PanelOptions {
+  getTitle(choices: InitialChoices): string;
+  readonly intervalMs: number;
+  readonly kept?: Choices;
+}
+
 /** A webview panel in the editor area, with a strict content security policy. */
 class Panel<S> implements Disposable {
   readonly conversation: PanelController<S>;
@@ -142,11 +158,12 @@ class Panel<S> implements Disposable {
     private readonly webviewPanel: WebviewPanel,
     kind: PanelKind<S>,
     connection: Address,
-    { title, intervalMs, kept }: { readonly title: string; readonly intervalMs: number; readonly kept?: Choices },
+    { getTitle, intervalMs, kept }: PanelOptions,
     { extension: { extensionUri: extension }, services, report }: FeatureContext,
   ) {
     const { webview } = webviewPanel;
     const at = (folder: string, file: string) => Uri.joinPath(extension, folder, file);
+    let title = getTitle(kept ?? {});
     webviewPanel.title = title;
     webviewPanel.iconPath = { light: at("media", `${kind.id}-light.svg`), dark: at("media", `${kind.id}-dark.svg`) };
     webview.options = { enableScripts: true, enableForms: false, localResourceRoots: resourceRoots(extension) };
@@ -154,7 +171,13 @@ class Panel<S> implements Disposable {
       kind,
       connection,
       {
-        title,
+        get title() {
+          return title;
+        },
+        updateTitle: (choices) => {
+          title = getTitle(choices);
+          webviewPanel.title = title;
+        },
         intervalMs,
         // Messages to a hidden webview are lost. It gets everything when it is visible again.
         post: (message) => void webview.postMessage(message),

@@ -6,7 +6,7 @@ import type { Fact, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, isFailure } from "../../core/failure";
 import { count, text } from "../../core/text";
 import type { Sessions } from "../../observer/sessions";
-import { SHOW_ENTRIES, toUri } from "../documents/uris";
+import { SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
 import { localize, localizeAll } from "../localize";
 import {
   addressOfRow,
@@ -94,10 +94,10 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
   item.description = localizeAll([...(extra.detail ?? []), ...(node.detail ?? [])]);
   item.iconPath = new ThemeIcon(extra.icon ?? node.icon, tone && new ThemeColor(TONES[tone]));
   item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
-  // A click expands an expandable row. It is opened by its inline action or menu.
-  if (node.readable && !node.expandable) {
+  // A click expands an expandable row, unless it has a command. Its document is opened by its inline action or menu.
+  if (node.opensSearch || (node.readable && !node.expandable)) {
     // Only for `vscode.open` does VS Code distinguish click, Space, Enter and double click; options would override that.
-    const command = node.opensEntries ? SHOW_ENTRIES : "vscode.open";
+    const command = node.opensSearch ? SHOW_SEARCH : node.opensEntries ? SHOW_ENTRIES : "vscode.open";
     item.command = { command, title: l10n.t("Open"), arguments: [toUri(node.address)] };
   }
   const role = node.role ? localize(node.role) : "";

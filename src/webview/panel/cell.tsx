@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { Icon } from "../shared/controls";
+import { highlightText } from "../shared/marks";
 import { visibleText } from "../shared/text";
 import { sparkPath, spell } from "./format";
 import { usePanel } from "./hooks";
@@ -8,12 +9,14 @@ import type { Cell, Column, Mark, Row, Tone } from "./protocol";
 interface CellProps {
   readonly cell: Cell | undefined;
   readonly shapes: Shapes;
+  /** the text to highlight */
+  readonly highlight?: RegExp;
 }
 
 /** The content of a cell. Text is never interpreted as HTML. */
-export function CellContent({ cell, shapes }: CellProps) {
+export function CellContent({ cell, shapes, highlight }: CellProps) {
   if (cell === undefined || cell === "") return null;
-  if (typeof cell === "string") return <span class="text">{visibleText(cell)}</span>;
+  if (typeof cell === "string") return <span class="text">{highlightText(visibleText(cell), highlight)}</span>;
   switch (cell.kind) {
     case "spark":
       return <Spark values={cell.values} title={cell.title} />;
@@ -31,7 +34,7 @@ export function CellContent({ cell, shapes }: CellProps) {
       return (
         <span class={`text tone-${tone} ${badge ? "badge" : ""}`}>
           {badge ? <Icon name={tone === "none" ? "muted" : tone} /> : null}
-          {visibleText(text)}
+          {highlightText(visibleText(text), tone === "muted" ? undefined : highlight)}
         </span>
       );
     }

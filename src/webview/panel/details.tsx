@@ -2,6 +2,7 @@ import type { ComponentChildren, RefObject } from "preact";
 import { useId, useMemo, useRef, useState } from "preact/hooks";
 import { Code } from "../shared/code";
 import { Folding, hasIcon, Icon, IconButton, Skeleton } from "../shared/controls";
+import { highlightText } from "../shared/marks";
 import { figure, visibleText } from "../shared/text";
 import { Legend, Shapes } from "./cell";
 import { ChartSection } from "./chart";
@@ -84,6 +85,7 @@ interface SectionProps {
 }
 
 function SectionView({ section, scroller, theme, onAction }: SectionProps) {
+  const { highlight } = usePanel();
   switch (section.kind) {
     case "sentences":
       return (
@@ -98,7 +100,7 @@ function SectionView({ section, scroller, theme, onAction }: SectionProps) {
             {section.facts.map(({ label, value }) => (
               <div key={label}>
                 <dt>{label}</dt>
-                <dd>{visibleText(value)}</dd>
+                <dd>{highlightText(visibleText(value), section.showsMatches ? highlight : undefined)}</dd>
               </div>
             ))}
           </dl>
@@ -107,7 +109,7 @@ function SectionView({ section, scroller, theme, onAction }: SectionProps) {
     case "code":
       return (
         <Folding title={section.title} collapsed={section.collapsed}>
-          <Code code={section.code} isJson={section.isJson} />
+          <Code code={section.code} isJson={section.isJson} highlight={highlight} />
         </Folding>
       );
     case "table":

@@ -70,61 +70,87 @@ export function Header({ model, state, frame, lines }: HeaderProps) {
       <MoreMenu model={model} frame={frame} lines={lines} />
     </div>
   );
-  return (
-    <header>
-      <div class="summary">
-        <h1>{taken?.summary ?? frame.title}</h1>
-        {taken?.scan ? <ScanLine scan={taken.scan} /> : null}
-        <StatusLine status={status} takenAt={taken?.at} />
-      </div>
-      {frame.searches ? (
+  const facetMenus = facets.map((facet) => (
+    <FacetMenu
+      key={facet.id}
+      facet={facet}
+      chosen={choices.facets[facet.id] ?? []}
+      onChoose={(values) => model.choose({ facets: { ...choices.facets, [facet.id]: values } })}
+    />
+  ));
+  const summary = taken?.summary ?? frame.title;
+  if (frame.searches) {
+    // The buttons and the progress of a search show its other states.
+    const showsState = paused || status.state === "waiting" || status.state === "searching";
+    return (
+      <header>
         <SearchBar model={model} state={state}>
           {end}
         </SearchBar>
-      ) : null}
-      {frame.searches && !facets.length ? null : (
-        <div class="tools" role="toolbar" aria-label={frame.title}>
-          {frame.finds ? null : buttons}
-          {frame.searches ? null : (
-            <FilterBox
-              value={filter}
-              words={words}
-              onChange={narrow}
-              onKeyDown={(event) => {
-                if (event.key !== "Escape" || filter === "") return;
-                narrow("", false);
-                event.stopPropagation();
-              }}
-            />
-          )}
-          {frame.views ? (
-            <select
-              aria-label={words.view}
-              title={words.view}
-              value={choices.view ?? frame.views[0]?.id}
-              onChange={(event) => model.choose({ view: event.currentTarget.value })}
-            >
-              {frame.views.map(({ id, label }) => (
-                <option key={id} value={id}>
-                  {label}
-                </option>
-              ))}
-            </select>
+        <SearchProgress model={model} summary={summary} search={taken?.search}>
+          {facetMenus}
+          {choices.search?.live && !frame.withoutLive ? (
+            <NotifySwitch model={model} isOn={choices.notifies === true} />
           ) : null}
-          {facets.map((facet) => (
-            <FacetMenu
-              key={facet.id}
-              facet={facet}
-              chosen={choices.facets[facet.id] ?? []}
-              onChoose={(values) => model.choose({ facets: { ...choices.facets, [facet.id]: values } })}
-            />
-          ))}
-          {frame.finds ? buttons : null}
-          {frame.searches ? null : end}
-        </div>
-      )}
-      {taken?.search ? <SearchProgress model={model} search={taken.search} /> : null}
+          <StatusLine status={status} takenAt={taken?.at} showsState={showsState} />
+        </SearchProgress>
+      </header>
+    );
+  }
+  return (
+    <header>
+      <div class="summary">
+        <h1>{summary}</h1>
+        {taken?.scan ? <ScanLine scan={taken.scan} /> : null}
+        <StatusLine status={status} takenAt={taken?.at} />
+      </div>
+      <div class="tools" role="toolbar" aria-label={frame.title}>
+        {frame.finds ? null : buttons}
+        <FilterBox
+          value={filter}
+          words={words}
+          onChange={narrow}
+          onKeyDown={(event) => {
+            if (event.key !== "Escape" || filter === "") return;
+            narrow("", false);
+            event.stopPropagation();
+          }}
+        />
+        {frame.views ? (
+          <select
+            aria-label={words.view}
+            title={words.view}
+            value={choices.view ?? frame.views[0]?.id}
+            onChange={(event) => model.choose({ view: event.currentTarget.value })}
+          >
+            {frame.views.map(({ id, label }) => (
+              <option key={id} value={id}>
+                {label}
+              </option>
+            ))}
+          </select>
+        ) : null}
+        {facetMenus}
+        {frame.finds ? buttons : null}
+        {end}
+      </div>
     </header>
+  );
+}
+
+function NotifySwitch({ model, isOn }: { readonly model: PanelModel; readonly isOn: boolean }) {
+  const { words } = usePanel();
+  return (
+    <button
+      type="button"
+      class="text-button notify"
+      aria-pressed={isOn}
+      title={words.notifyHelp}
+      onClick={() => model.choose({ notifies: !isOn })}
+    >
+      <Icon name="bell" />
+      {words.notify}
+    </button>
   );
 }
 
@@ -177,6 +203,8 @@ interface StatusLineProps {
   readonly status: Status;
   /** milliseconds since 1970 of what is shown; absent: nothing yet */
   readonly takenAt?: number;
+  /** false: only the time */
+  readonly showsState?: boolean;
 }
 
 const ICONS = {
@@ -190,14 +218,14 @@ const ICONS = {
 } as const;
 
 /** The state of the updates, the time of the data, and the next attempt if it is delayed. */
-function StatusLine({ status: { state, nextAt }, takenAt }: StatusLineProps) {
+function StatusLine({ status: { state, nextAt }, takenAt, showsState = true }: StatusLineProps) {
   const panel = usePanel();
   const { words } = panel;
   const late = nextAt !== undefined && (state === "backingOff" || state === "failed");
   return (
     <span class={`status status-${state}`}>
-      <Icon name={ICONS[state]} />
-      {words[state]}
+      {showsState ? <Icon name={ICONS[state]} /> : null}
+      {showsState ? words[state] : null}
       {takenAt === undefined ? null : (
         <span class="muted" title={fill(words.taken, moment(takenAt, panel, Date.now()))}>
           {moment(takenAt, panel, Date.now())}

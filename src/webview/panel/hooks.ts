@@ -22,6 +22,8 @@ export interface PanelInfo extends Clock {
   readonly actions: ReadonlyMap<string, Action>;
   /** milliseconds that the host's clock is ahead of the reader's */
   readonly skew: number;
+  /** finds the text of the current search */
+  readonly highlight?: RegExp;
 }
 
 export const PanelContext = createContext<PanelInfo | undefined>(undefined);

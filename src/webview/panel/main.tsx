@@ -12,6 +12,7 @@ import { PanelContext, type PanelInfo, usePanel, useTheme } from "./hooks";
 import { buildLines, filterRows, type Line } from "./lines";
 import { inTrouble, PanelModel, type PanelState, type SavedState } from "./model";
 import { type Choices, type Column, FIELD, type Frame, type FromPanel, type ToPanel } from "./protocol";
+import { compileHighlight } from "./search/highlight";
 import { Table } from "./table";
 import { VisibleRowsReporter } from "./visible-rows-reporter";
 import "uplot/dist/uPlot.min.css";
@@ -27,7 +28,8 @@ const WIDE = 960;
 function App({ model }: { readonly model: PanelModel }) {
   const state = useModelState(model);
   const { frame, choices, skew } = state;
-  const { utc } = choices;
+  const { utc, search } = choices;
+  const highlight = useMemo(() => compileHighlight(search), [search?.text, search?.matchCase]);
   const info = useMemo<PanelInfo | undefined>(
     () =>
       frame && {
@@ -36,8 +38,9 @@ function App({ model }: { readonly model: PanelModel }) {
         actions: new Map(frame.actions.map((action) => [action.id, action])),
         utc,
         skew,
+        highlight,
       },
-    [frame, utc, skew],
+    [frame, utc, skew, highlight],
   );
   if (!frame || !info) return <Skeleton rows={16} />;
   return (
@@ -182,10 +185,13 @@ function MainTable({ model, state, frame, lines }: HeaderProps) {
           {all > 0 && shown === 0 ? <NoMatch model={model} /> : null}
         </div>
       </div>
-      <footer>
-        <span>{taken ? count : ""}</span>
-        <Legend shapes={shapes} />
-      </footer>
+      {/* The status line of a search has the number of all rows. */}
+      {frame.searches && all === shown ? null : (
+        <footer>
+          <span>{taken ? count : ""}</span>
+          <Legend shapes={shapes} />
+        </footer>
+      )}
     </>
   );
 }
@@ -197,7 +203,7 @@ function selectColumns(
 ): readonly Column[] {
   const columns = all.filter((column) => column.views?.includes(view) ?? true);
   const { fields = [] } = search ?? {};
-  const own = fields.map((field) => ({ id: FIELD + field, label: field, sortable: true, grow: 2 }));
+  const own = fields.map((field) => ({ id: FIELD + field, label: field, sortable: true, grow: 2, showsMatches: true }));
   return fields.length ? [...columns.slice(0, -1), ...own, ...columns.slice(-1)] : columns;
 }
 

@@ -25,6 +25,8 @@ export interface Column {
   /** true: hidden while no row has a value in it */
   readonly optional?: boolean;
   readonly sortable?: boolean;
+  /** true: the searched text is highlighted in its cells */
+  readonly showsMatches?: boolean;
   /** ids of the views that have it; absent: all */
   readonly views?: readonly string[];
 }
@@ -140,6 +142,8 @@ export type Section =
       readonly id: string;
       readonly title?: string;
       readonly facts: readonly { readonly label: string; readonly value: string }[];
+      /** true: the searched text is highlighted in the values */
+      readonly showsMatches?: boolean;
     }
   /** a text of many lines, such as a value as JSON */
   | {
@@ -300,7 +304,7 @@ export interface SearchedLocation {
   readonly id: string;
   readonly label: string;
   readonly state: "searching" | "enough" | "paused" | "complete" | "failed";
-  /** "812,004 of 1,000,000 offsets, 3 of 5 partitions to the end" */
+  /** "Scanned 812,004 of 1,000,000 offsets" */
   readonly text: string;
   /** from 0 to 1 */
   readonly progress?: number;
@@ -363,6 +367,8 @@ export interface Choices {
   readonly panel?: string;
   /** of a panel that searches */
   readonly search?: SearchChoices;
+  /** true: a live search continues while its panel is hidden, and reports its first new match */
+  readonly notifies?: boolean;
   /** the id of one of `Frame.views` */
   readonly view?: string;
 }

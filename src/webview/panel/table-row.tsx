@@ -21,6 +21,7 @@ interface RowProps {
 /** One row. The table handles its clicks, by the `data-…` attributes. */
 export function TableRow({ id, index, line, columns, shapes, active, selected, tree, hasActions }: RowProps) {
   const { row, level, position, size, open } = line;
+  const { highlight } = usePanel();
   const treeAttributes = tree
     ? { "aria-level": level, "aria-posinset": position, "aria-setsize": size, "aria-expanded": open }
     : undefined;
@@ -36,7 +37,11 @@ export function TableRow({ id, index, line, columns, shapes, active, selected, t
       {columns.map((column, at) => (
         <td key={column.id} class={`align-${column.align ?? "start"}`} title={cellTitle(row.cells[column.id])}>
           {at === 0 && tree ? <Twistie level={level} open={open} /> : null}
-          <CellContent cell={row.cells[column.id]} shapes={shapes} />
+          <CellContent
+            cell={row.cells[column.id]}
+            shapes={shapes}
+            highlight={column.showsMatches ? highlight : undefined}
+          />
         </td>
       ))}
       {hasActions ? (
@@ -56,27 +61,27 @@ const Twistie = ({ level, open }: { readonly level: number; readonly open?: bool
   </span>
 );
 
+/** Buttons cover the last cell, so a row with more actions has two of them and a button for its menu. */
+const MAX_BUTTONS = 3;
+
 function RowActions({ ids }: { readonly ids: readonly string[] }) {
-  const { actions } = usePanel();
+  const { actions, words } = usePanel();
+  const offered = ids.flatMap((id) => actions.get(id) ?? []);
+  const withIcons = offered.filter(({ icon }) => hasIcon(icon));
+  const hasMenu = offered.length > Math.min(MAX_BUTTONS, withIcons.length);
+  const button = { type: "button", class: "icon-button", tabIndex: -1 } as const;
   return (
     <>
-      {ids.map((id) => {
-        const action = actions.get(id);
-        if (!action?.icon || !hasIcon(action.icon)) return null;
-        return (
-          <button
-            key={id}
-            type="button"
-            class="icon-button"
-            tabIndex={-1}
-            aria-label={action.label}
-            title={action.label}
-            data-action={id}
-          >
-            <Icon name={action.icon} />
-          </button>
-        );
-      })}
+      {withIcons.slice(0, hasMenu ? MAX_BUTTONS - 1 : MAX_BUTTONS).map(({ id, label, icon = "" }) => (
+        <button key={id} {...button} aria-label={label} title={label} data-action={id}>
+          <Icon name={icon} />
+        </button>
+      ))}
+      {hasMenu ? (
+        <button {...button} aria-label={words.rowMenu} title={words.rowMenu} aria-haspopup="menu" data-menu>
+          <Icon name="ellipsis" />
+        </button>
+      ) : null}
     </>
   );
 }

@@ -1,5 +1,5 @@
 import type { RefObject } from "preact";
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type MenuItem, useMenu } from "../shared/controls";
 import { ROW_HEIGHT } from "../shared/scroll-geometry";
 import { useScroller } from "../shared/scroller";
@@ -48,7 +48,8 @@ export function Table(props: TableProps) {
   const lastIndex = useRef(-1);
   const widths = useRef(new Map<string, number>());
   const { actions } = usePanel();
-  const menu = useRowMenu(props, grid);
+  const openMenu = useRowMenu(props, grid);
+  const showDetails = useDetails(props);
 
   const { drawn, view, page, reveal } = useScroller({
     scroller,
@@ -77,7 +78,7 @@ export function Table(props: TableProps) {
   };
 
   const press = (line: Line) => {
-    if (onOpen) onOpen(line.row.id);
+    if (onOpen) showDetails(line.row.id);
     else if (line.open !== undefined) onFold?.(line.row.id, !line.open);
   };
 
@@ -86,9 +87,13 @@ export function Table(props: TableProps) {
     const line = lines[activeIndex];
     const target = keyTarget(event.key, { count: lines.length, active: activeIndex, page });
     const fold = foldEffect(event.key, lines, activeIndex);
-    if (target !== undefined) goTo(target);
-    else if (fold && "to" in fold) goTo(fold.to);
-    else if (fold && line) onFold?.(line.row.id, fold.open);
+    const next = target ?? (fold && "to" in fold ? fold.to : undefined);
+    if (next !== undefined) {
+      goTo(next);
+      if (open !== undefined && lines[next]) showDetails(lines[next].row.id, event.repeat);
+    } else if (fold && "open" in fold && line) onFold?.(line.row.id, fold.open);
+    // Browsers on macOS have no key for the context menu.
+    else if (event.key === "F10" && event.shiftKey) openMenu(activeIndex);
     else if (line && (event.key === "Enter" || event.key === " ")) press(line);
     else return;
     event.preventDefault();
@@ -103,7 +108,9 @@ export function Table(props: TableProps) {
     setActive(line.row.id);
     grid.current?.focus({ preventScroll: true });
     const action = event.target.closest("[data-action]")?.getAttribute("data-action");
+    const menuButton = event.target.closest("[data-menu]")?.getBoundingClientRect();
     if (action) props.onAction?.(action, line.row.id);
+    else if (menuButton) openMenu(index, { x: menuButton.left, y: menuButton.bottom });
     else if (line.open !== undefined && event.target.closest("[data-twistie]")) onFold?.(line.row.id, !line.open);
     else {
       press(line);
@@ -122,6 +129,14 @@ export function Table(props: TableProps) {
       props.onAction?.(action, row.id);
     };
     window.addEventListener("click", onNextClick, { capture: true, once: true });
+  };
+
+  const onContextMenu = (event: MouseEvent) => {
+    const pressed = event.target instanceof Element ? event.target.closest("[data-index]") : null;
+    const index = pressed ? Number(pressed.getAttribute("data-index")) : activeIndex;
+    if (!lines[index]) return;
+    event.preventDefault();
+    openMenu(index, pressed ? { x: event.clientX, y: event.clientY } : undefined);
   };
 
   const onFocus = () => {
@@ -152,7 +167,7 @@ export function Table(props: TableProps) {
       onKeyDown={onKeyDown}
       onClick={onClick}
       onFocus={onFocus}
-      onContextMenu={(event) => menu(event, activeIndex)}
+      onContextMenu={onContextMenu}
     >
       <TableHead
         columns={columns}
@@ -195,16 +210,28 @@ function largestFirst(column: Column, lines: readonly Line[]): boolean {
 const isDrawing = (cell: Line["row"]["cells"][string] | undefined): boolean =>
   typeof cell === "object" && (cell.kind === "spark" || cell.kind === "bar");
 
+/** Milliseconds after the last repetition of a held key until the details follow. Each row's details may cost a request. */
+const FOLLOW_DELAY_MS = 150;
+
+/** Returns a function that opens the details of a row: at once, or after a delay unless they are closed by then. */
+function useDetails({ open, onOpen }: Pick<TableProps, "open" | "onOpen">) {
+  const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
+  const isOpen = open !== undefined;
+  useEffect(() => () => clearTimeout(timer.current), [isOpen]);
+  return (row: string, isDelayed = false) => {
+    clearTimeout(timer.current);
+    if (isDelayed) timer.current = setTimeout(() => onOpen?.(row), FOLLOW_DELAY_MS);
+    else onOpen?.(row);
+  };
+}
+
 type Needs = Pick<TableProps, "lines" | "onOpen" | "onAction" | "onCopy">;
 
-/** The context menu of a row, opened by mouse or by the menu key for the active row. */
+/** Returns a function that opens the menu of a row: at a point, or else below the row. */
 function useRowMenu({ lines, onOpen, onAction, onCopy }: Needs, grid: RefObject<HTMLElement | null>) {
   const { words, actions } = usePanel();
   const open = useMenu();
-  return (event: MouseEvent, active: number) => {
-    if (!(event.target instanceof Element)) return;
-    const pressed = event.target.closest("[data-index]");
-    const index = pressed ? Number(pressed.getAttribute("data-index")) : active;
+  return (index: number, point?: { readonly x: number; readonly y: number }) => {
     const row = lines[index]?.row;
     if (!row) return;
     const items: MenuItem[] = onOpen ? [{ id: "open", label: words.openRow, onPick: () => onOpen(row.id) }] : [];
@@ -219,11 +246,10 @@ function useRowMenu({ lines, onOpen, onAction, onCopy }: Needs, grid: RefObject<
         { id: "json", label: words.copyJson, icon: "json", onPick: () => onCopy("json", row.id) },
       );
     }
-    event.preventDefault();
     if (items.length === 0) return;
-    const below = pressed ? undefined : grid.current?.querySelector(`[data-index="${index}"]`)?.getBoundingClientRect();
-    const x = below ? below.left + 24 : event.clientX;
-    const y = below ? below.bottom : event.clientY;
+    const { left = 0, bottom = 0 } =
+      grid.current?.querySelector(`[data-index="${index}"]`)?.getBoundingClientRect() ?? {};
+    const { x, y } = point ?? { x: left + 24, y: bottom };
     open({ label: words.more, items, x, y, from: grid.current });
   };
 }

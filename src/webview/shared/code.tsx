@@ -1,4 +1,5 @@
 import { useMemo } from "preact/hooks";
+import { findMatches, markMatches } from "./marks";
 import { visibleLines } from "./text";
 
 /** Each token is an element, and too many of them make the page slow. */
@@ -12,20 +13,31 @@ function classifyToken(token: string): string {
   return /^[tfn]/.test(token) ? "json-keyword" : "json-number";
 }
 
+interface CodeProps {
+  readonly code: string;
+  readonly isJson?: boolean;
+  /** the text to highlight */
+  readonly highlight?: RegExp;
+}
+
 /** A text of many lines. JSON is colored; the text is never read as HTML. */
-export function Code({ code, isJson = false }: { readonly code: string; readonly isJson?: boolean }) {
+export function Code({ code, isJson = false, highlight }: CodeProps) {
   const content = useMemo(() => {
     const text = visibleLines(code);
-    if (!isJson || text.length > MAX_COLORED_LENGTH) return text;
-    return text.split(TOKEN).map((part, at) =>
-      at % 2 ? (
+    const matches = findMatches(text, highlight);
+    if (!isJson || text.length > MAX_COLORED_LENGTH) return markMatches(text, matches);
+    let offset = 0;
+    return text.split(TOKEN).map((part, at) => {
+      const marked = markMatches(part, matches, offset);
+      offset += part.length;
+      return at % 2 ? (
         <span key={`${at + 1}`} class={classifyToken(part)}>
-          {part}
+          {marked}
         </span>
       ) : (
-        part
-      ),
-    );
-  }, [code, isJson]);
+        marked
+      );
+    });
+  }, [code, isJson, highlight]);
   return <pre class="code">{content}</pre>;
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { encodeUtf8 } from "../../../src/core/bytes";
-import { isCompactJson, isJsonValue } from "../../../src/observer/decoding/json-value";
+import { findValueWarning, isCompactJson, isJsonValue } from "../../../src/observer/decoding/json-value";
 
 describe("JSON in a value", () => {
   for (const [content, isJson, isCompact, more] of [
@@ -17,4 +17,12 @@ describe("JSON in a value", () => {
       const preview = { bytes: encodeUtf8(content), ...more };
       assert.deepEqual([isJsonValue(preview), isCompactJson(preview)], [isJson, isCompact]);
     });
+
+  it("has a warning if it is invalid, unless it was read in part", () => {
+    const bytes = encodeUtf8('{"a":"cut');
+    const hasWarning = [{}, { next: "9" }, { begin: 5 }].map(
+      (more) => findValueWarning({ bytes, ...more }) !== undefined,
+    );
+    assert.deepEqual(hasWarning, [true, false, false]);
+  });
 });

@@ -123,6 +123,37 @@ describe("a panel", () => {
     await says(".list footer", /Rows: 2,000/);
   });
 
+  it("moves open details with the focus, and opens none by itself", async () => {
+    await open({ rows: 20 });
+    await table().focus();
+    await press("ArrowDown");
+    assert.equal(await find(".details").count(), 0);
+    await press("Enter");
+    await press("ArrowDown");
+    await panel.said("choices", (said) => said.choices.open === "group-2");
+    // A key that is already down repeats.
+    for (let times = 0; times < 4; times++) await panel.page.keyboard.down("ArrowDown");
+    await panel.page.keyboard.up("ArrowDown");
+    await panel.said("choices", (said) => said.choices.open === "group-6");
+    assert.equal(await text('.list tr[aria-selected="true"] td:first-child'), await active());
+  });
+
+  it("has two buttons and a menu on a row with many actions", async () => {
+    await open();
+    const actions = ["a", "b", "c", "d"].map((id) => ({ id, label: `Run ${id}`, icon: "copy" }));
+    const row = { ...groupRow(0), actions: actions.map(({ id }) => id) };
+    await panel.receive(rowsMessage([row], { frame: { ...frame, actions } }));
+    await find(".list tbody tr").hover();
+    const labels = await find(".row-actions button").evaluateAll((all) =>
+      all.map((one) => one.getAttribute("aria-label")),
+    );
+    assert.deepEqual(labels, ["Run a", "Run b", words.rowMenu]);
+    await find(".row-actions button").last().click();
+    await panel.page.getByRole("menuitem", { name: "Run d" }).press("Enter");
+    assert.deepEqual(await panel.said("action"), { type: "action", action: "d", row: row.id });
+    assert.equal(await find(".details").count(), 0);
+  });
+
   it("folds topics, finds a partition, and is smooth with 100,000 of them", async () => {
     await open({ rows: 20, row: "group-0" });
     await panel.receive({

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import type { Frame, SearchView } from "../../../src/webview/panel/protocol";
+import { EVERYTHING } from "../../../src/webview/panel/search/choices";
 import { type OpenedPanel, type PanelOptions, Panels } from "../opened-panel";
 import { choices, frame, groupRow, rowsMessage } from "./example";
 
@@ -12,7 +13,7 @@ const search: SearchView = {
       id: "cluster://shop/kafka/topics/orders",
       label: "kafka › topics/orders",
       state: "enough",
-      text: "Scanned 606 of 900 offsets, 0 of 3 partitions complete",
+      text: "Scanned 606 of 900 offsets",
       why: "Showing the newest 200.",
       canContinue: true,
     },
@@ -20,7 +21,7 @@ const search: SearchView = {
       id: "cluster://shop/redis/0",
       label: "redis › 0",
       state: "searching",
-      text: "Names: 119",
+      text: "Searched 119 names",
       progress: 0.4,
       canContinue: false,
     },
@@ -103,6 +104,38 @@ describe("the search of a panel", () => {
     );
     await button(/^Load More/).click();
     assert.equal((await panel.said("more")).location, "cluster://shop/kafka/topics/orders");
+  });
+
+  it("has one status line, and lists unasked only the locations that have stopped early", async () => {
+    await open();
+    const listed = () => panel.page.locator(".search-progress strong").allInnerTexts();
+    assert.deepEqual(await listed(), ["kafka › topics/orders"]);
+    assert.equal(await panel.page.locator("footer").count(), 0);
+    await button("Searched 0 of 2 locations").click();
+    await panel.page.getByText("Searched 119 names").waitFor();
+    assert.deepEqual(await listed(), ["kafka › topics/orders", "redis › 0"]);
+  });
+
+  it("highlights the searched text in cells and across the tokens of JSON, as text", async () => {
+    await open();
+    const columns = [
+      { id: "time", label: "Time" },
+      { id: "value", label: "Value", showsMatches: true },
+    ];
+    const value = '{"id":"<B>1</b>"}';
+    const search = { ...EVERYTHING, text: '"id": "<b>' };
+    await panel.receive({
+      type: "frame",
+      frame: { ...frame, columns, searches: true },
+      choices: { ...choices, search, open: "a" },
+    });
+    await panel.receive(rowsMessage([{ id: "a", cells: { time: value, value } }]));
+    const code = { kind: "code", id: "value", title: "Value", code: '{ "id": "<B>1</b>" }', isJson: true } as const;
+    await panel.receive({ type: "details", row: "a", title: "a", actions: [], sections: [code] });
+    assert.deepEqual(await panel.page.locator(".list mark").allTextContents(), ['"id":"<B>']);
+    assert.equal((await panel.page.locator(".code mark").allTextContents()).join(""), '"id": "<B>');
+    assert.equal(await panel.page.locator(".code").textContent(), code.code);
+    assert.equal(await panel.page.locator("b").count(), 0);
   });
 
   for (const theme of ["light", "dark", "hc-light", "hc-dark"] as const) {

@@ -3,6 +3,8 @@ import type { SchemaText } from "../../../core/contract/decoding";
 import type { DocumentPart, Range } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
+import { findJsonError } from "../../../decoders/json-error";
+import { findDecodedJsonError } from "../../kit/decoded-value";
 import { partOfBytes } from "../../kit/document-part";
 import { RecentCache } from "../../kit/recent-cache";
 import type { CallContext } from "../call-context";
@@ -34,6 +36,7 @@ interface Content {
   readonly modified?: number;
   /** the parts that are missing, and why */
   readonly missing?: Text;
+  readonly warning?: Text;
   /** the schemas with which values were decoded */
   readonly schemas?: readonly SchemaText[];
   readonly wantsRegistry?: boolean;
@@ -56,7 +59,7 @@ export class Documents {
     const isFirst = !part && range.offset === 0;
     const known = isFirst ? undefined : this.written.get(key);
     const written = known ?? (await write(call, target));
-    const { bytes, language = "json", modified, missing, schemas, wantsRegistry, hasBinaryValue } = written;
+    const { bytes, language = "json", modified, missing, warning, schemas, wantsRegistry, hasBinaryValue } = written;
     const documentPart = partOfBytes(bytes, part, range);
     // Only documents with several parts are cached.
     if (documentPart.bytes.length < bytes.length) this.written.set(key, written);
@@ -68,6 +71,7 @@ export class Documents {
     return {
       ...documentPart,
       ...(notice ? { notice } : {}),
+      ...(warning ? { warning } : {}),
       language,
       ...(modified === undefined ? {} : { modified }),
       ...(schemas?.length ? { schemas } : {}),
@@ -154,6 +158,7 @@ async function recordContent(call: CallContext, target: KafkaTarget & { is: "rec
   return {
     document: recordDocument(target, entry, meanings),
     extra: rawParts(entry, meanings),
+    warning: meanings.value ? findDecodedJsonError(meanings.value) : findJsonError(value ?? new Uint8Array()),
     schemas: listSchemas(meanings),
     wantsRegistry: wantsRegistry(meanings),
     hasBinaryValue: value !== null && !isReadable(value),

@@ -231,6 +231,8 @@ function formatProgress(searched: readonly SearchedRange[], { skipped }: SearchS
     if (to - from >= of && !problem) whole++;
   }
   read -= BigInt(totalAmount(skipped.filter(({ amount }) => amount?.unit === "offsets")));
+  // The offsets of a partition that does not respond may be in neither number.
+  if (!searched.some(({ problem }) => problem)) return text("Scanned {0} of {1} offsets", count(read), count(all));
   return text(
     "Scanned {0} of {1} offsets, {2} of {3} partitions complete",
     ...[read, all, whole, searched.length].map(count),

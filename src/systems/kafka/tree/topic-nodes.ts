@@ -55,6 +55,7 @@ function topicNode(call: CallContext, topic: Topic, extent: Extents["extent"]): 
     icon: isInternal(topic) ? "gear" : "output",
     ...(trouble.length ? { tone: "warning" } : isInternal(topic) ? { tone: "muted" } : {}),
     expandable: partitions.length > 0,
+    opensSearch: partitions.length > 0,
     readable: true,
     role: isInternal(topic) ? text("internal topic") : text("topic"),
   };

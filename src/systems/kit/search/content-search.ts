@@ -3,7 +3,7 @@ import type { SearchFilter, SearchHit } from "../../../core/contract/search";
 import type { DocumentPart } from "../../../core/contract/system";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
-import { type Content, namedItem, textContent } from "./items";
+import { type Content, namedItem, textPartContent } from "./items";
 import { readFile } from "./read-file";
 import { readValue } from "./read-value";
 import { PART_BYTES, type Part, type Reading, type ReadPart, type SearchedSession } from "./reading";
@@ -95,5 +95,5 @@ function keptPart(content: Content, { literal }: SearchFilter): Content {
   if (!bytes || bytes.length <= KEPT) return content;
   const start = Math.max(0, (literal?.next(bytes, 0) ?? 0) - KEPT / 2);
   const kept = Buffer.from(bytes.subarray(start, start + KEPT));
-  return text === undefined ? { bytes: kept, decode: async () => ({ value: kept }) } : textContent(kept.toString());
+  return text === undefined ? { bytes: kept, decode: async () => ({ value: kept }) } : textPartContent(kept.toString());
 }

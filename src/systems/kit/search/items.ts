@@ -15,6 +15,8 @@ export interface Content {
   readonly bytes: Uint8Array | null;
   /** the content as text; absent if it has to be decoded first */
   readonly text?: string;
+  /** see `SearchedItem.isPart` */
+  readonly isPart?: boolean;
   decode(signal: AbortSignal): Promise<DecodedContent>;
 }
 
@@ -26,6 +28,8 @@ export const textContent = (text: string): Content => ({
   decode: async () => ({ value: text }),
 });
 
+export const textPartContent = (text: string): Content => ({ ...textContent(text), isPart: true });
+
 /** A key or a file as a filter sees it. */
 export function namedItem(key: Uint8Array, content: Content, signal: AbortSignal): SearchedItem {
   let decoding: Promise<DecodedContent> | undefined;
@@ -33,6 +37,7 @@ export function namedItem(key: Uint8Array, content: Content, signal: AbortSignal
   return {
     key,
     value: content.bytes,
+    isPart: content.isPart,
     headers: [],
     facts: new Map(),
     text: (role) => (role === "key" ? nameText(key) : content.text),

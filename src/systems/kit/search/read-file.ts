@@ -20,7 +20,7 @@ import { type ByteSource, bytesSource, type Table } from "../../../decoders/tabl
 import { parsePartitionFolder } from "../../../decoders/tables/directory/conventions";
 import { encodingNamed } from "../../../decoders/text-options";
 import { openDocumentSource } from "../document-source";
-import { type Content, textContent } from "./items";
+import { type Content, textPartContent } from "./items";
 import { type Chunk, documentChunk, readText } from "./read-text";
 import { readValue } from "./read-value";
 import { PART_BYTES, type Part, type Reading } from "./reading";
@@ -70,7 +70,7 @@ export async function readFile(reading: Reading, first: DocumentPart, signal: Ab
 /** Adds a copy of the text with CSV's doubled quotes unescaped, because people search for what a cell shows. */
 function withUnescapedQuotes({ contents, next, ...part }: Part): Part {
   const unescaped = contents.flatMap((content) =>
-    content.text?.includes('""') ? [textContent(content.text.replaceAll('""', '"'))] : [],
+    content.text?.includes('""') ? [textPartContent(content.text.replaceAll('""', '"'))] : [],
   );
   return {
     ...part,

@@ -5,7 +5,7 @@ import { gap } from "../../../core/coverage";
 import { text } from "../../../core/text";
 import { detectEncoding } from "../../../decoders/tables/text/encoding";
 import { withoutCutCharacter } from "../document-part";
-import { textContent } from "./items";
+import { textPartContent } from "./items";
 import { PART_BYTES, type Part, type Reading } from "./reading";
 
 /** characters of a part that are searched again with the next one, for a match that spans both */
@@ -54,7 +54,7 @@ export function readText(first: Chunk, encoding?: string): Part {
     if (detected) streams.unshift(new TextStream(detected, streams[0]?.tail));
     rest = all.subarray(whole.length);
     return {
-      contents: streams.map((stream) => textContent(stream.push(whole))),
+      contents: streams.map((stream) => textPartContent(stream.push(whole))),
       bytes: bytes.length,
       at,
       gaps: isOther && !detected ? [UNKNOWN_ENCODING] : [],

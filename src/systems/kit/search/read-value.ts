@@ -100,6 +100,7 @@ function readSeparately(reading: Reading, documentPart: DocumentPart, problem?: 
 
 const withProblem = (content: Content, problem: Text): Content => ({
   ...content,
+  isPart: true,
   decode: async (signal) => ({ ...(await content.decode(signal)), problem }),
 });
 

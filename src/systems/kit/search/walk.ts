@@ -93,6 +93,10 @@ export class Walk {
   private names = 0;
   /** the number and size of the readable contents, and how much of them was read */
   private readonly readable = { count: 0, bytes: 0, read: 0, readBytes: 0 };
+  /** the number of contents that need no reading because their name matches, and of those that were read with gaps */
+  private matchedByName = 0;
+  private readWithGaps = 0;
+  private hasFiles = false;
   private scanning: Text | undefined;
   private hasAsked = false;
   private isOver = false;
@@ -246,6 +250,8 @@ export class Walk {
         continue;
       }
       this.names++;
+      this.hasFiles ||= node.tabular === true && node.readable;
+      if (found !== undefined && node.readable && !this.options.repeats?.(node)) this.matchedByName++;
       if (found !== undefined) this.hits.push(hitAt(node, found, namedItem(name, NO_CONTENT, signal)));
       else if (isContent) {
         this.readable.count++;
@@ -266,6 +272,7 @@ export class Walk {
       const found = !filter.matchesName || lacksLiteral(at) ? undefined : matchName(filter, names.at(at));
       if (found !== undefined) {
         const name = new Uint8Array(names.at(at));
+        this.matchedByName++;
         this.hits.push({ address: child(top, name), found, item: namedItem(name, NO_CONTENT, signal) });
       } else if (names.size(at) < LONG_NAME) this.readable.count++;
       else this.skip({ address: child(top, names.at(at)) }, [LONG_NAMES]);
@@ -352,6 +359,7 @@ export class Walk {
     this.readable.readBytes += content.bytes - before;
     if (!content.isDone) return;
     this.readable.read++;
+    if (content.gaps.length) this.readWithGaps++;
     this.skip(content.node, content.gaps);
   }
 
@@ -373,12 +381,38 @@ export class Walk {
   private progress(): Text {
     const { scanning, names, readable, reads } = this;
     if (scanning) return scanning;
-    if (reads === "names") return text("Names: {0}", count(names));
-    const { read, count: all, readBytes } = readable;
-    // Files that are read as tables report no bytes.
-    if (read > 0 && readBytes === 0) return text("Names: {0}, contents: {1} of {2}", ...[names, read, all].map(count));
-    return text("Names: {0}, contents: {1} of {2} ({3})", count(names), count(read), count(all), size(readBytes));
+    if (reads === "names") return names === 1 ? text("Searched 1 name") : text("Searched {0} names", count(names));
+    const searched = formatSearched(
+      this.hasFiles ? "files" : this.options.keys ? "keys" : "items",
+      readable.read - this.readWithGaps + this.matchedByName,
+      readable.count + this.matchedByName,
+    );
+    // The size shows progress within a large file. Files that are read as tables report no bytes.
+    return this.isOver || !readable.readBytes ? searched : text("{0} ({1})", searched, size(readable.readBytes));
   }
+}
+
+/** "Searched 34 files", or "Searched 12 of 34 files". */
+function formatSearched(unit: "files" | "keys" | "items", searched: number, total: number): Text {
+  const [some, all] = [count(searched), count(total)];
+  const [one, whole, part] = {
+    files: [
+      text("Searched 1 file"),
+      text("Searched {0} files", all),
+      text("Searched {0} of {1} files", some, all),
+    ] as const,
+    keys: [
+      text("Searched 1 key"),
+      text("Searched {0} keys", all),
+      text("Searched {0} of {1} keys", some, all),
+    ] as const,
+    items: [
+      text("Searched 1 item"),
+      text("Searched {0} items", all),
+      text("Searched {0} of {1} items", some, all),
+    ] as const,
+  }[unit];
+  return searched < total ? part : total === 1 ? one : whole;
 }
 
 /** Why one folder or content cannot be read. Throws if the step has to end, because the server does not respond. */

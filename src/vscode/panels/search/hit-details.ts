@@ -4,9 +4,10 @@ import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { count, type LocaleContext, size, type Text, text, timestamp, verbatim } from "../../../core/text";
 import { getParts } from "../../../observer/search/hit-parts";
 import type { Section } from "../../../webview/panel/protocol";
+import { compileHighlight } from "../../../webview/panel/search/highlight";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
-import { compileHighlight, listActions, matchedLine } from "./hit-rows";
+import { listActions, matchedLine } from "./hit-rows";
 import type { LocationsSnapshot } from "./panel-search";
 
 const formatValue = (value: Decoded): string => (typeof value === "string" ? value : decodedJson(value));
@@ -26,8 +27,7 @@ function aroundMatch(content: string, wanted: LocationsSnapshot["wanted"]): stri
 export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: LocationsSnapshot["wanted"]): Details {
   const write = new TableWriter(reader);
   const { item, time: at, outcome, file } = hit;
-  const { key = null, value = null, headers = [] } = getParts(hit) ?? {};
-  const fact = (name: string) => (item.facts.has(name) ? verbatim(String(item.facts.get(name))) : undefined);
+  const { key = null, value = null, headers = [], jsonError } = getParts(hit) ?? {};
   const code = (id: string, title: Text, of: Decoded): Section => write.code(id, title, formatValue(of));
   const problems = (["key", "value"] as const).flatMap((role) => item.problem(role) ?? []);
   const isRecord = item.facts.has("offset");
@@ -38,10 +38,11 @@ export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: Locat
       : name,
     actions: listActions(hit),
     sections: [
+      ...(jsonError
+        ? [{ kind: "sentences", id: "json", lines: [{ text: write.say(jsonError), tone: "warning" }] } as const]
+        : []),
       write.facts("facts", [
         [text("Time"), at === undefined ? undefined : timestamp(at)],
-        [text("Partition"), fact("partition")],
-        [text("Offset"), fact("offset")],
         [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
         [text("Found"), isRecord || !hit.found ? undefined : verbatim(matchedLine(hit, wanted))],
         [text("Row"), file?.row === undefined ? undefined : count(file.row + 1)],
@@ -77,6 +78,7 @@ export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: Locat
               kind: "facts",
               id: "headers",
               title: write.say(text("Headers")),
+              showsMatches: true,
               facts: headers.map(([label, content]) => ({
                 label,
                 value: typeof content === "string" ? content : decodedLine(content, 2_000),

@@ -1,18 +1,19 @@
-import { shownPath } from "../../../core/address";
+import { type Address, shownPath } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { SearchHit } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
-import { count, type LocaleContext, type Text, text, timestamp } from "../../../core/text";
+import { type LocaleContext, type Text, text, timestamp } from "../../../core/text";
 import { parseField } from "../../../features/search/fields";
 import { hitId } from "../../../features/search/running-search";
 import { readParts } from "../../../observer/search/hit-parts";
 import { type Cell, FIELD, type Row } from "../../../webview/panel/protocol";
+import { compileHighlight } from "../../../webview/panel/search/highlight";
 import type { FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
 import type { LocationsSnapshot } from "./panel-search";
-import { searchView } from "./search-view";
+import { searchView, summarizeHits } from "./search-view";
 
 /** characters of a value in a cell */
 const MAX_CELL_LENGTH = 400;
@@ -27,15 +28,23 @@ export const listActions = ({ item }: SearchHit): readonly string[] =>
 export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: LocationsSnapshot): FrameParts {
   const write = new TableWriter(reader);
   const send = { id: "send", label: write.say(text("Send Again…")), icon: "export" };
-  const isUnfinished = snapshot?.locations.some(({ state, canContinue }) => canContinue || state === "searching");
+  const hasSeveralLocations = (snapshot?.locations.length ?? 0) > 1;
+  const position = { grow: 0, align: "end", optional: true, essential: true } as const;
   return {
     searches: true,
     readsOnce: true,
     columns: [
       write.column("time", text("Time"), { grow: 0, minWidth: 190, optional: true }),
-      write.column("place", text("Location"), { grow: 3, minWidth: 110 }),
-      write.column("key", text("Key"), { grow: 2, minWidth: 100, essential: true }),
-      write.column("value", text("Value"), { grow: 8, minWidth: 200, essential: true }),
+      write.column("place", text("Location"), {
+        grow: 3,
+        minWidth: 110,
+        optional: true,
+        essential: hasSeveralLocations,
+      }),
+      write.column("partition", text("Partition"), { ...position, minWidth: 80 }),
+      write.column("offset", text("Offset"), { ...position, minWidth: 64 }),
+      write.column("key", text("Key"), { grow: 2, minWidth: 100, essential: true, showsMatches: true }),
+      write.column("value", text("Value"), { grow: 8, minWidth: 200, essential: true, showsMatches: true }),
     ],
     actions: [
       { id: "open", label: write.say(text("Open Document")), icon: "go-to-file", isDefault: true },
@@ -46,8 +55,16 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
       { id: "copyAddress", label: write.say(text("Copy Address")), icon: "link" },
     ],
     ...(mayEdit ? { allActions: [{ ...send, label: write.say(text("Send All Again…")) }] } : {}),
-    noRows: write.say(isUnfinished ? text("No match so far.") : text("No results found.")),
+    noRows: write.say(explainNoRows(snapshot?.locations ?? [])),
   };
+}
+
+function explainNoRows(locations: LocationsSnapshot["locations"]): Text {
+  if (locations.some(({ state, canContinue }) => canContinue || state === "searching")) return text("No match so far.");
+  const live = locations.filter((location) => location.live);
+  if (!live.length) return text("No results found.");
+  // A subscription has no stored range.
+  return live.some(({ searched }) => searched.length) ? text("Waiting for records…") : text("Waiting for messages…");
 }
 
 export async function searchTable(snapshot: LocationsSnapshot, { reader, choices }: RowView): Promise<Table> {
@@ -55,14 +72,14 @@ export async function searchTable(snapshot: LocationsSnapshot, { reader, choices
   const { hits, takenAt, locations, wanted } = snapshot;
   const { fields = [] } = choices.search ?? {};
   const formatLocation = (hit: SearchHit) => `${hit.address.connection} › ${locationName(hit)}`;
+  const onlyLocation = locations.length === 1 ? locations[0]?.address : undefined;
+  const highlight = compileHighlight(wanted);
   const rows: Row[] = [];
   const slice = new TimeSlice();
   for (const hit of hits) {
     rows.push(await buildRow(hit, write, fields));
     if (slice.isOver) await slice.next(new AbortController().signal);
   }
-  const found = foundText(hits);
-  const dropped = locations.reduce((sum, location) => sum + location.dropped, 0);
   return {
     rows,
     facets:
@@ -70,7 +87,7 @@ export async function searchTable(snapshot: LocationsSnapshot, { reader, choices
         ? [write.facet("place", text("Location"), { rows: hits, getValues: (hit) => [formatLocation(hit)] })]
         : [],
     takenAt,
-    summary: write.say(dropped ? text("{0}, older ones dropped: {1}", found, count(dropped)) : found),
+    summary: write.say(summarizeHits(snapshot)),
     search: await searchView(snapshot, write),
     missing: locations.flatMap(({ searched }) =>
       searched.flatMap(({ what, problem }) =>
@@ -81,20 +98,21 @@ export async function searchTable(snapshot: LocationsSnapshot, { reader, choices
 
   async function buildRow(hit: SearchHit, write: TableWriter, fields: readonly string[]): Promise<Row> {
     const { item, time: at, outcome } = hit;
-    const { key, value } = await readParts(item);
-    const where = [locations.length > 1 ? formatLocation(hit) : locationName(hit), item.facts.get("offset")]
-      .filter((part) => part !== undefined)
-      .join("@");
+    const { key, value, jsonError } = await readParts(item);
+    const where = onlyLocation ? nameWithin(onlyLocation, hit) : formatLocation(hit);
     const shownValue = item.value ? formatCell(item.text("value") ?? value) : undefined;
+    const warning = jsonError ? write.say(jsonError) : undefined;
+    const offset = String(item.facts.get("offset") ?? "");
     const cells: Record<string, Cell> = {
       time: at === undefined ? write.muted() : write.cell(timestamp(at), { sort: at }),
-      place: { text: where, sort: where.replace(/\d+/g, (digits) => digits.padStart(20, "0")) },
+      place: where,
+      partition: String(item.facts.get("partition") ?? ""),
+      offset,
       key: item.key ? formatCell(item.text("key") ?? key) : write.muted(),
-      // What was found may stand far behind the beginning.
       value:
         shownValue === undefined
           ? write.muted(item.facts.size ? text("null") : undefined)
-          : withMatch(shownValue, matchedLine(hit, wanted)),
+          : buildValueCell(withMatch(shownValue, matchedLine(hit, wanted)), highlight, warning),
     };
     for (const field of fields) {
       const { values: all } = await parseField(field).read(item);
@@ -104,24 +122,28 @@ export async function searchTable(snapshot: LocationsSnapshot, { reader, choices
     }
     if (outcome === "aborted") {
       const title = write.say(text("Part of an aborted transaction"));
-      cells.place = { text: where, tone: "warning", title };
+      cells.offset = { text: offset, tone: "warning", title };
     }
     return {
       id: hitId(hit),
       cells,
       actions: listActions(hit),
+      ...(warning ? { tone: "warning" } : {}),
       ...(locations.length > 1 ? { facets: { place: [formatLocation(hit)] } } : {}),
     };
   }
 }
 
-/** A key or a file is one hit, however often it matches. */
-function foundText(hits: readonly SearchHit[]): Text {
-  const number = count(hits.length);
-  if (hits.every(({ item }) => item.facts.size > 0)) return text("Found: {0}", number);
-  return hits.every(({ file }) => file)
-    ? text("Files with a match: {0} (first match of each)", number)
-    : text("Items with a match: {0} (first match of each)", number);
+/** Characters that a value's column shows at its usual width, and those that stay before a match beyond them. */
+const VISIBLE_LENGTH = 50;
+const VISIBLE_LEAD = 20;
+
+/** A value that begins shortly before its match, if the column would cut that off. */
+function buildValueCell(value: string, highlight: RegExp | undefined, warning: string | undefined): Cell {
+  const at = highlight?.exec(value)?.index ?? 0;
+  const visible = at > VISIBLE_LENGTH ? `…${value.slice(at - VISIBLE_LEAD).replace(/^\p{Cs}/u, "")}` : value;
+  if (warning) return { text: visible, tone: "warning", badge: true, title: warning };
+  return visible === value ? value : { text: visible, title: value };
 }
 
 /** characters before a match in its line */
@@ -138,19 +160,19 @@ export function matchedLine({ item, found }: SearchHit, wanted: LocationsSnapsho
   return (from > begin ? "…" : "") + formatCell(line.replace(/^\p{Cs}|\p{Cs}$/gu, ""));
 }
 
-/** Finds the searched text as it was typed; undefined if there is none. */
-export function compileHighlight(wanted: LocationsSnapshot["wanted"]): RegExp | undefined {
-  const typed = wanted?.text.trim();
-  return typed ? new RegExp(typed.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), wanted?.matchCase ? "" : "i") : undefined;
-}
-
-/** `orders/2` for a record, the folder for everything else */
+/** The topic of a record, the folder of everything else. */
 function locationName({ address, item }: SearchHit): string {
-  const topic = item.facts.get("topic");
-  if (topic !== undefined) return `${String(topic)}/${String(item.facts.get("partition"))}`;
-  return shownPath(address.path.slice(0, -1)) || "/";
+  return String(item.facts.get("topic") ?? (shownPath(address.path.slice(0, -1)) || "/"));
 }
 
+/** Like `locationName`, but empty for the topic or channel that the whole panel shows. */
+function nameWithin({ path }: Address, hit: SearchHit): string {
+  const { facts } = hit.item;
+  const isSameTopic = hit.address.path.slice(0, -2).every((segment, at) => segment === path[at]);
+  return (facts.has("topic") ? isSameTopic : facts.size > 0) ? "" : locationName(hit);
+}
+
+/** The match instead of the value, if it is far behind the beginning. */
 const withMatch = (value: string, found: string): string =>
   value.length < MAX_CELL_LENGTH || value.includes(found.replace(/^…|…$/g, "")) ? value : found;
 

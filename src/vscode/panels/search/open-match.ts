@@ -1,10 +1,10 @@
 import { Selection, type TextEditor, TextEditorRevealType, type Uri, window } from "vscode";
 import { isContinuation } from "../../../core/bytes";
 import type { SearchHit } from "../../../core/contract/search";
+import { compileHighlight } from "../../../webview/panel/search/highlight";
 import type { DocumentCache } from "../../documents/document-cache";
 import { openDocument, partUri, sourceUri, toUri } from "../../documents/uris";
 import { settings } from "../../settings";
-import { compileHighlight } from "./hit-rows";
 import type { LocationsSnapshot } from "./panel-search";
 
 /** A search reads parts of this size, and an editor's parts may be smaller. */

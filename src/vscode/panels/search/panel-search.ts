@@ -12,7 +12,7 @@ import { hiding } from "../../../features/search/hidden";
 import { inOrder, RunningSearch, type SearchPlan, type SearchSnapshot } from "../../../features/search/running-search";
 import type { MonitorState, SubscribeOptions } from "../../../features/subscription";
 import type { Sessions } from "../../../observer/sessions";
-import type { Position, Query } from "../../../webview/panel/protocol";
+import type { Choices, Position, Query } from "../../../webview/panel/protocol";
 import type { PanelSubscription } from "../kind";
 
 /** What was found in several places, and how far each of them was searched. */
@@ -32,6 +32,11 @@ interface SearchLocation {
   readonly search: RunningSearch;
 }
 
+interface PanelSearchOptions extends SubscribeOptions<LocationsSnapshot> {
+  /** Reports the first new match of a hidden panel, or the failure that ended its search. */
+  notify?(failure?: Failure): void;
+}
+
 /** The search of one panel, in one place or several. Each query replaces the one before. */
 export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   state: MonitorState<LocationsSnapshot> = { status: "waiting" };
@@ -48,13 +53,17 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   private subscription: AbortController | undefined;
   /** unlike `paused`, false if the panel is only hidden */
   private pausedByUser = false;
+  /** see `Choices.notifies` */
+  private notifies = false;
+  /** the number of live hits when the panel was hidden; undefined unless it is hidden and waits for a match */
+  private arrivedWhenHidden: number | undefined;
 
   /** @param rules expressions: what fulfils one of them is hidden */
   constructor(
     private readonly sessions: Sessions,
     private readonly address: Address,
     private readonly rules: () => readonly string[],
-    private readonly options: SubscribeOptions<LocationsSnapshot>,
+    private readonly options: PanelSearchOptions,
   ) {}
 
   search(query: Query, isRestored = false): void {
@@ -101,10 +110,23 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
     this.changed();
   }
 
+  choose({ notifies = false }: Pick<Choices, "notifies">): void {
+    this.notifies = notifies;
+  }
+
   set({ paused = this.paused, isHidden }: { readonly paused?: boolean; readonly isHidden?: boolean }): void {
     // A hidden panel stays subscribed: what is published while the user looks at the code cannot be read later.
     if (!isHidden) this.pausedByUser = paused;
     this.updateSubscription(this.query);
+    if (isHidden && this.notifies && this.query?.live && !this.paused) {
+      this.arrivedWhenHidden ??= this.countArrived();
+      return;
+    }
+    this.arrivedWhenHidden = undefined;
+    this.pause(paused);
+  }
+
+  private pause(paused: boolean): void {
     if (paused === this.paused) return;
     this.paused = paused;
     for (const { search } of this.locations) search.pause(paused);
@@ -189,6 +211,21 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
     const failure = locations.length === 1 ? locations[0]?.failure : undefined;
     const status = this.paused ? "paused" : isAny("searching") ? "searching" : isLive ? "live" : atRest;
     this.tell(failure ? { status: "failed", snapshot, failure } : { status, snapshot });
+    this.notifyOnce(locations.find((location) => location.failure)?.failure);
+  }
+
+  private countArrived(): number {
+    return this.locations.reduce((sum, { search }) => sum + search.snapshot.arrived, 0);
+  }
+
+  /** One notification each time the panel is hidden. After it, the search pauses like that of any hidden panel. */
+  private notifyOnce(failure: Failure | undefined): void {
+    if (this.arrivedWhenHidden === undefined) return;
+    const hasMatch = this.countArrived() > this.arrivedWhenHidden;
+    if (!hasMatch && !failure) return;
+    this.arrivedWhenHidden = undefined;
+    this.pause(true);
+    this.options.notify?.(hasMatch ? undefined : failure);
   }
 
   private tell(state: MonitorState<LocationsSnapshot>): void {

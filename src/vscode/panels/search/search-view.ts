@@ -13,13 +13,30 @@ import type { LocationsSnapshot } from "./panel-search";
 /** hits whose fields are offered for columns and conditions */
 const SAMPLES = 50;
 const BARS = 60;
+/** Fewer hits, or hits within a shorter time, have no distribution that a chart could show. */
+const MIN_CHART_HITS = 10;
+const MIN_CHART_SPAN_MS = 1_000;
 
 /** Only records are searched in time order; keys and files arrive in the order of their listing. */
+const areRecords = (hits: readonly SearchHit[]): boolean => hits.every(({ item }) => item.facts.has("offset"));
+
 function limitText(hits: readonly SearchHit[], order: SearchRequest["order"]): Text {
-  if (!hits.every(({ item }) => item.facts.has("offset"))) return text("Showing the first {0}.", count(hits.length));
+  if (!areRecords(hits)) return text("Showing the first {0}.", count(hits.length));
   return order === "oldest"
     ? text("Showing the oldest {0}.", count(hits.length))
     : text("Showing the newest {0}.", count(hits.length));
+}
+
+/** "9 results". If the only location has stopped at its limit, it says which ones they are. */
+export function summarizeHits({ hits, locations, order }: LocationsSnapshot): Text {
+  const number = count(hits.length);
+  let found = hits.length === 1 ? text("1 result") : text("{0} results", number);
+  if (locations.length === 1 && locations[0]?.state === "enough") {
+    if (!areRecords(hits)) found = text("First {0} results", number);
+    else found = order === "oldest" ? text("Oldest {0} results", number) : text("Newest {0} results", number);
+  }
+  const dropped = locations.reduce((sum, location) => sum + location.dropped, 0);
+  return dropped ? text("{0}, older ones dropped: {1}", found, count(dropped)) : found;
 }
 
 /** Why the hits of a place may not be all: where the search stopped, and what it skipped. */
@@ -59,7 +76,8 @@ export async function searchView(
       const { address, searched, state, progress, canContinue, origin } = location;
       let [read, all] = [0n, 0n];
       for (const { from, to, of = 0n } of searched) [read, all] = [read + to - from, all + of];
-      const reason = locationWarning(location, order);
+      // The summary has the limit of a single location, and the strip below it has the failure.
+      const reason = locations.length === 1 ? location.why : locationWarning(location, order);
       const path = shownPath(address.path);
       return {
         id: formatAddress(address),
@@ -98,9 +116,10 @@ const DAY = 86_400_000;
 
 function histogram(hits: readonly SearchHit[]): SearchView["times"] {
   const times = hits.flatMap(({ time: at }) => (at === undefined ? [] : [at]));
-  if (times.length < 2) return undefined;
+  if (times.length < MIN_CHART_HITS) return undefined;
   let [first, last] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (const at of times) [first, last] = [Math.min(first, at), Math.max(last, at)];
+  if (last - first < MIN_CHART_SPAN_MS) return undefined;
   const minStep = (last - first) / BARS;
   const step = STEPS.find((one) => one >= minStep) ?? Math.ceil(minStep / DAY) * DAY;
   const from = Math.floor(first / step) * step;

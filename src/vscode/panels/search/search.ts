@@ -3,7 +3,7 @@ import { type Address, formatAddress, parseAddress, root, shownPath } from "../.
 import type { SearchHit } from "../../../core/contract/search";
 import { Failure } from "../../../core/failure";
 import { chosenBy } from "../../../core/group-by";
-import { text } from "../../../core/text";
+import { type Text, text } from "../../../core/text";
 import { search as feature } from "../../../features/features";
 import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/running-search";
@@ -14,7 +14,7 @@ import { type Command, pickProfile, type Target } from "../../commands/command";
 import { copyValueAt } from "../../commands/copy-value";
 import { toUri } from "../../documents/uris";
 import { localize } from "../../localize";
-import { copy } from "../../notifications";
+import { copy, inform } from "../../notifications";
 import { SECTION, settings } from "../../settings";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
@@ -37,12 +37,21 @@ export function activateSearch(context: FeatureContext) {
   const { services } = context;
   const noConnection = text("No profile has a connection that can be searched yet.");
   const panels = addPanel(context, feature, {
-    kind: searchPanel(context),
+    kind: searchPanel(context, (address, failure) => void notify(address, failure).catch(context.report)),
     noConnection,
     wanted: initialChoices,
     live: { search: { ...EVERYTHING, live: true } },
   });
   const open: OpenSearch = (address, wanted) => panels.show(address, initialChoices(address, wanted));
+
+  async function notify(address: Address, failure?: Failure): Promise<void> {
+    const subject = panels.subject(address);
+    const message = failure
+      ? text("The live search of {0} has stopped. {1}", subject, failure.what)
+      : text("New match in {0}.", subject);
+    const show = l10n.t("Show");
+    if ((await inform(localize(message), show)) === show) panels.show(address);
+  }
 
   const findEverywhere: Command = async (target?: Target) => {
     const searchable = offering(feature.id, services.observer.connections());
@@ -94,20 +103,28 @@ function initialChoices({ path: [kind, group] }: Address, wanted?: string): Init
   return { search: { ...EVERYTHING, from: { kind: "group", group }, order: "oldest" } };
 }
 
-function searchPanel(context: FeatureContext): PanelKind<LocationsSnapshot> {
+function searchPanel(
+  context: FeatureContext,
+  notify: (address: Address, failure?: Failure) => void,
+): PanelKind<LocationsSnapshot> {
   const { services, reveal } = context;
   const mayEdit = () => services.observer.connections().some(({ profile }) => profile.access === "edit");
   const find = ({ hits }: LocationsSnapshot, id: string) => hits.find((hit) => hitId(hit) === id);
   return {
     id: feature.id,
     title: text("Search"),
+    titleAt,
     perAddress: true,
     gone: text("This item is not in the search results."),
     frame: (reader, address, snapshot) => ({
       ...searchFrame(reader, mayEdit(), snapshot),
       ...controlsFor(snapshot?.locations.map((location) => location.address) ?? [address]),
     }),
-    subscribe: (address, options) => new PanelSearch(services.observer, address, settings.hidden, options),
+    subscribe: (address, options) =>
+      new PanelSearch(services.observer, address, settings.hidden, {
+        ...options,
+        notify: (failure) => notify(address, failure),
+      }),
     table: searchTable,
     details: (snapshot, id, { reader }) => {
       const hit = find(snapshot, id);
@@ -137,9 +154,17 @@ function searchPanel(context: FeatureContext): PanelKind<LocationsSnapshot> {
     actOnAll: (_, ids, { hits }) => sendAgain(context, chosenBy(ids, hits, hitId)),
   };
 
+  function offerAt(location: Address) {
+    return findSystem(services.observer.connection(location)?.system ?? "")?.offers?.search;
+  }
+
+  function titleAt(address: Address, { search = EVERYTHING }: InitialChoices): Text | undefined {
+    if (!address.connection) return text("Find Everywhere");
+    const isOnlyOwn = search.places.every((location) => location === formatAddress(address));
+    return isOnlyOwn ? offerAt(address)?.titleAt?.(address, search.live) : undefined;
+  }
+
   function controlsFor(locations: readonly Address[]): Pick<FrameParts, "withoutRange" | "withoutLive"> {
-    const offerAt = (location: Address) =>
-      findSystem(services.observer.connection(location)?.system ?? "")?.offers?.search;
     return {
       withoutRange: !locations.some((location) => offerAt(location)?.hasTimes),
       withoutLive: !locations.some((location) => offerAt(location)?.follows?.(location)),

@@ -1,6 +1,7 @@
+import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { Icon } from "../../shared/controls";
-import { figure } from "../../shared/text";
+import { figure, fill } from "../../shared/text";
 import { moment, tick } from "../format";
 import { usePanel } from "../hooks";
 import type { PanelModel } from "../model";
@@ -9,26 +10,58 @@ import { EVERYTHING } from "./choices";
 
 interface ProgressProps {
   readonly model: PanelModel;
-  readonly search: SearchView;
+  /** "9 results" */
+  readonly summary: string;
+  /** absent until the search has begun */
+  readonly search: SearchView | undefined;
+  /** what stands at the end of the status line */
+  readonly children: ComponentChildren;
 }
 
-/** What was read in each place, why the search has stopped, and the way on. */
-export function SearchProgress({ model, search: { locations, speed, hidden, times, isExpression } }: ProgressProps) {
+const isComplete = ({ state, why }: SearchedLocation): boolean => state === "complete" && !why;
+
+/**
+ * The status line: what was found and read, why the search has stopped, and how to continue. Of several locations, those
+ * that have stopped early or skipped something always have a line of their own, and the others on request.
+ */
+export function SearchProgress({ model, summary, search, children }: ProgressProps) {
+  const { words, locale } = usePanel();
+  const [isExpanded, setExpanded] = useState(false);
+  const { locations = [], speed, hidden, times, isExpression } = search ?? {};
+  const only = locations.length === 1 ? locations[0] : undefined;
+  const listed = only ? [] : locations.filter(({ why, canContinue }) => isExpanded || why || canContinue);
+  const [complete, all] = [figure(locations.filter(isComplete).length, locale), figure(locations.length, locale)];
   return (
     <>
+      <div class="tools search-status">
+        <div class="search-state">
+          {only && needsAttention(only) ? <Icon name={chooseIcon(only)} /> : null}
+          <h1>{summary}</h1>
+          {only ? <LocationProgress model={model} location={only} /> : null}
+          {locations.length > 1 ? (
+            <button type="button" class="link" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+              <Icon name={isExpanded ? "chevron-down" : "chevron-right"} />
+              {complete === all ? fill(words.searchedAll, all) : fill(words.searchedSome, complete, all)}
+            </button>
+          ) : null}
+          {speed ? <span class="muted">{` · ${speed}`}</span> : null}
+          {hidden ? <span class="muted">{` · ${hidden}`}</span> : null}
+        </div>
+        <div class="tools-end">{children}</div>
+      </div>
+      {listed.length ? (
+        <ul class="search-progress">
+          {listed.map((location) => (
+            <li key={location.id} class="search-state">
+              <Icon name={chooseIcon(location)} />
+              <strong>{location.label}</strong>
+              <LocationProgress model={model} location={location} isNamed />
+            </li>
+          ))}
+        </ul>
+      ) : null}
       {isExpression ? <ConditionHint model={model} /> : null}
       {times ? <Histogram model={model} times={times} /> : null}
-      <ul class="search-progress">
-        {locations.map((location) => (
-          <LocationLine
-            key={location.id}
-            location={location}
-            name={locations.length > 1 ? location.label : undefined}
-            onContinue={() => model.post({ type: "more", location: location.id })}
-          />
-        ))}
-      </ul>
-      {speed || hidden ? <p class="tools muted">{[speed, hidden].filter(Boolean).join(" · ")}</p> : null}
     </>
   );
 }
@@ -50,32 +83,41 @@ function ConditionHint({ model }: { readonly model: PanelModel }) {
   );
 }
 
-interface LocationLineProps {
-  readonly location: SearchedLocation;
-  /** absent if there is only one place */
-  readonly name?: string;
-  readonly onContinue: () => void;
-}
-
 const ICONS = { searching: "search", enough: "info", paused: "info", complete: "ok", failed: "error" } as const;
 
-function LocationLine({ location, name, onContinue }: LocationLineProps) {
+const needsAttention = ({ state, why }: SearchedLocation): boolean => state === "paused" || why !== undefined;
+
+/** A gap that continuing would not close is a warning. */
+const chooseIcon = (location: SearchedLocation): string =>
+  needsAttention(location) && !location.canContinue ? "warning" : ICONS[location.state];
+
+interface LocationProps {
+  readonly model: PanelModel;
+  readonly location: SearchedLocation;
+  /** true if there are several, whose buttons must be told apart */
+  readonly isNamed?: boolean;
+}
+
+function LocationProgress({ model, location, isNamed }: LocationProps) {
   const { words } = usePanel();
-  const { state, text, progress, why, canContinue } = location;
+  const { id, state, text, progress, why, canContinue } = location;
   const label = state === "enough" ? words.loadMore : words.searchOn;
   return (
-    <li class="tools">
-      <Icon name={state === "paused" && !canContinue ? "warning" : ICONS[state]} />
-      {name ? <strong>{name}</strong> : null}
-      <span class="muted">{text && why ? `${text} ·` : text}</span>
+    <>
+      {text ? <span class="muted">{` · ${text}`}</span> : null}
       {progress === undefined || state !== "searching" ? null : <progress value={progress} aria-label={text} />}
-      {why ? <span>{why}</span> : null}
+      {why ? <span>{` · ${why}`}</span> : null}
       {canContinue ? (
-        <button type="button" class="button secondary" aria-label={name && `${label}: ${name}`} onClick={onContinue}>
+        <button
+          type="button"
+          class="button secondary"
+          aria-label={isNamed ? `${label}: ${location.label}` : undefined}
+          onClick={() => model.post({ type: "more", location: id })}
+        >
           {label}
         </button>
       ) : null}
-    </li>
+    </>
   );
 }
 

@@ -9,10 +9,13 @@ import { Failure, type FailureCode } from "../../../../src/core/failure";
 import { verbatim } from "../../../../src/core/text";
 import { createDecoder } from "../../../../src/decoders/decode";
 import type { DecodeRules } from "../../../../src/decoders/rule";
+import { compileFilter } from "../../../../src/features/search/filter";
+import { readParts } from "../../../../src/observer/search/hit-parts";
 import { partOfBytes } from "../../../../src/systems/kit/document-part";
 import { MAX_VALUE_BYTES } from "../../../../src/systems/kit/search/read-value";
 import { PART_BYTES, type SearchedSession } from "../../../../src/systems/kit/search/reading";
 import { WalkSearch } from "../../../../src/systems/kit/search/walk-search";
+import { NEVER, say } from "../../../support/session";
 import { searchAll } from "./search-all";
 
 const ROOT = root("p", "store");
@@ -90,6 +93,28 @@ const search = (contents: Record<string, string | Buffer>, query: SearchQuery, s
     ROOT,
     query,
   );
+
+describe("the results of a search through names and contents", () => {
+  it("count the files that were searched, including those found by name, and not those that were skipped", async () => {
+    const entries = ["needle", "a", "b"].map((name) => ({ name, content: Buffer.from("hay") }));
+    const progress = async (...more: Entry[]) =>
+      say((await searchAll(searchIn([...entries, ...more], { tabular: true }), ROOT, { text: "needle" })).progress);
+    assert.equal(await progress(), "Searched 3 files");
+    assert.equal(await progress({ name: "c", content: Buffer.from("hay"), fault: "denied" }), "Searched 3 of 4 files");
+  });
+
+  it("mark invalid JSON, but not JSON of which only a part was read or kept", async () => {
+    const findError = async (json: string, store?: Store) => {
+      const source = searchIn([{ name: "key", content: Buffer.from(json) }], store);
+      const { hits } = await source.search(ROOT, { filter: compileFilter({ text: "needle" }), limit: 1 }, NEVER);
+      return say((await readParts(hits[0]?.item ?? assert.fail("no hit"))).jsonError);
+    };
+    const long = JSON.stringify({ id: "needle", rest: "x".repeat(100_000) });
+    assert.equal(await findError('{"id":"needle","n":NaN}'), "Not valid JSON at character 20");
+    assert.equal(await findError(long), say(undefined));
+    assert.equal(await findError(long, { partSize: 1_000 }), say(undefined));
+  });
+});
 
 describe("the coverage of a search through names and contents", () => {
   it("equals a plain scan or counts what it skipped, for any data, page size and fault", async () => {

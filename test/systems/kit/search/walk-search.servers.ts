@@ -70,7 +70,7 @@ describe("a search through names and contents", () => {
   it("looks below a prefix only, and says how much that was", async () => {
     const { names, progress } = await findAll(redis, below(0, "hay:"), { text: "straw 2999" });
     assert.deepEqual(names, ["hay:2999"]);
-    assert.match(progress, /^Names: 3,000, contents: 3,000 of 3,000/);
+    assert.equal(progress, "Searched 3,000 keys");
   });
 
   it("takes an exact key from the names alone", async () => {

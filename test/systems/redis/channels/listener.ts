@@ -12,6 +12,8 @@ import { say } from "../../../support/session";
 /** The search of a panel at an address, without the editor. It starts with Live on. */
 export class Listener {
   readonly panel: PanelSearch;
+  /** "match", or the message of a failure */
+  readonly notifications: string[] = [];
 
   /** @param session can be replaced, as the pool does after a loss */
   constructor(
@@ -23,6 +25,7 @@ export class Listener {
     this.panel = new PanelSearch(new Sessions({ run } as SessionPool), address, () => [], {
       intervalMs: 1_000,
       listener: () => {},
+      notify: (failure) => this.notifications.push(failure?.message ?? "match"),
     });
     this.search(choices);
   }

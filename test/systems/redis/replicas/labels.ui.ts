@@ -85,7 +85,7 @@ describe("the label of a replica's answer", () => {
   it("is in a search", async () => {
     await workbench.runCommand("View: Close All Editors");
     await view.menu(DATABASE, "Search…");
-    await inPanel("", " · Names: 4");
+    await inPanel("", " · Searched 4 ");
     await workbench.picture("replica-search");
     await afterCopy("\\d+ lines");
   });

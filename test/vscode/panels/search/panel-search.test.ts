@@ -1,10 +1,14 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { root } from "../../../../src/core/address";
+import { type Address, child, root } from "../../../../src/core/address";
+import type { SearchRequest } from "../../../../src/core/contract/search";
 import { coverageOf, IN_PROGRESS } from "../../../../src/core/coverage";
 import { Failure } from "../../../../src/core/failure";
 import { verbatim } from "../../../../src/core/text";
+import { namedItem, textContent } from "../../../../src/systems/kit/search/items";
 import { parsePartitions, parsePosition } from "../../../../src/vscode/panels/search/panel-search";
+import { eventually } from "../../../support/eventually";
+import { NEVER } from "../../../support/session";
 import { Listener } from "../../../systems/redis/channels/listener";
 
 describe("a search that fails when it is continued", () => {
@@ -33,6 +37,59 @@ describe("a search that fails when it is continued", () => {
     assert.ok(readAt);
     assert.equal(listener.panel.state.snapshot?.takenAt, readAt);
     listener.panel.dispose();
+  });
+});
+
+describe("a hidden live search", () => {
+  /** A search whose polls return what is put into `waiting`. The first result is there before it is hidden. */
+  async function hide(notifies: boolean) {
+    const waiting: (string | Failure)[] = ["before"];
+    const search = async (address: Address, { follow }: SearchRequest) => {
+      const hits = (follow ? waiting.splice(0) : []).map((name) => {
+        if (typeof name !== "string") throw name;
+        const item = namedItem(Buffer.from(name), textContent("x"), NEVER);
+        return { address: child(address, name), found: name, item };
+      });
+      const step = {
+        hits,
+        searched: [],
+        progress: verbatim(""),
+        coverage: coverageOf(0),
+        read: { records: 0, bytes: 0 },
+      };
+      return follow ? { ...step, state: "atEnd", cursor: "1" } : { ...step, state: "complete" };
+    };
+    const listener = new Listener({ search: { search } } as never, root("p", "redis"));
+    await listener.hears("before x");
+    const { panel, notifications } = listener;
+    panel.choose({ notifies });
+    panel.set({ paused: true, isHidden: true });
+    const notified = (count: number) =>
+      eventually(`${count} notifications`, async () => notifications.length === count);
+    return { listener, panel, notifications, waiting, notified };
+  }
+
+  it("pauses unless it is to notify", async () => {
+    const { panel } = await hide(false);
+    assert.equal(panel.state.status, "paused");
+    panel.dispose();
+  });
+
+  it("notifies once each time it is hidden, and loses nothing", async () => {
+    const { listener, panel, notifications, waiting, notified } = await hide(true);
+    assert.deepEqual(notifications, []);
+    waiting.push("first", "second");
+    await notified(1);
+    assert.equal(panel.state.status, "paused");
+    waiting.push("third");
+    panel.set({ paused: false });
+    await listener.hears("before x", "first x", "second x", "third x");
+    assert.deepEqual(notifications, ["match"]);
+    panel.set({ paused: true, isHidden: true });
+    waiting.push(new Failure({ code: "refused", what: verbatim("Refused.") }));
+    await notified(2);
+    assert.deepEqual(notifications, ["match", "Refused."]);
+    panel.dispose();
   });
 });
 

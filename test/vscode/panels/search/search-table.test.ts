@@ -1,0 +1,89 @@
+import assert from "node:assert/strict";
+import { type Address, child, root } from "../../../../src/core/address";
+import type { SearchHit } from "../../../../src/core/contract/search";
+import type { Decoded } from "../../../../src/core/decoded";
+import { english } from "../../../../src/core/text";
+import type { SearchSnapshot } from "../../../../src/features/search/running-search";
+import { namedItem, textContent } from "../../../../src/systems/kit/search/items";
+import { searchFrame, searchTable } from "../../../../src/vscode/panels/search/hit-rows";
+import type { LocationsSnapshot } from "../../../../src/vscode/panels/search/panel-search";
+import { cellText } from "../../../../src/webview/panel/lines";
+import { NEVER } from "../../../support/session";
+import { choices } from "../../../webview/panel/example";
+
+const at = (...path: string[]): Address => path.reduce((parent, name) => child(parent, name), root("p", "kafka"));
+const TOPIC = at("topics", "orders");
+
+function record(offset: number, value = "{}", time = 0): SearchHit {
+  const facts = new Map<string, Decoded>([
+    ["topic", "orders"],
+    ["partition", 2],
+    ["offset", BigInt(offset)],
+  ]);
+  const item = Object.assign(namedItem(Buffer.from("k"), textContent(value), NEVER), { facts });
+  return { address: at("topics", "orders", "2", `${offset}`), time, found: value, item };
+}
+
+function snapshot(
+  hits: readonly SearchHit[],
+  more: Partial<SearchSnapshot & { address: Address }> = {},
+): LocationsSnapshot {
+  const read = { dropped: 0, arrived: 0, records: 0, bytes: 0, spent: 0 };
+  const location = { address: TOPIC, hits, searched: [], state: "complete", canContinue: false, live: false } as const;
+  return { takenAt: 0, hits, hidden: 0, locations: [{ ...location, ...read, ...more }] };
+}
+
+const table = (shown: LocationsSnapshot) => searchTable(shown, { reader: english(), connection: TOPIC, choices });
+
+describe("the table of a search", () => {
+  it("has the partition and offset of a record, and its topic only if the panel may show others", async () => {
+    const position = async (address: Address) => {
+      const cells = (await table(snapshot([record(1042)], { address }))).rows[0]?.cells;
+      return [cells?.place, cells?.partition, cells?.offset];
+    };
+    assert.deepEqual(await position(TOPIC), ["", "2", "1042"]);
+    assert.deepEqual(await position(at("groups", "orders")), ["orders", "2", "1042"]);
+  });
+
+  it("states its limit once", async () => {
+    const { summary, search } = await table(snapshot([record(1), record(2)], { state: "enough", canContinue: true }));
+    assert.deepEqual([summary, search?.locations[0]?.why], ["Newest 2 results", undefined]);
+  });
+
+  it("has a chart only for many records at different times", async () => {
+    const hasChart = async (length: number, stepMs: number) => {
+      const hits = Array.from({ length }, (_, n) => record(n, "{}", n * stepMs));
+      return (await table(snapshot(hits))).search?.times !== undefined;
+    };
+    assert.deepEqual(
+      [await hasChart(200, 0), await hasChart(200, 4), await hasChart(3, 60_000)],
+      [false, false, false],
+    );
+    assert.equal(await hasChart(200, 1_000), true);
+  });
+
+  it("begins a value shortly before a match that its column would cut off", async () => {
+    const hits = [record(1, `${"x".repeat(200)}needle`), record(2, "a needle")];
+    const { rows } = await table({ ...snapshot(hits), wanted: { text: "NEEDLE", matchCase: false } });
+    assert.deepEqual(
+      rows.map(({ cells }) => cellText(cells.value)),
+      [`…${"x".repeat(20)}needle`, "a needle"],
+    );
+  });
+
+  it("marks only the rows with invalid JSON", async () => {
+    const { rows } = await table(snapshot(['{"n":NaN}', '{"n":1}', "[INFO] x"].map((value, n) => record(n, value))));
+    assert.deepEqual(
+      rows.map(({ tone }) => tone),
+      ["warning", undefined, undefined],
+    );
+  });
+
+  it("says what a live search waits for", () => {
+    const searched = [{ what: "orders/2", address: TOPIC, from: 0n, to: 0n }];
+    const noRows = (more: Partial<SearchSnapshot>) => searchFrame(english(), false, snapshot([], more)).noRows;
+    assert.equal(noRows({ searched }), "No results found.");
+    assert.equal(noRows({ searched, live: true }), "Waiting for records…");
+    assert.equal(noRows({ searched, live: true, state: "searching" }), "No match so far.");
+  });
+});
