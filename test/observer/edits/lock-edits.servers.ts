@@ -117,7 +117,7 @@ describe("the edits of a lock", () => {
     for (const [typed, message] of [
       ["10 s", /a lock is never shortened/],
       ["0", /a lock is never shortened/],
-      ["none", /must look like 90s, .*1500ms$/],
+      ["none", /Enter a duration such as 90s, .*1500ms\.$/],
       ["31d", /at most 30 d/],
       ["99999 h", /at most 30 d/],
     ] as const) {

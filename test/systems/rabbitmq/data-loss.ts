@@ -268,7 +268,7 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
       "priority: 256",
       "delivery_mode: 3",
       "timestamp: 1767225600000",
-      "expiration: 5m",
+      "expiration: 5M",
       "type: a; type: b",
       `type: ${"茶".repeat(86)}`,
     ])

@@ -62,7 +62,7 @@ describe("edits of ZooKeeper", () => {
       /^\/app\/n-\d{10} was/,
     );
     await apply(await plan("create", ["app"], { name: "box", life: "container" }));
-    await apply(await plan("create", ["app"], { name: "short", life: "ttl", ttl: "3600" }));
+    await apply(await plan("create", ["app"], { name: "short", life: "ttl", ttl: "1 hour" }));
     // Only the log of the server tells them from other znodes.
     const log = (await transactions(server)).map(({ type }) => type);
     for (const type of ["createContainer", "createTTL"]) assert.ok(log.includes(type), type);

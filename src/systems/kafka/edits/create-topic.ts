@@ -7,6 +7,7 @@ import { arePairs, type Pair, parsePairs } from "../../kit/pairs";
 import { addressIn } from "../call-context";
 import { isLed } from "../client/metadata";
 import { type Fields, MalformedError, type Struct } from "../client/protocol/schema";
+import { parseSetting, settingExamples } from "./config/setting-values";
 import {
   askController,
   type KafkaEditContext,
@@ -30,7 +31,7 @@ export const topicCreation: KafkaEditKind = {
     const partitions = Number(checked(answers, INPUTS, "partitions") || DEFAULT);
     const replicas = Number(checked(answers, INPUTS, "replicas") || DEFAULT);
     const parsed = parsePairs(checked(answers, INPUTS, "config"), "=");
-    const config = arePairs(parsed) ? parsed : [];
+    const config = arePairs(parsed) ? parsed.map(convertUnits) : [];
     const topic = { name, partitions, replicas, config };
     const planned = await create(context, topic, true).catch((error: unknown) => {
       throw error instanceof UncertainFailure ? error.failure : error;
@@ -90,11 +91,11 @@ const INPUTS: readonly EditInput[] = [
     name: "config",
     type: "text",
     label: text("Settings"),
-    help: text("For example “{0}”.", "retention.ms=86400000; cleanup.policy=compact"),
+    help: text("For example “{0}”.", "retention.ms=3 days; cleanup.policy=compact"),
     optional: true,
     check(answer) {
       const parsed = parsePairs(answer, "=");
-      return arePairs(parsed) ? twice(parsed) : parsed;
+      return arePairs(parsed) ? (twice(parsed) ?? parsed.map(findUnitProblem).find(Boolean)) : parsed;
     },
   },
 ];
@@ -111,6 +112,17 @@ function numberInput(name: string, label: Text, max: number): EditInput {
         ? undefined
         : text("is not a number from 1 to {0}", count(max)),
   };
+}
+
+/** Durations and sizes are typed as in “Change Configuration…”. The brokers validate all other values. */
+function findUnitProblem({ name, value }: Pair): Text | undefined {
+  const parsed = settingExamples(name) === undefined ? value : parseSetting(name, value);
+  return typeof parsed === "string" ? undefined : text("{0}: {1}", name, parsed);
+}
+
+function convertUnits({ name, value }: Pair): Pair {
+  const parsed = parseSetting(name, value);
+  return { name, value: typeof parsed === "string" ? parsed : value };
 }
 
 function twice(pairs: readonly Pair[]): Text | undefined {

@@ -50,9 +50,9 @@ const MONTH = 30 * 86_400;
 const MAX_EXPIRY = 2 ** 31 - 1;
 
 export function ttlLimit({ now }: MemcachedEditContext, ttl: number): Text | undefined {
-  if (ttl % 1_000 !== 0) return text("must be whole seconds in Memcached, as in {0}", "90s, 10m, 2h, 7d");
+  if (ttl % 1_000 !== 0) return text("Memcached accepts only whole seconds, as in {0}.", "90s, 10m, 2h, 7d");
   if ((now() + ttl) / 1_000 <= MAX_EXPIRY) return undefined;
-  return text("ends after January 19, 2038, which Memcached cannot store: enter a shorter time, or “none”");
+  return text("Memcached cannot store an expiry after January 19, 2038. Enter a shorter time, or “none”.");
 }
 
 /** How the protocol writes a time to live: seconds up to 30 days, and the point in time beyond that. */

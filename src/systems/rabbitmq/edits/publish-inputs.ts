@@ -1,5 +1,6 @@
 import type { EditInput } from "../../../core/contract/edit";
 import { type Text, text } from "../../../core/text";
+import { parseDuration } from "../../kit/keys/ttl";
 import { arePairs, HEADERS, type Pair, parsePairs } from "../../kit/pairs";
 
 /** The properties of a message as the API takes them. */
@@ -42,6 +43,12 @@ const MAX_EXPIRATION_MS = 315_360_000_000;
 
 const isIntegerUpTo = (value: string, max: number): boolean => /^\d+$/.test(value) && Number(value) <= max;
 
+/** An expiration in milliseconds, as RabbitMQ takes it. A number without a unit, and invalid text, stay as they are. */
+function convertExpiration(value: string): string {
+  const ms = /\p{L}/u.test(value) ? parseDuration(value) : undefined;
+  return typeof ms === "number" ? String(ms) : value;
+}
+
 /** The management API does not check this limit of AMQP, which then applies on delivery. */
 export const lengthProblem = (name: string, value: string): Text | undefined =>
   Buffer.byteLength(value) > 255 ? text("“{0}” is longer than 255 bytes", name) : undefined;
@@ -60,9 +67,9 @@ function propertyProblem({ name, value }: Pair): Text | undefined {
     return text("delivery_mode must be 1 (transient) or 2 (persistent)");
   if (name === "priority" && !isIntegerUpTo(value, 255)) return text("priority must be a whole number from 0 to 255");
   if (name === "timestamp" && !isIntegerUpTo(value, MAX_TIMESTAMP_SECONDS))
-    return text("timestamp must be whole seconds since 1970, such as 1767225600");
-  if (name === "expiration" && !isIntegerUpTo(value, MAX_EXPIRATION_MS))
-    return text("expiration must be whole milliseconds up to ten years, such as 60000");
+    return text("The timestamp must be whole seconds since 1970, such as 1767225600.");
+  if (name === "expiration" && !isIntegerUpTo(convertExpiration(value), MAX_EXPIRATION_MS))
+    return text("The expiration must be whole milliseconds or a duration such as 2 hours, up to ten years.");
   return lengthProblem(name, value);
 }
 
@@ -70,6 +77,12 @@ const headerProblem = ({ name }: Pair): Text | undefined =>
   /^B?CC$/.test(name)
     ? text("“{0}” must be an array, but headers are sent as strings", name)
     : lengthProblem(name, name);
+
+export const parseProperties = (typed: string): readonly Pair[] =>
+  parseValidPairs(typed).map(({ name, value }) => ({
+    name,
+    value: name === "expiration" ? convertExpiration(value) : value,
+  }));
 
 export function parseValidPairs(typedPairs: string): readonly Pair[] {
   const parsed = parsePairs(typedPairs, ":");

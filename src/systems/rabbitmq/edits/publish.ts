@@ -11,7 +11,7 @@ import { nameIn, requireTarget } from "../tree/target";
 import { changeFailure, type RabbitEditContext, type RabbitEditKind, settingsChanged } from "./context";
 import { expiryNotes } from "./limits";
 import { assertRoomNow, checkPublish } from "./publish-checks";
-import { HEADERS_INPUT, lengthProblem, PROPERTIES, PROPERTIES_INPUT, parseValidPairs } from "./publish-inputs";
+import { HEADERS_INPUT, lengthProblem, PROPERTIES, PROPERTIES_INPUT, parseProperties, parseValidPairs } from "./publish-inputs";
 
 const CONTENT: EditInput = { name: "content", type: "content", label: text("Message") };
 
@@ -54,7 +54,7 @@ export const publishing: RabbitEditKind = {
     const { is, vhost, name } = resolveDestination(addresses);
     const content = requiredContent(answers, "content");
     const inputs = [PROPERTIES_INPUT, HEADERS_INPUT, KEY];
-    const properties = parseValidPairs(checked(answers, inputs, "properties")).map((pair): [string, unknown] => [
+    const properties = parseProperties(checked(answers, inputs, "properties")).map((pair): [string, unknown] => [
       pair.name,
       PROPERTIES[pair.name] === "number" ? Number(pair.value) : pair.value,
     ]);

@@ -4,6 +4,7 @@ import { NO_LOSS } from "../../../core/edit-plan";
 import { Failure, hasCode, orNothing } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
 import { allDone, checked, invalid, readContentAnswer, unsure } from "../../kit/edits";
+import { parseDuration } from "../../kit/keys/ttl";
 import { create, exists, getAcl, type Lifetime } from "../client/requests";
 import { addressAt, nameProblem, namesIn, pathBelow, type ZnodePath } from "../tree/target";
 import { selectedZnode, shownZnode, type ZnodeEditKind } from "./context";
@@ -39,18 +40,26 @@ const INPUTS: readonly EditInput[] = [
   },
   {
     name: "ttl",
-    type: "number",
-    label: text("Time to live in seconds"),
+    type: "text",
+    label: text("Time to live"),
+    help: text("90s, 10m, 2h, 7d, or a number of seconds."),
     onlyIf: ({ life }) => life === "ttl",
-    check: (typed) =>
-      secondsIn(typed) === undefined ? text("must be a whole number of seconds greater than 0") : undefined,
+    check(typed) {
+      const ttl = parseZnodeTtl(typed);
+      return typeof ttl === "number" ? undefined : ttl;
+    },
   },
   { name: "data", type: "content", label: text("Data"), optional: true },
 ];
 
-/** ZooKeeper keeps it in 40 bits, as milliseconds. */
-const secondsIn = (typed: string): number | undefined =>
-  /^\d{1,9}$/.test(typed) && Number(typed) > 0 ? Number(typed) : undefined;
+/** The longest time to live. ZooKeeper stores it in 40 bits. */
+const MAX_TTL_MS = 2 ** 40 - 1;
+
+function parseZnodeTtl(typed: string): number | Text {
+  const ttl = parseDuration(typed);
+  if (typeof ttl !== "number" || (ttl > 0 && ttl <= MAX_TTL_MS)) return ttl;
+  return text("The time to live must be greater than 0 and at most {0}.", duration(MAX_TTL_MS));
+}
 
 /** Creates a znode. It gets the ACL of the nearest znode above it, so that what is protected stays so. */
 export const creation: ZnodeEditKind = {
@@ -120,7 +129,7 @@ const hiddenAcl = (path: ZnodePath): Failure =>
 
 function lifetimeIn(answers: Answers): Lifetime {
   const { life } = answers;
-  if (life === "ttl") return { ttl: Number(checked(answers, INPUTS, "ttl")) * 1_000 };
+  if (life === "ttl") return { ttl: Number(parseZnodeTtl(checked(answers, INPUTS, "ttl"))) };
   if (life === "container" || life === "sequential") return life;
   return "persistent";
 }

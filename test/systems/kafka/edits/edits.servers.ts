@@ -120,7 +120,7 @@ describe("changing a real Kafka", () => {
   });
 
   it("creates a topic as the brokers would have it, and deletes it after it has said what goes", async () => {
-    const answers = { name: OTHER, partitions: "2", replicas: "1", config: "retention.ms=86400000" };
+    const answers = { name: OTHER, partitions: "2", replicas: "1", config: "retention.ms=1 day" };
     const creation = await plan("createTopic", at("topics"), answers);
     assert.match(
       planned(creation),

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { parseDuration, parseTtl } from "../../../../src/systems/kit/keys/ttl";
+import { say } from "../../../support/session";
 
 const DURATIONS = {
   " 90 ": 90_000,
@@ -17,9 +18,18 @@ const DURATIONS = {
   "1 h 30 min": 5_400_000,
   "7d": 604_800_000,
   "1d12h": 129_600_000,
+  "3 days": 259_200_000,
+  "2 Hours": 7_200_000,
+  "90 seconds": 90_000,
+  "1 week": 604_800_000,
+  "1w": 604_800_000,
+  "1 hour 30 minutes": 5_400_000,
+  "5 Minutes": 300_000,
+  "250 milliseconds": 250,
+  "３天 4 小时": 273_600_000,
 };
 
-const INVALID = ["", "s", "-1", "1w", "1e3", "1e9", "1 30", "1h30", "1,000", ".5h", "1.5.5h", "30 s; DEL", "Infinity"];
+const INVALID = ["", "s", "-1", "1y", "1 month", "days", "3 constructor", "1e3", "1e9", "1 30", "1h30", "1,000", ".5h", "1.5.5h", "30 s; DEL", "Infinity"];
 const AMBIGUOUS = ["1M", "1 M", "1.5M", "1772620200", "1772620200.5", "1.500", "1.500 ms"];
 
 describe("a typed duration", () => {
@@ -31,6 +41,13 @@ describe("a typed duration", () => {
   it("is refused if it is invalid or ambiguous", () => {
     for (const parse of [parseDuration, parseTtl])
       for (const typed of [...INVALID, ...AMBIGUOUS]) assert.equal(typeof parse(typed), "object", typed);
+  });
+
+  it("is refused in whole sentences", () => {
+    for (const typed of [...INVALID, ...AMBIGUOUS, "0", "999999999999d"]) {
+      const why = parseTtl(typed);
+      assert.match(typeof why === "object" ? say(why) : "", /^[A-Z“].*\.$/, typed);
+    }
   });
 });
 

@@ -1,3 +1,4 @@
+import { DURATION_UNITS, hasAmbiguousUnit, normalizeDuration } from "../../../../core/input/duration";
 import { type Text, text, verbatim } from "../../../../core/text";
 
 /** What is typed or chosen to remove the topic's own value. */
@@ -7,13 +8,9 @@ const UNLIMITED = "unlimited";
 /** The largest unit first. */
 type Units = readonly (readonly [name: string, factor: bigint])[];
 
-const DURATIONS: Units = [
-  ["d", 86_400_000n],
-  ["h", 3_600_000n],
-  ["min", 60_000n],
-  ["s", 1_000n],
-  ["ms", 1n],
-];
+const DURATIONS: Units = Object.entries(DURATION_UNITS)
+  .map(([name, ms]) => [name, BigInt(ms)] as const)
+  .reverse();
 const SIZES: Units = [
   ["TB", 2n ** 40n],
   ["GB", 2n ** 30n],
@@ -33,7 +30,8 @@ const hasUnlimited = (name: string): boolean => name === "retention.ms" || name 
 export function formatSetting(name: string, value: string): string {
   if (value === "-1" && hasUnlimited(name)) return UNLIMITED;
   if (!/^[1-9]\d*$/.test(value) || BigInt(value) === MAX_LONG) return value;
-  const unit = findUnits(name)?.find(([, factor]) => BigInt(value) % factor === 0n);
+  // Weeks can be typed, but retention is usually stated in days.
+  const unit = findUnits(name)?.find(([unit, factor]) => unit !== "w" && BigInt(value) % factor === 0n);
   return unit ? `${BigInt(value) / unit[1]} ${unit[0]}` : value;
 }
 
@@ -49,25 +47,29 @@ export function describeSetting(name: string, value: string | undefined): Text {
 export function parseSetting(name: string, input: string): string | Text {
   const typed = input.trim();
   const units = findUnits(name);
-  if (typed === "") return text("is empty");
+  if (typed === "") return text("Enter a value.");
   if (!units) return typed;
   if (typed.toLowerCase() === UNLIMITED && hasUnlimited(name)) return "-1";
   const amount = /^-?\d{1,19}$/.test(typed) ? BigInt(typed) : parseAmount(typed, units);
   if (typeof amount !== "bigint") return amount;
-  return amount > MAX_LONG ? text("is too large") : String(amount);
+  return amount > MAX_LONG ? text("This value is too large.") : String(amount);
 }
 
-function parseAmount(typed: string, units: Units): bigint | Text {
-  if (units === DURATIONS && /\d *M(?![a-zA-Z])/.test(typed))
-    return text("could mean minutes or months: write 10m for minutes, or 30d for days");
-  const malformed = text("must look like {0}", listExamples(units));
+function parseAmount(input: string, units: Units): bigint | Text {
+  const isDuration = units === DURATIONS;
+  if (isDuration && hasAmbiguousUnit(input))
+    return text("“M” could mean minutes or months. Write 10m for minutes, or 30d for days.");
+  const typed = isDuration ? normalizeDuration(input) : input;
+  const malformed = isDuration
+    ? text("Enter a duration such as {0}.", listExamples(units))
+    : text("Enter a size such as {0}.", listExamples(units));
   // Three decimals could be a thousands separator.
   const term = /(\d{1,19})(?:\.(\d{1,2}))? *([a-z]+) */gy;
   const terms = [...typed.toLowerCase().matchAll(term)];
   if (terms.reduce((length, [whole]) => length + whole.length, 0) !== typed.length) return malformed;
   let hundredths = 0n;
   for (const [, whole = "", decimals = "", unit = ""] of terms) {
-    const wanted = unit === "m" ? "min" : unit.replace(/^([kmgt])ib$/, "$1b");
+    const wanted = unit.replace(/^([kmgt])ib$/, "$1b");
     const factor = units.find(([known]) => known.toLowerCase() === wanted)?.[1];
     if (!factor) return malformed;
     hundredths += BigInt(whole + decimals.padEnd(2, "0")) * factor;

@@ -5,8 +5,8 @@ import { type Text, text } from "../../../../core/text";
 /** A timestamp for ListOffsets, where negative numbers have special meanings; or why the input is none. */
 export function parseTime(input: string): bigint | Text {
   const instant = parseInstant(input);
-  if (typeof instant !== "number") return instant;
-  return instant < 0 ? text("is before 1970") : BigInt(instant);
+  if (typeof instant !== "number") return input.trim() ? text("“{0}” {1}.", input, instant) : text("Enter a time.");
+  return instant < 0 ? text("The time must not be before 1970.") : BigInt(instant);
 }
 
 /** Asks for such a timestamp, as the answer `time`. */

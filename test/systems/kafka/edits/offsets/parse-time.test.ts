@@ -35,7 +35,6 @@ describe("the time of Reset Offsets", () => {
 
   it("is never guessed", () => {
     for (const input of [
-      "",
       "now",
       "-5",
       "1772620200",
@@ -45,7 +44,8 @@ describe("the time of Reset Offsets", () => {
       "2026-03-04-10",
       "2026-03-04 10:30 CST",
     ])
-      assert.match(parsed(input), /is not a time\. Use 2026-03-04, /, input);
+      assert.match(parsed(input), /^“.+” is not a time\. Use 2026-03-04, .*\.$/, input);
+    assert.equal(parsed(""), "Enter a time.");
     for (const input of ["2026-13-01", "2026-02-29", "2026-04-31", "2026-03-04 24:00", "2026-03-04 10:60"])
       assert.match(parsed(input), /not a valid date/, input);
     assert.match(parsed("2026-03-29 02:30"), /skipped by a clock change/);
@@ -60,7 +60,7 @@ describe("the time of Reset Offsets", () => {
       assert.equal(parsed(date.toISOString()), date.toISOString());
       const local = clock.format(date);
       const isRepeated = [-3_600, 3_600].some((shift) => clock.format((seconds + shift) * 1_000) === local);
-      assert.ok(parsed(local).startsWith(isRepeated ? "occurs twice" : date.toISOString()), local);
+      assert.ok(parsed(local).startsWith(isRepeated ? `“${local}” occurs twice` : date.toISOString()), local);
     });
     fc.assert(roundTrip, { seed: 1, numRuns: 500 });
   });
