@@ -47,21 +47,34 @@ export function featureCategory(id: string): string | undefined {
 
 /** A feature is in the palette while a system that offers it is in use. */
 export const featurePaletteItems = (): Entry[] =>
-  features.flatMap((feature) => {
-    const inUse = offering(feature)
-      .map((system) => `${viewId(system)}.shown`)
-      .join(" || ");
-    return listFeatureCommands(feature)
+  features.flatMap((feature) =>
+    listFeatureCommands(feature)
       .filter(({ needsRow }) => !needsRow)
-      .map(({ id }) => ({ command: `${ID}.${id}`, when: feature.edits?.[id] ? `${ID}.mayEdit.${feature.id}` : inUse }));
-  });
+      .map(({ id }) => ({ command: `${ID}.${id}`, when: buildPaletteCondition(feature, id) })),
+  );
+
+function buildPaletteCondition(feature: Feature, command: string): string {
+  if (command === feature.watches?.stop) return isWatching(feature);
+  if (command === feature.polling?.refresh) return `activeWebviewPanelId == ${ID}.${feature.id}`;
+  if (command === feature.show && offering(feature).every((system) => hasOwnCommand(feature, system))) return "false";
+  return offering(feature)
+    .filter(({ id }) => !feature.edits?.[command] || id === (feature.editSystem ?? id))
+    .map((system) => `${viewId(system)}.shown`)
+    .join(" || ");
+}
+
+/** Whether a system has a command under its own name that opens the feature for a whole connection. */
+const hasOwnCommand = (feature: Feature, system: System): boolean =>
+  listShortcuts(feature, [system]).some(({ asksLocation, prompt }) => !asksLocation && !prompt);
+
+const isWatching = ({ id }: Feature): string => `${ID}.watching.${id}`;
 
 export const featureTitleItems = (): Entry[] =>
   features.flatMap((feature) =>
     offering(feature).flatMap((system) => [
       ...listViewCommands(feature, [system]).map(({ id }) => item(id, `view == ${viewId(system)}`, "navigation@0")),
       ...(feature.watches && !feature.perProfile
-        ? [item(feature.watches.stop, `view == ${viewId(system)}`, "4_show@9")]
+        ? [item(feature.watches.stop, `view == ${viewId(system)} && ${isWatching(feature)}`, "4_show@9")]
         : []),
     ]),
   );

@@ -21,6 +21,7 @@ import {
   featureTitleItems,
   SHORTCUTS,
 } from "./manifest-features";
+import { keybindings, TREE_KEYS } from "./manifest-keybindings";
 import { submenus, withTopicMenu } from "./manifest-topic-menu";
 import { views, walkthrough } from "./manifest-views";
 
@@ -85,6 +86,7 @@ const ROW_COMMANDS: Readonly<Record<string, string | undefined>> = {
   fillIn: undefined,
   rememberFormat: undefined,
   showBytes: undefined,
+  ...Object.fromEntries(Object.keys(TREE_KEYS).map((id) => [id, undefined])),
   ...FEATURE_ROW_COMMANDS,
 };
 
@@ -313,7 +315,9 @@ function systemPaletteItems(system: System): Entry[] {
     if (!command.startsWith(prefix)) return [];
     const id = command.slice(prefix.length);
     const edit = system.edits?.find((candidate) => candidate.id === id);
-    // People look for "produce" or "publish" before they have allowed editing, and the command then says how.
+    // The button in a view's title repeats the general command of its feature.
+    if (edit?.isMenuOnly || `${system.id}.${id}` in FEATURE_VIEW_COMMANDS) return { command, when: "false" };
+    // People look for "produce" or "publish" before they have allowed editing, and the command then offers it.
     const isHidden = edit && !edit.reads && edit.group !== "create";
     return {
       command,
@@ -382,6 +386,7 @@ export function contributes(): Entry {
     commands: commands(),
     submenus: submenus(),
     menus: withTopicMenu(menus()),
+    keybindings: keybindings(),
     configuration: configuration(),
     customEditors: customEditors(),
     ...savedByHand(),

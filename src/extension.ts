@@ -9,6 +9,7 @@ import { decodeCommands } from "./vscode/commands/decode-commands";
 import { documentCommands } from "./vscode/commands/document-commands";
 import { editCommands, FileDrop } from "./vscode/commands/edit-commands";
 import { goToCommands, show } from "./vscode/commands/go-to";
+import { keyCommands } from "./vscode/commands/key-commands";
 import { profileCommands } from "./vscode/commands/profile-commands";
 import { rowCommands, setProfileContexts, titleCommands } from "./vscode/commands/view-commands";
 import { DataEditor } from "./vscode/data/data-editor";
@@ -87,7 +88,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     window.registerUriHandler(new ClusterUriHandler(services, showAddress, search)),
     new DataEditor(services, context.extensionUri).register(),
     ...register(services, {
-      ...profileCommands(services, sent),
+      ...profileCommands(views, services, sent),
       ...rowCommands(views, services),
       ...documentCommands(views, services, reports),
       ...decodeCommands(services),
@@ -95,6 +96,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
       ...goToCommands(views, services),
       ...linkCommands(services, showAddress),
       ...editCommands(views, services, editor),
+      ...keyCommands(views, editor),
       ...drafts.commands(),
       ...Object.assign({}, ...views.map(titleCommands)),
     }),

@@ -11,6 +11,23 @@ const readText = (path: string) => readFileSync(join(top, path), "utf8");
 const readJson = (path: string) => JSON.parse(readText(path)) as Record<string, string>;
 const placeholders = (message: string) => [...new Set(message.match(/\{\d+\}/g))].sort();
 
+/** The commands that the palette can show, in the language of a package.nls file. */
+function listPalette(file = "package.nls.json") {
+  const { contributes } = JSON.parse(readText("package.json")) as {
+    contributes: {
+      commands: { command: string; title: string; category: string }[];
+      menus: { commandPalette: { command: string; when: string }[] };
+    };
+  };
+  const texts = readJson(file);
+  const translate = (key: string) => texts[key.slice(1, -1)] ?? key;
+  return contributes.commands.flatMap((entry) => {
+    const when = contributes.menus.commandPalette.find(({ command }) => command === entry.command)?.when ?? "";
+    const [category, title] = [translate(entry.category), translate(entry.title)];
+    return when === "false" ? [] : { category, title, line: `${category}: ${title}`, when };
+  });
+}
+
 describe("package.json", () => {
   it("is what the systems and their fields say (npm run manifest writes it)", () => {
     assert.equal(readText("package.json"), manifest(readText("package.json")));
@@ -25,38 +42,43 @@ describe("package.json", () => {
     assert.deepEqual(Object.keys(readJson("package.nls.zh-cn.json")).sort(), used);
   });
 
-  it("tells the commands of the palette from one another", () => {
-    const { contributes } = JSON.parse(readText("package.json")) as {
-      contributes: {
-        commands: { command: string; title: string; category: string }[];
-        menus: { commandPalette: { command: string; when: string }[] };
-      };
-    };
-    const english = readJson("package.nls.json");
-    const hidden = contributes.menus.commandPalette.filter(({ when }) => when === "false");
-    const listed = contributes.commands.filter(({ command }) => !hidden.some((one) => one.command === command));
-    const lines = listed.map(({ category, title }) => `${category}: ${english[title.slice(1, -1)]}`);
+  it("has no two entries of the palette with the same title, except for each system's own", () => {
+    for (const file of ["package.nls.json", "package.nls.zh-cn.json"]) {
+      const entries = listPalette(file);
+      for (const { category, title, line } of entries) {
+        const categories = entries.filter((other) => other.title === title).map((other) => other.category);
+        assert.equal(categories.filter((other) => other === category).length, 1, line);
+        assert.ok(categories.length === 1 || !categories.includes("Cluster Observer"), `${title}: ${categories}`);
+      }
+    }
+  });
+
+  it("has one entry of the palette for each job, and a search for each system", () => {
+    const entries = listPalette().filter(({ when }) => !/activeWebviewPanelId|resourceScheme/.test(when));
+    const find = (pattern: RegExp) => entries.map(({ line }) => line).filter((line) => pattern.test(line));
+    for (const job of [/Consumer Lag/, /Lock Status/, /Produce/, /^(Redis|Cluster Observer): Analyze/])
+      assert.equal(find(job).length, 1, `${find(job)}`);
+    for (const { title } of systems)
+      assert.equal(find(new RegExp(`^(${title}|Cluster Observer): Search`)).length, 1, title);
+    const stops = entries.filter(({ title }) => title.startsWith("Stop Watching"));
     assert.deepEqual(
-      lines.filter((line, index) => lines.indexOf(line) !== index),
-      [],
+      stops.map(({ when }) => when),
+      ["lag", "locks", "health"].map((id) => `clusterObserver.watching.${id}`),
     );
   });
 
+  it("binds each key of a row to at most one edit", () => {
+    for (const { id, edits = [] } of systems) {
+      const bound = edits.flatMap(({ key, on }) => (key ? on.map((kind) => `${key} ${kind}`) : []));
+      assert.deepEqual(bound, [...new Set(bound)], id);
+      for (const edit of edits) if (/^(delete|rename)$/.test(edit.id)) assert.equal(edit.key, edit.id, id);
+    }
+  });
+
   it("shows what one looks for first in the palette, and deletes below it", () => {
-    const { contributes } = JSON.parse(readText("package.json")) as {
-      contributes: {
-        commands: { command: string; title: string; category: string }[];
-        menus: { commandPalette: { command: string; when: string }[] };
-      };
-    };
-    const english = readJson("package.nls.json");
-    const word = (said: string) => english[said.slice(1, -1)] ?? said;
-    const hidden = contributes.menus.commandPalette.filter(
-      ({ when }) => when === "false" || when.endsWith(".filtered"),
-    );
-    const lines = contributes.commands
-      .filter(({ command }) => !hidden.some((entry) => entry.command === command))
-      .map(({ category, title }) => `${word(category)}: ${word(title)}`)
+    const lines = listPalette()
+      .filter(({ when }) => !when.endsWith(".filtered"))
+      .map(({ line }) => line)
       // As VS Code sorts it.
       .sort((one, other) => one.localeCompare(other));
     const of = (title: string) => lines.filter((line) => line.startsWith(`${title}: `));
@@ -132,6 +154,17 @@ describe("the layers", () => {
     "systems/kit": ["core", "decoders"],
     decoders: ["core"],
   };
+
+  it("keep every prompt open when a panel takes the focus back", () => {
+    const count = (file: string, pattern: RegExp) => readText(file).match(pattern)?.length ?? 0;
+    const prompts = /\b(show|create)(QuickPick|InputBox)\b/g;
+    // The wizard shows all of its boxes in one place.
+    const countNeeded = (file: string) => (file.endsWith("wizard/steps.ts") ? 1 : count(file, prompts));
+    assert.deepEqual(
+      files.filter((file) => count(file, /ignoreFocusOut(:| =) true/g) < countNeeded(file)),
+      [],
+    );
+  });
 
   it("let the editor reach servers only through the observer", () => {
     const direct = files.filter(

@@ -33,6 +33,8 @@ export interface Feature {
   };
   /** commands that change the server, on a row that the overlay marks with `edit`: command → icon */
   readonly edits?: Readonly<Record<string, string>>;
+  /** the id of the only system that supports `edits` */
+  readonly editSystem?: string;
 }
 
 export type FeatureWith<Part extends keyof Feature> = Feature & Required<Pick<Feature, Part>>;
@@ -69,6 +71,7 @@ export const locks = {
     interval: { fallback: 10, min: 2 },
   },
   edits: { releaseLock: "unlock", extendLock: "history" },
+  editSystem: "redis",
 } satisfies Feature;
 
 export const search = {

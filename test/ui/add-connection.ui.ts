@@ -1,14 +1,17 @@
 // @needs redis @window:redis
 
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
+import { TreeView } from "../workbench/tree-view";
 
 describe("“Add Connection…” in the workbench", () => {
   const user = `pasted-${process.pid}`;
+  const lock = `lock:${user}`;
   const password = "p@ss/w#rd";
   let workbench: SharedWorkbench;
   let redis: Redis;
@@ -24,44 +27,72 @@ describe("“Add Connection…” in the workbench", () => {
   after(async () => {
     await workbench?.close();
     await redis?.call("ACL", "DELUSER", user);
+    await redis?.del(lock);
     redis?.disconnect();
   });
 
   async function paste(input: string): Promise<void> {
     await workbench.runCommand("Cluster Observer: Add Connection…");
+    await pasteIntoBox(input);
+  }
+
+  async function pasteIntoBox(input: string): Promise<void> {
     await workbench.quickInput.asks("Add Connection");
     await workbench.page.evaluate(`navigator.clipboard.writeText(${JSON.stringify(input)})`);
     await workbench.page.keyboard.press("ControlOrMeta+V");
   }
 
-  it("saves a pasted URL, and logs in with the stored password", async () => {
+  it("is offered where there is no connection, saves a pasted URL with one Enter, and continues the command", async () => {
     const { quickInput } = workbench;
-    await paste(`export REDIS_URL="redis://${user}:${password}@127.0.0.1:${servers().redis.port}?timeout=5"`);
+    await workbench.runCommand("Cluster Observer: Test Connection");
+    await workbench.dismiss("No profile has a connection yet.", "Add Connection…");
+    await pasteIntoBox(`export REDIS_URL="redis://${user}:${password}@127.0.0.1:${servers().redis.port}?timeout=5"`);
     await quickInput.says("Passwords go to secret storage · Ignored options: timeout");
     await workbench.picture("paste");
     await quickInput.accept();
-    await quickInput.asks("Add Profile");
-    await quickInput.answer("staging");
-    await quickInput.pick("Test Connection");
-    await quickInput.asks("Test Connection: staging › redis");
+    await new TreeView(workbench.page, "Redis").find(["local", "db0"]);
+    await quickInput.asks("Test Connection: local › redis");
     await quickInput.pick("Done");
-    await quickInput.pick("Save");
-    await workbench.showContainer();
-    const profiles = await workbench.view("Profiles");
-    await profiles.expand("staging");
-    await (await workbench.view("Redis")).expand("staging");
-    const state = async () => (await profiles.find(["staging", "Redis"])).description;
-    await eventually("the connection", state, (shown) => /^Available, /.test(shown));
+    await workbench.picture("pasted");
     assert.ok(String(await redis.call("CLIENT", "LIST")).includes(`user=${user}`));
+  });
+
+  it("adds a read-only profile, where releasing a lock offers to allow editing and then continues", async () => {
+    await redis.set(lock, randomUUID(), "PX", 3_600_000, "NX");
+    await workbench.runCommand("Redis: Lock: Release…");
+    await workbench.dismiss("The profile “local” is read-only.", "Allow Editing…");
+    assert.match(await workbench.dialog("Allow Editing"), /Allow editing in the profile “local”\?/);
+    await workbench.quickInput.asks();
+    await workbench.quickInput.pick(lock, lock);
+    await workbench.dialog("Release");
+    await eventually(
+      "the release",
+      () => redis.exists(lock),
+      (count) => count === 0,
+    );
+  });
+
+  it("has “Stop Watching Health…” in the palette only while it is watched", async () => {
+    const { page, quickInput } = workbench;
+    const title = "Cluster Observer: Stop Watching Health…";
+    await page.keyboard.press("F1");
+    await quickInput.type(">health");
+    await quickInput.says("Cluster Observer: Cluster Health");
+    assert.ok(!(await quickInput.choices()).includes(title));
+    await quickInput.cancel();
+    await (await workbench.view("Redis")).menu("local", "Watch Health");
+    await workbench.runCommand(title);
+    await quickInput.says("local › redis");
+    await quickInput.cancel();
   });
 
   it("reads several lines of properties, and asks for what the login lacks", async () => {
     const { quickInput } = workbench;
     await paste("# Client\nbootstrap.servers=127.0.0.1:1\nsecurity.protocol=SASL_SSL\nsasl.username=app\nacks=all\n");
     await quickInput.says("Ignored options: acks");
-    await quickInput.accept();
-    await quickInput.pick("staging");
-    await quickInput.asks("Edit Profile “staging”: Kafka › Password");
+    await quickInput.pick("Set Options First…");
+    await quickInput.pick("local");
+    await quickInput.asks("Edit Profile “local”: Kafka › Password");
     await quickInput.answer(password);
     await quickInput.says("SSH host");
     await workbench.picture("paste-review");
@@ -69,11 +100,11 @@ describe("“Add Connection…” in the workbench", () => {
     await quickInput.says("hostMap");
     await workbench.picture("more-fields");
     await quickInput.pick("Key store", "keyStore");
-    await quickInput.asks("Edit Profile “staging”: Kafka › Key store");
+    await quickInput.asks("Edit Profile “local”: Kafka › Key store");
     await quickInput.answer("/client.jks");
-    await quickInput.asks("Edit Profile “staging”: Kafka › Key store password");
+    await quickInput.asks("Edit Profile “local”: Kafka › Key store password");
     await quickInput.press("Back");
-    await quickInput.asks("Edit Profile “staging”: Kafka › Key store");
+    await quickInput.asks("Edit Profile “local”: Kafka › Key store");
     await quickInput.cancel();
   });
 

@@ -4,27 +4,31 @@ import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Redis } from "ioredis";
+import { freePort } from "../../dev/servers/process";
 import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
+import { TreeView } from "../workbench/tree-view";
 
 const USER = `imported-${process.pid}`;
 const PASSWORD = "s3cret-of-the-shop";
 
-const projectFiles = (port: number) => ({
+const projectFiles = (port: number, closedPort: number) => ({
   ".env": `REDIS_URL=redis://${USER}:${PASSWORD}@127.0.0.1:${port}\n`,
-  "compose.yaml": 'services:\n  db:\n    image: mongo:8\n    ports: ["127.0.0.1:2:27017"]\n',
-  "config/client.properties": "bootstrap.servers=127.0.0.1:1\nsecurity.protocol=SSL\nssl.keystore.location=me.jks\n",
+  "compose.yaml": `services:\n  db:\n    image: mongo:8\n    ports: ["127.0.0.1:${closedPort}:27017"]\n`,
+  "config/client.properties": `bootstrap.servers=127.0.0.1:${closedPort}\nsecurity.protocol=SSL\nssl.keystore.location=me.jks\n`,
   "src/main/resources/application.yml": "spring:\n  kafka: [unclosed\n",
 });
 
 describe("“Import Connections…” in the workbench", () => {
   let workbench: SharedWorkbench;
   let redis: Redis;
+  let closedPort: number;
 
   before(async () => {
-    for (const [name, content] of Object.entries(projectFiles(servers().redis.port))) {
+    closedPort = await freePort();
+    for (const [name, content] of Object.entries(projectFiles(servers().redis.port, closedPort))) {
       mkdirSync(dirname(join(WORKSPACE, name)), { recursive: true });
       writeFileSync(join(WORKSPACE, name), content);
     }
@@ -44,29 +48,28 @@ describe("“Import Connections…” in the workbench", () => {
   const isLoggedIn = async () => String(await redis.call("CLIENT", "LIST")).includes(`user=${USER}`);
   const redisLabel = () => `Redis redis://127.0.0.1:${servers().redis.port}`;
 
-  it("lists what the welcome view's button finds, and connects only after the import", async () => {
+  it("selects the local servers that the welcome view's link finds, and connects after the import", async () => {
     const { quickInput } = workbench;
     const { pane } = await workbench.view("Profiles");
-    const button = pane.getByRole("button", { name: "Import Connections" });
+    const button = pane.getByText("import connections");
     await button.waitFor();
     await workbench.picture("welcome");
     await button.click();
     await quickInput.says("Includes a password.");
     assert.deepEqual((await quickInput.choices()).sort(), [
-      "Kafka 127.0.0.1:1",
-      "MongoDB mongodb://127.0.0.1:2",
+      `Kafka 127.0.0.1:${closedPort}`,
+      `MongoDB mongodb://127.0.0.1:${closedPort}`,
       redisLabel(),
     ]);
     await workbench.notification(/Skipped src.main.resources.application\.yml: Invalid YAML/);
     await workbench.picture("import");
-    await quickInput.pick(redisLabel());
-    await quickInput.accept();
-    await quickInput.pick("New profile “shop”");
-    await workbench.notification("Imported into the profile “shop”: redis.");
     assert.equal(await isLoggedIn(), false);
-
-    await (await workbench.view("Redis")).expand("shop");
+    await quickInput.accept();
+    // Kafka is not selected: it would get a key file.
+    await workbench.notification("Imported into the profile “shop”: redis, mongodb.");
     await eventually("the login", isLoggedIn, Boolean);
+    await new TreeView(workbench.page, "Redis").find(["shop", "db0"]);
+    await workbench.picture("imported");
     await workbench.runCommand("Preferences: Open User Settings (JSON)");
     assert.doesNotMatch(await workbench.editorText(USER), new RegExp(PASSWORD));
   });
@@ -77,7 +80,7 @@ describe("“Import Connections…” in the workbench", () => {
     await workbench.restartExtension();
     await workbench.runCommand("Cluster Observer: Import Connections…");
     await quickInput.says("Already in the profile “shop”.");
-    await quickInput.pick("Kafka 127.0.0.1:1");
+    await quickInput.pick(`Kafka 127.0.0.1:${closedPort}`);
     await quickInput.accept();
     await quickInput.pick("shop");
     await workbench.page.locator(".monaco-dialog-box").waitFor();

@@ -133,6 +133,16 @@ describe("edits of Kafka in the workbench", () => {
     assert.equal((await tools.offsets(ORDERS, -1))[`${ORDERS}:1`], "3");
   });
 
+  it("lists the topics to produce to, and nothing else", async () => {
+    await workbench.runCommand("Kafka: Produce in Editor…");
+    await workbench.quickInput.asks("Produce in Editor: shop › kafka");
+    await workbench.quickInput.says(ORDERS);
+    const topics = await admin.listTopics();
+    for (const choice of await workbench.quickInput.choices()) assert.ok(topics.includes(choice), choice);
+    await workbench.picture("kafka-edits-topics");
+    await workbench.quickInput.cancel();
+  });
+
   it("asks for the group in the palette, shows the plan until it is read, and resets", async () => {
     await workbench.runCommand("Kafka: Group: Reset Offsets…");
     await workbench.quickInput.asks("Reset Offsets: shop › kafka");

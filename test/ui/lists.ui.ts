@@ -100,4 +100,62 @@ describe("lists", () => {
     await workbench.quickInput.pick("mine");
     assert.equal(await workbench.editorText("tea"), "tea");
   });
+
+  /** Selects `app:user:1`, and moves only the focus to `app:user:2`. */
+  async function focusSecondUser(tree: TreeView): Promise<void> {
+    await (await tree.row("user:", "1")).locator(".monaco-icon-label").click();
+    await workbench.editorText("Ada");
+    await workbench.page.keyboard.press("ArrowDown");
+  }
+
+  it("copy the name of the focused row with Ctrl+C, but leave the keys to the find box", async () => {
+    const { keyboard } = workbench.page;
+    await focusSecondUser(view);
+    await keyboard.press("ControlOrMeta+C");
+    await workbench.clipboard("app:user:2");
+    await keyboard.press("F3");
+    const find = view.pane.locator(".monaco-tree-type-filter input");
+    await find.fill("xuser");
+    for (const key of ["Home", "Delete", "ControlOrMeta+A", "ControlOrMeta+C"]) await find.press(key);
+    await workbench.clipboard("user");
+    await find.press("Escape");
+  });
+
+  it("offer to allow editing on F2, and then rename the focused row", async () => {
+    await focusSecondUser(view);
+    await workbench.page.keyboard.press("F2");
+    await workbench.notification("The profile “mine” is read-only.");
+    await workbench.picture("lists-read-only");
+    await workbench.dismiss("The profile “mine” is read-only.", "Allow Editing…");
+    await workbench.dialog("Allow Editing");
+    await workbench.quickInput.asks();
+    await workbench.quickInput.answer("app:user:20");
+    await workbench.dialog("Rename");
+    await eventually(
+      "the new name",
+      () => client.get("app:user:20"),
+      (value) => value === "Bo",
+    );
+  });
+
+  it("delete the focused row with Delete after a confirmation, also in the single tree", async () => {
+    await workbench.runCommand("Cluster Observer: Toggle Single Tree");
+    const tree = await workbench.view("Clusters");
+    await tree.expand("mine", "Redis", LABEL, "app:", "user:");
+    await focusSecondUser(tree);
+    await workbench.page.keyboard.press(process.platform === "darwin" ? "Meta+Backspace" : "Delete");
+    assert.match(await workbench.dialog("Delete"), /app:user:20/);
+    await eventually(
+      "the deletion",
+      () => client.exists("app:user:20"),
+      (count) => count === 0,
+    );
+    assert.equal(await client.get("app:user:1"), "Ada");
+  });
+
+  it("open Find Everywhere with its shortcut", async () => {
+    await workbench.page.keyboard.press("ControlOrMeta+Shift+Alt+F");
+    await workbench.quickInput.asks("Find Everywhere");
+    await workbench.quickInput.cancel();
+  });
 });

@@ -1,8 +1,9 @@
 // @needs hdfs @window:mixed
 
 import assert from "node:assert/strict";
-import { isListening } from "../../dev/servers/process";
+import { freePort, isListening } from "../../dev/servers/process";
 import { servers } from "../../dev/servers/shared";
+import { systems } from "../../src/systems/index";
 import { eventually } from "../support/eventually";
 import { TOOLTIPS } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
@@ -26,11 +27,13 @@ describe("profiles in the workbench", () => {
       (said) => pattern.test(said),
     );
 
-  it("a newcomer is offered three ways, and nothing beside them", async () => {
+  it("a newcomer is told the systems, and offered one button", async () => {
     await workbench.showContainer();
     const buttons = workbench.page.locator(".sidebar .welcome-view-content .monaco-button");
     await buttons.first().waitFor();
-    assert.deepEqual(await buttons.allInnerTexts(), ["Find Local Servers", "Import Connections", "Add a Profile"]);
+    assert.deepEqual(await buttons.allInnerTexts(), ["Add Connection"]);
+    const welcome = (await workbench.page.locator(".sidebar .welcome-view-content").allInnerTexts()).join();
+    for (const { title } of systems) assert.ok(welcome.includes(title), title);
     await workbench.picture("welcome");
   });
 
@@ -77,6 +80,7 @@ describe("profiles in the workbench", () => {
   });
 
   it("a wrong password, a dead port: the reason stands in the row, the sentence in the tooltip", async () => {
+    const dead = `localhost:${await freePort()}`;
     await workbench.runCommand("Cluster Observer: Add Profile…");
     const { quickInput } = workbench;
     await quickInput.asks("Add Profile");
@@ -85,7 +89,7 @@ describe("profiles in the workbench", () => {
     await quickInput.pick("Red, and marked as production with a lock");
     await quickInput.pick("HDFS");
     await quickInput.asks("Add Profile: HDFS › URL");
-    await quickInput.answer("localhost:1");
+    await quickInput.answer(dead);
     await quickInput.asks("Add Profile: HDFS › User");
     await quickInput.accept();
     await quickInput.asks("Test Connection: dead › hdfs");
@@ -99,9 +103,9 @@ describe("profiles in the workbench", () => {
     await eventually(
       "the reason",
       async () => (await view.find(["dead", "HDFS"])).description,
-      (said) => said === "localhost:1 · connection refused",
+      (said) => said === `${dead} · connection refused`,
     );
-    assert.match(await view.hover("dead", "HDFS"), /localhost:1\srefused/);
+    assert.match(await view.hover("dead", "HDFS"), new RegExp(`${dead}\\srefused`));
     await workbench.picture("failed");
   });
 

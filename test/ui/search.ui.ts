@@ -180,7 +180,7 @@ describe("searching in the workbench", () => {
   it("tails a topic from the palette", async () => {
     await workbench.runCommand("View: Close All Editors");
     await workbench.runCommand("Kafka: Tail Topic…");
-    await workbench.quickInput.asks("Kafka: Go to Topic…");
+    await workbench.quickInput.asks("Tail Topic: shop › kafka");
     await workbench.quickInput.answer(TOPIC);
     const arrives = async () => {
       await tools.produce(TOPIC, [{ key: "tailed", value: "{}" }]);

@@ -1,20 +1,21 @@
 // @needs nothing @window:standalone
 
 import assert from "node:assert/strict";
+import { freePort } from "../../dev/servers/process";
 import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 
-// No server listens on these ports: which views are shown depends only on the profiles.
-const PROFILES = [
+// No server listens on this port: which views are shown depends only on the profiles.
+const buildProfiles = (port: number) => [
   {
     name: "local",
     color: "blue",
     connections: [
-      { system: "redis", url: "redis://localhost:1" },
-      { system: "kafka", brokers: ["localhost:1"] },
-      { system: "memcached", server: "localhost:1" },
-      { system: "zookeeper", servers: ["localhost:1"] },
+      { system: "redis", url: `redis://localhost:${port}` },
+      { system: "kafka", brokers: [`localhost:${port}`] },
+      { system: "memcached", server: `localhost:${port}` },
+      { system: "zookeeper", servers: [`localhost:${port}`] },
     ],
   },
 ];
@@ -23,7 +24,7 @@ describe("the views of the sidebar", () => {
   let workbench: SharedWorkbench;
 
   before(async () => {
-    workbench = await useSharedWindow({ settings: { "clusterObserver.profiles": PROFILES } });
+    workbench = await useSharedWindow({ settings: { "clusterObserver.profiles": buildProfiles(await freePort()) } });
   });
 
   afterEach(screenshotOnFailure(() => workbench));
@@ -63,11 +64,12 @@ describe("the views of the sidebar", () => {
     const { page, quickInput } = workbench;
     await page.keyboard.press("F1");
     for (const [typed, title] of Object.entries({
-      "kafka lag": "Kafka: Consumer Lag",
+      "kafka lag": "Cluster Observer: Consumer Lag",
+      "redis search": "Redis: Search Keys…",
       tail: "Kafka: Tail Topic…",
       messages: "Kafka: Browse Messages…",
-      produce: "Kafka: Produce Record…",
-      "analyze memory": "Redis: Analyze Memory…",
+      produce: "Kafka: Produce in Editor…",
+      "analyze memory": "Redis: Analyze Keys and Memory…",
     })) {
       await quickInput.type(`>${typed}`);
       await eventually(
@@ -91,9 +93,9 @@ describe("the views of the sidebar", () => {
     await shows("Profiles", "HDFS", "Redis", "Kafka", "Memcached", "ZooKeeper");
     const add = workbench.page.locator(".sidebar .welcome-view-content .monaco-button");
     await eventually(
-      "the button that adds a profile",
+      "the button that adds a connection",
       () => add.allInnerTexts(),
-      (texts) => texts.join() === "Add a Profile",
+      (texts) => texts.join() === "Add Connection",
     );
     await workbench.picture("shown-by-hand");
   });

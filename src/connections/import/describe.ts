@@ -15,6 +15,12 @@ const mainAddresses = (candidate: Candidate) =>
     candidate.system.fields.flatMap(({ name, required }) => (required ? name : [])),
   );
 
+const LOOPBACK = /^([a-z]+:\/\/)?((localhost|127(\.\d{1,3}){3}|\[::1\])(:\d+)?(,|(?=\/)|$))+(\/[^@]*)?$/;
+
+/** Whether all servers that a candidate names are on this machine. */
+export const isLocal = (candidate: Candidate): boolean =>
+  [...mainAddresses(candidate), ...addressesIn(candidate, OTHER_SERVERS)].every((address) => LOOPBACK.test(address));
+
 export const formatTarget = (candidate: Candidate): string => mainAddresses(candidate).join(", ");
 
 /** What the connection would take from this machine, and could send to the servers that the file names. */

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import type { SystemId } from "./build-connection";
+import { PORTS, type SystemId } from "./build-connection";
 import type { ImportContext, Properties } from "./context";
 import { fromGroup, type Group } from "./env-group";
 import { loadVariables } from "./env-variables";
@@ -14,14 +14,25 @@ const HINTS: readonly (readonly [SystemId, name: RegExp, scheme: RegExp])[] = [
   ["rabbitmq", /(^|_)(RABBIT(_?MQ)?|AMQP)_/, /^amqps?:/],
   ["cassandra", /(^|_)(CASSANDRA|SCYLLA)_/, /^cassandra:/],
   ["memcached", /(^|_)MEMCACHED?_/, /^memcached?:/],
-  ["hdfs", /(^|_)(WEB)?HDFS_/, /^s?webhdfs:/],
+  ["hdfs", /(^|_)((WEB_?)?HDFS|HTTPFS|NAME_?NODE)_/, /^(s?webhdfs:|hdfs:\/\/[^/]|https?:.*\/webhdfs\/v1\b)/],
 ];
 const ADDRESS =
-  /(?<=^|_)(UR[LI]|DSN|CONNECTION_STRING|CONNECT|ADDR(ESS)?|HOST(S|NAME)?|(BOOTSTRAP_)?SERVERS?|BROKER(S|_LIST|_URL)?|NODES|CONTACT_POINTS)$/;
+  /(?<=^|_)(UR[LI]|DSN|CONNECTION_STRING|CONNECT|ADDR(ESS)?|HOST(S|NAME)?|(BOOTSTRAP_)?SERVERS?|BROKER(S|_LIST|_URL)?|NODES|CONTACT_POINTS|ENDPOINTS?|BOOTSTRAP|QUORUM)$/;
 const OTHER_SERVICE =
   /(^|_)(UI|EXPORTER|COMMANDER|EXPRESS|INSIGHT|REGISTRY|REST|JMX|ADVERTISED|VIRTUAL|SPRING|KAFKA_CONNECT|KSQL)_/;
 
-/** Recognizes URLs by their scheme, and groups such as `CACHE_REDIS_HOST` and `CACHE_REDIS_PORT` by their names. */
+/** A list of `host:port`, which a mapping of ports or an image with its tag is not. */
+const HOSTS = /^(?:(?!\d+:|0\.0\.0\.0:)[\w.-]+:\d{4,5},? *)+$/;
+/** The default ports of web interfaces, by the system that they belong to. */
+const WEB_PORTS: readonly (readonly [SystemId, RegExp])[] = [
+  ["hdfs", /^https?:\/\/[^/]+:(9870|9871|50070|50470)(\/|$)/],
+  ["rabbitmq", /^https?:\/\/[^/]+:1567[12](\/|$)/],
+];
+
+/**
+ * Recognizes URLs by their scheme, groups such as `CACHE_REDIS_HOST` and `CACHE_REDIS_PORT` by their names, and other
+ * addresses by their default port.
+ */
 export async function importEnvFile(file: string, context: ImportContext): Promise<void> {
   const loaded = [...(await loadVariables(file, context))];
   // Laravel writes REDIS_PASSWORD=null.
@@ -39,17 +50,35 @@ export async function importEnvFile(file: string, context: ImportContext): Promi
   for (const read of SPRING_CLIENTS) await context.section({ file }, () => read(config, context));
 }
 
-function detectSystem(name: string, value: string): SystemId | undefined {
-  if (OTHER_SERVICE.test(name)) return undefined;
-  const byScheme = value.includes("://") && HINTS.find(([, , scheme]) => scheme.test(value));
-  if (byScheme) return byScheme[0];
-  const system = ADDRESS.test(name) ? HINTS.find(([, pattern]) => pattern.test(name))?.[0] : undefined;
+const detectSystem = (name: string, value: string): SystemId | undefined =>
+  OTHER_SERVICE.test(name)
+    ? undefined
+    : (detectByScheme(value) ?? detectByName(name, value) ?? detectByPort(name, value));
+
+const detectByScheme = (value: string): SystemId | undefined =>
+  value.includes("://") ? HINTS.find(([, , scheme]) => scheme.test(value))?.[0] : undefined;
+
+function detectByName(name: string, value: string): SystemId | undefined {
+  const isAddress = ADDRESS.test(name);
+  // A name that ends with its system, such as `WEBHDFS` or `USE_REDIS`, says nothing about the kind of its value.
+  if (!isAddress && !HOSTS.test(value) && !/^https?:\/\//.test(value)) return undefined;
+  const words = isAddress ? name : `${name.split("_").at(-1)}_`;
+  const system = HINTS.find(([, pattern]) => pattern.test(words))?.[0];
   const isOtherService = /^https?:/.test(value) && system !== "hdfs" && system !== "rabbitmq";
   return isOtherService || /^(\d+|true|false)$/i.test(value) ? undefined : system;
 }
 
+function detectByPort(name: string, value: string): SystemId | undefined {
+  if (/LISTEN|BIND|PROXY/.test(name)) return undefined;
+  if (!HOSTS.test(value)) return WEB_PORTS.find(([, pattern]) => pattern.test(value))?.[0];
+  return HINTS.find(([id]) => value.endsWith(`:${PORTS[id]}`))?.[0];
+}
+
 function groupVariables(system: SystemId, name: string, variables: Properties): Group {
-  const prefix = name.replace(ADDRESS, "");
+  const value = variables.get(name) ?? "";
+  // A port is too little evidence to give `SERVERS` the file's `PASSWORD`.
+  const isCertain = detectByScheme(value) ?? detectByName(name, value);
+  const prefix = isCertain && ADDRESS.test(name) ? name.replace(ADDRESS, "") : `${name}_`;
   const namesSystem = HINTS.some(([id, pattern]) => id === system && pattern.test(prefix));
   const isOption = (other: string) =>
     other.startsWith(prefix) &&

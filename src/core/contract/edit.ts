@@ -28,6 +28,10 @@ export interface Edit {
   readonly goTo?: string;
   /** the section of the menu; sections come in this order */
   readonly group: "create" | "change" | "transfer" | "remove";
+  /** the key that starts it on a row of a tree: Delete or F2 */
+  readonly key?: "delete" | "rename";
+  /** true: only in the menu of rows, because the palette has another edit for the same job */
+  readonly isMenuOnly?: boolean;
   /** name of the input of type "files" that receives files dropped onto a row */
   readonly drop?: string;
 }

@@ -13,7 +13,10 @@ export const cassandra: System = {
   offers: {
     health: HEALTH_OFFER,
     locks: lockRows,
-    search: { menu: ["cassandra.keyspace", "cassandra.table", "cassandra.partition"] },
+    search: {
+      menu: ["cassandra.keyspace", "cassandra.table", "cassandra.partition"],
+      shortcuts: [{ id: "search", title: text("Search Tables…") }],
+    },
   },
   allowed,
   filter: text("Filter Tables…"),

@@ -22,7 +22,7 @@ export const hdfs: System = {
   ],
   offers: {
     health: HEALTH_OFFER,
-    search: { menu: ["hdfs.directory"], hasTimes: true },
+    search: { menu: ["hdfs.directory"], hasTimes: true, shortcuts: [{ id: "search", title: text("Search Files…") }] },
     diskUsage: { menu: ["hdfs.directory"] },
   },
   allowed,

@@ -61,6 +61,7 @@ export const kafka: System = {
           isLive: true,
           rows: { ...ON_TOPICS, icon: "pulse" },
         },
+        { id: "search", title: text("Search All Topics…") },
       ],
     },
   },

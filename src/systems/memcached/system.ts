@@ -12,11 +12,11 @@ export const memcached: System = {
   ...connectionSchema,
   offers: {
     health: HEALTH_OFFER,
-    search: { menu: ["memcached.namespace"] },
+    search: { menu: ["memcached.namespace"], shortcuts: [{ id: "search", title: text("Search Keys…") }] },
     usage: {
       menu: ["memcached.namespace"],
       keyKind: "memcached.key",
-      shortcuts: [{ id: "analyzeMemory", title: text("Analyze Memory…") }],
+      shortcuts: [{ id: "analyzeMemory", title: text("Analyze Keys and Memory…") }],
     },
   },
   allowed,

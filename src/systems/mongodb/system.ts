@@ -14,7 +14,10 @@ export const mongodb: System = {
   edits: EDITS_OF_MONGODB,
   offers: {
     health: HEALTH_OFFER,
-    search: { menu: ["mongodb.database", "mongodb.collection", "mongodb.view"] },
+    search: {
+      menu: ["mongodb.database", "mongodb.collection", "mongodb.view"],
+      shortcuts: [{ id: "search", title: text("Search Documents…") }],
+    },
   },
   filter: text("Filter Collections or Documents…"),
   filterHelp: text(

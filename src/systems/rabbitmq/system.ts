@@ -38,7 +38,10 @@ export const rabbitmq: System = {
       areQueues: true,
       target: parseLagTarget,
     },
-    search: { menu: ["rabbitmq.vhost", "rabbitmq.queues", "rabbitmq.exchanges", "rabbitmq.connections"] },
+    search: {
+      menu: ["rabbitmq.vhost", "rabbitmq.queues", "rabbitmq.exchanges", "rabbitmq.connections"],
+      shortcuts: [{ id: "search", title: text("Search Queues and Exchanges…") }],
+    },
   },
   open: async (...options) => (await import("./session")).openSession(...options),
 };

@@ -26,14 +26,14 @@ export const redis: System = {
     locks: lockRows,
     search: {
       menu: ["redis.database", "redis.namespace"],
-      shortcuts: [listenShortcut],
+      shortcuts: [{ id: "search", title: text("Search Keys…") }, listenShortcut],
       follows: (address) => parseChannel(address) !== undefined,
       titleAt: (address) => parseChannel(address) && text("Channel"),
     },
     usage: {
       menu: ["redis.database", "redis.namespace"],
       keyKind: "redis.key",
-      shortcuts: [{ id: "analyzeMemory", title: text("Analyze Memory…") }],
+      shortcuts: [{ id: "analyzeMemory", title: text("Analyze Keys and Memory…") }],
     },
   },
   settings: [

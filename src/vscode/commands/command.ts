@@ -40,37 +40,60 @@ export function connectionOfTarget(target: Target | undefined): Connection | und
   return target.type === "profileConnection" ? target.connection : connectionOf(target);
 }
 
-/** @param none the message if there is nothing to choose from */
+/** @param none the message if there is nothing to choose from; absent: the user has been told */
 export async function pickOne<T extends QuickPickItem>(
   items: readonly T[],
-  { none, ...options }: QuickPickOptions & { readonly none: string },
+  { none, ...options }: QuickPickOptions & { readonly none?: string },
 ): Promise<T | undefined> {
   // An open panel takes the focus back a moment after the palette has closed, which would close this list.
   if (items.length) return window.showQuickPick(items, { ignoreFocusOut: true, ...options });
-  await inform(none);
+  if (none) await inform(none);
   return undefined;
 }
 
+/** Lists connections or profiles. It is called again after the user has changed the settings. */
+export type List<T> = () => readonly T[];
+
+/** Returns a list. If it is empty, first offers to add a connection. */
+export async function listOrAddConnection<T>(list: List<T>, none: string): Promise<readonly T[]> {
+  if (list().length === 0 && (await inform(none, l10n.t("Add Connection…"))))
+    await commands.executeCommand(`${SECTION}.addConnection`);
+  return list();
+}
+
+export interface ConnectionQuestion {
+  readonly title?: string;
+  /** the message if there is no connection */
+  readonly none: string;
+}
+
 export async function pickConnection(
-  all: readonly Connection[],
-  question: { readonly title?: string; readonly none: string },
+  list: List<Connection>,
+  { title, none }: ConnectionQuestion,
 ): Promise<Address | undefined> {
-  const [first] = all;
-  if (first && all.length === 1) return connectionAddress(first);
-  const chosen = await pickOne(all.map(connectionItem), { ...question, placeHolder: l10n.t("Select an environment") });
+  const items = (await listOrAddConnection(list, none)).map(connectionItem);
+  const chosen = await pickEnvironment(items, title);
   return chosen && connectionAddress(chosen.connection);
 }
 
 /** The address of one of the profiles that these connections belong to. */
 export async function pickProfile(
-  all: readonly Connection[],
-  question: { readonly title: string; readonly none: string },
+  list: List<Connection>,
+  { title, none }: ConnectionQuestion,
 ): Promise<Address | undefined> {
-  const names = new Map(all.map(({ profile }) => [profile.id, profile.name]));
+  const names = new Map((await listOrAddConnection(list, none)).map(({ profile }) => [profile.id, profile.name]));
   const items = [...names].map(([id, name]) => ({ label: escapeMarkup(name), id }));
-  const chosen =
-    items.length === 1 ? items[0] : await pickOne(items, { ...question, placeHolder: l10n.t("Select an environment") });
+  const chosen = await pickEnvironment(items, title);
   return chosen && root(chosen.id, "");
+}
+
+/** Asks only if there are several. */
+export async function pickEnvironment<T extends QuickPickItem>(
+  items: readonly T[],
+  title: string | undefined,
+): Promise<T | undefined> {
+  if (items.length < 2) return items[0];
+  return window.showQuickPick(items, { title, placeHolder: l10n.t("Select an environment"), ignoreFocusOut: true });
 }
 
 export const connectionItem = (connection: Connection) => ({
@@ -101,7 +124,7 @@ export async function stopWatching(
     watch,
   }));
   if (items.length === 0) return void (await inform(localize(noWatches)));
-  const options = { canPickMany: true as const, placeHolder: localize(selectWatches) };
+  const options = { canPickMany: true as const, placeHolder: localize(selectWatches), ignoreFocusOut: true };
   for (const { watch } of (await window.showQuickPick(items, options)) ?? []) {
     await watches.stop(watch.connection, watch.id);
   }

@@ -5,15 +5,16 @@ import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { canBeSaved } from "../documents/saving";
 import { toUri } from "../documents/uris";
+import { ensureEditable, pickEditableConnection } from "../edits/allow-editing";
 import { type EditRunner, formatTitle } from "../edits/edit-runner";
 import { fits, selectTargets } from "../edits/targets";
-import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { inform } from "../notifications";
 import type { Services } from "../services";
 import type { ClusterView } from "../tree/cluster-view";
 import { isRow, type Row } from "../tree/rows";
 import { type Command, pickConnection } from "./command";
+import { askAddress, formatPromptTitle } from "./go-to";
 
 /** `clusterObserver.<system>.<edit>` for everything that can be done with a system's nodes. */
 export function editCommands(
@@ -28,7 +29,9 @@ export function editCommands(
         const targets = selectTargets(edit, row, rows?.filter(isRow) ?? (row ? [row] : view.selected));
         const addresses = targets.length ? targets : await askTarget(view, services, edit);
         if (!edit.asDocument) return editor.run(edit, addresses);
-        if (addresses.length === 0 || (await openedToSave(addresses, services))) return;
+        const [first] = addresses;
+        if (!first || !(await ensureEditable(services.profiles, first)) || (await openedToSave(first, services)))
+          return;
         const title = text("Replace Value…");
         const reason = l10n.t(
           "This value cannot be edited as a document because of its size, type or mixed line endings. You can replace it as a whole.",
@@ -41,8 +44,7 @@ export function editCommands(
 }
 
 /** Opens a value that can be saved as a document. Returns false if it is too large or not text. */
-async function openedToSave([address]: readonly Address[], { documents }: Services): Promise<boolean> {
-  if (!address) return false;
+async function openedToSave(address: Address, { documents }: Services): Promise<boolean> {
   const uri = toUri(address);
   const { part } = await documents.read(uri, new AbortController().signal);
   if (!canBeSaved(part)) return false;
@@ -51,32 +53,21 @@ async function openedToSave([address]: readonly Address[], { documents }: Servic
 }
 
 /** Asks for the connection and the target when the command comes from the palette without a suitable selection. */
-async function askTarget(view: ClusterView, { observer }: Services, edit: Edit): Promise<readonly Address[]> {
-  const all = observer
-    .connections()
-    .filter(({ system, profile }) => system === view.system.id && (edit.reads || profile.access === "edit"));
-  const title = formatTitle(edit);
-  const connection = await pickConnection(all, {
-    none: edit.reads
-      ? l10n.t("No profile has a connection to {0} yet.", view.system.title)
-      : l10n.t("No profile with “access”: “edit” has a connection to {0}.", view.system.title),
-    title,
-  });
-  const goTo = view.system.goTo.find(({ id }) => id === edit.goTo);
+async function askTarget(
+  { system }: ClusterView,
+  { observer, profiles }: Services,
+  edit: Edit,
+): Promise<readonly Address[]> {
+  const list = () => observer.connections().filter((connection) => connection.system === system.id);
+  const question = { title: formatTitle(edit), none: l10n.t("No profile has a connection to {0} yet.", system.title) };
+  const connection = await (edit.reads
+    ? pickConnection(list, question)
+    : pickEditableConnection(profiles, list, question));
+  const goTo = system.goTo.find(({ id }) => id === edit.goTo);
   if (!connection || !goTo) return connection ? [connection] : [];
-  const parse = (typed: string) => parseAddress(typed) ?? goTo.parse(typed, connection);
-  const typed = await window.showInputBox({
-    title: escapeMarkup(`${title}: ${connection.profile} › ${connection.connection}`),
-    prompt: localize(goTo.help),
-    placeHolder: goTo.placeholder,
-    ignoreFocusOut: true,
-    validateInput: (text) => {
-      const parsed = parse(text);
-      return !text || "path" in parsed ? undefined : escapeMarkup(localize(parsed));
-    },
-  });
-  const parsed = typed ? parse(typed) : undefined;
-  return parsed && "path" in parsed ? [parsed] : [];
+  const way = { ...goTo, parse: (typed: string) => parseAddress(typed) ?? goTo.parse(typed, connection) };
+  const address = await askAddress(observer, way, connection, formatPromptTitle(edit.title, connection));
+  return address ? [address] : [];
 }
 
 const URI_LIST = "text/uri-list";

@@ -1,6 +1,7 @@
 import { l10n, type QuickPickItem, window } from "vscode";
 import { type Address, connectionAddress, formatAddress, parseAddress, root } from "../../core/address";
-import type { Connection, GoTo, System } from "../../core/contract/system";
+import type { GoTo } from "../../core/contract/system";
+import type { Text } from "../../core/text";
 import type { Observer } from "../../observer/observer";
 import { findSystem } from "../../systems/index";
 import { openRow } from "../documents/uris";
@@ -9,7 +10,7 @@ import { localize } from "../localize";
 import type { Services } from "../services";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { type Row, rowId } from "../tree/rows";
-import { addressOfTarget, type Command, connectionItem, pickConnection, pickOne } from "./command";
+import { addressOfTarget, type Command, connectionItem, listOrAddConnection, pickConnection, pickOne } from "./command";
 
 /** The “Go to…” commands of each system (`clusterObserver.<system>.<goTo>`), and `clusterObserver.goToAddress`. */
 export function goToCommands(views: readonly ClusterView[], services: Services): Record<string, Command> {
@@ -18,11 +19,11 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
     for (const way of view.system.goTo) {
       commands[`${view.system.id}.${way.id}`] = async (row?: Row) => {
         const { id, title } = view.system;
-        const all = services.observer.connections().filter(({ system }) => system === id);
+        const list = () => services.observer.connections().filter(({ system }) => system === id);
         const none = l10n.t("No profile has a connection to {0} yet.", title);
-        const top = addressOfTarget(row) ?? (await pickConnection(all, { title, none }));
-        const address =
-          top && (await askAddress(services.observer, view.system, way, root(top.profile, top.connection)));
+        const top = addressOfTarget(row) ?? (await pickConnection(list, { title, none }));
+        const boxTitle = `${title}: ${localize(way.title)}`;
+        const address = top && (await askAddress(services.observer, way, root(top.profile, top.connection), boxTitle));
         if (address) await show(view, address);
       };
     }
@@ -31,32 +32,42 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
 }
 
 /** Asks for something below a connection, in the first way that its system has. */
-export async function askLocation(observer: Observer, connection: Address): Promise<Address | undefined> {
+export async function askLocation(
+  observer: Observer,
+  connection: Address,
+  command: Text,
+): Promise<Address | undefined> {
   const system = findSystem(observer.connection(connection)?.system ?? "");
   const [way] = system?.goTo ?? [];
-  return system && way && askAddress(observer, system, way, connection);
+  return way && askAddress(observer, way, connection, formatPromptTitle(command, connection));
 }
+
+/** The title of a box that asks for a command's target: “Browse Messages: local › kafka”. */
+export const formatPromptTitle = (command: Text, { profile, connection }: Address): string =>
+  escapeMarkup(`${localize(command).replace(/…$/, "")}: ${profile} › ${connection}`);
 
 async function goToAddress(views: readonly ClusterView[], { observer }: Services): Promise<void> {
   const typed = await window.showInputBox({
     title: l10n.t("Go to Address"),
     prompt: l10n.t("An address, as copied by “Copy Address”"),
     placeHolder: "cluster://local/redis/0/app:user:42",
+    ignoreFocusOut: true,
     validateInput: (text) =>
       !text || parseAddress(text) ? undefined : escapeMarkup(l10n.t("“{0}” is not an address.", text)),
   });
   const parsed = typed ? parseAddress(typed) : undefined;
-  const address = parsed && (observer.connection(parsed) ? parsed : await askProfile(observer.connections(), parsed));
+  const address = parsed && (observer.connection(parsed) ? parsed : await askProfile(observer, parsed));
   const view = address && viewAt(views, address, observer);
   if (view) await show(view, address);
 }
 
 /** An address copied by somebody else names their profile: asks which of the user's own to use. */
-async function askProfile(all: readonly Connection[], parsed: Address): Promise<Address | undefined> {
+async function askProfile(observer: Observer, parsed: Address): Promise<Address | undefined> {
   // A connection has the name of its system unless its profile has two of them.
-  const alike = all.filter(({ name, system }) => name === parsed.connection || system === parsed.connection);
+  const list = () => observer.connections().filter(({ name, system }) => [name, system].includes(parsed.connection));
+  const alike = await listOrAddConnection(list, l10n.t("No profile has a connection for {0}.", formatAddress(parsed)));
+  if (observer.connection(parsed)) return parsed;
   const chosen = await pickOne(alike.map(connectionItem), {
-    none: l10n.t("No profile has a connection for {0}.", formatAddress(parsed)),
     title: l10n.t("Go to Address"),
     placeHolder: escapeMarkup(l10n.t("You have no profile “{0}”. Select a profile to use instead.", parsed.profile)),
   });
@@ -81,19 +92,23 @@ interface LocationItem extends QuickPickItem {
  * Asks for a name below a connection and suggests existing ones. If nothing has that name, the box stays open with what was
  * typed. Resolves with the address of something that exists, or with undefined when the user cancels.
  */
-function askAddress(observer: Observer, system: System, way: GoTo, top: Address): Promise<Address | undefined> {
+export function askAddress(observer: Observer, way: GoTo, top: Address, title: string): Promise<Address | undefined> {
   const box = window.createQuickPick<LocationItem>();
   let asking = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   /** the items for the current text: Enter may be pressed before the list has been updated */
   let suggested: readonly LocationItem[] = [];
 
-  const typedItem = (problem?: string): LocationItem => {
-    if (!box.value) return { label: way.placeholder, detail: escapeMarkup(localize(way.help)), alwaysShow: true };
+  const typedItem = (problem?: string): LocationItem | undefined => {
+    if (!box.value) return undefined;
     const parsed = way.parse(box.value, top);
     const item = { label: escapeMarkup(box.value), alwaysShow: true };
     if (!("path" in parsed)) return { ...item, description: escapeMarkup(localize(parsed)) };
     return problem ? { ...item, description: problem } : { ...item, address: parsed };
+  };
+  const showItems = (problem?: string): void => {
+    const typed = typedItem(problem);
+    box.items = typed ? [typed, ...suggested] : suggested;
   };
   /** Ends the request that is running, for a new one. */
   const restart = (): AbortSignal => {
@@ -109,7 +124,7 @@ function askAddress(observer: Observer, system: System, way: GoTo, top: Address)
       if (signal.aborted) return;
       const others = found.filter(({ label }) => label !== box.value);
       suggested = others.map(({ label, address }) => ({ label: escapeMarkup(label), address, alwaysShow: true }));
-      box.items = [typedItem(), ...suggested];
+      showItems();
     } catch {
       // Suggestions are optional: a failing server is reported when the user accepts a name.
     } finally {
@@ -119,22 +134,26 @@ function askAddress(observer: Observer, system: System, way: GoTo, top: Address)
   const changed = (): void => {
     const signal = restart();
     suggested = [];
-    box.items = [typedItem()];
+    showItems();
     timer = setTimeout(() => void suggest(signal), PAUSE);
   };
 
   return new Promise((resolve, reject) => {
     const accept = async (): Promise<void> => {
-      const address = suggested.find((item) => item === box.activeItems[0])?.address ?? typedItem().address;
+      const address = suggested.find((item) => item === box.activeItems[0])?.address ?? typedItem()?.address;
       if (!address) return;
       const signal = restart();
       box.busy = true;
       try {
-        const node = await observer.find(address, signal);
+        const exists = address.path.length === 0 || (await observer.find(address, signal));
         if (signal.aborted) return;
-        if (node) resolve(address);
-        else box.items = [typedItem(l10n.t("Nothing with this name was found."))];
-        if (node) box.hide();
+        if (exists) {
+          resolve(address);
+          return box.hide();
+        }
+        // Without suggestions, another Enter cannot choose a different name by accident.
+        suggested = [];
+        showItems(l10n.t("Nothing with this name was found."));
       } catch (error) {
         if (signal.aborted) return;
         reject(error);
@@ -143,7 +162,9 @@ function askAddress(observer: Observer, system: System, way: GoTo, top: Address)
         box.busy = false;
       }
     };
-    box.title = `${system.title}: ${localize(way.title)}`;
+    box.title = title;
+    box.placeholder = l10n.t("{0} (for example {1})", localize(way.help), way.placeholder);
+    box.ignoreFocusOut = true;
     box.onDidChangeValue(changed);
     box.onDidAccept(() => void accept());
     box.onDidHide(() => {

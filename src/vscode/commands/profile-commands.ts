@@ -1,20 +1,22 @@
 import { commands, l10n, type Uri, window } from "vscode";
 import type { Profile, SettingsScope } from "../../connections/profile";
+import { connectionKey } from "../../connections/session-pool";
 import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
-import { text, verbatim } from "../../core/text";
 import { offerTest } from "../connection-test/offer-test";
 import { findProfile } from "../documents/access";
 import { addressOfUri } from "../documents/uris";
-import { confirmEdit } from "../edits/confirm";
+import { allowEditing } from "../edits/allow-editing";
 import { escapeMarkup } from "../escape-markup";
-import { confirm, inform } from "../notifications";
+import { confirm, explain } from "../notifications";
 import { loadSetup } from "../profiles/load-setup";
-import { readRawProfile, removeProfile, saveProfile } from "../profiles/profile-settings";
+import { removeProfile } from "../profiles/profile-settings";
+import type { Setup } from "../profiles/setup";
 import type { SentView } from "../sent-view";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
-import { type Command, connectionOfTarget, pickConnection, pickOne, type Target } from "./command";
+import { type ClusterView, viewAt } from "../tree/cluster-view";
+import { type Command, connectionOfTarget, listOrAddConnection, pickConnection, pickOne, type Target } from "./command";
 
 /** The commands that open the settings of each origin as JSON. */
 const SETTINGS_FILES: Readonly<Record<SettingsScope, string>> = {
@@ -24,25 +26,40 @@ const SETTINGS_FILES: Readonly<Record<SettingsScope, string>> = {
 };
 
 /** The commands of profiles and connections. From the palette, they ask for which one. */
-export function profileCommands(services: Services, sent: SentView): Record<string, Command> {
+export function profileCommands(
+  views: readonly ClusterView[],
+  services: Services,
+  sent: SentView,
+): Record<string, Command> {
   const { profiles, observer } = services;
   const onProfile = (run: (profile: Profile) => Promise<void>) => async (target?: Target) => {
     const profile = await pickProfile(services, target);
     if (profile) await run(profile);
   };
   const onConnection = (run: (connection: Connection) => unknown) => async (target?: Target) => {
-    const none = l10n.t("There are no connections yet. Add one with “Add Profile”.");
+    const none = l10n.t("No profile has a connection yet.");
     const own = connectionOfTarget(target);
-    const picked = own ? undefined : await pickConnection(observer.connections(), { none });
+    const picked = own ? undefined : await pickConnection(() => observer.connections(), { none });
     const connection = own ?? (picked && observer.connection(picked));
     if (connection) await run(connection);
   };
   const setup = () => loadSetup(services);
+  /** Runs a way to add connections, and reveals the new ones. @param add resolves with false if it was canceled */
+  const addAndReveal = async (add: (setup: Setup) => Promise<boolean>) => {
+    const before = observer.connections().map(connectionAddress).map(connectionKey);
+    if (!(await add(await setup()))) return;
+    const added = observer.connections().filter((one) => !before.includes(connectionKey(connectionAddress(one))));
+    // Not awaited: expanding a row waits for its server.
+    for (const connection of added) {
+      const view = viewAt(views, connectionAddress(connection), observer);
+      view?.revealNew(connection).catch((error: unknown) => services.log.warn(explain(error)));
+    }
+  };
   return {
-    addProfile: async () => (await setup()).addProfile(),
-    addConnection: async (target?: Target) =>
-      (await setup()).addConnection(target?.type === "profile" ? target.profile.id : undefined),
-    importConnections: async () => (await setup()).importConnections(),
+    addProfile: () => addAndReveal((setup) => setup.addProfile()),
+    addConnection: (target?: Target) =>
+      addAndReveal((setup) => setup.addConnection(target?.type === "profile" ? target.profile.id : undefined)),
+    importConnections: () => addAndReveal((setup) => setup.importConnections()),
     editProfile: onProfile(async ({ id }) => (await setup()).editProfile(id)),
     fillIn: async (document: Uri, field: string) => (await setup()).changeField(addressOfUri(document), field),
     removeProfile: onProfile(async (profile) => {
@@ -69,7 +86,7 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
     disconnect: onConnection((connection) => observer.disconnect(connection)),
     setPassword: onConnection(async (connection) => (await setup()).setPassword(connection)),
     showSent: onConnection((connection) => sent.show(connection)),
-    lookOnLocalhost: async () => (await setup()).findLocalServers(),
+    lookOnLocalhost: () => addAndReveal((setup) => setup.findLocalServers()),
     openProfilesSetting: async (origin?: SettingsScope) => {
       const revealSetting = { key: `${SECTION}.profiles` };
       await commands.executeCommand(SETTINGS_FILES[origin ?? "user"], { revealSetting });
@@ -78,42 +95,14 @@ export function profileCommands(services: Services, sent: SentView): Record<stri
   };
 }
 
-/** Changes the access of a profile from “observe” to “edit” after a confirmation. */
-async function allowEditing(profile: Profile): Promise<void> {
-  if (profile.access === "edit") {
-    await inform(l10n.t("The profile “{0}” already allows editing.", profile.name));
-    return;
-  }
-  if (profile.origin !== "user") {
-    const message = l10n.t(
-      "The profile “{0}” comes from the settings of this workspace or machine, so it can never allow editing. To edit, add a profile to your own settings.",
-      profile.name,
-    );
-    const add = l10n.t("Add Profile…");
-    if ((await inform(message, add)) === add) await commands.executeCommand(`${SECTION}.addProfile`);
-    return;
-  }
-  const confirmed = await confirmEdit({
-    profile,
-    question: text("Allow editing in the profile “{0}”?", verbatim(profile.name)),
-    detail: [
-      text("You can then change data and save values. Each change asks for confirmation."),
-      text("You can undo this with “Edit Profile…”."),
-    ],
-    button: l10n.t("Allow Editing"),
-  });
-  const raw = readRawProfile(profile);
-  if (confirmed && raw) await saveProfile({ ...raw, access: "edit" }, profile.origin, String(raw.name));
-}
-
 async function pickProfile({ profiles }: Services, target: Target | undefined): Promise<Profile | undefined> {
   if (target?.type === "profile" || target?.type === "profileConnection") return target.profile;
   if (target?.type === "connection") return profiles.byId(target.connection.profile.id);
-  const items = profiles.all.map((profile) => ({
+  const all = await listOrAddConnection(() => profiles.all, l10n.t("There are no profiles yet."));
+  const items = all.map((profile) => ({
     label: escapeMarkup(profile.name),
     description: escapeMarkup(profile.connections.map((one) => one.name).join(", ")),
     profile,
   }));
-  const none = l10n.t("There are no profiles yet. Add one with “Add Profile”.");
-  return (await pickOne(items, { none, placeHolder: l10n.t("Select a profile") }))?.profile;
+  return (await pickOne(items, { placeHolder: l10n.t("Select a profile") }))?.profile;
 }

@@ -2,8 +2,7 @@ import { ConfigurationTarget, commands, l10n, type Uri, window, workspace } from
 import { formatAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { Connection } from "../../core/contract/system";
-import { features } from "../../features/features";
-import { offering, systems } from "../../systems/index";
+import { systems } from "../../systems/index";
 import { offerTest } from "../connection-test/offer-test";
 import { openDocument, toUri } from "../documents/uris";
 import { linkTo } from "../links/uri-handler";
@@ -72,7 +71,7 @@ export function requireRow(row: Row | undefined): Row {
   return row;
 }
 
-const copyName = (name: string) => copy(name, l10n.t("Copied: {0}", shown(name)));
+export const copyName = (name: string) => copy(name, l10n.t("Copied: {0}", shown(name)));
 
 /** Toggles a setting, so that the choice holds in every window. */
 async function toggleSetting(name: string): Promise<void> {
@@ -97,9 +96,6 @@ export function setProfileContexts({ observer, profiles }: Services): void {
   void setContext("noProfiles", profiles.all.length + profiles.problems.length === 0);
   void setContext("hasConnections", connections.length > 0);
   void setContext("mayEdit", connections.some(mayEdit));
-  for (const { id } of features) {
-    void setContext(`mayEdit.${id}`, offering(id, connections).some(mayEdit));
-  }
   for (const { id } of systems) {
     void setContext(`${id}.shown`, hasConnection(connections, { id }) && "forConnections");
   }
@@ -109,7 +105,7 @@ export function setProfileContexts({ observer, profiles }: Services): void {
 async function showView({ observer }: Services): Promise<void> {
   if (settings.singleTree()) return commands.executeCommand(`${SECTION}.tree.focus`);
   const items = systems.map(({ id, title }) => ({ label: title, id }));
-  const chosen = await window.showQuickPick(items, { title: l10n.t("Show View") });
+  const chosen = await window.showQuickPick(items, { title: l10n.t("Show View"), ignoreFocusOut: true });
   if (!chosen) return;
   if (!hasConnection(observer.connections(), chosen)) await setContext(`${chosen.id}.shown`, "byHand");
   await commands.executeCommand(`${SECTION}.${chosen.id}.focus`);

@@ -16,6 +16,8 @@ interface TestSubject {
   readonly secrets?: (field: string) => string | undefined;
   /** true: the connection is in the settings, so that its health can be shown */
   readonly isSaved?: boolean;
+  /** true: a test without a failure or warning ends with "done" by itself */
+  readonly closesIfPassed?: boolean;
 }
 
 interface TestResult {
@@ -32,7 +34,7 @@ export async function showConnectionTest(services: Services, subject: TestSubjec
   const box = new StepsBox(title, services.interruptions);
   let result: TestResult;
   try {
-    const next = await box.run(tested, subject.isSaved);
+    const next = await box.run(tested, subject);
     if (next.do === "copy") await copy(report(title, box.steps), l10n.t("Test report copied."));
     result = { steps: box.steps, next };
   } finally {
@@ -71,7 +73,7 @@ class StepsBox implements Disposable {
   }
 
   /** Resolves with what the user does next. */
-  async run(tested: TestedConnection, isSaved = false): Promise<Next> {
+  async run(tested: TestedConnection, { isSaved = false, closesIfPassed }: TestSubject): Promise<Next> {
     const { box, steps, running } = this;
     const { signal } = this.closing;
     const begin = performance.now();
@@ -89,6 +91,7 @@ class StepsBox implements Disposable {
       if (!signal.aborted && !hasCode(error, "cancelled")) throw error;
     }
     if (signal.aborted) return this.chosen;
+    if (closesIfPassed && steps.every(({ state }) => state === "ok" || state === "skipped")) return { do: "done" };
     box.busy = false;
     box.placeholder = verdict(steps, localize(duration(performance.now() - begin)));
     const next = nextItems(steps, tested.system, isSaved);

@@ -23,9 +23,13 @@ export async function chooseOption(table: Table, name: OptionName): Promise<Opti
     })),
     ...(name === "escape" ? [] : [other]),
   ];
-  const item = await window.showQuickPick(items, { title, matchOnDescription: true });
+  const item = await window.showQuickPick(items, { title, matchOnDescription: true, ignoreFocusOut: true });
   if (item !== other) return item && { [name]: item.value };
-  const typed = await window.showInputBox({ title, validateInput: (value) => validateOption(name, value) });
+  const typed = await window.showInputBox({
+    title,
+    ignoreFocusOut: true,
+    validateInput: (value) => validateOption(name, value),
+  });
   return typed === undefined ? undefined : { [name]: optionValues(parseOption(name, typed))[name] };
 }
 

@@ -19,6 +19,7 @@ export async function chooseFormat(schemas: WorkspaceSchemas): Promise<string | 
   const picker = window.createQuickPick<FormatItem>();
   picker.title = l10n.t("Decode As…");
   picker.placeholder = l10n.t("Choose a format, or type several: {0}", "gzip > msgpack");
+  picker.ignoreFocusOut = true;
   picker.matchOnDescription = true;
   const formats = formatItems();
   let items = formats;

@@ -16,6 +16,7 @@ export async function rememberFormat(profile: Profile | undefined, name: string,
   const picker = window.createQuickPick();
   picker.title = l10n.t("Remember {0} for…", escapeMarkup(format));
   picker.placeholder = l10n.t("Choose names, or type a pattern with * and ?");
+  picker.ignoreFocusOut = true;
   const items = patterns.map((pattern) => ({ label: escapeMarkup(pattern), pattern }));
   picker.items = items;
   picker.onDidChangeValue((typed) => {

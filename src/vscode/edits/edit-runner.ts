@@ -24,6 +24,7 @@ import { localize } from "../localize";
 import { type Action, inform, report, withProgress } from "../notifications";
 import type { Services } from "../services";
 import type { ClusterView } from "../tree/cluster-view";
+import { ensureEditable } from "./allow-editing";
 import { confirmEdit } from "./confirm";
 import type { Reports } from "./reports";
 import { WindowAsker } from "./window-asker";
@@ -49,6 +50,13 @@ export class EditRunner {
   async run(edit: Edit, targets: readonly Address[], given: Answers = {}, ownSource?: EditSource): Promise<void> {
     const [first] = targets;
     if (!first) return;
+    if (!edit.reads && !ownSource && this.services.observer.connection(first)?.profile.access === "observe") {
+      // Not awaited: the offer is a notification, which may never be answered.
+      void ensureEditable(this.services.profiles, first)
+        .then((mayEdit) => (mayEdit ? this.run(edit, targets, given) : undefined))
+        .catch((error: unknown) => report(error, this.services.log));
+      return;
+    }
     this.connection(first, edit);
     if (edit.inEditor && given.document === undefined) return this.openDraft(edit, first);
     const title = formatTitle(edit);

@@ -12,6 +12,10 @@ function rowKind(row: Row): string | undefined {
 
 export const fits = (edit: Edit, row: Row): boolean => edit.on.includes(rowKind(row) ?? "");
 
+/** The edit that a key starts on a row. Never one of a whole connection, where Delete could mean removing it. */
+export const findKeyEdit = (edits: readonly Edit[], key: NonNullable<Edit["key"]>, row: Row): Edit | undefined =>
+  row.type === "node" ? edits.find((edit) => edit.key === key && fits(edit, row)) : undefined;
+
 /**
  * The targets of an edit: the clicked row, with the other selected rows if it is one of them; without a clicked row,
  * the selection. Empty if the edit does not apply to any of them.

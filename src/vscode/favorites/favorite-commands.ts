@@ -37,7 +37,8 @@ export function favoriteCommands(host: FavoriteHost): Record<string, Command> {
       if (!active) return;
       const { address, search, name } = active;
       const prompt = l10n.t("A name for this search");
-      const label = (await window.showInputBox({ title: l10n.t("Add to Favorites"), prompt, value: name }))?.trim();
+      const options = { title: l10n.t("Add to Favorites"), prompt, value: name, ignoreFocusOut: true };
+      const label = (await window.showInputBox(options))?.trim();
       if (label) await add({ address, label, icon: "search", search });
     },
     removeFavorite: (favorite: StoredFavorite) => favorites.remove(favorite),

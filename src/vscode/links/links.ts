@@ -76,9 +76,9 @@ async function addressOfTyped(
   { system, way, typed }: Extract<LinkTarget, { readonly typed: string }>,
 ): Promise<Address | undefined> {
   const { title = system, goTo = [] } = findSystem(system) ?? {};
-  const all = observer.connections().filter((connection) => connection.system === system);
+  const list = () => observer.connections().filter((connection) => connection.system === system);
   const none = l10n.t("No profile has a connection to {0} yet.", title);
-  const connection = await pickConnection(all, { title: typed, none });
+  const connection = await pickConnection(list, { title: typed, none });
   const parsed =
     connection && goTo.find(({ id }) => id === way)?.parse(typed, root(connection.profile, connection.connection));
   return parsed && "path" in parsed ? parsed : undefined;

@@ -1,5 +1,5 @@
 // The parts of a feature in the editor. Each feature adds a panel; polling, tree rows and watches are optional.
-import { l10n, Uri, window, workspace } from "vscode";
+import { commands, l10n, Uri, window, workspace } from "vscode";
 import { watchesKey } from "../../connections/stored";
 import { type Address, root } from "../../core/address";
 import type { FeatureId } from "../../core/contract/system";
@@ -56,7 +56,10 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
   const { observer } = context.services;
   const pick = (system?: string) =>
     (feature.perProfile ? pickProfile : pickConnection)(
-      offering(id, observer.connections()).filter((connection) => system === undefined || connection.system === system),
+      () =>
+        offering(id, observer.connections()).filter(
+          (connection) => system === undefined || connection.system === system,
+        ),
       { title: localize(pickTitle), none: localize(noConnection) },
     );
   const open = (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target | Uri) => {
@@ -75,7 +78,7 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
       if (clicked && target?.type === "node" && rows.locations.includes(target.node.kind)) return clicked;
       const connection = clicked ? { ...clicked, path: [] } : await pick(system.id);
       if (connection && prompt) return promptLocation(title, prompt, connection);
-      return connection && asksLocation ? askLocation(observer, connection) : connection;
+      return connection && asksLocation ? askLocation(observer, connection, title) : connection;
     };
     const run = async (target?: Target) => {
       const address = await locate(target);
@@ -170,6 +173,10 @@ export function addWatches<S extends { readonly takenAt: number }, R, T>(
     [feature.watches.unwatch]: onItem((address, id) => watches.stop(address, id)),
     [feature.watches.stop]: () => stopWatching(watches, words),
   });
+  const setContext = () =>
+    void commands.executeCommand("setContext", `${SECTION}.watching.${feature.id}`, watches.all.length > 0);
+  watches.onDidChange(setContext);
+  setContext();
   context.extension.subscriptions.push(watches);
   onSettingsChange(context, feature, () => watches.setInterval());
   return watches;

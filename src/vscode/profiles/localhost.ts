@@ -1,4 +1,4 @@
-import { l10n } from "vscode";
+import { commands, l10n } from "vscode";
 import { profileId } from "../../connections/profile";
 import type { System } from "../../core/contract/system";
 import { withDeadline } from "../../core/deadline";
@@ -7,29 +7,35 @@ import { verbatim } from "../../core/text";
 import { systems } from "../../systems/index";
 import { inform, withProgress } from "../notifications";
 import type { Services } from "../services";
+import { SECTION } from "../settings";
 import { saveProfile } from "./profile-settings";
 
 const NAME = "local";
 const PROBE_TIMEOUT = 1_500;
 
-/** "Find Local Servers": tries each system's default port once and creates a profile for those that answer. */
-export async function lookOnLocalhost(services: Services): Promise<void> {
+/**
+ * "Find Local Servers": tries each system's default port once and creates a profile for those that answer.
+ * Resolves with false if it creates none.
+ */
+export async function lookOnLocalhost(services: Services): Promise<boolean> {
   const found = await withProgress(l10n.t("Looking for servers on localhost…"), async (signal) => {
     const responses = await Promise.all(systems.map((system) => respondsOnLocalhost(system, services, signal)));
     return signal.aborted ? undefined : systems.filter((_, index) => responses[index]);
   });
-  if (!found) return;
+  if (!found) return false;
   const ports = systems.map((system) => `${system.title} ${system.localhost.port}`).join(", ");
   if (found.length === 0) {
-    await inform(l10n.t("No servers found on localhost ({0}). Start a server, or add a profile.", ports));
-    return;
+    const none = l10n.t("No servers found on localhost ({0}). Start a server, or add a connection.", ports);
+    if (await inform(none, l10n.t("Add Connection…"))) await commands.executeCommand(`${SECTION}.addConnection`);
+    return false;
   }
   const taken = services.profiles.all.some((profile) => profile.id === profileId(NAME));
   const name = taken ? freeName(services) : NAME;
   const connections = found.map((system) => ({ system: system.id, ...system.localhost.values }));
   await saveProfile({ name, access: "observe", color: "blue", connections }, "user");
   const titles = found.map((system) => system.title).join(", ");
-  await inform(l10n.t("Found on localhost: {0}. Added to the profile “{1}”.", titles, name));
+  void inform(l10n.t("Found on localhost: {0}. Added to the profile “{1}”.", titles, name));
+  return true;
 }
 
 function freeName({ profiles }: Services): string {

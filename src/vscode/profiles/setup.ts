@@ -13,7 +13,7 @@ export type Setup = ReturnType<typeof createSetup>;
 
 /** The ways to create, change and test profiles. */
 export const createSetup = (services: Services) => ({
-  addProfile: async () => void (await new ProfileWizard(services, emptyDraft()).run()),
+  addProfile: () => new ProfileWizard(services, emptyDraft()).run(),
   editProfile: async (profileId: string) => void (await wizardFor(services, profileId)?.run()),
   changeField: async ({ profile, connection }: Address, field: string) =>
     void (await wizardFor(services, profile)?.change(connection, field)),

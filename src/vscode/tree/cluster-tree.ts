@@ -207,13 +207,13 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       color: known?.color,
       production: known?.production ?? false,
       endpoint: this.system.endpoint(connection.values),
-      isExpanded: this.startsExpanded(connection) && !known?.production,
+      isExpanded: this.connections.size === 1 && this.initial.has(connection) && this.mayExpandUnasked(connection),
     };
   }
 
-  /** Expanding connects, which must neither ask a question nor follow an import by itself. */
-  private startsExpanded(connection: Connection): boolean {
-    return this.connections.size === 1 && this.initial.has(connection) && !connection.foreign && !connection.values.ssh;
+  /** Expanding connects, which must neither ask a question nor reach production without a click. */
+  mayExpandUnasked({ foreign, values, profile }: Connection): boolean {
+    return !foreign && !values.ssh && !this.profiles.byId(profile.id)?.production;
   }
 
   /** The branch below a row; for a note, the one that it is about. */

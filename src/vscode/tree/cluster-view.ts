@@ -1,7 +1,7 @@
 import { commands, type Disposable, l10n, type TreeDragAndDropController, type TreeView, window } from "vscode";
 import { connectionKey } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
-import type { System } from "../../core/contract/system";
+import type { Connection, System } from "../../core/contract/system";
 import type { Observer } from "../../observer/observer";
 import { localize } from "../localize";
 import type { Services } from "../services";
@@ -91,6 +91,7 @@ export class ClusterView implements Disposable {
         ? localize(filterHelp)
         : l10n.t("Part of a name, or a pattern with * and ?. Leave it empty to show everything."),
       value: this.tree.filter,
+      ignoreFocusOut: true,
     });
     if (filter !== undefined) await this.setFilter(filter);
   }
@@ -110,6 +111,12 @@ export class ClusterView implements Disposable {
     const row = await this.tree.locate(address, signal);
     await this.tree.withoutRepaint(() => this.host.reveal(row, { select: true, focus: true, expand: false }));
     return row;
+  }
+
+  /** Reveals a connection that the user has just added, and expands it where that is allowed. */
+  async revealNew(connection: Connection): Promise<void> {
+    const row = this.tree.roots().find((root) => root.connection === connection);
+    if (row) await this.host.reveal(row, { select: false, expand: this.tree.mayExpandUnasked(connection) });
   }
 
   private setBadge(badge: ReturnType<Overlay["badge"]>): void {

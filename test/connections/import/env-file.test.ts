@@ -41,6 +41,16 @@ const CASES = [
     { brokers: ["a:1"], sasl: "plain", user: "u" },
     { password },
   ],
+  ["WEBHDFS=http://localhost:9870\nWEBHDFS_USER=u", { url: "http://localhost:9870", user: "u" }, {}],
+  ["HADOOP_NAMENODE=http://nn:1234", { url: "http://nn:1234" }, {}],
+  ["STORAGE=http://nn:9870", { url: "http://nn:9870" }, {}],
+  ["FILES=http://gateway:14000/webhdfs/v1", { url: "http://gateway:14000" }, {}],
+  ["OUTPUT=hdfs://nn:8020/data", { url: "http://nn:9870" }, {}],
+  ["REDIS=h:6380\nREDIS_PASSWORD=pw", { url: "redis://h:6380" }, { password }],
+  ["REDIS_ENDPOINT=h", { url: "redis://h:6379" }, {}],
+  ["KAFKA=a:19092,b:19092", { brokers: ["a:19092", "b:19092"] }, {}],
+  ["KAFKA_BOOTSTRAP=a:1", { brokers: ["a:1"] }, {}],
+  ["BROKERS=a:9092\nPASSWORD=of-something-else", { brokers: ["a:9092"] }, {}],
 ] as const;
 
 describe("importing a .env file", () => {
@@ -49,6 +59,23 @@ describe("importing a .env file", () => {
       const found = await importProject({ ".env": content });
       assert.deepEqual([found.values, found.secrets, found.skipped], [[values], [secrets], []]);
     });
+
+  it("takes nothing else for an address", async () => {
+    const lines = [
+      "USE_REDIS=yes",
+      "IMAGE_REDIS=redis:7",
+      "CACHE_DRIVER=redis",
+      "PORTS=6379:6379",
+      "KAFKA_LISTENERS=broker:9092",
+      "KAFKA_UI=ui:8080",
+      "HDFS_DIR=/data",
+      "OUTPUT=hdfs:///data",
+      "API=http://localhost:3000",
+      "DATABASE=db:5432",
+    ];
+    const { values, skipped } = await importProject({ ".env": lines.join("\n") });
+    assert.deepEqual([values, skipped], [[], []]);
+  });
 
   it("names the variables of a group that it does not honor", async () => {
     const { details } = await importProject({

@@ -12,7 +12,7 @@ const change = { ...ofPaths, group: "change" } as const;
 
 export const EDITS_OF_HDFS: readonly Edit[] = [
   { id: "makeDirectory", title: text("New Directory…"), on: DIRECTORIES, group: "create", goTo },
-  { id: "rename", title: text("Rename…"), ...change, many: false, on: ENTRIES },
+  { id: "rename", title: text("Rename…"), ...change, many: false, on: ENTRIES, key: "rename" },
   { id: "move", title: text("Move…"), ...change, on: ENTRIES },
   { id: "setPermission", title: text("Set Permission…"), ...change, on: ["hdfs.directory", "hdfs.file"] },
   { id: "setReplication", title: text("Set Replication…"), ...change, on: ["hdfs.file"] },
@@ -26,5 +26,5 @@ export const EDITS_OF_HDFS: readonly Edit[] = [
     on: ["hdfs.directory", "hdfs.file"],
     reads: true,
   },
-  { id: "delete", title: text("Delete…"), ...ofPaths, on: ENTRIES, group: "remove" },
+  { id: "delete", title: text("Delete…"), ...ofPaths, on: ENTRIES, group: "remove", key: "delete" },
 ];

@@ -26,6 +26,7 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   {
     id: "produce",
     title: text("Produce Record…"),
+    isMenuOnly: true,
     on: ["kafka.topic", "kafka.partition"],
     group: "create",
     goTo: "goToTopic",
@@ -69,6 +70,7 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
     on: ["kafka.group"],
     many: true,
     group: "remove",
+    key: "delete",
     goTo: "goToGroup",
   },
   {
@@ -78,6 +80,7 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
     on: ["kafka.topic"],
     many: true,
     group: "remove",
+    key: "delete",
     goTo: "goToTopic",
   },
 ];

@@ -18,13 +18,14 @@ export function keyEdits(system: string, spaces: readonly string[]) {
     editKey: { ...onKey, id: "editKey", title: text("Edit…"), asDocument: true, group: "change" },
     replaceValue: { ...onKey, id: "replaceValue", title: text("Replace Value…"), group: "change" },
     setTtl: { ...onKey, id: "setTtl", title: text("Set Time to Live…"), many: true, group: "change" },
-    delete: { ...onKey, id: "delete", title: text("Delete…"), many: true, group: "remove" },
+    delete: { ...onKey, id: "delete", title: text("Delete…"), many: true, group: "remove", key: "delete" },
     deletePattern: {
       id: "deletePattern",
       title: text("Delete Keys by Pattern…"),
       subject: text("Prefix"),
       on,
       group: "remove",
+      key: "delete",
     },
   } satisfies Record<string, Edit | typeof onKey>;
 }

@@ -16,6 +16,7 @@ export const EDITS_OF_MONGODB: readonly Edit[] = [
     on: ["mongodb.document"],
     many: true,
     group: "remove",
+    key: "delete",
     goTo: "goToDocument",
   },
 ];

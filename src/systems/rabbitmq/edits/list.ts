@@ -14,5 +14,5 @@ export const EDITS_OF_RABBITMQ: readonly Edit[] = [
   { ...onQueue, id: "peek", title: text("Peek Messages…"), group: "transfer" },
   { ...onQueue, id: "move", title: text("Move Messages…"), group: "transfer" },
   { ...onQueue, id: "purge", title: text("Purge…"), many: true, group: "remove" },
-  { ...onQueue, id: "deleteQueue", title: text("Delete…"), many: true, group: "remove" },
+  { ...onQueue, id: "deleteQueue", title: text("Delete…"), many: true, group: "remove", key: "delete" },
 ];

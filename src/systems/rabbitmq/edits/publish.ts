@@ -11,7 +11,14 @@ import { nameIn, requireTarget } from "../tree/target";
 import { changeFailure, type RabbitEditContext, type RabbitEditKind, settingsChanged } from "./context";
 import { expiryNotes } from "./limits";
 import { assertRoomNow, checkPublish } from "./publish-checks";
-import { HEADERS_INPUT, lengthProblem, PROPERTIES, PROPERTIES_INPUT, parseProperties, parseValidPairs } from "./publish-inputs";
+import {
+  HEADERS_INPUT,
+  lengthProblem,
+  PROPERTIES,
+  PROPERTIES_INPUT,
+  parseProperties,
+  parseValidPairs,
+} from "./publish-inputs";
 
 const CONTENT: EditInput = { name: "content", type: "content", label: text("Message") };
 

@@ -8,7 +8,7 @@ export const EDITS_OF_REDIS: readonly Edit[] = [
   edits.setKey,
   edits.editKey,
   edits.replaceValue,
-  { ...edits.onKey, id: "rename", title: text("Rename…"), group: "change" },
+  { ...edits.onKey, id: "rename", title: text("Rename…"), group: "change", key: "rename" },
   edits.setTtl,
   edits.delete,
   edits.deletePattern,

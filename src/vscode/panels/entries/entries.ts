@@ -133,6 +133,7 @@ async function askStart(action: string, zone: TimeZone): Promise<Pick<EntryReque
   if (!prompt || !parse) return undefined;
   const typed = await window.showInputBox({
     prompt: localize(prompt),
+    ignoreFocusOut: true,
     validateInput(input) {
       const parsed = parse(input, zone);
       return input && "problem" in parsed ? escapeMarkup(localize(parsed.problem)) : undefined;

@@ -1,11 +1,14 @@
 import { l10n, window } from "vscode";
-import type { Address } from "../../../core/address";
+import { type Address, connectionAddress, formatAddress } from "../../../core/address";
+import { locks as feature } from "../../../features/features";
 import { holderText, listHolders, lockName } from "../../../features/locks/labels";
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
 import type { LockChanges } from "../../../observer/edits/lock-changes";
 import type { LockEditId } from "../../../observer/edits/lock-edits";
 import type { LockService } from "../../../observer/monitors/lock-service";
-import { type Command, pickConnection } from "../../commands/command";
+import type { Profiles } from "../../../observer/profiles";
+import type { Command } from "../../commands/command";
+import { ensureEditable, pickEditableConnection } from "../../edits/allow-editing";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { addressOfRow, type Row } from "../../tree/rows";
@@ -17,6 +20,7 @@ interface CommandParts {
   readonly service: LockService;
   readonly changes: LockChanges;
   readonly editor: FeatureContext["editor"];
+  readonly profiles: Profiles;
   readonly panels: Panels<LockSnapshot>;
 }
 
@@ -39,14 +43,23 @@ export function changeCommands(parts: CommandParts): Record<string, Command> {
 }
 
 async function change(parts: CommandParts, what: LockEditId, row: Row | undefined): Promise<void> {
-  const { service, panels } = parts;
+  const { service, panels, profiles } = parts;
   const address = row && addressOfRow(row);
-  const selected = address && service.lockAt(address);
-  if (selected) return runLockEdit(parts, what, address, selected);
-  if (panels.active?.actOnOpen(what)) return;
-  const editable = service.connections().filter(({ profile }) => profile.access === "edit");
-  const none = l10n.t("No profile with “access”: “edit” has a connection with locks.");
-  const connection = address ?? (await pickConnection(editable, { title: l10n.t("Lock Status"), none }));
+  const list = () => service.connections().filter(({ system }) => system === feature.editSystem);
+  const shown = panels.active?.chosen.panel;
+  const inFront =
+    address ??
+    list()
+      .map(connectionAddress)
+      .find((one) => formatAddress(one) === shown);
+  // Locks that were read without the right to edit have no plans, so they are read again after the access has changed.
+  if (inFront && service.mayEdit(inFront)) {
+    const selected = address && service.lockAt(address);
+    if (selected) return runLockEdit(parts, what, address, selected);
+    if (panels.active?.actOnOpen(what)) return;
+  } else if (inFront && !(await ensureEditable(profiles, inFront))) return;
+  const question = { title: l10n.t("Lock Status"), none: l10n.t("No profile has a Redis connection.") };
+  const connection = inFront ?? (await pickEditableConnection(profiles, list, question));
   const lock = connection && (await pickLock(parts, connection, what));
   if (lock) await runLockEdit(parts, what, connection, lock);
 }

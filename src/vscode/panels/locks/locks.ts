@@ -72,7 +72,7 @@ export function activateLocks(context: FeatureContext, service: LockService): vo
   });
   addPolling(context, feature, { service, panels });
   addTreeRows(context, feature, { service, watches, rowsOf: locksById, tree });
-  context.addCommands(changeCommands({ service, changes, editor, panels }));
+  context.addCommands(changeCommands({ service, changes, editor, panels, profiles: context.services.profiles }));
   context.extension.subscriptions.push(events);
 }
 

@@ -31,7 +31,12 @@ export async function compare(sessions: Sessions, hit: SearchHit, hits: readonly
     })),
   ];
   const title = l10n.t("Compare {0} with…", formatName(hit.address));
-  const chosen = await window.showQuickPick(items, { title, matchOnDescription: true, matchOnDetail: true });
+  const chosen = await window.showQuickPick(items, {
+    title,
+    matchOnDescription: true,
+    matchOnDetail: true,
+    ignoreFocusOut: true,
+  });
   if (!chosen) return;
   const other = chosen.hit ?? (await previousValue(sessions, hit));
   if (!other) return void (await inform(l10n.t("There is no earlier record with this key in its partition.")));

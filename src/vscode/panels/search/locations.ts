@@ -1,5 +1,6 @@
 import { l10n, type QuickPickItem, window } from "vscode";
 import { type Address, formatAddress, shownPath } from "../../../core/address";
+import { text } from "../../../core/text";
 import { profileLocations } from "../../../observer/search/profile-locations";
 import { pickConnection } from "../../commands/command";
 import { askLocation } from "../../commands/go-to";
@@ -39,7 +40,8 @@ export async function chooseLocations(
   const picked = await window.showQuickPick<LocationItem>([...items, another], options);
   const locations = picked?.flatMap(({ address }) => address ?? []);
   if (!picked?.includes(another)) return locations?.length ? locations : undefined;
-  const connection = await pickConnection(searchable, { title: another.label, none: "" });
-  const added = connection && (await askLocation(services.observer, connection));
+  const none = l10n.t("No profile has a connection that can be searched yet.");
+  const connection = await pickConnection(() => searchable, { title: another.label, none });
+  const added = connection && (await askLocation(services.observer, connection, text("Add Search Location…")));
   return chooseLocations(services, profile, [...(locations ?? []), ...(added ? [added] : [])]);
 }

@@ -54,7 +54,7 @@ export function activateSearch(context: FeatureContext) {
   }
 
   const findEverywhere: Command = async (target?: Target) => {
-    const searchable = offering(feature.id, services.observer.connections());
+    const searchable = () => offering(feature.id, services.observer.connections());
     const question = { title: l10n.t("Find Everywhere"), none: localize(noConnection) };
     const profile = target?.type === "profile" ? target.profile.id : (await pickProfile(searchable, question))?.profile;
     if (profile === undefined) return;
@@ -190,6 +190,7 @@ async function hide(): Promise<void> {
       "Records that match this expression are hidden in all searches. The rules are saved in your settings.",
     ),
     placeHolder: 'headers.synthetic = "true"',
+    ignoreFocusOut: true,
   });
   if (!rule?.trim()) return;
   parseExpression(rule);

@@ -5,25 +5,27 @@ import { hasCode, isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { sentRecord } from "../../../observer/edits/sent-record";
 import { findSystem } from "../../../systems/index";
-import { pickConnection } from "../../commands/command";
+import { pickEditableConnection } from "../../edits/allow-editing";
 import type { FeatureContext } from "../context";
 
 /** Sends records again: to the topic they are in, to the one that a dead letter comes from, or to another one. */
 export async function sendAgain(
-  { services: { observer }, editor, report }: FeatureContext,
+  { services: { observer, profiles }, editor, report }: FeatureContext,
   hits: readonly SearchHit[],
 ): Promise<void> {
   const found = hits.filter(({ item }) => item.facts.has("offset"));
   const [first] = found;
   const own = first && observer.connection(first.address);
   const title = l10n.t("Send Again");
-  const all = observer
-    .connections()
-    .filter(({ system, profile }) => system === own?.system && profile.access === "edit");
+  if (!own) return;
   // The connection that the records come from is the first to choose.
-  all.sort((one, other) => Number(other === own) - Number(one === own));
-  const none = l10n.t("No profile allows editing. Run “Allow Editing…” from the Command Palette.");
-  const connection = own && (await pickConnection(all, { title, none }));
+  const list = () =>
+    observer
+      .connections()
+      .filter(({ system }) => system === own.system)
+      .sort((one, other) => Number(other === own) - Number(one === own));
+  const none = l10n.t("No profile has a connection to {0} yet.", findSystem(own.system)?.title ?? own.system);
+  const connection = await pickEditableConnection(profiles, list, { title, none });
   if (!connection) return;
   let to = await askTarget(title);
   while (to) {
@@ -69,7 +71,7 @@ async function askTarget(title: string): Promise<SendTarget | undefined> {
     },
     { label: l10n.t("To another topic…"), to: "topic" },
   ];
-  const chosen = await window.showQuickPick(items, { title });
+  const chosen = await window.showQuickPick(items, { title, ignoreFocusOut: true });
   if (chosen?.to !== "topic") return chosen && { to: chosen.to };
   return askTopic(title);
 }
@@ -80,7 +82,6 @@ async function askTopic(title: string, value?: string): Promise<SendTarget | und
     value,
     ignoreFocusOut: true,
     prompt: l10n.t("Topic name"),
-    placeHolder: "orders",
   });
   return topic?.trim() ? { to: "topic", topic: topic.trim() } : undefined;
 }

@@ -1,4 +1,4 @@
-import { l10n } from "vscode";
+import { commands, l10n } from "vscode";
 import { type ScanHost, type Skipped, scan } from "../../../connections/import/scan";
 import { shown } from "../../../core/bytes";
 import { throwIfAborted } from "../../../core/deadline";
@@ -8,6 +8,7 @@ import { fromClientProperties } from "../../../systems/kafka/connection-string/c
 import { localize } from "../../localize";
 import { inform, withProgress } from "../../notifications";
 import type { Services } from "../../services";
+import { SECTION } from "../../settings";
 import { chooseFile, type FoundFiles, findFiles } from "./find-files";
 import { pickCandidates, sourceLabel } from "./pick-candidates";
 import { pickProfileName } from "./pick-profile";
@@ -16,10 +17,10 @@ import { saveCandidates } from "./save-candidates";
 const HOST: ScanHost = { systems, env: process.env, parseConnectionString, fromClientProperties };
 
 /**
- * "Import Connections…".
+ * "Import Connections…". Resolves with false if the user selected nothing.
  * @param chosen the files to read instead of those of the workspace
  */
-export async function importConnections(services: Services, chosen?: FoundFiles): Promise<void> {
+export async function importConnections(services: Services, chosen?: FoundFiles): Promise<boolean> {
   const candidates = await withProgress(l10n.t("Reading configuration files…"), async (signal) => {
     const files = chosen ?? (await findFiles(signal));
     throwIfAborted(signal);
@@ -27,19 +28,23 @@ export async function importConnections(services: Services, chosen?: FoundFiles)
     void reportSkipped(services, [...files.skipped, ...result.skipped]);
     return result.candidates;
   });
-  const picked = candidates.length ? await pickCandidates(candidates, services.profiles.all) : await offerFile();
+  const picked = candidates.length ? await pickCandidates(candidates, services.profiles.all) : await offerOtherWays();
   if (picked === "chooseFile") {
     const file = await chooseFile();
-    if (file) await importConnections(services, file);
-  } else if (picked) {
-    const name = await pickProfileName(services.profiles);
-    if (name) await saveCandidates(services, name, picked);
+    return file !== undefined && importConnections(services, file);
   }
+  const name = picked && (await pickProfileName(services.profiles));
+  if (!picked || !name) return false;
+  await saveCandidates(services, name, picked);
+  return true;
 }
 
-async function offerFile(): Promise<"chooseFile" | undefined> {
+async function offerOtherWays(): Promise<"chooseFile" | undefined> {
   const none = l10n.t("No connections found. Kafka properties, Spring, .env, Compose and Hadoop files are supported.");
-  return (await inform(none, l10n.t("Choose a File…"))) ? "chooseFile" : undefined;
+  const [choose, add] = [l10n.t("Choose a File…"), l10n.t("Add Connection…")];
+  const chosen = await inform(none, choose, add);
+  if (chosen === add) await commands.executeCommand(`${SECTION}.addConnection`);
+  return chosen === choose ? "chooseFile" : undefined;
 }
 
 async function reportSkipped({ log }: Services, skipped: readonly Skipped[]): Promise<void> {

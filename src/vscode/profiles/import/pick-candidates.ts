@@ -2,6 +2,7 @@ import { l10n, type QuickPickItem, ThemeIcon, Uri, window, workspace } from "vsc
 import { type Candidate, isSameAs } from "../../../connections/import/candidate";
 import type { Source } from "../../../connections/import/context";
 import { formatTarget, localUses, remarks } from "../../../connections/import/describe";
+import { preselect } from "../../../connections/import/preselect";
 import type { Profile } from "../../../connections/profile";
 import { shown } from "../../../core/bytes";
 import { escapeMarkup } from "../../escape-markup";
@@ -17,7 +18,7 @@ export const sourceLabel = ({ file, section }: Source): string =>
 export const candidateLabel = (candidate: Candidate): string =>
   shown(`${candidate.system.title} ${formatTarget(candidate)}`);
 
-/** Nothing is selected at first: the files may be somebody else's. Undefined if the pick is cancelled. */
+/** Undefined if the pick is cancelled. */
 export function pickCandidates(
   candidates: readonly Candidate[],
   profiles: readonly Profile[],
@@ -30,6 +31,9 @@ export function pickCandidates(
   pick.matchOnDescription = true;
   pick.buttons = [{ iconPath: new ThemeIcon("folder-opened"), tooltip: l10n.t("Choose a File…") }];
   pick.items = candidates.map((candidate) => buildItem(candidate, profiles));
+  const existing = profiles.flatMap(({ connections }) => connections);
+  const selected = workspace.isTrusted ? preselect(candidates, existing) : [];
+  pick.selectedItems = pick.items.filter(({ candidate }) => selected.includes(candidate));
   return new Promise<readonly Candidate[] | "chooseFile" | undefined>((resolve) => {
     pick.onDidAccept(() => {
       const items = pick.selectedItems.length ? pick.selectedItems : pick.activeItems;

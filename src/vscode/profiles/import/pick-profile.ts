@@ -10,7 +10,7 @@ import type { RawProfile } from "../profile-settings";
 
 const MAX_NAME_LENGTH = 50;
 
-/** Asks for one of the user's own profiles or a new one, and returns its name. */
+/** Asks for one of the user's own profiles or a new one, and returns its name. Does not ask if the user has none. */
 export async function pickProfileName(profiles: Profiles): Promise<string | undefined> {
   // Invalid profiles also reserve their names.
   const entries = sources()
@@ -30,6 +30,7 @@ export async function pickProfileName(profiles: Profiles): Promise<string | unde
         description: access[profile.access],
       })),
   ];
+  if (items.length === 1) return name;
   const options = {
     title: l10n.t("Import Connections"),
     placeHolder: l10n.t("Select a profile"),

@@ -13,6 +13,8 @@ export interface ConnectionChoice {
   readonly system: System;
   /** absent: the user enters the fields one by one */
   readonly found?: FoundConnection;
+  /** true: `found` is tested at once; absent: its fields are shown first */
+  readonly connectsNow?: boolean;
 }
 
 type Item = Suggested<ConnectionChoice>;
@@ -35,7 +37,16 @@ function itemsFor(typed: string): readonly Item[] {
   const items = readings.flatMap((found) => buildItem(found, variable && typed) ?? []);
   // The question is the active item, so that Enter does not choose a system by accident.
   if (items.length > 1) return [{ label: `$(question) ${l10n.t("Which system is this?")}` }, ...items];
-  if (items.length) return items;
+  const [only] = items;
+  if (only?.value) {
+    const options = {
+      label: `$(settings) ${l10n.t("Set Options First…")}`,
+      description: l10n.t("SSH host, proxy, certificates, names"),
+      value: only.value,
+    };
+    const label = `$(plug) ${l10n.t("Connect to {0}", only.label)}`;
+    return [{ ...only, label, value: { ...only.value, connectsNow: true } }, options];
+  }
   const detail = l10n.t("Select a system to enter its fields, or use “Import Connections…” for a file.");
   return [{ label: `$(warning) ${l10n.t("No server address was recognized")}`, detail }, ...all];
 }

@@ -36,9 +36,22 @@ export class ConnectionSteps {
     return this.follow({ wanted: [], settled: [] }, this.menu);
   }
 
-  private readonly finish: Step = (ask) => {
+  /** Asks for what a connection string left out, and tests it. If nothing is wrong, `next` follows without a question. */
+  connect(next: Step): Step {
+    const works: Step = (ask) => {
+      this.addToDraft();
+      return next(ask);
+    };
+    return this.follow({ wanted: [], settled: [] }, this.test(works, this.menu, true));
+  }
+
+  private addToDraft(): void {
     const { connection, draft } = this;
     if (!draft.connections.includes(connection)) draft.connections.push(connection);
+  }
+
+  private readonly finish: Step = (ask) => {
+    this.addToDraft();
     return this.then(ask);
   };
 
@@ -114,11 +127,11 @@ export class ConnectionSteps {
   }
 
   /** Tests the connection, and again after each corrected field. */
-  test(works: Step, otherwise: Step): Step {
+  test(works: Step, otherwise: Step, closesIfPassed = false): Step {
     const { connection } = this;
     const test: Step = async () => {
       connection.tested = fingerprint(connection);
-      const next = await this.runTest();
+      const next = await this.runTest(closesIfPassed);
       const fix = next?.do === "correct" ? next.fix : undefined;
       const field = connection.system.fields.find(({ name }) => name === fix?.field);
       if (field) return this.change(field, test, fix?.suggestion);
@@ -128,7 +141,7 @@ export class ConnectionSteps {
   }
 
   /** Resolves with what the user does next. Connections from untrusted settings need consent first, as everywhere. */
-  private async runTest(): Promise<Next | undefined> {
+  private async runTest(closesIfPassed: boolean): Promise<Next | undefined> {
     const { connection, draft } = this;
     const { services } = this;
     const { checked, problems } = checkConnection(connection, draft.origin, draft.kept);
@@ -142,6 +155,7 @@ export class ConnectionSteps {
     const candidate = { ...checked, profile: { id: "draft", name: draft.name, access } };
     if (!(await services.consent.request(candidate))) return undefined;
     const secrets = (field: string) => connection.secrets[field];
-    return (await showConnectionTest(services, { system: connection.system, connection: candidate, secrets })).next;
+    const subject = { system: connection.system, connection: candidate, secrets, closesIfPassed };
+    return (await showConnectionTest(services, subject)).next;
   }
 }

@@ -51,15 +51,36 @@ export class ProfileWizard {
     return runSteps(this.steps(connection).change(field, () => this.save(), suggestion));
   }
 
-  /** Continues with a connection that the user has already chosen. A new profile needs only a name. */
-  continueWith(choice: ConnectionChoice): Step {
-    const add = this.add(choice);
-    return this.draft.replaces === undefined ? this.askName(add) : add;
+  /**
+   * Continues with a connection that the user has already chosen, and saves a pasted one as soon as it works. A new
+   * profile needs only a name.
+   * @param asksName false: a pasted connection goes to a profile with the suggested name
+   */
+  continueWith(choice: ConnectionChoice, asksName: boolean): Step {
+    const { draft } = this;
+    const add = this.add(choice, this.saveTested);
+    if (draft.replaces !== undefined) return add;
+    draft.name = this.suggestName(choice);
+    return asksName || !choice.connectsNow || !draft.name ? this.askName(add) : add;
   }
 
-  private add({ system, found }: ConnectionChoice): Step {
+  /** A free name for the profile of a pasted connection: `local`, or its host. Empty if there is none. */
+  private suggestName({ system, found }: ConnectionChoice): string {
+    const checked = found && checkConnection(connectionFrom(this.draft, found), "user").checked;
+    // The values of variables are never copied to the settings.
+    if (!checked || JSON.stringify(found.values).includes("${env:")) return "";
+    const [server] = system.servers?.(checked.values) ?? [];
+    if (!server) return "";
+    const name = server.socket || /^(localhost|127\.[\d.]+|::1)$/.test(server.host) ? "local" : server.host;
+    return this.nameProblem(name) ? "" : name;
+  }
+
+  /** @param connected the step after a pasted connection has passed its test */
+  private add({ system, found, connectsNow }: ConnectionChoice, connected: Step): Step {
     const { draft } = this;
-    return found ? this.steps(connectionFrom(draft, found)).review() : this.steps(newConnection(draft, system)).add();
+    if (!found) return this.steps(newConnection(draft, system)).add();
+    const steps = this.steps(connectionFrom(draft, found));
+    return connectsNow ? steps.connect(connected) : steps.review();
   }
 
   private steps(connection: DraftConnection): ConnectionSteps {
@@ -118,7 +139,7 @@ export class ProfileWizard {
     };
   }
 
-  private readonly askConnection: Step = async (ask) => this.add(await askConnection(ask, this.title()));
+  private readonly askConnection: Step = async (ask) => this.add(await askConnection(ask, this.title()), this.menu);
 
   private readonly menu: Step = async (ask) => {
     const { draft } = this;

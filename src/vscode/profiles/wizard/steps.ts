@@ -89,8 +89,9 @@ export class Ask {
       box.onDidChangeValue(update);
       box.onDidAccept(() => {
         // Enter right after a paste arrives before the new list is drawn, with a selection from the old one.
-        const [chosen] = box.items.length === 1 ? box.items : box.selectedItems;
-        if (chosen?.value !== undefined && box.items.includes(chosen)) done(chosen.value);
+        const chosen =
+          box.selectedItems.find((item) => box.items.includes(item)) ?? (box.value ? box.items[0] : undefined);
+        if (chosen?.value !== undefined) done(chosen.value);
       });
       return box;
     });

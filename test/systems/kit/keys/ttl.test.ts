@@ -29,7 +29,24 @@ const DURATIONS = {
   "３天 4 小时": 273_600_000,
 };
 
-const INVALID = ["", "s", "-1", "1y", "1 month", "days", "3 constructor", "1e3", "1e9", "1 30", "1h30", "1,000", ".5h", "1.5.5h", "30 s; DEL", "Infinity"];
+const INVALID = [
+  "",
+  "s",
+  "-1",
+  "1y",
+  "1 month",
+  "days",
+  "3 constructor",
+  "1e3",
+  "1e9",
+  "1 30",
+  "1h30",
+  "1,000",
+  ".5h",
+  "1.5.5h",
+  "30 s; DEL",
+  "Infinity",
+];
 const AMBIGUOUS = ["1M", "1 M", "1.5M", "1772620200", "1772620200.5", "1.500", "1.500 ms"];
 
 describe("a typed duration", () => {

@@ -1,0 +1,30 @@
+// The default keybindings.
+import { systems } from "../src/systems/index";
+import { type Entry, ID, SINGLE_TREE, viewId } from "./manifest-entry";
+
+/** The keys of the trees by command, as in VS Code's Explorer. The commands are in `src/vscode/commands/key-commands.ts`. */
+export const TREE_KEYS: Readonly<Record<string, Entry>> = {
+  deleteRow: { key: "delete", mac: "cmd+backspace" },
+  renameRow: { key: "f2" },
+  copyRowName: { key: "ctrl+c", mac: "cmd+c" },
+};
+
+export function keybindings(): Entry[] {
+  const trees = [
+    ...systems.map((system) => ({ view: viewId(system), system: system.id })),
+    { view: SINGLE_TREE.id, system: "" },
+  ];
+  return [
+    { command: `${ID}.findEverywhere`, key: "ctrl+shift+alt+f", mac: "cmd+shift+alt+f", when: `${ID}.hasConnections` },
+    ...trees.flatMap(({ view, system }) =>
+      Object.entries(TREE_KEYS).map(([id, keys]) => ({
+        command: `${ID}.${id}`,
+        ...keys,
+        // The find box is an input inside the tree. A sticky row has a focus of its own.
+        when: `focusedView == ${view} && listFocus && !inputFocus && !treestickyScrollFocused`,
+        // VS Code replaces the object by the focused row, as it does for the buttons in a view's title.
+        args: [system, { $treeViewId: view, $focusedTreeItem: true }],
+      })),
+    ),
+  ];
+}

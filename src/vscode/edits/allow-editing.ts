@@ -1,0 +1,84 @@
+import { commands, l10n } from "vscode";
+import type { Profile } from "../../connections/profile";
+import type { Address } from "../../core/address";
+import type { Connection } from "../../core/contract/system";
+import { text, verbatim } from "../../core/text";
+import type { Profiles } from "../../observer/profiles";
+import {
+  type ConnectionQuestion,
+  type List,
+  listOrAddConnection,
+  pickConnection,
+  pickEnvironment,
+} from "../commands/command";
+import { escapeMarkup } from "../escape-markup";
+import { inform } from "../notifications";
+import { readRawProfile, saveProfile } from "../profiles/profile-settings";
+import { SECTION } from "../settings";
+import { confirmEdit } from "./confirm";
+
+/** Changes the access of a profile from “observe” to “edit” after a confirmation. */
+export async function allowEditing(profile: Profile): Promise<void> {
+  if (profile.access === "edit") {
+    await inform(l10n.t("The profile “{0}” already allows editing.", profile.name));
+    return;
+  }
+  if (profile.origin !== "user") {
+    const message = l10n.t(
+      "The profile “{0}” comes from the settings of this workspace or machine, so it can never allow editing. To edit, add a profile to your own settings.",
+      profile.name,
+    );
+    if (await inform(message, l10n.t("Add Profile…"))) await commands.executeCommand(`${SECTION}.addProfile`);
+    return;
+  }
+  const confirmed = await confirmEdit({
+    profile,
+    question: text("Allow editing in the profile “{0}”?", verbatim(profile.name)),
+    detail: [
+      text("You can then change data and save values. Each change asks for confirmation."),
+      text("You can undo this with “Edit Profile…”."),
+    ],
+    button: l10n.t("Allow Editing"),
+  });
+  const raw = readRawProfile(profile);
+  if (confirmed && raw) await saveProfile({ ...raw, access: "edit" }, profile.origin, String(raw.name));
+}
+
+/** Says that these profiles are read-only, and offers to allow editing in one of the user's own. */
+async function offerEditing(profiles: Profiles, readOnly: readonly Profile[]): Promise<void> {
+  const [first] = readOnly;
+  if (!first) return;
+  const own = readOnly.filter(({ origin }) => origin === "user");
+  if (own.length === 0) return allowEditing(first);
+  const names = own.map(({ name }) => name).join(", ");
+  const message =
+    own.length === 1
+      ? l10n.t("The profile “{0}” is read-only.", names)
+      : l10n.t("These profiles are read-only: {0}.", names);
+  if (!(await inform(message, l10n.t("Allow Editing…")))) return;
+  const items = own.map((profile) => ({ label: escapeMarkup(profile.name), profile }));
+  const chosen = await pickEnvironment(items, l10n.t("Allow Editing"));
+  // The notification may have been open for a long time.
+  const current = chosen && profiles.byId(chosen.profile.id);
+  if (current?.access === "observe") await allowEditing(current);
+}
+
+/** Whether the profile of an address may edit. If it is read-only, first offers to change that. */
+export async function ensureEditable(profiles: Profiles, { profile: id }: Address): Promise<boolean> {
+  const profile = profiles.byId(id);
+  if (profile?.access === "observe") await offerEditing(profiles, [profile]);
+  return profiles.byId(id)?.access === "edit";
+}
+
+/** Asks for one of the connections that may edit. If there is none, first offers to add one or to allow editing. */
+export async function pickEditableConnection(
+  profiles: Profiles,
+  list: List<Connection>,
+  question: ConnectionQuestion,
+): Promise<Address | undefined> {
+  const listEditable = () => list().filter(({ profile }) => profile.access === "edit");
+  const ids = (await listOrAddConnection(list, question.none)).map(({ profile }) => profile.id);
+  const owners = profiles.all.filter(({ id }) => ids.includes(id));
+  if (listEditable().length === 0) await offerEditing(profiles, owners);
+  return listEditable().length ? pickConnection(listEditable, question) : undefined;
+}
