@@ -332,6 +332,8 @@ export interface ApiPartitionLag {
   readonly timeLag?: { readonly ms: number; readonly method: "record" | "interpolated" };
   /** the id of the member that the partition is assigned to */
   readonly member?: string;
+  /** true: no member of the stable group subscribes to the topic, so it does not count for the verdict */
+  readonly left?: boolean;
   readonly problem?: ApiLagProblem;
 }
 

@@ -4,7 +4,7 @@ import { kafkaClient } from "../../dev/servers/kafka-client";
 import { newTopics } from "../../dev/servers/new-topics";
 import { servers } from "../../dev/servers/shared";
 
-const TOPICS = ["orders", "payments", "clicks", "stock", "searches"].map((name) => `lag-ui-${name}`);
+const TOPICS = ["orders", "payments", "clicks", "stock", "searches", "checkout"].map((name) => `lag-ui-${name}`);
 const PARTITIONS = 3;
 
 /** Consumer groups in different states, until `stop` is called. */
@@ -22,9 +22,10 @@ export class LagGroups {
     await newTopics(admin, ...topics);
     const actors = await Actors.start(servers().kafka);
     const since = Date.now() - 3_600_000;
+    const values = ['{"order":1031,"card":"4242"}', '{"order":1032,"card":NaN}'];
     for (const topic of TOPICS) {
       for (let partition = 0; partition < PARTITIONS; partition++) {
-        await actors.tell({ do: "fill", topic, partition, count: 2_000, since });
+        await actors.tell({ do: "fill", topic, partition, count: 2_000, since, values });
       }
     }
     const groups = new Set<string>();
@@ -53,6 +54,10 @@ export class LagGroups {
       const partitions = offsets.map((offset, partition) => ({ partition, offset: `${offset}` }));
       await admin.setOffsets({ groupId, topic, partitions });
     };
+    // Does not get past a malformed record in one partition, and has left another topic.
+    await commit("lag-ui-checkout", "lag-ui-checkout", [109, 2_000, 2_000]);
+    await commit("lag-ui-checkout", "lag-ui-orders", [100]);
+    await consume("lag-ui-checkout", ["lag-ui-checkout"], { commits: 0 });
     // Keeps up: two members and two topics with the new protocol.
     await consume("lag-ui-mail", ["lag-ui-orders", "lag-ui-payments"], { protocol: "consumer" });
     // Catches up in one partition: a member with all three would read them one after the other.
@@ -79,6 +84,16 @@ export class LagGroups {
   async rewind(): Promise<void> {
     const place = { topic: "lag-ui-searches", partition: 0, offset: 0 };
     await this.actors.tell({ do: "change", name: "lag-ui-index", seek: [place] });
+  }
+
+  /** Stops the consumer that is stuck. */
+  async stopCheckout(): Promise<void> {
+    await this.actors.tell({ do: "end", name: "lag-ui-checkout" });
+  }
+
+  async checkoutOffsets(): Promise<readonly string[]> {
+    const [topic] = await this.admin.fetchOffsets({ groupId: "lag-ui-checkout", topics: ["lag-ui-checkout"] });
+    return (topic?.partitions ?? []).sort((one, other) => one.partition - other.partition).map(({ offset }) => offset);
   }
 
   async stop(): Promise<void> {

@@ -48,7 +48,7 @@ export class LagPanel {
   /** Waits until the details of a group are shown. */
   async opened(group: string): Promise<void> {
     await this.details.getByRole("heading", { name: group, exact: true }).waitFor();
-    await this.details.getByText("Rule:", { exact: false }).first().waitFor();
+    await this.details.getByRole("button", { name: "Why?" }).waitFor();
   }
 
   async press(label: string): Promise<void> {

@@ -17,7 +17,10 @@ describe("consumer lag in the workbench", () => {
   before(async () => {
     groups = await LagGroups.start();
     const connections = [{ system: "kafka", brokers: servers().kafka.brokers }];
-    const profiles = ["local", "second"].map((name) => ({ name, connections }));
+    const profiles = [
+      { name: "local", access: "edit", connections },
+      { name: "second", connections },
+    ];
     const settings = { "clusterObserver.profiles": profiles, "clusterObserver.lag.interval": 2 };
     workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new LagPanel(workbench);
@@ -41,17 +44,50 @@ describe("consumer lag in the workbench", () => {
     await panel.has("lag-ui-archive", "STOPPED");
     await panel.has("lag-ui-import", "NO COMMIT");
     await panel.has("lag-ui-mail", "OK");
-    const [first] = await panel.rows();
-    assert.equal(first?.verdict, "DATA LOSS");
+    await panel.has("lag-ui-checkout", "STALLED");
+    const [first, second] = await panel.rows();
+    assert.deepEqual([first?.group, second?.verdict], ["lag-ui-checkout", "DATA LOSS"]);
+  });
+
+  const detailsText = async () => (await panel.details.textContent()) ?? "";
+
+  it("shows the record that blocks a partition, opens it, and skips it once the consumer has stopped", async () => {
+    await panel.open("lag-ui-checkout");
+    const said = await eventually("the record", detailsText, (text) => text.includes('"card":NaN'));
+    assert.match(said, /lag-ui-checkout\/0: Stuck at offset 109 for at least .*; 1,891 records waiting\./);
+    assert.match(said, /Malformed: Not valid JSON at character 22/);
+    assert.match(said, /The group has left lag-ui-orders/);
+    await workbench.picture("lag-stalled");
+    await panel.details.getByRole("button", { name: "Skip Next Record…" }).first().click();
+    await workbench.dismiss("Stop its consumers first");
+
+    await groups.stopCheckout();
+    await panel.has("lag-ui-checkout", "STOPPED");
+    const table = panel.details.getByRole("treegrid", { name: "Topics and Partitions" });
+    const row = table.getByRole("row").filter({ hasText: /109\s*2,000/ });
+    await table.focus();
+    for (const key of ["Home", "ArrowDown", "Shift+F10"]) await table.press(key);
+    await panel.frame.getByRole("menuitem", { name: "Skip Next Record…" }).press("Enter");
+    assert.match(await workbench.dialog("Skip Record"), /offset 109 of lag-ui-checkout\/0.*NaN.*from 109 to 110/s);
+    await workbench.dismiss("lag-ui-checkout continues at offset 110");
+    assert.deepEqual(await groups.checkoutOffsets(), ["110", "2000", "2000"]);
+    await row.waitFor({ state: "hidden" });
+
+    const moved = table.getByRole("row").filter({ hasText: /110\s*2,000/ });
+    await moved.hover();
+    await workbench.picture("lag-partitions");
+    await moved.getByRole("button", { name: "Open Next Record" }).click();
+    await workbench.editorText('"offset": 110');
+    await workbench.runCommand("View: Close Editor");
   });
 
   it("explains a group: rule, inputs, chart, partitions, members", async () => {
     await panel.has("lag-ui-statistics", "FALLING BEHIND");
     await panel.open("lag-ui-statistics");
-    // In the first 30 seconds the verdict can return to UNKNOWN, whose rule has other inputs.
-    const read = async () => (await panel.details.textContent()) ?? "";
-    const said = await eventually("the inputs of the rule", read, (text) => text.includes("inPerSecond"));
-    assert.match(said, /Rule: .*\./);
+    assert.doesNotMatch(await detailsText(), /inPerSecond/);
+    await panel.details.getByRole("button", { name: "Why?" }).click();
+    const said = await eventually("the inputs of the rule", detailsText, (text) => text.includes("inPerSecond"));
+    assert.match(said, /The group is committing, but .*\./);
     assert.match(said, /lag-ui-statistics-1/);
     await panel.details.locator("canvas").first().waitFor();
     await workbench.picture("lag");
@@ -111,7 +147,7 @@ describe("consumer lag in the workbench", () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("local", "Consumer Groups");
     const description = async () => (await view.find(["local", "Consumer Groups", "lag-ui-archive"])).description;
-    await eventually("the verdict", description, (said) => /^STOPPED · lag 1,300 · Empty · classic$/.test(said));
+    await eventually("the verdict", description, (said) => /^lag 1,300 · STOPPED · Empty · classic$/.test(said));
     const badge = workbench.page.locator(".activitybar .badge-content:visible");
     await eventually(
       "the badge",

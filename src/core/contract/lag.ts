@@ -11,12 +11,44 @@ export interface LagSource {
    * group or partition. Rejects with a `Failure` only if nothing could be read at all.
    */
   sample(request: LagRequest, signal: AbortSignal): Promise<LagSample>;
-  /** The times of the records at some positions, for visible rows only: costs one small read for each leader. */
-  recordTimes(positions: readonly Position[], signal: AbortSignal): Promise<readonly RecordTime[]>;
+  /** The times of the records at some positions, for visible and silent groups: costs one small read for each leader. */
+  recordTimes(positions: readonly RecordQuery[], signal: AbortSignal): Promise<readonly RecordTime[]>;
   /** The retention settings by topic, without the topics that could not be read. Cached for a while. */
   retention(topics: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, Retention>>;
   /** The address of a group in the tree and for documents. */
   groupAddress(group: string): Address;
+  /** Only for a system with offsets. */
+  readonly partitions?: PartitionSource;
+}
+
+/**
+ * The partitions of a system with offsets. Its session also has the edits `skipRecord` and `resetOffset`, whose targets
+ * are a group and a partition.
+ */
+export interface PartitionSource {
+  address(topic: string, partition: number): Address;
+  /** Reads the first record at or after a position that is not aborted; undefined if there is none. */
+  nextRecord(position: Position, signal: AbortSignal): Promise<NextRecord | undefined>;
+}
+
+/** The record that a group reads next, decoded as in its document. */
+export interface NextRecord {
+  readonly address: Address;
+  readonly offset: bigint;
+  /** milliseconds since 1970 */
+  readonly timestamp?: number;
+  readonly key?: string;
+  /** absent for a tombstone */
+  readonly value?: string;
+  readonly headers?: string;
+  /** how the value was decoded; absent if it is shown as written */
+  readonly format?: Text;
+  /** why the key or the value is malformed */
+  readonly faults: readonly Text[];
+  /** why it could not be decoded although it may be valid, such as a schema registry that does not respond */
+  readonly obstacles: readonly Text[];
+  /** the number of aborted records before it, which only some consumers get */
+  readonly aborted: number;
 }
 
 /** The meaning of a tree address for the lag panel: one group, or the groups that read a topic. */
@@ -59,6 +91,8 @@ export interface GroupSample {
   readonly members?: readonly MemberSample[];
   /** the partitions with a commit, and those assigned to a member that was read; sorted by topic and partition */
   readonly partitions: readonly PartitionSample[];
+  /** topics with commits that no member of a stable group subscribes to; absent if there are none, or it is not known */
+  readonly leftTopics?: readonly string[];
   readonly problem?: Problem;
 }
 
@@ -141,11 +175,18 @@ export interface Position {
   readonly offset: bigint;
 }
 
+export interface RecordQuery extends Position {
+  /** true: records of aborted transactions are passed over, which costs more requests if there are transactions */
+  readonly skipAborted?: boolean;
+}
+
 export interface RecordTime extends Position {
   /** milliseconds since 1970; absent where no record is left from there on (only markers, or compacted away) */
   readonly timestamp?: number;
   /** the offset of that record, if known; if it is present and `timestamp` is not, the record has no time */
   readonly found?: bigint;
+  /** true: the record is part of a transaction whose outcome was not read */
+  readonly mayBeAborted?: boolean;
 }
 
 export interface Retention {

@@ -1,10 +1,10 @@
-import type { GroupSample, MemberSample, PartitionSample, Retention } from "../../core/contract/lag";
-import { count, type Figure, type Text, text } from "../../core/text";
+import type { GroupPhase, GroupSample, MemberSample, PartitionSample, Retention } from "../../core/contract/lag";
+import { count, duration, type Figure, type Text, text } from "../../core/text";
 import {
-  at,
   endTime,
   type GroupHistory,
   type KnownRecord,
+  knownAt,
   type LagTrend,
   type OpenTransaction,
   type Rewind,
@@ -19,6 +19,17 @@ export interface Facts {
   readonly sample: PartitionSample;
   /** present only if records are waiting */
   readonly seen?: PartitionHistory;
+  /** present only if the partition has an owner and its records have waited for a while */
+  readonly elsewhere?: Elsewhere;
+}
+
+/** What the owner of a partition does on its other partitions. If it has no others, what the rest of the group does. */
+export interface Elsewhere {
+  readonly of: "member" | "group";
+  /** the number of partitions in which it has read everything, or keeps up with new records */
+  readonly caughtUp: number;
+  /** true: it has recently committed in a backlog, so it may not have got to this partition yet */
+  readonly isBusy: boolean;
 }
 
 export interface GroupFacts {
@@ -33,6 +44,7 @@ export interface GroupFacts {
    */
   readonly owners: "none" | "known" | "unknown";
   readonly members: ReadonlyMap<string, MemberSample>;
+  readonly leftTopics: ReadonlySet<string>;
 }
 
 /** The history of a partition with waiting records. Its times are those of samples. */
@@ -42,6 +54,16 @@ export interface PartitionHistory {
   /** the first sample in which records waited after the current commit, and the end offset in that sample */
   readonly waitingSince: number;
   readonly endThen: bigint;
+  /** the sample before `waitingSince`; absent if the records were already waiting at first sight */
+  readonly waitingAfter?: number;
+  /** the sample after the rebalance that gave the partition to its consumer, if one was noticed */
+  readonly assignedAt?: number;
+  /** when the next record was written: by its timestamp, unless it was seen to arrive later */
+  readonly arrivedAt?: number;
+  /** true: an earlier sample was judged stuck at the current commit */
+  readonly wasStuck: boolean;
+  /** true: an earlier sample of the current trend was judged as falling behind */
+  readonly wasGrowing: boolean;
   /** the first sample with the current commit, and with the previous one; set if commits were seen to advance */
   readonly committedSince?: number;
   readonly committedBefore?: number;
@@ -71,6 +93,12 @@ export interface Loss {
 
 export const isShare = ({ sample }: GroupFacts): boolean => sample.type === "share";
 
+export const isMemberless = (phase: GroupPhase): boolean => phase === "empty" || phase === "dead";
+
+/** Whether a read from a position found only markers and gaps. */
+export const isTail = (record: KnownRecord | undefined): boolean =>
+  record !== undefined && record.timestamp === undefined && record.found === undefined;
+
 /** The next offset that the group can read: its commit, or the log start if the records there were deleted. */
 export function nextReadableOffset({ committed, logStart, end, lag }: PartitionSample): bigint | undefined {
   if (committed === undefined) return end === undefined || lag === undefined ? undefined : end - lag;
@@ -79,6 +107,21 @@ export function nextReadableOffset({ committed, logStart, end, lag }: PartitionS
 
 /** How long records have been waiting after the current commit. */
 export const waited = ({ group, seen }: Facts): number => (seen ? group.takenAt - seen.waitingSince : 0);
+
+/** Max uncertainty of a wait that is shown as exact: two refreshes of the panel, or this share of the wait. */
+const EXACT_WITHIN = 10_000;
+const EXACT_SHARE = 0.1;
+
+/** Whether records may have waited for much longer than `waited`, because nobody looked when they began to. */
+export function isLowerBound(facts: Facts): boolean {
+  const { waitingSince = 0, waitingAfter } = facts.seen ?? {};
+  if (waitingAfter === undefined) return true;
+  return waitingSince - waitingAfter > Math.max(EXACT_WITHIN, waited(facts) * EXACT_SHARE);
+}
+
+/** "6 min", or "at least 30 s". */
+export const formatWait = (facts: Facts): Text =>
+  isLowerBound(facts) ? text("at least {0}", duration(waited(facts))) : duration(waited(facts));
 
 /**
  * How long a consumer may go without a commit before it counts as stalled.
@@ -96,6 +139,13 @@ export const stallTimeout = ({ group, seen }: Facts): number => stallTimeoutFor(
 export const quietFor = (gap: number | undefined, limits: Limits): number => Math.max(2 * (gap ?? 0), limits.evidence);
 
 export const quiet = ({ group, seen }: Facts): number => quietFor(seen?.gap, group.limits);
+
+/** The share of `quietFor` that counts as all of it: two reads that start 30 s apart can take their samples 28 s apart. */
+const NEARLY = 14 / 15;
+
+/** How long a consumer that has caught up elsewhere may leave an old record unread. @param gap as for `quietFor` */
+export const stuckTimeoutFor = (gap: number | undefined, limits: Limits): number =>
+  Math.round(NEARLY * quietFor(gap, limits));
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
@@ -154,7 +204,7 @@ export interface Rule {
   rule(facts: Facts): Text;
   /** its inputs apart from the sample itself */
   inputs?(facts: Facts): Inputs;
-  /** what was found, as one sentence that names the partition */
+  /** what was found, as one plain sentence without the name of the partition */
   text(facts: Facts): Text;
   /** milliseconds until the lag is 0 */
   eta?(facts: Facts): number | undefined;
@@ -162,14 +212,16 @@ export interface Rule {
   silentFor?(facts: Facts): number;
 }
 
-export const formatPartition = ({ sample }: Facts): string =>
-  sample.queue ? sample.topic : `${sample.topic}/${sample.partition}`;
-
-/** The arguments that most verdicts begin with: "{0}: lag {1}". */
-export const lagging = (facts: Facts): readonly [name: string, lag: Figure] => [
-  formatPartition(facts),
-  count(facts.sample.lag ?? 0n),
-];
+/** The end of most verdicts: "41 records waiting". */
+export function formatBacklog({
+  sample: { lag = 0n, queue },
+}: {
+  readonly sample: Pick<PartitionSample, "lag" | "queue">;
+}): Text {
+  if (queue?.stream) return lag === 1n ? text("1 entry waiting") : text("{0} entries waiting", count(lag));
+  if (queue) return lag === 1n ? text("1 message waiting") : text("{0} messages waiting", count(lag));
+  return lag === 1n ? text("1 record waiting") : text("{0} records waiting", count(lag));
+}
 
 export const offset = (value: bigint | undefined): string | null => value?.toString() ?? null;
 
@@ -188,18 +240,6 @@ export function pace(perSecond: number): Figure {
   return count(value >= 10 ? Math.round(value) : Number(value.toPrecision(2)));
 }
 
-/** Says who reads the partition, as far as that is known, as the end of a sentence. */
-export function reader({ group, sample }: Facts): Text {
-  const member = sample.member === undefined ? undefined : group.members.get(sample.member);
-  if (sample.member !== undefined) return text("assigned to {0}", member?.clientId || sample.member);
-  if (group.sample.type === "share" && group.members.size) {
-    return text("members in the group: {0}", count(group.members.size));
-  }
-  if (group.owners === "none") return text("the group has no members");
-  if (group.owners === "known") return text("not assigned to any member");
-  return text("assignment unknown");
-}
-
 /** Collects the history of a partition with waiting records. */
 export function buildPartitionHistory(
   history: GroupHistory,
@@ -209,10 +249,7 @@ export function buildPartitionHistory(
   retention: Retention | undefined,
 ): PartitionHistory {
   const { takenAt, limits } = group;
-  const moment = (array: Float64Array) => {
-    const value = at(array, row);
-    return Number.isNaN(value) ? undefined : value;
-  };
+  const moment = (array: Float64Array) => knownAt(array, row);
   const zeroAt = moment(history.zeroAt);
   const rewind = history.rewinds.get(row);
   const start = history.starts.get(row);
@@ -225,9 +262,15 @@ export function buildPartitionHistory(
   const timeLag = computeTimeLag(next, passedAt, takenAt);
   const writtenAt = record?.timestamp ?? passedAt;
   const loss = predictLoss({ sample, takenAt, limits, retention, writtenAt, start, in: course?.in, out: course?.out });
+  const waitingSince = moment(history.waitingSince) ?? takenAt;
   return {
     watchedSince: moment(history.watchedSince) ?? takenAt,
-    waitingSince: moment(history.waitingSince) ?? takenAt,
+    waitingSince,
+    waitingAfter: moment(history.waitingAfter),
+    assignedAt: findAssignment(history, row, group),
+    arrivedAt: record?.timestamp === undefined ? undefined : Math.max(record.timestamp, passedAt ?? 0),
+    wasStuck: (moment(history.stuckAt) ?? 0) >= waitingSince,
+    wasGrowing: (moment(history.growingAt) ?? 0) > since,
     endThen: history.endThen[row] ?? 0n,
     committedSince: moment(history.committedSince),
     committedBefore: moment(history.committedBefore),
@@ -241,6 +284,12 @@ export function buildPartitionHistory(
     timeLag,
     loss,
   };
+}
+
+/** A single member that joins again and again without a commit is in a crash loop, so only its first start counts. */
+function findAssignment(history: GroupHistory, row: number, { members }: GroupFacts): number | undefined {
+  if (members.size === 1) return knownAt(history.firstAssignedAt, row);
+  return Number.isNaN(history.assignedAt) ? undefined : history.assignedAt;
 }
 
 /**

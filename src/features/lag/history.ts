@@ -28,6 +28,7 @@ export interface KnownRecord {
   readonly timestamp?: number;
   /** the offset of that record */
   readonly found?: bigint;
+  readonly mayBeAborted?: boolean;
 }
 
 /**
@@ -58,6 +59,15 @@ export class GroupHistory {
   /** time of the first sample in which records waited after the current commit; and the end offset in that sample */
   readonly waitingSince: Float64Array;
   readonly endThen: BigInt64Array;
+  /** time of the sample before `waitingSince`: the wait began between the two */
+  readonly waitingAfter: Float64Array;
+  /** until when the row's consumer counts as working through a backlog, after its last commit in one */
+  readonly busyUntil: Float64Array;
+  /** time of the first `assignedAt` since records began to wait */
+  readonly firstAssignedAt: Float64Array;
+  /** time of the last sample in which the row was judged stuck; and the same for a growing lag */
+  readonly stuckAt: Float64Array;
+  readonly growingAt: Float64Array;
   /** time of the last sample with lag 0 */
   readonly zeroAt: Float64Array;
   /** the longest recent time, in milliseconds, that records waited for a commit */
@@ -78,6 +88,10 @@ export class GroupHistory {
   takenAt = Number.NaN;
   phase?: GroupSample["phase"];
   phaseSince = Number.NaN;
+  /** time of the first sample after the last rebalance that was noticed */
+  assignedAt = Number.NaN;
+  /** the ids of the members when they were last read, if the group has been stable since */
+  memberIds?: ReadonlySet<string>;
 
   constructor(
     readonly partitions: readonly PartitionSample[],
@@ -99,6 +113,11 @@ export class GroupHistory {
     this.zeroAt = byRow();
     this.gap = byRow();
     this.drift = byRow();
+    this.waitingAfter = byRow();
+    this.busyUntil = byRow();
+    this.firstAssignedAt = byRow();
+    this.stuckAt = byRow();
+    this.growingAt = byRow();
   }
 
   /** Whether the history has this number of slots, and these partitions as its rows in the same order. */
@@ -118,10 +137,10 @@ export class GroupHistory {
    */
   moved(partitions: readonly PartitionSample[], slots: number): GroupHistory {
     const moved = new GroupHistory(partitions, slots);
-    const { takenAt, phase, phaseSince } = this;
+    const { takenAt, phase, phaseSince, assignedAt, memberIds } = this;
     moved.kept = Math.min(this.kept, slots);
     moved.head = moved.kept - 1;
-    Object.assign(moved, { takenAt, phase, phaseSince });
+    Object.assign(moved, { takenAt, phase, phaseSince, assignedAt, memberIds });
     moved.ends.fill(Number.NaN);
     moved.lags.fill(Number.NaN);
     const old = this.rowsByKey();
@@ -188,7 +207,8 @@ export class GroupHistory {
 
   private moments(): readonly Float64Array[] {
     const { watchedSince, committedSince, committedBefore, waitingSince, zeroAt, gap, drift } = this;
-    return [watchedSince, committedSince, committedBefore, waitingSince, zeroAt, gap, drift];
+    const ofStalls = [this.waitingAfter, this.busyUntil, this.firstAssignedAt, this.stuckAt, this.growingAt];
+    return [watchedSince, committedSince, committedBefore, waitingSince, zeroAt, gap, drift, ...ofStalls];
   }
 
   private rare(): readonly Map<number, unknown>[] {
@@ -201,13 +221,19 @@ export class GroupHistory {
 }
 
 /** A unique key, since a topic's name has no slash. */
-const partitionKey = ({ topic, partition }: PartitionSample): string => `${topic}/${partition}`;
+export const partitionKey = ({ topic, partition }: PartitionSample): string => `${topic}/${partition}`;
 
 export const at = (array: Float64Array, index: number): number => array[index] ?? Number.NaN;
 
+/** Like `at`, but undefined for NaN. */
+export function knownAt(array: Float64Array, index: number): number | undefined {
+  const value = at(array, index);
+  return Number.isNaN(value) ? undefined : value;
+}
+
 /**
  * Max points in the history. A point is 16 bytes (end and lag of one partition at one time), so the history takes at
- * most about 32 MB, plus about 60 bytes for each partition. Up to 5,000 partitions keep an hour in steps of 10 s;
+ * most about 32 MB, plus about 110 bytes for each partition. Up to 5,000 partitions keep an hour in steps of 10 s;
  * 100,000 keep 12 min in steps of 37 s. It grows further only beyond 250,000 partitions.
  */
 const POINTS = 2_000_000;

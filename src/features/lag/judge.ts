@@ -1,7 +1,10 @@
 import type { GroupSample, MemberSample, PartitionSample, Retention } from "../../core/contract/lag";
-import { buildPartitionHistory, type Facts, type GroupFacts, type Limits, type Rule } from "./facts";
+import { MemberProgress } from "./elsewhere";
+import { buildPartitionHistory, type Facts, type GroupFacts, isMemberless, type Limits, type Rule } from "./facts";
 import { at, computeRates, type GroupHistory, oldestSlotSince } from "./history";
-import { AT_END, groupVerdict, PartitionVerdict, ruleFor } from "./rules/rules";
+import { GROWING } from "./rules/moving-rules";
+import { AT_END, groupVerdict, LEFT, PartitionVerdict, ruleFor } from "./rules/rules";
+import { STUCK } from "./rules/standing-rules";
 import {
   type GroupLag,
   type PartitionLag,
@@ -22,6 +25,18 @@ const HOT_RATE = 1;
 const RANKS: ReadonlyMap<VerdictState, number> = new Map(VERDICTS.map((state, rank) => [state, rank]));
 export const verdictRank = (state: VerdictState): number => RANKS.get(state) ?? VERDICTS.length;
 
+/**
+ * The position of a group in a list, worst first. A running consumer that is stalled, or worse, comes before all groups
+ * without members, which are often leftovers.
+ */
+export function groupRank({ verdict, sample }: Pick<GroupLag, "verdict" | "sample">): number {
+  const rank = verdictRank(verdict.state);
+  const isLive = !isMemberless(sample.phase) && sample.members?.length !== 0;
+  return isLive && rank <= verdictRank("STALLED") ? rank : rank + VERDICTS.length;
+}
+
+const NO_TOPICS: ReadonlySet<string> = new Set();
+
 export function buildGroupFacts(
   sample: GroupSample,
   takenAt: number,
@@ -30,14 +45,15 @@ export function buildGroupFacts(
 ): GroupFacts {
   const members = new Map((sample.members ?? []).map((member) => [member.id, member]));
   const phaseSince = history?.phase === sample.phase ? history.phaseSince : takenAt;
-  return { sample, takenAt, phaseSince, limits, members, owners: classifyOwners(sample, members) };
+  const leftTopics = sample.leftTopics ? new Set(sample.leftTopics) : NO_TOPICS;
+  return { sample, takenAt, phaseSince, limits, members, leftTopics, owners: classifyOwners(sample, members) };
 }
 
 function classifyOwners(
   { phase, members }: GroupSample,
   known: ReadonlyMap<string, MemberSample>,
 ): "none" | "known" | "unknown" {
-  if (phase === "empty" || phase === "dead") return "none";
+  if (isMemberless(phase)) return "none";
   if (!members) return "unknown";
   if (!known.size) return "none";
   return members.every(({ assigned }) => assigned) ? "known" : "unknown";
@@ -52,10 +68,11 @@ export function* judgeGroup(
   const oldest = oldestSlotSince(history, group.takenAt - group.limits.judged);
   const partitions: JudgedPartition[] = [];
   const summary = new Summary(history.rows);
+  const progress = new MemberProgress(group, history);
   let row = 0;
   for (const sample of group.sample.partitions) {
     const rates = partitionRates(sample, history, row, oldest);
-    const judged = judgePartition(group, history, row, sample, rates, retentions);
+    const judged = judgePartition(group, history, row, sample, rates, retentions, progress);
     partitions.push(judged);
     summary.add(judged, row);
     row++;
@@ -65,7 +82,7 @@ export function* judgeGroup(
   const verdict = groupVerdict(group) ?? partitions[summary.worst]?.verdict ?? NOTHING;
   const { total } = summary;
   const lag = { ...(total === undefined ? {} : { total }), complete: summary.complete && partitions.length > 0 };
-  return new JudgedGroup(group, history, verdict, partitions, lag, summary.rates(), summary.timeLag);
+  return new JudgedGroup(group, history, verdict, partitions, lag, summary.rates(), summary.timeLag, summary.leftLag);
 }
 
 function partitionRates({ queue, lag }: PartitionSample, history: GroupHistory, row: number, oldest: number): Rates {
@@ -76,7 +93,8 @@ function partitionRates({ queue, lag }: PartitionSample, history: GroupHistory, 
 }
 
 /** For the types only: a group without partitions has a verdict of its own. */
-const NOTHING: Verdict = { state: "UNKNOWN", rule: { verbatim: "" }, inputs: {}, text: { verbatim: "" } };
+const BLANK = { verbatim: "" };
+const NOTHING: Verdict = { state: "UNKNOWN", rule: BLANK, inputs: {}, text: BLANK, summary: BLANK };
 
 function judgePartition(
   group: GroupFacts,
@@ -85,14 +103,20 @@ function judgePartition(
   sample: PartitionSample,
   rates: Rates,
   retentions: ReadonlyMap<string, Retention>,
+  progress: MemberProgress,
 ): JudgedPartition {
+  if (group.leftTopics.has(sample.topic)) return new JudgedPartition({ group, sample }, LEFT, rates, history, row);
   if (isIdle(group.sample, sample)) return new JudgedPartition({ group, sample }, AT_END, rates, history, row);
   const seen =
     sample.lag === undefined || sample.problem
       ? undefined
       : buildPartitionHistory(history, row, sample, group, retentions.get(sample.topic));
-  const facts = { group, sample, seen };
-  return new JudgedPartition(facts, ruleFor(facts), rates, history, row);
+  const facts = { group, sample, seen, elsewhere: seen && progress.elsewhere(row, sample) };
+  const rule = ruleFor(facts);
+  // These two verdicts are remembered, so that they do not flicker with the evidence of single samples.
+  if (rule === STUCK) history.stuckAt[row] = group.takenAt;
+  else if (rule === GROWING) history.growingAt[row] = group.takenAt;
+  return new JudgedPartition(facts, rule, rates, history, row);
 }
 
 /** Fast path for the most common case: everything was read, and no rule would find a problem. */
@@ -112,6 +136,7 @@ function isIdle({ phase }: GroupSample, sample: PartitionSample): boolean {
 class Summary {
   /** absent, not 0, if no partition's lag is known */
   total?: bigint;
+  leftLag?: bigint;
   complete = true;
   worst = -1;
   timeLag?: TimeLag;
@@ -133,21 +158,29 @@ class Summary {
   add({ facts, decided, rates }: JudgedPartition, row: number): void {
     const { sample, seen } = facts;
     const { lag } = sample;
-    this.lags[row] = lag === undefined ? Number.NaN : Number(lag);
-    this.writes[row] = rates.in ?? Number.NaN;
+    const isLeft = decided === LEFT;
+    this.lags[row] = lag === undefined || isLeft ? Number.NaN : Number(lag);
+    this.writes[row] = rates.in === undefined || isLeft ? Number.NaN : rates.in;
     // Nothing can wait in a partition without records, whether something was committed or not.
     if (lag === undefined)
       this.complete &&= !sample.problem && sample.end !== undefined && sample.end === sample.logStart;
     else if (lag || this.total === undefined) this.total = (this.total ?? 0n) + lag;
-    if (rates.in !== undefined) {
-      this.rated = true;
-      this.in += rates.in;
-      if (rates.out === undefined) this.allRead = false;
-      else this.out += rates.out;
+    if (isLeft) {
+      if (lag) this.leftLag = (this.leftLag ?? 0n) + lag;
+      return;
     }
+    this.addRates(rates);
     const { timeLag } = seen ?? {};
     if (timeLag && timeLag.ms > (this.timeLag?.ms ?? -1)) this.timeLag = timeLag;
     if (decided) this.compare(row, decided, seen?.loss?.near ?? false, lag ?? -1n);
+  }
+
+  private addRates(rates: Rates): void {
+    if (rates.in === undefined) return;
+    this.rated = true;
+    this.in += rates.in;
+    if (rates.out === undefined) this.allRead = false;
+    else this.out += rates.out;
   }
 
   private compare(row: number, { state }: Rule, near: boolean, lag: bigint): void {
@@ -251,6 +284,7 @@ class JudgedGroup implements GroupLag {
     readonly lag: GroupLag["lag"],
     readonly rates: Rates,
     readonly timeLag: TimeLag | undefined,
+    readonly leftLag: bigint | undefined,
   ) {}
 
   get sample(): GroupSample {

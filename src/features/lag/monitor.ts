@@ -1,20 +1,13 @@
-import type {
-  GroupSample,
-  LagSample,
-  LagSource,
-  Missing,
-  Position,
-  RecordTime,
-  Retention,
-} from "../../core/contract/lag";
+import type { GroupSample, LagSample, LagSource, Missing, Retention } from "../../core/contract/lag";
 import { inSlices, withDeadline } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
-import { knownRecord, LIMITS, type Limits, nextReadableOffset, quietFor } from "./facts";
-import { at, GroupHistory, slotsFor } from "./history";
-import { buildGroupFacts, judgeGroup, verdictRank } from "./judge";
-import { observe } from "./observe";
+import { type DetailRequests, detailsToRead } from "./details-to-read";
+import { LIMITS, type Limits } from "./facts";
+import { GroupHistory, partitionKey, slotsFor } from "./history";
+import { buildGroupFacts, groupRank, judgeGroup } from "./judge";
+import { observe, observeMembers } from "./observe";
 import type { GroupLag, LagSnapshot } from "./snapshot";
 
 /** Runs one call on the connection's lag source: opens the session where there is none, and keeps the deadline. */
@@ -76,11 +69,18 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     const visible = new Set([...this.requested, ...this.readers().map(({ visibleRows }) => visibleRows)].flat());
     const describe = new Set([...visible, ...this.silent]);
     const request = { describe, ...(this.topics.size ? { topics: [...this.topics] } : {}) };
-    const sample = await this.source.run(signal, (source, inner) => source.sample(request, inner));
+    let sample = await this.source.run(signal, (source, inner) => source.sample(request, inner));
     const wants = await judge.take(sample, visible, signal);
     this.silent = wants.members;
     const positions = wants.positions();
+    // A verdict that is due now cannot wait for the next read: the API and watches read only every 30 s or less.
+    const groups = [...wants.membersNow].filter((id) => !describe.has(id));
     const missing = await Promise.all([
+      groups.length > 0 &&
+        this.lookCloser(text("Members"), signal, async (source, inner) => {
+          const described = await source.sample({ groups, describe: "all" }, inner);
+          if (!inner.aborted) sample = judge.learnMembers(sample, described.groups);
+        }),
       positions.length > 0 &&
         this.lookCloser(text("Record timestamps"), signal, async (source, inner) => {
           wants.learn(await source.recordTimes(positions, inner));
@@ -140,6 +140,18 @@ export class LagJudge {
     for (const [topic, retention] of retentions) this.retentions.set(topic, retention);
   }
 
+  /** The sample that was taken in last, with the members that were read just after it. */
+  learnMembers(sample: LagSample, described: readonly GroupSample[]): LagSample {
+    const byId = new Map(described.map((group) => [group.id, group]));
+    const groups = sample.groups.map((group) => {
+      const [later, history] = [byId.get(group.id), this.histories.get(group.id)];
+      if (!history || !later?.members || later.phase !== group.phase) return group;
+      observeMembers(history, later, sample.takenAt);
+      return withMembers(group, later);
+    });
+    return { ...sample, groups };
+  }
+
   /** Judges the sample that was taken in last. */
   async snapshot(sample: LagSample, missing: readonly Missing[], signal: AbortSignal): Promise<LagSnapshot> {
     const groups = await inSlices(this.judgeAll(sample), signal);
@@ -194,115 +206,18 @@ export class LagJudge {
   }
 }
 
+function withMembers(group: GroupSample, { members, leftTopics, partitions }: GroupSample): GroupSample {
+  const owners = new Map(partitions.map((partition) => [partitionKey(partition), partition.member]));
+  const owned = group.partitions.map((partition) => ({ ...partition, member: owners.get(partitionKey(partition)) }));
+  return { ...group, members, leftTopics, partitions: owned };
+}
+
+const activeLag = ({ lag, leftLag = 0n }: GroupLag): bigint => (lag.total === undefined ? -1n : lag.total - leftLag);
+
 function worstFirst(one: GroupLag, other: GroupLag): number {
-  const [rank, theirs] = [verdictRank(one.verdict.state), verdictRank(other.verdict.state)];
+  const [rank, theirs] = [groupRank(one), groupRank(other)];
   if (rank !== theirs) return rank - theirs;
-  const [lag, theirLag] = [one.lag.total ?? -1n, other.lag.total ?? -1n];
+  const [lag, theirLag] = [activeLag(one), activeLag(other)];
   if (lag !== theirLag) return lag > theirLag ? -1 : 1;
   return one.sample.id < other.sample.id ? -1 : 1;
-}
-
-/**
- * Max positions whose records are read at once, and max topics whose retention is. The rest waits for the next read.
- */
-const MAX_LOOKUPS = 1_000;
-/**
- * The share of `quietFor` after which the details of a consumer are read, so that they are there when it counts as
- * silent.
- */
-const SOON = 0.5;
-
-/** The details to read before a sample can be judged. */
-class DetailRequests {
-  /** groups whose members decide between stalled and stopped */
-  readonly members = new Set<string>();
-  readonly topics = new Set<string>();
-  private rows: RecordTimeRequest[] = [];
-  /** partitions with a smaller lag that are not visible are left out this time, because there are too many */
-  private minLag = 0n;
-
-  positions(): readonly Position[] {
-    this.cut(MAX_LOOKUPS);
-    return [...new Map(this.rows.map(({ position }) => [positionKey(position), position])).values()];
-  }
-
-  /** Stores the times of the records in the histories. */
-  learn(times: readonly RecordTime[]): void {
-    const byKey = new Map(times.map((time) => [positionKey(time), time]));
-    for (const { history, row, position, end } of this.rows) {
-      const response = byKey.get(positionKey(position));
-      if (!response) continue;
-      const { offset, timestamp, found } = response;
-      history.records.set(row, { offset, end, timestamp, found });
-    }
-  }
-
-  want(wanted: RecordTimeRequest): void {
-    if (!wanted.isSeen && wanted.lag < this.minLag) return;
-    this.rows.push(wanted);
-    if (this.rows.length >= 4 * MAX_LOOKUPS) this.cut(MAX_LOOKUPS);
-  }
-
-  /** Cuts the rows down to `max`, keeping the visible ones first, then those with the largest lag. */
-  private cut(max: number): void {
-    if (this.rows.length <= max) return;
-    this.rows = this.rows.sort(firstWanted).slice(0, max);
-    const last = this.rows.at(-1);
-    if (last) this.minLag = last.isSeen ? BEYOND_ANY : last.lag;
-  }
-}
-
-const BEYOND_ANY = 2n ** 64n;
-
-function firstWanted(one: RecordTimeRequest, other: RecordTimeRequest): number {
-  if (one.isSeen !== other.isSeen) return one.isSeen ? -1 : 1;
-  return one.lag < other.lag ? 1 : one.lag > other.lag ? -1 : 0;
-}
-
-interface RecordTimeRequest {
-  readonly history: GroupHistory;
-  readonly row: number;
-  readonly position: Position;
-  readonly end: bigint;
-  readonly lag: bigint;
-  readonly isSeen: boolean;
-}
-
-const positionKey = ({ topic, partition, offset }: Position): string => `${topic}/${partition}@${offset}`;
-
-/**
- * Selects the details to read after a sample: every lagging partition of a visible group, and every partition whose
- * consumer has been silent for so long that its verdict will soon say so.
- */
-function* detailsToRead(
-  sample: LagSample,
-  histories: ReadonlyMap<string, GroupHistory>,
-  inSight: ReadonlySet<string>,
-  limits: Limits,
-): Generator<void, DetailRequests> {
-  const wants = new DetailRequests();
-  for (const group of sample.groups) {
-    const history = histories.get(group.id);
-    if (!history) continue;
-    const isSeen = inSight.has(group.id);
-    const tells = group.phase !== "empty" && group.phase !== "dead" && !group.problem;
-    let row = -1;
-    for (const partition of group.partitions) {
-      row++;
-      const { lag, end, problem } = partition;
-      if (!lag || problem || end === undefined) continue;
-      const gap = at(history.gap, row);
-      const quiet = quietFor(Number.isNaN(gap) ? undefined : gap, limits);
-      const close = sample.takenAt - at(history.waitingSince, row) >= SOON * quiet;
-      if (tells && (close || group.phase === "unknown")) wants.members.add(group.id);
-      if (!isSeen && !close) continue;
-      if (wants.topics.size < MAX_LOOKUPS) wants.topics.add(partition.topic);
-      const offset = nextReadableOffset(partition);
-      if (offset === undefined || knownRecord(history, row, partition)) continue;
-      const position = { topic: partition.topic, partition: partition.partition, offset };
-      wants.want({ history, row, position, end, lag, isSeen });
-    }
-    yield;
-  }
-  return wants;
 }

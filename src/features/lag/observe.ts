@@ -1,6 +1,6 @@
 import type { GroupSample, PartitionSample } from "../../core/contract/lag";
-import type { Limits } from "./facts";
-import { at, type GroupHistory } from "./history";
+import { isMemberless, knownRecord, type Limits, quietFor } from "./facts";
+import { at, type GroupHistory, knownAt } from "./history";
 
 /** Rows that are processed before yielding to the event loop: well under a millisecond of work. */
 const STEP = 2_000;
@@ -10,10 +10,8 @@ const STEP = 2_000;
  * The sample must be newer than the last one, and its partitions must be the history's rows.
  */
 export function* observe(history: GroupHistory, sample: GroupSample, takenAt: number, limits: Limits): Generator<void> {
-  if (sample.phase !== history.phase) {
-    history.phase = sample.phase;
-    history.phaseSince = takenAt;
-  }
+  if (sample.phase !== history.phase) changePhase(history, sample, takenAt, limits);
+  observeMembers(history, sample, takenAt);
   const slot = history.nextSlot(takenAt);
   const share = sample.type === "share";
   // The total is NaN until one partition has a known lag.
@@ -37,6 +35,34 @@ export function* observe(history: GroupHistory, sample: GroupSample, takenAt: nu
     }
     history.totals[slot] = isWhole ? total : Number.NaN;
     history.takenAt = takenAt;
+  }
+}
+
+function changePhase(history: GroupHistory, { phase }: GroupSample, takenAt: number, limits: Limits): void {
+  const before = history.phase;
+  // Consumers that start after a stop get the full time for their first commit. A crash loop has only short stops.
+  if (before && isMemberless(before) && !isMemberless(phase) && takenAt - history.phaseSince >= limits.settle) {
+    history.waitingSince.fill(Number.NaN);
+  }
+  if (before && phase === "stable") noteAssignment(history, takenAt);
+  history.memberIds = undefined;
+  history.phase = phase;
+  history.phaseSince = takenAt;
+}
+
+/** Notices a rebalance between two samples by the ids of the members. */
+export function observeMembers(history: GroupHistory, { phase, members }: GroupSample, takenAt: number): void {
+  if (phase !== "stable" || !members) return;
+  const known = history.memberIds;
+  if (known?.size === members.length && members.every(({ id }) => known.has(id))) return;
+  if (known) noteAssignment(history, takenAt);
+  history.memberIds = new Set(members.map(({ id }) => id));
+}
+
+function noteAssignment(history: GroupHistory, takenAt: number): void {
+  history.assignedAt = takenAt;
+  for (let row = 0; row < history.rows; row++) {
+    if (!(at(history.firstAssignedAt, row) >= at(history.waitingSince, row))) history.firstAssignedAt[row] = takenAt;
   }
 }
 
@@ -98,7 +124,7 @@ function observeQueue(history: GroupHistory, cell: number, row: number, sample: 
       : (queue?.out ?? 0) > 0 || (before !== undefined && lag < before);
   if (lag === 0n) history.zeroAt[row] = takenAt;
   if (lag === 0n) history.waitingSince[row] = Number.NaN;
-  else if (isRead || Number.isNaN(at(history.waitingSince, row))) history.waitingSince[row] = takenAt;
+  else if (isRead || Number.isNaN(at(history.waitingSince, row))) beginWait(history, row, takenAt);
   history.known[row] = sample;
 }
 
@@ -111,9 +137,17 @@ function lastEnd(history: GroupHistory, row: number, end: bigint): number {
   return Number.isNaN(before) ? Number(end - (history.firstEnd[row] ?? 0n)) : before;
 }
 
-function begin(history: GroupHistory, row: number, end: bigint, { takenAt }: Moment): void {
+function begin(history: GroupHistory, row: number, end: bigint, { takenAt, limits }: Moment): void {
   history.firstEnd[row] = end;
   history.watchedSince[row] = takenAt;
+  // A partition's first commit in a known group: its consumer has just got to it.
+  if (!Number.isNaN(history.takenAt)) history.busyUntil[row] = takenAt + limits.evidence;
+}
+
+/** Call it before the sample becomes the row's `known` one. */
+function beginWait(history: GroupHistory, row: number, takenAt: number): void {
+  history.waitingSince[row] = takenAt;
+  history.waitingAfter[row] = history.known[row] ? history.takenAt : Number.NaN;
 }
 
 /** Records that the commit moved or, in a share group, that records were settled. */
@@ -130,6 +164,8 @@ function commit(
   const since = at(history.committedSince, row);
   history.drift[row] = computeDrift(history, row, known, sample, moment);
   history.waitingSince[row] = Number.NaN;
+  // A consumer that has got past one partition may reach the others next, so all of them are judged anew.
+  if (at(history.stuckAt, row) >= waitingSince) history.stuckAt.fill(Number.NaN);
   if (before !== undefined && now !== undefined && now < before) {
     const earlier = history.rewinds.get(row)?.from;
     const from = earlier !== undefined && earlier > before ? earlier : before;
@@ -141,6 +177,10 @@ function commit(
   // The waiting time is known only if its beginning was observed.
   const seen = !Number.isNaN(since) || !Number.isNaN(at(history.zeroAt, row));
   const gap = takenAt - (Number.isNaN(waitingSince) ? history.takenAt : waitingSince);
+  if (wasBehind(history, row, known, sample, moment)) {
+    const pace = Math.max(gap, knownAt(history.gap, row) ?? 0);
+    history.busyUntil[row] = takenAt + Math.min(quietFor(pace, limits), limits.stallTimeout);
+  }
   if (seen && takenAt - history.takenAt <= limits.coarse) {
     const longest = at(history.gap, row);
     // A long gap decays slowly; otherwise, one quick commit would make the next pause look like a stall.
@@ -150,6 +190,35 @@ function commit(
   history.committedSince[row] = takenAt;
   const rewind = history.rewinds.get(row);
   if (rewind && now !== undefined && now >= rewind.from) history.rewinds.delete(row);
+}
+
+/**
+ * Whether the records that a commit has passed were a backlog, and not the small lag of a busy partition. End offsets
+ * come first as evidence, since a producer may give new records old timestamps.
+ * @param known the sample before the commit
+ */
+function wasBehind(
+  history: GroupHistory,
+  row: number,
+  known: PartitionSample,
+  sample: PartitionSample,
+  { takenAt, limits }: Moment,
+): boolean {
+  const { lag, end = 0n } = known;
+  if (!lag) return false;
+  const quiet = quietFor(knownAt(history.gap, row), limits);
+  const recent = history.takenAt - quiet;
+  const position = Number(end - lag - (history.firstEnd[row] ?? 0n));
+  for (let age = 1; age < history.kept; age++) {
+    const slot = history.slot(age);
+    const endThen = at(history.ends, history.cell(row, slot));
+    if (endThen <= position) return false;
+    if (endThen > position && at(history.times, slot) <= recent) return true;
+  }
+  // The records were there before the first sample.
+  if ((knownRecord(history, row, known)?.timestamp ?? 0) >= recent) return false;
+  const perMillisecond = Number((sample.end ?? end) - end) / (takenAt - history.takenAt);
+  return Number(lag) > perMillisecond * quiet;
 }
 
 /** The ratio of written to read records, or the reverse, from which one side is clearly faster. */
@@ -188,7 +257,7 @@ function wait(history: GroupHistory, row: number, sample: PartitionSample, { tak
     history.zeroAt[row] = takenAt;
     history.waitingSince[row] = Number.NaN;
   } else if (Number.isNaN(at(history.waitingSince, row))) {
-    history.waitingSince[row] = takenAt;
+    beginWait(history, row, takenAt);
     history.endThen[row] = end;
   }
   if (lastStable !== undefined && lastStable < end) {

@@ -1,7 +1,7 @@
 import type { GroupSample, Missing, PartitionSample, StreamFigures } from "../../core/contract/lag";
 import type { Text } from "../../core/text";
 
-/** The possible verdicts on a partition or a group, worst first. */
+/** The possible verdicts, worst first. Only a partition can be LEFT, never a group. */
 export const VERDICTS = [
   "DATA_LOSS",
   "STOPPED",
@@ -16,6 +16,7 @@ export const VERDICTS = [
   "CATCHING_UP",
   "TXN_TAIL",
   "OK",
+  "LEFT",
 ] as const;
 
 export type VerdictState = (typeof VERDICTS)[number];
@@ -33,12 +34,16 @@ export interface Verdict {
   readonly rule: Text;
   /** what the rule was given, by name: offsets as decimal strings, times as ISO 8601, durations in milliseconds */
   readonly inputs: Readonly<Record<string, string | number | boolean | null>>;
-  /** rule and inputs as a sentence that names the partition and can be checked with Kafka's own tool */
+  /** one plain sentence, after the name of the partition if there is one: "orders/3: Stuck at offset 108 for 6 min; …" */
   readonly text: Text;
+  /** the sentence without the name of the partition */
+  readonly summary: Text;
   /** milliseconds until the lag is 0 at the present pace (CATCHING_UP) */
   readonly eta?: number;
   /** milliseconds without a commit while records wait (SILENT) */
   readonly silentFor?: number;
+  /** true: the silence began before it was first seen, so `silentFor` is a lower bound */
+  readonly isLowerBound?: boolean;
   /** milliseconds until unread records are deleted by retention, where the group does not keep ahead of it */
   readonly lossIn?: number;
   /** set if that loss is near */
@@ -49,18 +54,20 @@ export interface Verdict {
 export interface LagSnapshot {
   /** milliseconds since 1970 */
   readonly takenAt: number;
-  /** worst first; within a verdict, by lag */
+  /** by `groupRank`, then by the lag outside of topics that a group has left */
   readonly groups: readonly GroupLag[];
   readonly missing: readonly Missing[];
 }
 
 export interface GroupLag {
   readonly sample: GroupSample;
-  /** that of its worst partition, or of the group as a whole */
+  /** that of its worst partition outside of the topics that it has left, or of the group as a whole */
   readonly verdict: Verdict;
   /** `total`: the sum over the partitions whose lag is known, absent where there are none; `complete`: it is known for all */
   readonly lag: { readonly total?: bigint; readonly complete: boolean };
-  /** of the partition that is furthest behind in time */
+  /** the part of the total in topics that the group has left; absent if there is none */
+  readonly leftLag?: bigint;
+  /** of the partition that is furthest behind in time; like the rates, without the topics that the group has left */
   readonly timeLag?: TimeLag;
   readonly rates: Rates;
   /** the total lag at each of the last samples, oldest first; null where it was not known. Rounded: for drawing only. */

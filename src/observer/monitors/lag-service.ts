@@ -1,5 +1,6 @@
 import type { SessionPool } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
+import type { NextRecord, Position } from "../../core/contract/lag";
 import { text } from "../../core/text";
 import { LagMonitor } from "../../features/lag/monitor";
 import type { LagSnapshot } from "../../features/lag/snapshot";
@@ -29,6 +30,19 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
 
   groupAddress(connection: Address, group: string, signal: AbortSignal): Promise<Address> {
     return this.run(connection, signal, async (source) => source.groupAddress(group));
+  }
+
+  /** Undefined for a system without offsets. */
+  partitionAddress(
+    connection: Address,
+    { topic, partition }: Omit<Position, "offset">,
+    signal: AbortSignal,
+  ): Promise<Address | undefined> {
+    return this.run(connection, signal, async (source) => source.partitions?.address(topic, partition));
+  }
+
+  nextRecord(connection: Address, position: Position, signal: AbortSignal): Promise<NextRecord | undefined> {
+    return this.run(connection, signal, async (source, inner) => source.partitions?.nextRecord(position, inner));
   }
 
   /**

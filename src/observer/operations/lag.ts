@@ -47,7 +47,7 @@ function apiGroup({ sample, verdict, lag, partitions }: GroupLag): ApiGroupLag {
     },
     lag: lag.total?.toString() ?? null,
     complete: lag.complete,
-    partitions: partitions.map(apiPartition),
+    partitions: partitions.map((partition) => apiPartition(partition, sample.leftTopics)),
     ...(stream ? { stream: apiStream(stream, sample.members) } : {}),
     ...(sample.problem ? { problem: { kind: sample.problem.kind, why: render(sample.problem.why, reader) } } : {}),
   };
@@ -69,7 +69,7 @@ function apiStream(stream: StreamFigures, members: readonly MemberSample[] | und
   };
 }
 
-function apiPartition({ sample, timeLag }: PartitionLag): ApiPartitionLag {
+function apiPartition({ sample, timeLag }: PartitionLag, leftTopics: readonly string[] | undefined): ApiPartitionLag {
   const { topic, partition, member, problem } = sample;
   const digits = (value: bigint | undefined): string | null => value?.toString() ?? null;
   return {
@@ -82,6 +82,7 @@ function apiPartition({ sample, timeLag }: PartitionLag): ApiPartitionLag {
     lag: digits(sample.lag),
     ...(timeLag ? { timeLag: { ms: Math.round(timeLag.ms), method: timeLag.method } } : {}),
     ...(member === undefined ? {} : { member }),
+    ...(leftTopics?.includes(topic) ? { left: true } : {}),
     ...(problem ? { problem: { kind: problem.kind, why: render(problem.why, english()) } } : {}),
   };
 }

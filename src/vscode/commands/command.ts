@@ -109,7 +109,7 @@ interface Watched {
 
 export interface WatchWords {
   /** the name of a watched item, by its id */
-  getName(id: string): string;
+  getName(id: string, connection: Address): string;
   readonly noWatches: Text;
   readonly selectWatches: Text;
 }
@@ -119,7 +119,7 @@ export async function stopWatching(
   { getName, noWatches, selectWatches }: WatchWords,
 ): Promise<void> {
   const items = watches.all.map((watch) => ({
-    label: escapeMarkup(getName(watch.id)),
+    label: escapeMarkup(getName(watch.id, watch.connection)),
     description: escapeMarkup(`${watch.connection.profile} › ${watch.connection.connection}`),
     watch,
   }));

@@ -168,7 +168,7 @@ export function addWatches<S extends { readonly takenAt: number }, R, T>(
   context.addCommands({
     [feature.watches.watch]: onItem(async (address, id) => {
       await watches.watch(address, id);
-      confirmDone(localize(words.watching(verbatim(words.getName(id)))));
+      confirmDone(localize(words.watching(verbatim(words.getName(id, address)))));
     }),
     [feature.watches.unwatch]: onItem((address, id) => watches.stop(address, id)),
     [feature.watches.stop]: () => stopWatching(watches, words),

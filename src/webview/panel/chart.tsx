@@ -162,7 +162,7 @@ function ChartLegend({ section: { times, series }, point, hidden, onToggle }: Ch
               stroke-dasharray={dashPattern(order).join(" ")}
             />
           </svg>
-          {label} <span class="muted">{show(values[index], panel.locale)}</span>
+          {label}: <span class="muted">{show(values[index], panel.locale)}</span>
         </button>
       ))}
       {at === undefined ? null : <span class="muted">{moment(at, panel, Date.now())}</span>}

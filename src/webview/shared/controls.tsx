@@ -25,6 +25,7 @@ const PATHS: Readonly<Record<string, string>> = {
   close: "M4 4l8 8M12 4l-8 8",
   copy: "M5.5 5.5h8v8h-8zM3.5 10.5h-1v-8h8v1",
   "debug-pause": "M5.5 3v10M10.5 3v10",
+  "debug-step-over": "M2.5 9a5.6 5.6 0 0 1 10.6-1.5M13.5 3.8v4h-4M8 10.8a1.3 1.3 0 1 0 0 2.6a1.3 1.3 0 1 0 0-2.6",
   edit: "M2.5 13.5l.8-3.3 7.7-7.7 2.5 2.5-7.7 7.7zM9.5 4l2.5 2.5",
   ellipsis: "M3 8h.01M8 8h.01M13 8h.01",
   error: `${CIRCLE}M5.9 5.9l4.2 4.2M10.1 5.9l-4.2 4.2`,

@@ -35,7 +35,7 @@ describe("a group", () => {
     assert.equal(judged.verdict.state, "UNKNOWN");
     assert.equal(
       render(judged.verdict.text, english()),
-      "The group billing cannot be evaluated. Your user is not authorized to describe this group.",
+      "Cannot be evaluated: Your user is not authorized to describe this group.",
     );
     assert.equal(judged.lag.complete, false);
   });

@@ -1,62 +1,8 @@
 import assert from "node:assert/strict";
-import type { GroupSample, LagRequest, LagSource, Position, RecordTime } from "../../../src/core/contract/lag";
-import { Failure } from "../../../src/core/failure";
+import type { GroupSample } from "../../../src/core/contract/lag";
 import { text } from "../../../src/core/text";
-import { LagMonitor } from "../../../src/features/lag/monitor";
-import type { LagSnapshot } from "../../../src/features/lag/snapshot";
-import { ManualClock } from "../../support/manual-clock";
 import { EMPTY, group, MINUTE, OWNED, partition, SECOND, STABLE } from "./scenario";
-
-const DOWN = new Failure({ code: "unreachable", what: text("It does not answer.") });
-
-/** A source that notes what it is asked; its groups are described when they are asked for. */
-class Source implements LagSource {
-  readonly described: string[][] = [];
-  readonly positions: Position[][] = [];
-  readonly topics: string[][] = [];
-  recordTimesFail = false;
-  times: (position: Position) => Partial<RecordTime> = () => ({});
-
-  constructor(
-    private readonly clock: ManualClock,
-    public groups: () => readonly GroupSample[],
-  ) {}
-
-  async sample({ describe }: LagRequest) {
-    const wanted = describe === "all" ? [] : [...describe];
-    this.described.push(wanted.sort());
-    const groups = this.groups().map((one) => (wanted.includes(one.id) ? one : { ...one, members: undefined }));
-    return { takenAt: this.clock.now(), groups, missing: [] };
-  }
-
-  async recordTimes(positions: readonly Position[]) {
-    this.positions.push([...positions]);
-    if (this.recordTimesFail) throw DOWN;
-    return positions.map((position) => ({ ...position, ...this.times(position) }));
-  }
-
-  async retention(topics: readonly string[]) {
-    this.topics.push([...topics]);
-    return new Map(topics.map((topic) => [topic, { ms: 600_000, deletes: true }]));
-  }
-
-  groupAddress = () => ({ profile: "local", connection: "kafka", path: [] });
-}
-
-function build(groups: () => readonly GroupSample[]) {
-  const clock = new ManualClock();
-  const source = new Source(clock, groups);
-  const monitor = new LagMonitor({ run: (signal, call) => call(source, signal), clock });
-  let snapshot: LagSnapshot | undefined;
-  const look = () =>
-    monitor.subscribe({
-      intervalMs: 5 * SECOND,
-      listener: (state) => {
-        snapshot = state.snapshot;
-      },
-    });
-  return { clock, source, monitor, look, snapshot: () => snapshot };
-}
+import { build, DOWN } from "./simulated";
 
 const named = (id: string, more: Partial<GroupSample> = STABLE, end = 20) =>
   group([partition([10, end])], { ...more, id });

@@ -1,8 +1,10 @@
 // @needs kafka
 
 import assert from "node:assert/strict";
+import { LagMonitor } from "../../../src/features/lag/monitor";
 import type { PartitionLag } from "../../../src/features/lag/snapshot";
-import { say } from "../../support/session";
+import { eventually } from "../../support/eventually";
+import { NEVER, say } from "../../support/session";
 import { Watched } from "./watched";
 
 const NEW = { "group.protocol": "consumer" };
@@ -22,6 +24,9 @@ describe("the verdict on a group of another kind", () => {
       ["closed", 1],
       ["queue", 1],
       ["stream", 1],
+      ["poison", 2],
+      ["old", 1],
+      ["aborted", 1],
     );
     const { actors } = all;
     const topic = (short: string) => all.name(short);
@@ -41,6 +46,7 @@ describe("the verdict on a group of another kind", () => {
         }),
       ),
     ]);
+    await prepareLeftovers();
     all.look();
     await actors.tell({ do: "change", name: "open", outcome: "commit" });
     await actors.tell({ do: "end", name: "closed", outcome: "commit" });
@@ -72,11 +78,35 @@ describe("the verdict on a group of another kind", () => {
       all.consume("waits", "open", { config: READ_COMMITTED }),
       all.consume("waits-too", "open", { config: { ...READ_COMMITTED, ...NEW } }),
       all.consume("reads-all", "open"),
+      all.consume("stuck", "poison", { commits: 0 }),
+      all.consume("stuck-new", "poison", { commits: 0, config: NEW }),
+      all.consume("moved", "still"),
+      all.consume("moved-new", "still", { config: NEW }),
+      all.consume("at-aborted", "aborted", { commits: 0, config: READ_COMMITTED }),
       all.consume("at-marker", "closed", { config: READ_COMMITTED }),
       actors.tell({ do: "share", most: 7, ...work("shares", "group.id", "queue") }),
       actors.tell({ do: "streams", most: 5, ...work("streams", "application.id", "stream") }),
     ]);
   });
+
+  /** Old records in `poison` and `old`, aborted ones in `aborted`, and the commits of groups that start later. */
+  async function prepareLeftovers(): Promise<void> {
+    const { actors, tools } = all;
+    const since = Date.now() - 3_600_000;
+    for (const [topic, partition] of [
+      ["poison", 0],
+      ["poison", 1],
+      ["old", 0],
+    ] as const) {
+      await actors.tell({ do: "fill", topic: all.name(topic), partition, count: 50, since });
+    }
+    const topic = all.name("aborted");
+    await actors.tell({ do: "transact", name: "aborts", topic, count: 5, config: { "transactional.id": topic } });
+    await actors.tell({ do: "end", name: "aborts", outcome: "abort" });
+    for (const group of ["stuck", "stuck-new"]) await tools.commit(all.name(group), all.name("poison"), [8, 50]);
+    for (const group of ["moved", "moved-new"]) await tools.commit(all.name(group), all.name("old"), [10]);
+    await tools.commit(all.name("at-aborted"), topic, [0]);
+  }
 
   after(async () => {
     await all?.stop();
@@ -91,7 +121,8 @@ describe("the verdict on a group of another kind", () => {
 
     it("is STALLED where a member commits no more", async () => {
       const { verdict } = await all.until("hangs", "STALLED");
-      assert.match(say(verdict.text), /; assigned to hangs\.$/);
+      assert.match(say(verdict.text), /: Stuck at offset /);
+      assert.equal(verdict.inputs.owner, all.group("hangs")?.sample.members?.[0]?.id);
     });
 
     it("is FALLING_BEHIND or CATCHING_UP as it reads less or more than is written", async () => {
@@ -131,7 +162,44 @@ describe("the verdict on a group of another kind", () => {
     });
   });
 
+  it("is STALLED at an old record without the long timeout, although nobody looks at the group", async () => {
+    const limits = { evidence: 1_000, stallTimeout: 600_000 };
+    const monitor = new LagMonitor({ run: (signal, call) => call(all.lag, signal), limits });
+    const stuck = await eventually(
+      "both groups to be STALLED",
+      async () => (await monitor.once(NEVER)).groups.filter(({ sample }) => sample.id.startsWith(all.name("stuck"))),
+      (groups) => groups.map(({ verdict }) => verdict.state).join() === "STALLED,STALLED",
+    ).finally(() => monitor.dispose());
+    assert.deepEqual(
+      stuck.map(({ sample }) => sample.type),
+      ["classic", "consumer"],
+    );
+    for (const { verdict } of stuck)
+      assert.match(say(verdict.text), /poison\/0: Stuck at offset 8 for at least .*; 42 records waiting/);
+  });
+
+  it("does not depend on a topic that the group has left, whose offsets Kafka's tool deletes", async () => {
+    for (const group of ["moved", "moved-new"]) {
+      const { lag, partitions } = await all.untilSeen(group, "OK", (judged) =>
+        judged.verdict.state === "OK" ? judged : undefined,
+      );
+      assert.deepEqual([lag.total, partitions.map(({ verdict }) => verdict.state)], [40n, ["LEFT", "OK"]]);
+      const names = ["--group", all.name(group), "--topic", all.name("old")];
+      await all.tools.tool("consumer.group.ConsumerGroupCommand", ["--delete-offsets", ...names]);
+      await all.untilSeen(
+        group,
+        "without the topic",
+        ({ sample }) => (sample.partitions.length === 1 && !sample.leftTopics) || undefined,
+      );
+    }
+  });
+
   describe("with transactions", () => {
+    it("is TXN_TAIL where only aborted records are behind the commit", async () => {
+      const { sample } = await all.until("at-aborted", "TXN_TAIL");
+      assert.deepEqual([sample.committed, sample.end], [0n, 6n]);
+    });
+
     it("is TXN_BLOCKED where only committed records are read and a transaction stays open", async () => {
       for (const group of ["waits", "waits-too"]) {
         const { sample, verdict } = await all.until(group, "TXN_BLOCKED");

@@ -88,7 +88,8 @@ describe("the verdict on a real group", () => {
     const { verdict, sample } = await all.until("hangs", "STALLED");
     assert.ok(Number(verdict.inputs.waitedMs) >= Number(verdict.inputs.patienceMs));
     assert.ok((sample.end ?? 0n) > BigInt(verdict.inputs.endThen ?? 0), "the log went on");
-    assert.match(say(verdict.text), /; assigned to hangs\.$/);
+    assert.match(say(verdict.text), /: Stuck at offset [\d,]+ for .+; [\d,]+ records waiting\.$/);
+    assert.match(String(verdict.inputs.owner), /^hangs-/);
     assert.equal(all.group("hangs")?.verdict.state, "STALLED");
   });
 
@@ -104,7 +105,7 @@ describe("the verdict on a real group", () => {
 
   it("is STOPPED where a consumer of Python was killed", async () => {
     const { verdict } = await all.until("killed", "STOPPED");
-    assert.match(say(verdict.text), /the group has no members/);
+    assert.match(say(verdict.text), /The group has no members/);
   });
 
   it("is NO_COMMIT where a member reads and never commits: its lag is not known, and not 0", async () => {

@@ -203,6 +203,11 @@ const MOVING: readonly Case[] = [
     state: "FALLING_BEHIND",
   },
   {
+    name: "much too slow for 15 s, and then one commit while nothing is written",
+    points: [...times(4, (n) => [100 + n * 95, 900 + n * 815] as const), [480, 3_345]],
+    state: "FALLING_BEHIND",
+  },
+  {
     name: "5,000 records at a time, once in 15 s",
     points: times(4, (n) => [n < 3 ? 100 : 5_100, 9_000 + n * 815]),
     state: "UNKNOWN",
@@ -290,31 +295,40 @@ describe("the sentence of a verdict", () => {
     return render(verdict.text, reader).replaceAll("\u202f", " ");
   };
 
-  it("can be checked: what was committed when, where the end went, who owns it", async () => {
+  it("says where and for how long a consumer is stuck, and that the time is a lower bound if it is", async () => {
+    const stuck = times(73, (): Point => [108, 149]);
     assert.equal(
-      await said(
-        [
-          [1204, 1204],
-          [1204, 1210],
-          [1204, 1311],
-        ],
-        5 * MINUTE,
-      ),
-      "orders/3: committed 1,204 at Nov 24, 2026, 12:10:00 PM and still at Nov 24, 2026, 12:15:00 PM " +
-        "while the end went from 1,210 to 1,311; assigned to consumer-1.",
+      await said([[108, 108], ...stuck], 5 * SECOND),
+      "orders/3: Stuck at offset 108 for 6 min; 41 records waiting.",
+    );
+    assert.equal(
+      await said(stuck, 5 * SECOND),
+      "orders/3: Stuck at offset 108 for at least 6 min; 41 records waiting.",
+    );
+    const unobserved = await said([[108, 108], ...stuck.slice(0, 2)], 5 * MINUTE);
+    assert.equal(unobserved, "orders/3: Stuck at offset 108 for at least 5 min; 41 records waiting.");
+  });
+
+  it("can be checked by its inputs: what was committed when, where the end went, who owns it", async () => {
+    const { verdict } = await new Scenario().run(5 * MINUTE, [
+      [1204, 1204],
+      [1204, 1210],
+      [1204, 1311],
+    ]);
+    const { committed, waitingSince, takenAt, endThen, end, owner } = verdict.inputs;
+    assert.deepEqual(
+      [committed, waitingSince, takenAt, endThen, end, owner],
+      ["1204", "2026-11-24T12:10:00.000Z", "2026-11-24T12:15:00.000Z", "1210", "1311", "consumer-1"],
     );
   });
 
   it("says from a single sample that nobody is there", async () => {
-    assert.equal(
-      await said([[100, 200]], SECOND, EMPTY),
-      "orders/3: committed 100 at Nov 24, 2026, 12:00:01 PM, end 200; the group has no members.",
-    );
+    assert.equal(await said([[100, 200]], SECOND, EMPTY), "orders/3: The group has no members; 100 records waiting.");
   });
 
   it("says for how long a live member has committed nothing", async () => {
     const points = times(24, (): Point => [100, 200]);
-    const expected = "orders/3: lag 100; nothing was committed for 1 min 9 s; assigned to consumer-1.";
+    const expected = "orders/3: No commit for at least 1 min 9 s; 100 records waiting.";
     assert.equal(await said(points, 3 * SECOND), expected);
     const { verdict } = await new Scenario().run(3 * SECOND, points);
     assert.equal(verdict.silentFor, 69 * SECOND);
@@ -322,14 +336,11 @@ describe("the sentence of a verdict", () => {
 
   it("says when the lag will be gone", async () => {
     const points = times(10, (n): Point => [100 + n * 100, 5_000]);
-    assert.equal(
-      await said(points, 5 * SECOND),
-      "orders/3: lag 4,000, 900 less than 45 s ago; at this rate it catches up in 3 min 20 s.",
-    );
+    assert.equal(await said(points, 5 * SECOND), "orders/3: Catching up in about 3 min 20 s; 4,000 records waiting.");
   });
 
   it("gives the reason of a problem in its own words", async () => {
     const problem = { kind: "failed", why: verbatim("Nobody knows.") } as const;
-    assert.equal(await said([{ problem }], SECOND), "orders/3 cannot be evaluated. Nobody knows.");
+    assert.equal(await said([{ problem }], SECOND), "orders/3: Cannot be evaluated: Nobody knows.");
   });
 });

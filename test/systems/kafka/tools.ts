@@ -70,6 +70,21 @@ export class Tools {
     }
   }
 
+  /** Commits offsets for a group without members, by partition number. */
+  async commit(groupId: string, topic: string, offsets: readonly number[]): Promise<void> {
+    const admin = this.client.admin();
+    try {
+      await admin.connect();
+      await admin.setOffsets({
+        groupId,
+        topic,
+        partitions: offsets.map((offset, partition) => ({ partition, offset: `${offset}` })),
+      });
+    } finally {
+      await admin.disconnect();
+    }
+  }
+
   /** One of Kafka's command line tools: `tool("TopicCommand", "--list")`. */
   tool(name: string, args: readonly string[], stdin?: string): Promise<string> {
     return kafkaToolOf(

@@ -1,5 +1,17 @@
-import { count, duration, text, time } from "../../../core/text";
-import { type Facts, iso, lagging, pace, quiet, type Rule, reader, rounded, stallTimeout, waited } from "../facts";
+import { count, duration, text } from "../../../core/text";
+import {
+  type Facts,
+  formatBacklog,
+  formatWait,
+  iso,
+  pace,
+  quiet,
+  type Rule,
+  rounded,
+  stallTimeout,
+  waited,
+} from "../facts";
+import { isBusyElsewhere } from "./standing-rules";
 
 /** Rules for partitions with waiting records whose group commits, or did so until a moment ago. */
 
@@ -41,6 +53,10 @@ function clearly(direction: 1 | -1, { group: { limits }, seen }: Facts): boolean
   return direction * drift >= limits.commits && direction * course.change > 0;
 }
 
+/** Whether an early verdict of growth still stands. One commit at another pace does not make the trend unknown again. */
+const keepsGrowing = (facts: Facts): boolean =>
+  facts.seen?.wasGrowing === true && evidence(facts) < 1 && (facts.seen.course?.change ?? 0) > 0;
+
 const isSilent = (facts: Facts): boolean => waited(facts) > quiet(facts);
 
 const course = (facts: Facts) => ({
@@ -62,8 +78,7 @@ export const REACHED_END: Rule = {
   rule: (facts) =>
     text("The group was caught up, and has not been silent for more than {0} since.", duration(quiet(facts))),
   inputs: (facts) => ({ atEnd: iso(facts.seen?.zeroAt), waitedMs: waited(facts), quietMs: quiet(facts) }),
-  text: (facts) =>
-    text("{0}: lag {1}; it was 0 at {2}.", ...lagging(facts), time(facts.seen?.zeroAt ?? facts.group.takenAt)),
+  text: (facts) => text("Keeping up; {0}.", formatBacklog(facts)),
 };
 
 /**
@@ -74,11 +89,13 @@ export const SILENT: Rule = {
   state: "SILENT",
   holds: isSilent,
   rule: (facts) =>
-    text(
-      "There are unread records, and nothing was committed for more than {0}. The consumer may be processing a large batch; after {1} without a commit the partition is considered stalled.",
-      duration(quiet(facts)),
-      duration(stallTimeout(facts)),
-    ),
+    isBusyElsewhere(facts)
+      ? text("A partition is not considered stalled while its consumer commits in a backlog on other partitions.")
+      : text(
+          "There are unread records, and nothing was committed for more than {0}. The consumer may be processing a large batch; after {1} without a commit the partition is considered stalled.",
+          duration(quiet(facts)),
+          duration(stallTimeout(facts)),
+        ),
   inputs: (facts) => ({
     waitingSince: iso(facts.seen?.waitingSince),
     waitedMs: waited(facts),
@@ -87,19 +104,17 @@ export const SILENT: Rule = {
     complete: rounded(Math.min(1, waited(facts) / stallTimeout(facts))),
   }),
   text: (facts) =>
-    text(
-      "{0}: lag {1}; nothing was committed for {2}; {3}.",
-      ...lagging(facts),
-      duration(waited(facts)),
-      reader(facts),
-    ),
+    isBusyElsewhere(facts)
+      ? text("Its consumer is working through other partitions; {0}.", formatBacklog(facts))
+      : text("No commit for {0}; {1}.", formatWait(facts), formatBacklog(facts)),
   silentFor: waited,
 };
 
 export const INCOMPLETE: Rule = {
   state: "UNKNOWN",
   holds: (facts) =>
-    facts.seen?.course === undefined || (evidence(facts) < 1 && !clearly(1, facts) && !clearly(-1, facts)),
+    facts.seen?.course === undefined ||
+    (evidence(facts) < 1 && !facts.seen.wasGrowing && !clearly(1, facts) && !clearly(-1, facts)),
   rule: ({ group: { limits } }) =>
     text(
       "The lag trend is evaluated after {0} and {1} commits, or after {2}.",
@@ -113,34 +128,24 @@ export const INCOMPLETE: Rule = {
     commitsSeen: commits(facts),
     complete: rounded(evidence(facts)),
   }),
-  text: (facts) =>
-    text(
-      "{0}: lag {1}; watched for {2} of {3}; commits seen: {4} of {5}.",
-      ...lagging(facts),
-      duration(Math.min(facts.seen?.course?.span ?? 0, facts.group.limits.evidence)),
-      duration(facts.group.limits.evidence),
-      count(commits(facts)),
-      count(facts.group.limits.commits),
-    ),
+  text: (facts) => text("Too early to tell the trend; {0}.", formatBacklog(facts)),
 };
 
 export const GROWING: Rule = {
   state: "FALLING_BEHIND",
-  holds: (facts) => clearly(1, facts) || (facts.seen?.course?.change ?? 0) > step(facts),
+  holds: (facts) => clearly(1, facts) || keepsGrowing(facts) || (facts.seen?.course?.change ?? 0) > step(facts),
   rule: (facts) =>
-    clearly(1, facts)
+    clearly(1, facts) || keepsGrowing(facts)
       ? text("The group is committing, but records are produced much faster than it consumes them.")
       : text("The group is committing, but its lag has grown by more than is produced between two commits."),
   inputs: course,
   text: (facts) => {
-    const { change = 0, span = 0, in: written = 0, out = 0 } = facts.seen?.course ?? {};
+    const { in: written = 0, out = 0 } = facts.seen?.course ?? {};
     return text(
-      "{0}: lag {1}, {2} more than {3} ago: {4} records/s produced, {5} consumed.",
-      ...lagging(facts),
-      count(Math.round(change)),
-      duration(span),
+      "Falling behind, with {0}/s produced and {1}/s consumed; {2}.",
       pace(written),
       pace(out),
+      formatBacklog(facts),
     );
   },
 };
@@ -153,16 +158,7 @@ export const CATCHING_UP: Rule = {
       ? text("The group is committing, and consumes records much faster than they are produced.")
       : text("The group is committing, and its lag has fallen by more than it consumes between two commits."),
   inputs: course,
-  text: (facts) => {
-    const { change = 0, span = 0 } = facts.seen?.course ?? {};
-    return text(
-      "{0}: lag {1}, {2} less than {3} ago; at this rate it catches up in {4}.",
-      ...lagging(facts),
-      count(Math.round(-change)),
-      duration(span),
-      duration(estimateCatchUp(facts) ?? 0),
-    );
-  },
+  text: (facts) => text("Catching up in about {0}; {1}.", duration(estimateCatchUp(facts) ?? 0), formatBacklog(facts)),
   eta: estimateCatchUp,
 };
 
@@ -181,12 +177,7 @@ export const KEEPS_PACE: Rule = {
   rule: (facts) =>
     text("The lag is not growing, and the next record to read is not older than {0}.", duration(quiet(facts))),
   inputs: (facts) => ({ ...course(facts), behindMs: facts.seen?.timeLag?.ms ?? null, quietMs: quiet(facts) }),
-  text: (facts) =>
-    text(
-      "{0}: lag {1}, produced in the last {2}; it is not growing.",
-      ...lagging(facts),
-      duration(facts.seen?.timeLag?.ms ?? 0),
-    ),
+  text: (facts) => text("Keeping up; {0}.", formatBacklog(facts)),
 };
 
 /** The last rule, which always holds. */
@@ -200,13 +191,12 @@ export const NOT_FALLING: Rule = {
     ),
   inputs: (facts) => ({ ...course(facts), behindMs: facts.seen?.timeLag?.ms ?? null, quietMs: quiet(facts) }),
   text: (facts) => {
-    const { span = 0, in: written = 0, out = 0 } = facts.seen?.course ?? {};
+    const { in: written = 0, out = 0 } = facts.seen?.course ?? {};
     return text(
-      "{0}: lag {1}, no lower than {2} ago: {3} records/s produced, {4} consumed.",
-      ...lagging(facts),
-      duration(span),
+      "Not catching up, with {0}/s produced and {1}/s consumed; {2}.",
       pace(written),
       pace(out),
+      formatBacklog(facts),
     );
   },
 };

@@ -1,12 +1,7 @@
-import { count, duration, type Text, text, time } from "../../../core/text";
-import { type Facts, iso, type Rule, rounded, stallTimeout, waited } from "../facts";
+import { count, duration, text } from "../../../core/text";
+import { type Facts, formatBacklog, formatWait, iso, type Rule, rounded, stallTimeout, waited } from "../facts";
 
 /** Rules for queues without offsets, of which only the backlog and the rates are known. */
-
-const backlog = ({ sample }: Facts): readonly [queue: string, messages: Text] => [
-  sample.topic,
-  count(sample.lag ?? 0n),
-];
 
 const watched = ({ group, seen }: Facts): number => group.takenAt - (seen?.watchedSince ?? group.takenAt);
 
@@ -29,7 +24,7 @@ export const EMPTY: Rule = {
   holds: ({ sample }) => sample.lag === 0n,
   rule: () => text("No messages are waiting in the queue."),
   inputs,
-  text: ({ sample }) => text("{0}: no messages are waiting.", sample.topic),
+  text: () => text("Caught up; nothing is waiting."),
 };
 
 export const NO_CONSUMERS: Rule = {
@@ -37,7 +32,7 @@ export const NO_CONSUMERS: Rule = {
   holds: ({ group }) => group.owners === "none",
   rule: () => text("Messages are waiting, and the queue has no consumer."),
   inputs,
-  text: (facts) => text("{0}: waiting messages: {1}; consumers: 0.", ...backlog(facts)),
+  text: (facts) => text("There is no consumer; {0}.", formatBacklog(facts)),
 };
 
 /**
@@ -53,12 +48,7 @@ export const STALLED: Rule = {
   rule: (facts) =>
     text("Messages are waiting, and none has been consumed for {0} or more.", duration(stallTimeout(facts))),
   inputs: (facts) => ({ ...inputs(facts), waitedMs: waited(facts), patienceMs: stallTimeout(facts) }),
-  text: (facts) =>
-    text(
-      "{0}: waiting messages: {1}; none consumed since {2}.",
-      ...backlog(facts),
-      time(facts.seen?.waitingSince ?? facts.group.takenAt),
-    ),
+  text: (facts) => text("Nothing was consumed for {0}; {1}.", formatWait(facts), formatBacklog(facts)),
 };
 
 const INCOMPLETE: Rule = {
@@ -66,7 +56,7 @@ const INCOMPLETE: Rule = {
   holds: (facts) => !facts.seen?.course || watched(facts) < facts.group.limits.evidence,
   rule: ({ group }) => text("The backlog trend is evaluated after {0}.", duration(group.limits.evidence)),
   inputs,
-  text: (facts) => text("{0}: waiting messages: {1}; watched for {2}.", ...backlog(facts), duration(watched(facts))),
+  text: (facts) => text("Too early to tell the trend; {0}.", formatBacklog(facts)),
 };
 
 const change = ({ seen }: Facts): number => Math.round(seen?.course?.change ?? 0);
@@ -87,27 +77,24 @@ const GROWING: Rule = {
   inputs,
   text: (facts) =>
     text(
-      "{0}: waiting messages: {1}, {2} more than {3} ago.",
-      ...backlog(facts),
+      "Falling behind, by {0} in the last {1}; {2}.",
       count(change(facts)),
       duration(facts.seen?.course?.span ?? 0),
+      formatBacklog(facts),
     ),
 };
+
+/** Milliseconds until the backlog is gone, where it falls. */
+const estimateCatchUp = ({ sample, seen }: Facts): number | undefined =>
+  seen?.course && Math.round((Number(sample.lag ?? 0n) * seen.course.span) / -seen.course.change);
 
 const FALLING: Rule = {
   state: "CATCHING_UP",
   holds: (facts) => change(facts) < -step(facts),
   rule: () => text("Messages are consumed faster than they are published."),
   inputs,
-  text: (facts) =>
-    text(
-      "{0}: waiting messages: {1}, {2} fewer than {3} ago.",
-      ...backlog(facts),
-      count(-change(facts)),
-      duration(facts.seen?.course?.span ?? 0),
-    ),
-  eta: ({ sample, seen }) =>
-    seen?.course && Math.round((Number(sample.lag ?? 0n) * seen.course.span) / -seen.course.change),
+  text: (facts) => text("Catching up in about {0}; {1}.", duration(estimateCatchUp(facts) ?? 0), formatBacklog(facts)),
+  eta: estimateCatchUp,
 };
 
 const STEADY: Rule = {
@@ -115,7 +102,7 @@ const STEADY: Rule = {
   holds: () => true,
   rule: () => text("The backlog is not growing."),
   inputs,
-  text: (facts) => text("{0}: waiting messages: {1}, about as many as before.", ...backlog(facts)),
+  text: (facts) => text("The backlog is steady; {0}.", formatBacklog(facts)),
 };
 
 export const TREND_RULES: readonly Rule[] = [INCOMPLETE, GROWING, FALLING, STEADY];

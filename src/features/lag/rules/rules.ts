@@ -1,15 +1,5 @@
-import { count, duration, type Text, text, time } from "../../../core/text";
-import {
-  type Facts,
-  formatPartition,
-  type GroupFacts,
-  type Inputs,
-  iso,
-  isShare,
-  type Loss,
-  offset,
-  type Rule,
-} from "../facts";
+import { count, duration, type Text, text } from "../../../core/text";
+import { type Facts, type GroupFacts, type Inputs, isLowerBound, iso, type Loss, offset, type Rule } from "../facts";
 import type { Verdict, VerdictState } from "../snapshot";
 import * as moving from "./moving-rules";
 import { QUEUE_RULES } from "./queue-rules";
@@ -23,7 +13,7 @@ const PROBLEM: Rule = {
   holds: ({ sample }) => sample.problem !== undefined,
   rule: () => text("Data that could not be read is not evaluated."),
   inputs: ({ sample }) => ({ problem: sample.problem?.kind ?? null }),
-  text: (facts) => text("{0} cannot be evaluated. {1}", formatPartition(facts), facts.sample.problem?.why ?? ""),
+  text: (facts) => text("Cannot be evaluated: {0}", facts.sample.problem?.why ?? ""),
 };
 
 const REBALANCING: Rule = {
@@ -31,16 +21,20 @@ const REBALANCING: Rule = {
   holds: ({ group }) => group.sample.phase === "rebalancing",
   rule: () => text("No other rule is evaluated while a group is rebalancing."),
   inputs: ({ group }) => ({ rebalancingSince: iso(group.phaseSince) }),
-  text: (facts) => {
-    const { sample, takenAt, phaseSince } = facts.group;
-    return text(
-      "{0}: the group {1} has been rebalancing since {2} or earlier, as of {3}.",
-      formatPartition(facts),
-      sample.id,
-      time(phaseSince),
-      time(takenAt),
-    );
-  },
+  text: ({ group }) => formatRebalance(group),
+};
+
+const formatRebalance = ({ takenAt, phaseSince }: GroupFacts): Text =>
+  takenAt === phaseSince
+    ? text("Partitions are being assigned to the members.")
+    : text("Rebalancing for at least {0}.", duration(takenAt - phaseSince));
+
+/** Applied before all of `RULES`. */
+export const LEFT: Rule = {
+  state: "LEFT",
+  holds: ({ group, sample }) => group.leftTopics.has(sample.topic),
+  rule: () => text("A topic that no member of a stable group subscribes to does not count for its verdict."),
+  text: () => text("No member subscribes to this topic any more."),
 };
 
 const EMPTY_LOG: Rule = {
@@ -48,32 +42,16 @@ const EMPTY_LOG: Rule = {
   holds: ({ sample: { committed, lag, logStart, end } }) =>
     committed === undefined && lag === undefined && end !== undefined && end === logStart,
   rule: () => text("A partition without records has nothing to read, whether or not anything was committed."),
-  text: (facts) =>
-    text(
-      "{0}: the log starts and ends at {1}, so there are no unread records.",
-      formatPartition(facts),
-      count(facts.sample.end ?? 0n),
-    ),
+  text: () => text("There are no records to read."),
 };
+
+const NOTHING_COMMITTED = text("No offset was committed, so the lag is unknown.");
 
 const NO_COMMIT: Rule = {
   state: "NO_COMMIT",
   holds: ({ sample: { committed, lag } }) => committed === undefined && lag === undefined,
   rule: () => text("Nothing was committed, so only the consumer itself knows how far it has read."),
-  text: (facts) => {
-    const { logStart, end } = facts.sample;
-    const { id } = facts.group.sample;
-    if (logStart === undefined || end === undefined) {
-      return text("{0}: the group {1} has no committed offset.", formatPartition(facts), id);
-    }
-    return text(
-      "{0}: the group {1} has no committed offset, and the log spans {2} to {3}.",
-      formatPartition(facts),
-      id,
-      count(logStart),
-      count(end),
-    );
-  },
+  text: () => NOTHING_COMMITTED,
 };
 
 const DATA_LOSS: Rule = {
@@ -85,16 +63,10 @@ const DATA_LOSS: Rule = {
       "The committed offset is before the log start: the records in between were deleted and can no longer be read.",
     ),
   inputs: ({ sample: { committed = 0n, logStart = 0n } }) => ({ lost: (logStart - committed).toString() }),
-  text: (facts) => {
-    const { committed = 0n, logStart = 0n } = facts.sample;
-    return text(
-      "{0}: committed {1}, but the log starts at {2}: {3} offsets were deleted before the group read them.",
-      formatPartition(facts),
-      count(committed),
-      count(logStart),
-      count(logStart - committed),
-    );
-  },
+  text: ({ sample: { committed = 0n, logStart = 0n } }) =>
+    logStart - committed === 1n
+      ? text("1 record was deleted before the group read it.")
+      : text("{0} records were deleted before the group read them.", count(logStart - committed)),
 };
 
 const BEYOND_END: Rule = {
@@ -102,13 +74,12 @@ const BEYOND_END: Rule = {
   holds: ({ sample: { committed, end } }) => committed !== undefined && end !== undefined && committed > end,
   rule: () =>
     text(
-      "A committed offset beyond the log end does not show what was read: the topic was recreated or truncated, or the offset was set manually.",
+      "A committed offset beyond the log end does not show what was read: the topic was recreated or truncated, or the offset was set manually. The consumer will resume according to auto.offset.reset.",
     ),
   inputs: ({ sample: { committed = 0n, end = 0n } }) => ({ beyond: (committed - end).toString() }),
   text: (facts) =>
     text(
-      "{0}: committed {1}, but the log ends at {2}; the consumer will resume according to auto.offset.reset.",
-      formatPartition(facts),
+      "The committed offset {0} is beyond the end of the log at {1}.",
       count(facts.sample.committed ?? 0n),
       count(facts.sample.end ?? 0n),
     ),
@@ -118,20 +89,14 @@ const LAG_UNKNOWN: Rule = {
   state: "UNKNOWN",
   holds: ({ sample }) => sample.lag === undefined,
   rule: () => text("Data that could not be read is not evaluated."),
-  text: (facts) => text("{0} cannot be evaluated: its log end offset is unknown.", formatPartition(facts)),
+  text: () => text("The end of the log is unknown."),
 };
 
 export const AT_END: Rule = {
   state: "OK",
   holds: ({ sample }) => sample.lag === 0n,
   rule: () => text("The group is caught up."),
-  text: (facts) => {
-    const { committed, end } = facts.sample;
-    if (isShare(facts.group) || committed === undefined || committed !== end) {
-      return text("{0}: no unread records before the end at {1}.", formatPartition(facts), count(end ?? 0n));
-    }
-    return text("{0}: committed {1}, which is the end of the log.", formatPartition(facts), count(committed));
-  },
+  text: () => text("Caught up; nothing is waiting."),
 };
 
 /**
@@ -153,6 +118,7 @@ export const RULES: readonly Rule[] = [
   standing.NO_MEMBERS,
   standing.TXN_BLOCKED,
   standing.UNOWNED,
+  standing.STUCK,
   standing.STALLED,
   moving.REACHED_END,
   moving.SILENT,
@@ -211,6 +177,10 @@ export class PartitionVerdict implements Verdict {
   }
 
   get text(): Text {
+    return this.named(this.summary);
+  }
+
+  get summary(): Text {
     return this.decided.text(this.facts);
   }
 
@@ -222,6 +192,10 @@ export class PartitionVerdict implements Verdict {
     return this.decided.silentFor?.(this.facts);
   }
 
+  get isLowerBound(): boolean {
+    return isLowerBound(this.facts);
+  }
+
   get lossIn(): number | undefined {
     return this.loss?.in;
   }
@@ -230,13 +204,17 @@ export class PartitionVerdict implements Verdict {
     const { loss } = this;
     if (!loss?.near) return undefined;
     const left = duration(loss.in);
-    return loss.by === "retention"
-      ? text("{0}: retention may delete unread records in {1}.", formatPartition(this.facts), left)
-      : text(
-          "{0}: at the current rate, the log start reaches the next record to read in {1}.",
-          formatPartition(this.facts),
-          left,
-        );
+    return this.named(
+      loss.by === "retention"
+        ? text("Retention may delete unread records in {0}.", left)
+        : text("At the current rate, unread records are deleted in {0}.", left),
+    );
+  }
+
+  /** A queue is its own only partition, so its name would repeat that of the row. */
+  private named(sentence: Text): Text {
+    const { topic, partition, queue } = this.facts.sample;
+    return queue ? sentence : text("{0}: {1}", `${topic}/${partition}`, sentence);
   }
 
   private get loss(): Loss | undefined {
@@ -265,7 +243,7 @@ function sampleInputs({ group, sample }: Facts): Inputs {
 
 /** The verdict on a group as a whole, if it does not depend on a partition; otherwise undefined. */
 export function groupVerdict(group: GroupFacts): Verdict | undefined {
-  const { sample, takenAt, phaseSince, members } = group;
+  const { sample, takenAt, phaseSince, leftTopics } = group;
   const { id, problem } = sample;
   const inputs: Inputs = {
     group: id,
@@ -275,34 +253,25 @@ export function groupVerdict(group: GroupFacts): Verdict | undefined {
     members: sample.members?.length ?? null,
     partitions: sample.partitions.length,
   };
+  const verdict = (state: VerdictState, rule: Text, summary: Text, more: Inputs = {}): Verdict => ({
+    state,
+    rule,
+    inputs: { ...inputs, ...more },
+    text: summary,
+    summary,
+  });
   if (problem && !sample.partitions.length) {
-    return {
-      state: "UNKNOWN",
-      rule: text("Data that could not be read is not evaluated."),
-      inputs: { ...inputs, problem: problem.kind },
-      text: text("The group {0} cannot be evaluated. {1}", id, problem.why),
-    };
+    const rule = text("Data that could not be read is not evaluated.");
+    return verdict("UNKNOWN", rule, text("Cannot be evaluated: {0}", problem.why), { problem: problem.kind });
   }
   if (sample.phase === "rebalancing") {
-    return {
-      state: "REBALANCING",
-      rule: text("No other rule is evaluated while a group is rebalancing."),
-      inputs: { ...inputs, rebalancingSince: iso(phaseSince) },
-      text: text(
-        "The group {0} has been rebalancing since {1} or earlier, as of {2}.",
-        id,
-        time(phaseSince),
-        time(takenAt),
-      ),
-    };
+    const rule = text("No other rule is evaluated while a group is rebalancing.");
+    return verdict("REBALANCING", rule, formatRebalance(group), { rebalancingSince: iso(phaseSince) });
   }
-  if (sample.partitions.length) return undefined;
-  return {
-    state: "NO_COMMIT",
-    rule: text("Nothing was committed, so only the consumer itself knows how far it has read."),
-    inputs,
-    text: sample.members
-      ? text("The group {0} has no committed offsets; members: {1}.", id, count(members.size))
-      : text("The group {0} has no committed offsets.", id),
-  };
+  if (sample.partitions.some(({ topic }) => !leftTopics.has(topic))) return undefined;
+  return verdict(
+    "NO_COMMIT",
+    text("Nothing was committed, so only the consumer itself knows how far it has read."),
+    leftTopics.size ? text("No offset was committed in the topics that the group subscribes to.") : NOTHING_COMMITTED,
+  );
 }

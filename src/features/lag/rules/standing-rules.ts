@@ -1,14 +1,17 @@
-import { count, duration, type Text, text, time } from "../../../core/text";
+import { count, duration, type Text, text } from "../../../core/text";
 import {
   type Facts,
-  formatPartition,
+  formatBacklog,
+  formatWait,
   iso,
   isShare,
+  isTail,
   nextReadableOffset,
   offset,
+  quiet,
   type Rule,
-  reader,
   stallTimeout,
+  stuckTimeoutFor,
   waited,
 } from "../facts";
 
@@ -20,63 +23,35 @@ const waiting = (facts: Facts) => ({
   endThen: offset(facts.seen?.endThen),
 });
 
-/** "committed 1,204 at 12:01:10 and still at 12:06:10 while the end went from 1,204 to 1,311" */
-function stood(facts: Facts): Text {
-  const { group, sample, seen } = facts;
-  const { end = 0n } = sample;
-  const position = nextReadableOffset(sample) ?? 0n;
-  if (!seen || seen.waitingSince === group.takenAt) {
-    return text("{0}: committed {1} at {2}, end {3}; {4}.", ...where(facts), count(end), reader(facts));
-  }
-  const times = [time(seen.waitingSince), time(group.takenAt)] as const;
-  if (isShare(group)) {
-    const lag = count(sample.lag ?? 0n);
-    return text(
-      "{0}: nothing was settled from {1} to {2}, lag {3}; {4}.",
-      formatPartition(facts),
-      ...times,
-      lag,
-      reader(facts),
-    );
-  }
-  return text(
-    "{0}: committed {1} at {2} and still at {3} while the end went from {4} to {5}; {6}.",
-    formatPartition(facts),
-    count(sample.committed ?? position),
-    ...times,
-    count(seen.endThen),
-    count(end),
-    reader(facts),
-  );
-}
+/** "Stuck at offset 108 for 6 min; 41 records waiting." A share group has no single position. */
+const formatStall = (facts: Facts): Text =>
+  isShare(facts.group)
+    ? text("Nothing was acknowledged for {0}; {1}.", formatWait(facts), formatBacklog(facts))
+    : text(
+        "Stuck at offset {0} for {1}; {2}.",
+        count(nextReadableOffset(facts.sample) ?? 0n),
+        formatWait(facts),
+        formatBacklog(facts),
+      );
 
-const where = (facts: Facts) =>
-  [
-    formatPartition(facts),
-    count(facts.sample.committed ?? nextReadableOffset(facts.sample) ?? 0n),
-    time(facts.group.takenAt),
-  ] as const;
+/** Whether the next record lies in or behind an open transaction. Only markers may come between it and the commit. */
+function isBehindTransaction({ sample, seen }: Facts): boolean {
+  const { lastStable, end } = sample;
+  if (lastStable === undefined || end === undefined || lastStable >= end) return false;
+  const next = seen?.record?.found ?? nextReadableOffset(sample);
+  return next !== undefined && next >= lastStable;
+}
 
 export const TXN_TAIL: Rule = {
   state: "TXN_TAIL",
-  holds: ({ sample, seen }) => {
-    const record = seen?.record;
-    return record !== undefined && nothingFound(record) && record.end === sample.end;
-  },
+  holds: ({ sample, seen }) => isTail(seen?.record) && seen?.record?.end === sample.end,
   rule: () =>
-    text("Only transaction markers or compacted offsets remain between the committed offset and the log end."),
-  inputs: ({ seen }) => ({ readAt: offset(seen?.record?.offset), readTo: offset(seen?.record?.end) }),
-  text: (facts) =>
     text(
-      "{0}: committed {1}, end {2}; a fetch from {1} returned no records.",
-      formatPartition(facts),
-      count(facts.seen?.record?.offset ?? 0n),
-      count(facts.sample.end ?? 0n),
+      "Only transaction markers, aborted records or compacted offsets remain between the committed offset and the log end.",
     ),
+  inputs: ({ seen }) => ({ readAt: offset(seen?.record?.offset), readTo: offset(seen?.record?.end) }),
+  text: () => text("Caught up; the remaining offsets hold no records to process."),
 };
-
-const nothingFound = (record: { timestamp?: number; found?: bigint }): boolean =>
-  record.timestamp === undefined && record.found === undefined;
 
 export const REWOUND: Rule = {
   state: "REWOUND",
@@ -92,41 +67,36 @@ export const REWOUND: Rule = {
     rewoundAt: iso(seen?.rewind?.at),
   }),
   text: (facts) => {
-    const { from = 0n, to = 0n, at = 0 } = facts.seen?.rewind ?? {};
-    return text(
-      "{0}: the committed offset was rewound from {1} to {2}, seen at {3}; now it is {4}.",
-      formatPartition(facts),
-      count(from),
-      count(to),
-      time(at),
-      count(facts.sample.committed ?? 0n),
-    );
+    const { from = 0n, to = 0n } = facts.seen?.rewind ?? {};
+    return text("Rewound from offset {0} to {1}; {2}.", count(from), count(to), formatBacklog(facts));
   },
 };
 
+/**
+ * Whether consumers that assign their partitions themselves are at work. A single commit may also be an offset that
+ * somebody has set, and is one for certain if the group had members before.
+ */
+function commitsWithoutJoining(facts: Facts): boolean {
+  const { phaseSince } = facts.group;
+  const { committedSince = 0, committedBefore = 0, watchedSince = 0 } = facts.seen ?? {};
+  if (committedBefore > phaseSince) return waited(facts) < stallTimeout(facts);
+  return committedSince > phaseSince && phaseSince <= watchedSince && waited(facts) < quiet(facts);
+}
+
 export const NO_MEMBERS: Rule = {
   state: "STOPPED",
-  // Consumers that assign their partitions themselves commit without joining: a group that does so has not stopped.
-  holds: (facts) => {
-    const { group, seen } = facts;
-    const commits = seen?.committedSince !== undefined && seen.committedSince > group.phaseSince;
-    return group.owners === "none" && !(commits && waited(facts) < stallTimeout(facts));
-  },
+  holds: (facts) => facts.group.owners === "none" && !commitsWithoutJoining(facts),
   rule: () => text("There are unread records, and the group has no members."),
   inputs: (facts) => ({ ...waiting(facts), members: 0 }),
-  text: stood,
+  text: (facts) => text("The group has no members; {0}.", formatBacklog(facts)),
 };
 
 export const TXN_BLOCKED: Rule = {
   state: "TXN_BLOCKED",
   holds: (facts) => {
-    const { group, sample, seen } = facts;
-    const { lastStable, end } = sample;
-    if (!seen?.open || lastStable === undefined || end === undefined || lastStable >= end) return false;
-    // Only markers may lie between the commit and the open transaction: then the next record found is part of it.
-    const next = seen.record?.found ?? nextReadableOffset(sample);
-    const open = group.takenAt - seen.open.since;
-    return next !== undefined && next >= lastStable && Math.min(open, waited(facts)) >= group.limits.transaction;
+    const { group, seen } = facts;
+    if (!seen?.open || !isBehindTransaction(facts)) return false;
+    return Math.min(group.takenAt - seen.open.since, waited(facts)) >= group.limits.transaction;
   },
   rule: ({ group }) =>
     text(
@@ -134,17 +104,13 @@ export const TXN_BLOCKED: Rule = {
       duration(group.limits.transaction),
     ),
   inputs: (facts) => ({ ...waiting(facts), openSince: iso(facts.seen?.open?.since) }),
-  text: (facts) => {
-    const { committed = 0n, lastStable = 0n, end = 0n } = facts.sample;
-    return text(
-      "{0}: the last stable offset has been {1} since {2} while the end is {3}; committed {4}.",
-      formatPartition(facts),
-      count(lastStable),
-      time(facts.seen?.open?.since ?? facts.group.takenAt),
-      count(end),
-      count(committed),
-    );
-  },
+  text: (facts) =>
+    text(
+      "Blocked by an open transaction at offset {0} for {1}; {2}.",
+      count(facts.sample.lastStable ?? 0n),
+      formatWait(facts),
+      formatBacklog(facts),
+    ),
 };
 
 export const UNOWNED: Rule = {
@@ -161,14 +127,52 @@ export const UNOWNED: Rule = {
       formatSettleTime(group),
     ),
   inputs: (facts) => ({ ...waiting(facts), members: facts.group.members.size }),
-  text: stood,
+  text: (facts) => text("Not assigned to any member; {0}.", formatBacklog(facts)),
 };
 
 const formatSettleTime = (group: Facts["group"]) => duration(group.limits.settle);
 
+const stuckTimeout = ({ group, seen }: Facts): number => stuckTimeoutFor(seen?.gap, group.limits);
+
+/** The rule that needs no long history: the consumer has time for this partition, and does not get past an old record. */
+export const STUCK: Rule = {
+  state: "STALLED",
+  holds: (facts) => {
+    const { group, seen, elsewhere } = facts;
+    const { takenAt, limits } = group;
+    if (seen?.wasStuck) return true;
+    if (!seen || !elsewhere?.caughtUp || elsewhere.isBusy || group.sample.phase !== "stable") return false;
+    if (takenAt - (seen.assignedAt ?? 0) < stuckTimeout(facts)) return false;
+    if (seen.record?.mayBeAborted || isBehindTransaction(facts)) return false;
+    return seen.arrivedAt !== undefined && takenAt - seen.arrivedAt > limits.stallTimeout;
+  },
+  rule: (facts) => {
+    const figures = [duration(facts.group.limits.stallTimeout), duration(quiet(facts))] as const;
+    return facts.elsewhere?.of === "group"
+      ? text(
+          "The next record is older than {0} and was not committed in {1}, although other members have caught up. The consumer fails on it, hangs, or has paused the partition.",
+          ...figures,
+        )
+      : text(
+          "The next record is older than {0} and was not committed in {1}, although its consumer has caught up on other partitions. The consumer fails on it, hangs, or has paused the partition.",
+          ...figures,
+        );
+  },
+  inputs: (facts) => ({
+    ...waiting(facts),
+    patienceMs: stuckTimeout(facts),
+    longestGapMs: facts.seen?.gap ?? null,
+    caughtUpPartitions: facts.elsewhere?.caughtUp ?? null,
+  }),
+  text: formatStall,
+};
+
+/** Whether the consumer works through a backlog on its other partitions, which it may take one by one. */
+export const isBusyElsewhere = ({ elsewhere }: Facts): boolean => elsewhere?.of === "member" && elsewhere.isBusy;
+
 export const STALLED: Rule = {
   state: "STALLED",
-  holds: (facts) => waited(facts) >= stallTimeout(facts),
+  holds: (facts) => waited(facts) >= stallTimeout(facts) && !isBusyElsewhere(facts),
   rule: (facts) => {
     const { gap } = facts.seen ?? {};
     const after = duration(stallTimeout(facts));
@@ -181,5 +185,5 @@ export const STALLED: Rule = {
         );
   },
   inputs: (facts) => ({ ...waiting(facts), patienceMs: stallTimeout(facts), longestGapMs: facts.seen?.gap ?? null }),
-  text: stood,
+  text: formatStall,
 };

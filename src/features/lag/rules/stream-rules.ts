@@ -1,5 +1,5 @@
 import { count, duration, text } from "../../../core/text";
-import { type Facts, formatPartition, lagging, offset, quiet, type Rule, stallTimeout, waited } from "../facts";
+import { type Facts, formatBacklog, formatWait, offset, quiet, type Rule, stallTimeout, waited } from "../facts";
 import { EMPTY, NO_CONSUMERS, STALLED, TREND_RULES } from "./queue-rules";
 
 /** Rules for the consumer groups of Redis streams, which are judged like queues. */
@@ -22,9 +22,10 @@ export const TRIMMED: Rule = {
   inputs: (facts) => ({ ...inputs(facts), lost: streamFigures(facts)?.lost?.toString() ?? null }),
   text: (facts) => {
     const lost = streamFigures(facts)?.lost;
+    if (lost === 1n) return text("1 entry was removed before the group read it.");
     return typeof lost === "bigint"
-      ? text("{0}: entries trimmed or deleted before the group read them: {1}.", formatPartition(facts), count(lost))
-      : text("{0}: entries were trimmed or deleted before the group read them.", formatPartition(facts));
+      ? text("{0} entries were removed before the group read them.", count(lost))
+      : text("Entries were removed before the group read them.");
   },
 };
 
@@ -47,7 +48,7 @@ const IDLE_CONSUMERS: Rule = {
       duration(stallTimeout(facts)),
     ),
   inputs: (facts) => ({ idleMs: idleFor(facts), patienceMs: stallTimeout(facts) }),
-  text: (facts) => text("{0}: lag {1}; no consumer was active for {2}.", ...lagging(facts), duration(idleFor(facts))),
+  text: (facts) => text("No consumer was active for {0}; {1}.", duration(idleFor(facts)), formatBacklog(facts)),
 };
 
 const SILENT: Rule = {
@@ -56,8 +57,7 @@ const SILENT: Rule = {
   rule: (facts) =>
     text("Entries are waiting, and none was delivered or acknowledged for more than {0}.", duration(quiet(facts))),
   inputs: (facts) => ({ waitedMs: waited(facts), patienceMs: stallTimeout(facts) }),
-  text: (facts) =>
-    text("{0}: lag {1}; nothing was delivered or acknowledged for {2}.", ...lagging(facts), duration(waited(facts))),
+  text: (facts) => text("Nothing was consumed for {0}; {1}.", formatWait(facts), formatBacklog(facts)),
   silentFor: waited,
 };
 

@@ -8,6 +8,7 @@ import { topicCreation } from "./create-topic";
 import { groupDeletion } from "./delete-group";
 import { topicDeletion } from "./delete-topic";
 import { EDITS_OF_KAFKA } from "./list";
+import { partitionReset, recordSkip } from "./offsets/partition-offset";
 import { offsetReset } from "./offsets/reset-offsets";
 import { producing } from "./produce/produce";
 import { sendAgain } from "./produce/send-again";
@@ -19,6 +20,8 @@ const KINDS: Readonly<Record<string, KafkaEditKind>> = {
   produceInEditor: producingFromDocument,
   editAndResend: producingFromDocument,
   resetOffsets: offsetReset,
+  resetOffset: partitionReset,
+  skipRecord: recordSkip,
   changeConfig: configChange,
   addPartitions: partitionAddition,
   deleteRecords: recordDeletion,

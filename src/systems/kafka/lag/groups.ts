@@ -150,6 +150,7 @@ export function groupSample(reading: GroupResponses, partitions: Partitions): Gr
   const details = knownDetails(reading);
   const state = listing.state ?? details?.state;
   const members = details?.members.map((member): MemberSample => memberSample(member, details, partitions));
+  const leftTopics = toPhase(state) === "stable" ? findLeftTopics(reading) : [];
   return {
     id: listing.id,
     ...(listing.type ? { type: listing.type } : {}),
@@ -157,8 +158,26 @@ export function groupSample(reading: GroupResponses, partitions: Partitions): Gr
     phase: toPhase(state),
     ...(members ? { members } : {}),
     partitions: partitionSamples(reading, members ?? [], partitions),
+    ...(leftTopics.length ? { leftTopics } : {}),
     ...findProblem(reading),
   };
+}
+
+/**
+ * The topics with commits that no member of a stable group subscribes to; none if a subscription is unknown. A pattern
+ * that the broker resolves need not be evaluated: all partitions of its topics are assigned.
+ */
+function findLeftTopics(reading: GroupResponses): readonly string[] {
+  const { commits } = reading;
+  const details = knownDetails(reading);
+  if (!details?.members.length || !commits || !("commits" in commits)) return [];
+  // The members of a streams group share one topology, instead of subscribing.
+  const subscriptions = details.subtopologies
+    ? [...details.subtopologies.values()]
+    : details.members.map(({ subscribed, assigned }) => assigned && subscribed);
+  if (subscriptions.includes(undefined)) return [];
+  const used = new Set([...subscriptions.flat(), ...givenTopics(reading).map(({ topic }) => topic)]);
+  return commits.commits.map(({ topic }) => topic).filter((topic) => !used.has(topic));
 }
 
 function memberSample(member: Member, details: GroupDetails, partitions: Partitions): MemberSample {

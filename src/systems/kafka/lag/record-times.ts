@@ -1,9 +1,12 @@
-import type { Position, RecordTime } from "../../../core/contract/lag";
+import { chunks } from "../../../core/chunks";
+import type { Position, RecordQuery, RecordTime } from "../../../core/contract/lag";
+import { isFailure, orFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import type { Cluster } from "../client/cluster";
 import { type FetchResult, fetchLogs } from "../client/fetch";
 import { fetchMetadata } from "../client/metadata";
-import { readBatches, readRecords } from "../client/records/batch";
+import { type LogRecord, readBatches, readRecords } from "../client/records/batch";
+import { findFirstRecord } from "../records/first-record";
 
 /**
  * Bytes to read per partition: few at first, since there may be many positions, and more if the first batch is larger.
@@ -17,9 +20,14 @@ const ROUNDS = 6;
 /** largest batch in bytes after decompression */
 const LARGEST = 16 * 1024 * 1024;
 
+/** Max positions in one call whose transactions are looked up, and how many at a time. Each takes requests of its own. */
+const MAX_OUTCOMES = 48;
+const OUTCOMES_AT_ONCE = 8;
+
 /** A position whose record is searched, and the progress of the search. */
 interface Search {
   readonly position: Position;
+  readonly skipAborted?: boolean;
   at: bigint;
   found?: RecordTime;
   /** number of answers that were empty because the first batch was too large */
@@ -32,14 +40,16 @@ interface Search {
  */
 export async function fetchRecordTimes(
   cluster: Cluster,
-  positions: readonly Position[],
+  positions: readonly RecordQuery[],
 ): Promise<readonly RecordTime[]> {
   if (!positions.length) return [];
   const { topics } = await fetchMetadata(cluster, [...new Set(positions.map(({ topic }) => topic))]);
   const leadersByTopic = new Map(
     topics.map((topic) => [topic.name, new Map(topic.partitions.map(({ index, leader }) => [index, leader]))]),
   );
-  const searches = positions.map((position): Search => ({ position, at: position.offset, tooSmall: 0 }));
+  const searches = positions.map(
+    ({ skipAborted, ...position }): Search => ({ position, skipAborted, at: position.offset, tooSmall: 0 }),
+  );
   const byLeader = groupBy(
     searches,
     ({ position }) => leadersByTopic.get(position.topic)?.get(position.partition) ?? -1,
@@ -52,11 +62,31 @@ export async function fetchRecordTimes(
       if (inner.retryTime < 0) break;
     }
   });
+  const doubtful = searches.filter(({ skipAborted, found }) => skipAborted && found?.mayBeAborted);
+  for (const some of chunks(doubtful.slice(0, MAX_OUTCOMES), OUTCOMES_AT_ONCE)) {
+    await Promise.all(some.map((search) => passAborted(cluster, search)));
+  }
   const [failure] = failures.values();
   const times = searches.flatMap(({ found }) => found ?? []);
   if (failure && failures.size === byLeader.size && !times.length) throw failure;
   return times;
 }
+
+/** Replaces a record in a transaction by the first one that is not aborted. Only isolation level 1 tells which are. */
+async function passAborted(cluster: Cluster, search: Search): Promise<void> {
+  const { position } = search;
+  const first = await findFirstRecord(cluster, position, search.at).catch(orFailure(cluster.signal));
+  if (isFailure(first)) return;
+  const { entry } = first;
+  search.found = entry ? toRecordTime(position, entry.record, entry.outcome === "unstable") : { ...position };
+}
+
+const toRecordTime = (position: Position, { offset, timestamp }: LogRecord, mayBeAborted: boolean): RecordTime => ({
+  ...position,
+  found: offset,
+  ...(timestamp >= 0n && { timestamp: Number(timestamp) }),
+  ...(mayBeAborted && { mayBeAborted }),
+});
 
 /**
  * Sends one request, or several if groups have the same partition, which a request may contain only once. Returns the
@@ -108,8 +138,7 @@ async function advance(search: Search, result: FetchResult | undefined): Promise
     const records = batch.control || !batch.count ? [] : await readRecords(batch, LARGEST);
     const record = records.find(({ offset }) => offset >= search.at);
     if (record) {
-      const { offset, timestamp } = record;
-      search.found = { ...position, found: offset, ...(timestamp >= 0n ? { timestamp: Number(timestamp) } : {}) };
+      search.found = toRecordTime(position, record, batch.transactional);
       return false;
     }
     search.at = batch.lastOffset + 1n;

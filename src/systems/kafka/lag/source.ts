@@ -11,6 +11,7 @@ import { type GroupListing, type Groups, listGroupsAt, throwIfNobodyResponded } 
 import { type ClusterMetadata, clusterOperations, fetchMetadata, GROUPS_TOPIC, type Topic } from "../client/metadata";
 import { ErrorCode } from "../client/protocol/errors";
 import { type GroupResponses, givenTopics, groupSample, readGroups } from "./groups";
+import { readNextRecord } from "./next-record";
 import { groupProblem, missingParts, Partitions } from "./partitions";
 import { fetchRecordTimes } from "./record-times";
 
@@ -22,6 +23,10 @@ export function kafkaLag(connection: Connection, run: RunCall): LagSource {
     recordTimes: (positions, signal) => run(signal, ({ cluster }) => fetchRecordTimes(cluster, positions)),
     retention: (topics, signal) => run(signal, ({ cluster }) => retentions.read(cluster, topics)),
     groupAddress: (group) => addressIn({ connection }, "groups", group),
+    partitions: {
+      address: (topic, partition) => addressIn({ connection }, "topics", topic, String(partition)),
+      nextRecord: (position, signal) => run(signal, (call) => readNextRecord(call, position)),
+    },
   };
 }
 
@@ -98,7 +103,7 @@ interface Ahead {
 class Sampler {
   /** brokers that do not answer, and since when (milliseconds since 1970) */
   private silent: ReadonlyMap<number, number> = new Map();
-  /** the topics of the last sample, which are usually those of the next one */
+  /** the topics of the last sample of all groups, which are usually those of the next one */
   private names: readonly string[] = [];
   /** the user's permissions for the cluster, as the bits of `clusterOperations` */
   private readonly operations = new RecentCache<number>(5 * 60_000);
@@ -131,7 +136,7 @@ class Sampler {
 
     const listings = wanted(listed.groups, request.groups);
     const takenAt = Date.now();
-    const ahead = this.topicsAhead(cluster);
+    const ahead = request.groups ? undefined : this.topicsAhead(cluster);
     const options = { describe: request.describe, loadingTimeout: TIMEOUT_MS, brokerTimeout: timeoutUnlessSilent };
     const readings = await readGroups(cluster, listings, options);
     const slice = new TimeSlice();
@@ -140,7 +145,9 @@ class Sampler {
       addPartitions(reading, partitions);
       if (slice.isOver) await slice.next(signal);
     }
-    const topics = await this.topics([...partitions.names, GROUPS_TOPIC], ahead, cluster);
+    const names = [...new Set([...partitions.names, GROUPS_TOPIC])].filter((name) => LEGAL.test(name));
+    if (!request.groups) this.names = names;
+    const topics = await this.topics(names, ahead, cluster);
     addTasks(readings, partitions, topics);
     await partitions.fill(cluster, topics, timeoutUnlessSilent);
     const groups: GroupSample[] = [];
@@ -171,9 +178,8 @@ class Sampler {
   }
 
   private async topics(names: readonly string[], ahead: Ahead | undefined, cluster: Cluster) {
-    this.names = [...new Set(names)].filter((name) => LEGAL.test(name));
     const known = ahead ? (await ahead.metadata).topics : [];
-    const left = this.names.filter((name) => !ahead?.names.has(name));
+    const left = names.filter((name) => !ahead?.names.has(name));
     return left.length ? [...known, ...(await fetchMetadata(cluster, left)).topics] : known;
   }
 

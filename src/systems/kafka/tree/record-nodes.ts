@@ -14,7 +14,15 @@ import { newest } from "../client/records/newest";
 import { listSchemas } from "../documents/records";
 import { findEntry } from "../records/find-entry";
 import { AS_WRITTEN, type Meanings } from "../records/record-decoder";
-import { beginning, excerptText, headersLine, keyLabel, keyNotes, meaningFacts, wholeText } from "./record-texts";
+import {
+  beginning,
+  excerptText,
+  headersLine,
+  keyLabel,
+  keyNotes,
+  meaningFacts,
+  wholeText,
+} from "../records/record-texts";
 
 /** The newest records of a partition first. The next page ends before the offset in the cursor. */
 export function recordPage(call: CallContext, name: PartitionName, request: PageRequest): Promise<Page> {

@@ -1,6 +1,7 @@
 import { type LocaleContext, text } from "../../../core/text";
 import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
+import { PARTITION_ACTIONS } from "./partition-table";
 
 /** What the columns mean for consumer groups with offsets, and for queues, of which only the backlog is known. */
 const GROUPS = {
@@ -51,8 +52,8 @@ export function lagFrame(reader: LocaleContext, areQueues = false, areStreams = 
       write.figures("lag", text("Lag"), 80, words.lag),
       write.figures("timeLag", text("Time Lag"), 90, words.timeLag),
       write.column("trend", text("Trend"), { help: text("The lag over recent samples."), grow: 2, minWidth: 90 }),
-      write.figures("in", text("In"), 70, words.in),
-      write.figures("out", text("Out"), 70, words.out),
+      write.figures("in", text("Produced"), 84, words.in),
+      write.figures("out", text("Consumed"), 90, words.out),
       write.figures("eta", text("ETA"), 130, words.eta),
       ...(areStreams
         ? [
@@ -77,6 +78,11 @@ export function lagFrame(reader: LocaleContext, areQueues = false, areStreams = 
       { id: "unread", label: write.say(text("Search Unread Records")), icon: "search" },
       { id: "watch", label: write.say(text("Watch Lag")), icon: "eye" },
       { id: "unwatch", label: write.say(text("Stop Watching Lag")), icon: "eye-closed" },
+      ...Object.values(PARTITION_ACTIONS).map((action) => ({
+        ...action,
+        label: write.say(action.label),
+        isDefault: action === PARTITION_ACTIONS.open,
+      })),
     ],
     noRows: write.say(words.noRows),
   };

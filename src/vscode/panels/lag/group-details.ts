@@ -1,92 +1,119 @@
 import { shown } from "../../../core/bytes";
-import type { MemberSample } from "../../../core/contract/lag";
+import type { GroupSample, MemberSample } from "../../../core/contract/lag";
 import { groupBy } from "../../../core/group-by";
 import { count, duration, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
 import type { GroupLag, LagSnapshot, PartitionLag, TrendPoint } from "../../../features/lag/snapshot";
 import { streamFigures } from "../../../features/lag/snapshot";
 import type { Row, Section, Sentence, Series } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
-import { NONE, TableWriter } from "../table-writer";
-import { groupLag, groupName, isQueue, members, outWord, rate, timeLag, timeLagMethod, VERDICT } from "./group-rows";
+import { isTrouble, TableWriter } from "../table-writer";
+import { blockingRecords, type GetRecord } from "./blocking-record";
+import {
+  groupLag,
+  groupName,
+  headline,
+  isQueue,
+  isStoppedGroup,
+  rate,
+  timeLag,
+  timeLagMethod,
+  VERDICT,
+} from "./group-rows";
 import { partitionTable } from "./partition-table";
 import { consumerTable, streamFacts } from "./stream-details";
-
-/** Largest number of sentences about single partitions; the table below has all of them. */
-const SENTENCES = 10;
 
 export function groupDetails(
   { groups }: LagSnapshot,
   id: string,
   reader: LocaleContext,
   actions: readonly string[],
+  getRecord?: GetRecord,
 ): Details | undefined {
   const group = groups.find((candidate) => candidate.sample.id === id);
   if (!group) return undefined;
   const write = new TableWriter(reader);
   const chart = lagChart(group, write);
   return {
-    title: groupName(id),
+    title: groupName(id, streamFigures(group.sample) !== undefined),
     sections: [
       verdictSection(group, write),
+      write.why(listReasons(group)),
+      ...(getRecord ? blockingRecords(group, write, getRecord) : []),
+      ...(isQueue(group) ? [] : [partitionTable(group, reader)]),
+      ...leftTopics(group.sample, write),
       factsSection(group, write),
       ...(chart ? [chart] : []),
-      ...(isQueue(group) ? [] : [partitionTable(group, reader)]),
       memberSection(group, write),
-      inputsSection(group, write),
     ],
     actions,
   };
 }
 
-function verdictSection({ verdict, partitions, sample }: GroupLag, write: TableWriter): Section {
+/** The verdict, and what it does not cover: one sentence for each other kind of trouble, and the topics that were left. */
+function verdictSection(group: GroupLag, write: TableWriter): Section {
+  const { verdict, partitions, sample } = group;
   const line = (message: Text | undefined, tone: Sentence["tone"]): Sentence[] =>
     message ? [{ text: write.say(message), tone }] : [];
-  const others = partitions
-    .map((partition) => partition.verdict)
-    .filter((other) => other.warning || !["OK", "TXN_TAIL"].includes(other.state))
-    .filter((other) => other.topic !== verdict.topic || other.partition !== verdict.partition);
-  const rest = others.length - SENTENCES;
-  return write.sentences("verdict", text("Verdict"), [
-    ...line(verdict.text, VERDICT[verdict.state].tone),
-    ...line(text("Rule: {0}", verdict.rule), "muted"),
-    ...line(verdict.warning, "error"),
-    ...line(sample.problem?.why, "warning"),
-    ...others
-      .slice(0, SENTENCES)
-      .flatMap((other) => [...line(other.text, VERDICT[other.state].tone), ...line(other.warning, "error")]),
-    ...(rest > 0 ? line(text("Other partitions that are not OK: {0}", count(rest)), "muted") : []),
-  ]);
+  const verdicts = partitions.map((partition) => partition.verdict);
+  const others = verdicts.filter(({ state }) => state !== verdict.state && isTrouble(VERDICT[state].tone));
+  const lines = [
+    ...line(headline(group), VERDICT[verdict.state].tone),
+    ...[...groupBy(others, ({ state }) => state)].flatMap(([state, [first]]) => line(first?.text, VERDICT[state].tone)),
+    ...line([verdict, ...verdicts].find(({ warning }) => warning)?.warning, "error"),
+    // Without partitions, the verdict itself gives the reason.
+    ...line(partitions.length ? sample.problem?.why : undefined, "warning"),
+    ...line(
+      sample.leftTopics &&
+        text("The group has left {0}, which does not count for its verdict.", sample.leftTopics.join(", ")),
+      "muted",
+    ),
+  ];
+  return { kind: "sentences", id: "verdict", lines };
 }
 
-/** The inputs of the rule, with the same names as in the exports. */
-function inputsSection({ verdict }: GroupLag, write: TableWriter): Section {
-  return {
-    kind: "facts",
-    id: "inputs",
-    title: write.say(text("Rule Inputs")),
-    facts: Object.entries(verdict.inputs).map(([label, value]) => ({ label, value: inputText(value) })),
-  };
+/** Kafka's tool for each type of group, and its option for a topic. */
+const DELETE_COMMANDS: ReadonlyMap<string | undefined, readonly [tool: string, option: string]> = new Map([
+  ["share", ["kafka-share-groups", "--topic"]],
+  ["streams", ["kafka-streams-groups", "--input-topic"]],
+]);
+
+/** Quotes a name for a POSIX shell, if it needs that. */
+const quote = (name: string): string => (/^[\w.:@/=-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`);
+
+/** The command that deletes the offsets in the topics that the group has left. */
+function leftTopics({ id, type, leftTopics: topics }: GroupSample, write: TableWriter): Section[] {
+  if (!topics) return [];
+  const [tool, option] = DELETE_COMMANDS.get(type) ?? ["kafka-consumer-groups", "--topic"];
+  const options = topics.map((topic) => `${option} ${topic}`).join(" ");
+  const command = `${tool} --bootstrap-server BROKER --delete-offsets --group ${quote(shown(id))} ${options}`;
+  return [write.code("left", text("To Delete the Offsets of Left Topics"), command)];
 }
 
-/** As in the exports, with three decimals. */
-const inputText = (value: string | number | boolean | null): string =>
-  value === null ? "–" : String(typeof value === "number" ? Number(value.toFixed(3)) : value);
+/** The rule, how the time lag was measured, and the inputs with the same names as in the exports. */
+function listReasons({ verdict, timeLag: lag, sample }: GroupLag): readonly Text[] {
+  const inputs = Object.entries(verdict.inputs)
+    .filter(([, value]) => value !== null)
+    .map(([name, value]) => `${name}: ${typeof value === "number" ? Number(value.toFixed(3)) : value}`);
+  return [verdict.rule, ...(lag ? [timeLagMethod(lag, sample)] : []), ...inputs.map(verbatim)];
+}
 
+/** The figures that are known, and that the verdict does not state. */
 function factsSection(group: GroupLag, write: TableWriter): Section {
-  const { sample, verdict, rates } = group;
+  const { sample, verdict, rates, lag } = group;
   const stream = streamFigures(sample);
+  const isSum = !isStoppedGroup(group) && group.partitions.filter((partition) => partition.sample.lag).length > 1;
   return write.facts("facts", [
-    [text("Lag"), groupLag(group)],
+    [text("Total lag"), isSum || (lag.total !== undefined && !lag.complete) ? groupLag(group) : undefined],
     ...(stream ? streamFacts(stream) : []),
-    [text("Time lag"), timeLag(group.timeLag)],
-    [text("Method"), group.timeLag && timeLagMethod(group.timeLag, sample)],
-    [text("Written"), rate(rates.in)],
-    [outWord(group), rate(rates.out)],
-    [text("Unread records are deleted in"), verdict.lossIn === undefined ? undefined : duration(verdict.lossIn)],
-    [text("Caught up in"), verdict.eta === undefined ? NONE : duration(verdict.eta)],
-    [text("State"), stream ? undefined : sample.state ? verbatim(sample.state) : text("unknown")],
-    [text("Type"), sample.type ? verbatim(sample.type) : text("unknown")],
-    [isQueue(group) ? text("Consumers") : text("Members"), members(sample)],
+    [text("Time lag"), group.timeLag && timeLag(group.timeLag)],
+    [text("Produced"), rates.in === undefined ? undefined : rate(rates.in)],
+    [text("Consumed"), rates.out === undefined ? undefined : rate(rates.out)],
+    [
+      text("Unread records are deleted in"),
+      verdict.lossIn === undefined || verdict.warning ? undefined : duration(verdict.lossIn),
+    ],
+    [text("State"), sample.state ? verbatim(sample.state) : undefined],
+    [text("Type"), sample.type && !stream ? verbatim(sample.type) : undefined],
   ]);
 }
 
@@ -107,7 +134,7 @@ function memberSection(group: GroupLag, write: TableWriter): Section {
         id,
         cells: { client: shown(clientId), host: shown(host), member: shown(id) },
       })),
-      nobody ? text("The queue has no consumers.") : text("The consumers are unknown."),
+      nobody ? undefined : text("The consumers are unknown."),
     );
   return write.table(
     "members",
@@ -115,12 +142,12 @@ function memberSection(group: GroupLag, write: TableWriter): Section {
     [
       write.column("client", text("Client"), { grow: 2, minWidth: 120 }),
       write.column("host", text("Host"), { grow: 1, minWidth: 90 }),
-      write.figures("count", text("Partitions"), 70),
+      write.figures("count", text("Partitions"), 86),
       write.column("assigned", text("Assigned"), { grow: 3, minWidth: 120, sortable: false }),
       write.column("member", text("Member"), { grow: 3, minWidth: 120 }),
     ],
     (sample.members ?? []).map((member) => memberRow(member, write)),
-    nobody ? text("The group has no members.") : text("The members are unknown."),
+    nobody ? undefined : text("The members are unknown."),
   );
 }
 
@@ -168,7 +195,7 @@ function lagChart(group: GroupLag, write: TableWriter): Section | undefined {
   const lines = byTopic.size > 1 ? topicLines(byTopic, times) : partitionLines(group.partitions, times);
   const label = isQueue(group) ? text("Lag") : text("all partitions");
   const all: Series = { label: write.say(label), values: valuesAt(times, group.trend) };
-  if ([all, ...lines].every(({ values }) => values.every((value) => value === null))) return undefined;
+  if ([all, ...lines].every(({ values }) => values.every((value) => !value))) return undefined;
   return {
     kind: "chart",
     id: "chart",
@@ -197,7 +224,7 @@ function topicLines(byTopic: ReadonlyMap<string, readonly PartitionLag[]>, times
 
 function partitionLines(partitions: readonly PartitionLag[], times: readonly number[]): Series[] {
   return worst(
-    partitions.map(({ sample, trend }) => ({ label: sample.partition.toString(), values: valuesAt(times, trend) })),
+    partitions.map(({ sample, trend }) => ({ label: `P${sample.partition}`, values: valuesAt(times, trend) })),
   );
 }
 

@@ -1,6 +1,9 @@
+import { shownPath } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { GroupSample, PartitionSample, Problem, StreamFigures } from "../../../core/contract/lag";
 import { count, duration, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
+import { formatBacklog, isMemberless } from "../../../features/lag/facts";
+import { groupRank } from "../../../features/lag/judge";
 import {
   type GroupLag,
   type LagSnapshot,
@@ -53,13 +56,13 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
   return {
     id: sample.id,
     cells: {
-      group: groupName(sample.id),
+      group: groupName(sample.id, stream !== undefined),
       verdict: {
         ...write.state({ word: verdictWords(verdict), tone: VERDICT[verdict.state].tone }),
-        ...(closely ? { title: write.say(verdict.text) } : {}),
-        sort: VERDICTS.indexOf(verdict.state),
+        ...(closely ? { title: write.say(headline(group)) } : {}),
+        sort: groupRank(group),
       },
-      lag: write.figure(groupLag(group), group.lag.total?.toString(), problem?.why),
+      lag: write.figure(groupLag(group), group.lag.total?.toString(), problem?.why ?? leftLag(group)),
       timeLag: timeLagCell(group, write),
       trend: trendCell(group, write, closely),
       in: write.figure(rate(rates.in), rates.in),
@@ -97,8 +100,38 @@ const streamCells = ({ undelivered, pending }: StreamFigures, write: TableWriter
   pending: write.figure(count(pending), pending.toString()),
 });
 
-/** Shows a name as the tree does: control characters are escaped, and an empty name becomes `""`. */
-export const groupName = (id: string): string => (id === "" ? '""' : shown(id));
+/**
+ * Shows a name as the tree does: control characters are escaped, and an empty name becomes `""`.
+ * @param isOfStream true: the id is `0/shop:events/mailer`, which is shown as `mailer (shop:events)`
+ */
+export function groupName(id: string, isOfStream = false): string {
+  const [database, key, name] = id.split("/");
+  if (isOfStream && name !== undefined) return `${shownPath([name])} (${streamName(`${database}/${key}`)})`;
+  return id === "" ? '""' : shown(id);
+}
+
+/** `shop:events` for the id `0/shop:events`, and `db2 › shop:events` in another database. */
+function streamName(id: string): string {
+  const [database, ...key] = id.split("/");
+  return database === "0" ? shownPath(key) : `db${database} › ${shownPath(key)}`;
+}
+
+/** Whether the verdict is that the whole group has no members, and states its whole lag. */
+export const isStoppedGroup = (group: GroupLag): boolean =>
+  group.verdict.state === "STOPPED" && isMemberless(group.sample.phase) && group.lag.complete && !isQueue(group);
+
+/** The verdict of a group as one sentence. It names no partition if it is about all of them. */
+export function headline(group: GroupLag): Text {
+  const { verdict, lag, leftLag: left = 0n } = group;
+  if (isStoppedGroup(group))
+    return text("The group has no members; {0}.", formatBacklog({ sample: { lag: lag.total } }));
+  return verdict.state === "OK" && (lag.total ?? 0n) === left ? verdict.summary : verdict.text;
+}
+
+const leftLag = (group: GroupLag): Text | undefined =>
+  group.leftLag === undefined
+    ? undefined
+    : text("Includes {0} in topics that the group has left.", count(group.leftLag));
 
 /** Also used for partitions. */
 export const timeLagCell = ({ timeLag: lag, sample }: GroupLag | PartitionLag, write: TableWriter): Cell =>
@@ -132,9 +165,6 @@ function etaCell({ verdict: { eta, lossIn, warning } }: GroupLag, write: TableWr
 /** Whether it is a queue without offsets, and not a group that reads topics. */
 export const isQueue = ({ partitions }: GroupLag): boolean => partitions[0]?.sample.queue !== undefined;
 
-/** What its second rate counts. */
-export const outWord = (group: GroupLag): Text => (isQueue(group) ? text("Read") : text("Committed"));
-
 const listTopics = ({ partitions }: GroupLag): string[] => [
   ...new Set(partitions.map((partition) => partition.sample.topic)),
 ];
@@ -143,7 +173,10 @@ function groupFacets(rows: readonly GroupLag[], write: TableWriter): Facet[] {
   const verdicts = rows.map(({ verdict }) => verdict.state);
   const states = write.states("verdict", text("Verdict"), VERDICTS, VERDICT, verdicts);
   if (rows.some(({ sample }) => streamFigures(sample)))
-    return [states, write.facet("topic", text("Stream"), { rows, getValues: listTopics })];
+    return [
+      states,
+      write.facet("topic", text("Stream"), { rows, getValues: listTopics, getLabel: (id) => verbatim(streamName(id)) }),
+    ];
   return [
     states,
     write.facet("type", text("Type"), {
@@ -192,10 +225,10 @@ export function timeLag(lag: TimeLag | undefined): Text {
 
 export function timeLagMethod({ method }: TimeLag, sample?: GroupSample | PartitionSample): Text {
   if (method === "record" && sample && "partitions" in sample && streamFigures(sample))
-    return text("The age of the oldest pending or undelivered entry, based on its ID.");
+    return text("The time lag is the age of the oldest pending or undelivered entry, by its ID.");
   return method === "record"
-    ? text("Exact: the timestamp of the next record to read.")
-    : text("Interpolated: from when this offset was the end of the log.");
+    ? text("The time lag is the age of the next record to read, by its timestamp.")
+    : text("The time lag is interpolated from when this offset was the end of the log.");
 }
 
 /** Records per second with two significant digits, so that a slow reader does not look stopped. */
@@ -205,11 +238,11 @@ export function rate(perSecond: number | undefined): Text {
   return text("{0}/s", count(rounded));
 }
 
-export function members(sample: GroupSample): Text {
+function members(sample: GroupSample): Text {
   const { phase } = sample;
   const known = sample.members?.length ?? streamFigures(sample)?.consumers;
   if (known !== undefined) return count(known);
-  return phase === "empty" || phase === "dead" ? count(0) : NONE;
+  return isMemberless(phase) ? count(0) : NONE;
 }
 
 export const VERDICT: Readonly<Record<VerdictState, StateWord>> = {
@@ -226,11 +259,14 @@ export const VERDICT: Readonly<Record<VerdictState, StateWord>> = {
   CATCHING_UP: { word: text("CATCHING UP"), tone: "info" },
   TXN_TAIL: { word: text("TXN TAIL"), tone: "ok" },
   OK: { word: text("OK"), tone: "ok" },
+  LEFT: { word: text("LEFT"), tone: "muted" },
 };
 
-/** The verdict, with the duration if it is SILENT: "SILENT 1 min 9 s". */
-export const verdictWords = ({ state, silentFor }: Pick<Verdict, "state" | "silentFor">): Text =>
-  silentFor === undefined ? VERDICT[state].word : text("SILENT {0}", duration(silentFor));
+/** The verdict, with the duration if it is SILENT: "SILENT 1 min 9 s", or "SILENT ≥ 41 s" for a lower bound. */
+export function verdictWords({ state, silentFor, isLowerBound }: Verdict): Text {
+  if (silentFor === undefined) return VERDICT[state].word;
+  return text("SILENT {0}", isLowerBound ? text("≥ {0}", duration(silentFor)) : duration(silentFor));
+}
 
 /** Whether the group needs attention. */
 const inTrouble = (state: VerdictState): boolean => isTrouble(VERDICT[state].tone);

@@ -1,18 +1,29 @@
 import type { Address } from "../../../core/address";
-import type { Fact } from "../../../core/contract/system";
+import type { Edit } from "../../../core/contract/edit";
+import type { Connection, Fact } from "../../../core/contract/system";
 import { coverageOf, missingGap } from "../../../core/coverage";
+import { Failure } from "../../../core/failure";
 import { indexBy } from "../../../core/group-by";
+import { Listeners } from "../../../core/listeners";
 import { text, verbatim } from "../../../core/text";
 import { lag as feature } from "../../../features/features";
-import { type GroupLag, type LagSnapshot, VERDICTS, type VerdictState } from "../../../features/lag/snapshot";
+import { nextReadableOffset } from "../../../features/lag/facts";
+import {
+  type GroupLag,
+  type LagSnapshot,
+  streamFigures,
+  VERDICTS,
+  type VerdictState,
+} from "../../../features/lag/snapshot";
 import { lagRecords } from "../../../observer/exports/lag-export";
 import type { LagService } from "../../../observer/monitors/lag-service";
+import { openDocument, toUri } from "../../documents/uris";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches } from "../feature";
 import type { TreeRows } from "../feature-overlay";
 import type { PanelKind } from "../kind";
 import type { OpenSearch } from "../search/search";
-import { isTrouble } from "../table-writer";
+import { isTrouble, NONE } from "../table-writer";
 import type { Watches } from "../watches";
 import { lagFrame } from "./frame";
 import { groupDetails } from "./group-details";
@@ -22,13 +33,14 @@ import {
   groupName,
   groupRow,
   groupTable,
-  outWord,
+  headline,
   rate,
   timeLag,
-  timeLagMethod,
   VERDICT,
   verdictWords,
 } from "./group-rows";
+import { NextRecords } from "./next-records";
+import { PARTITION_ACTIONS, parsePartitionRowId } from "./partition-table";
 
 const groupsById = indexBy(
   ({ groups }: LagSnapshot) => groups,
@@ -44,10 +56,13 @@ export function activateLag(context: FeatureContext, service: LagService, search
     show: (connection, open): void => panels.show(connection, { open }),
     kind: {
       readTold: (value) => VERDICTS.find((state) => state === value),
-      noticeOf: (told, { sample, verdict: { state, text: why } }) => {
+      noticeOf: (told, group) => {
+        const { sample, verdict } = group;
+        const { state } = verdict;
         const notice = buildNotice(told, state);
         if (!notice) return undefined;
-        const name = verbatim(groupName(sample.id));
+        const name = verbatim(groupName(sample.id, streamFigures(sample) !== undefined));
+        const why = headline(group);
         const isWarning = notice.kind === "trouble";
         const message = isWarning
           ? text("{0} is {1}. {2}", name, VERDICT[state].word, why)
@@ -56,7 +71,7 @@ export function activateLag(context: FeatureContext, service: LagService, search
       },
     },
     words: {
-      getName: groupName,
+      getName: (id, connection) => groupName(id, service.offer(connection)?.areStreams),
       noWatches: text("No groups or queues are being watched."),
       selectWatches: text("Select what to stop watching"),
       watching: (name) => text("You will be notified when “{0}” becomes unhealthy or recovers.", name),
@@ -85,7 +100,7 @@ const treeRows = (service: LagService): TreeRows<GroupLag> => ({
     const snapshot = service.current(address);
     return { id: group, row: snapshot && groupsById(snapshot).get(group) };
   },
-  detail: (lag) => [verdictWords(lag.verdict), text("lag {0}", groupLag(lag))],
+  detail: (lag) => [...(groupLag(lag) === NONE ? [] : [text("lag {0}", groupLag(lag))]), verdictWords(lag.verdict)],
   icon: (lag) => {
     const tone = VERDICT[lag.verdict.state].tone;
     return isTrouble(tone) ? tone : undefined;
@@ -98,9 +113,26 @@ const treeRows = (service: LagService): TreeRows<GroupLag> => ({
 function lagPanel(
   service: LagService,
   watches: Watches<LagSnapshot, GroupLag, VerdictState>,
-  { reveal }: FeatureContext,
+  context: FeatureContext,
   search: OpenSearch,
 ): PanelKind<LagSnapshot> {
+  const { reveal, services } = context;
+  const recordListeners = new Listeners();
+  // A changed profile has new connections, whose rules may decode differently.
+  const records = new WeakMap<Connection, NextRecords>();
+  const recordsOf = (address: Address): NextRecords | undefined => {
+    const connection = services.observer.connection(address);
+    if (!connection || areQueues(address) || areStreams(address)) return undefined;
+    const known =
+      records.get(connection) ??
+      new NextRecords(
+        (position) => service.nextRecord(address, position, new AbortController().signal),
+        () => recordListeners.fire(),
+      );
+    records.set(connection, known);
+    return known;
+  };
+
   const readGroupAddress = (connection: Address, group: string) =>
     service.groupAddress(connection, group, new AbortController().signal);
 
@@ -123,27 +155,79 @@ function lagPanel(
       const group = groupsById(snapshot).get(id);
       return group && groupRow(group, reader, actions(connection)(id), true);
     },
-    details: (snapshot, id, { reader, connection }) => groupDetails(snapshot, id, reader, actions(connection)(id)),
+    details: (snapshot, id, { reader, connection }) => {
+      const own = recordsOf(connection);
+      return groupDetails(snapshot, id, reader, actions(connection)(id), own?.get.bind(own));
+    },
     exported: (snapshot, ids) => ({
       ...lagRecords(snapshot, ids),
       coverage: coverageOf(ids.length, ...snapshot.missing.map(missingGap)),
     }),
-    act: async (action, group, connection) => {
+    act: async (action, group, connection, snapshot) => {
       if (action === "watch") await watches.watch(connection, group);
       else if (action === "unwatch") await watches.stop(connection, group);
       else if (action === "reveal") await reveal(await readGroupAddress(connection, group));
       else if (action === "unread") search(await readGroupAddress(connection, group));
+      else await actOnPartition({ service, context, connection, snapshot }, action, group);
     },
-    onDidChange: (listener) => watches.onDidChange(listener),
+    onDidChange: (listener) => {
+      const stops = [watches.onDidChange(listener), recordListeners.add(listener)];
+      return () => {
+        for (const stop of stops) stop();
+      };
+    },
   };
 }
 
+interface PanelState {
+  readonly service: LagService;
+  readonly context: FeatureContext;
+  readonly connection: Address;
+  readonly snapshot: LagSnapshot | undefined;
+}
+
+const PARTITION_EDITS: readonly Edit[] = [PARTITION_ACTIONS.skip, PARTITION_ACTIONS.reset].map(({ id, label }) => ({
+  id,
+  title: label,
+  on: [],
+  group: "change",
+}));
+
+/** Runs one of `PARTITION_ACTIONS` on a row of the details. */
+async function actOnPartition(panel: PanelState, action: string, row: string): Promise<void> {
+  const { service, context, connection } = panel;
+  const target = parsePartitionRowId(row);
+  if (!target) return;
+  const { signal } = new AbortController();
+  const edit = PARTITION_EDITS.find(({ id }) => id === action);
+  if (action === PARTITION_ACTIONS.open.id) await openNextRecord(panel, target, signal);
+  const partition = edit && (await service.partitionAddress(connection, target, signal));
+  if (!edit || !partition) return;
+  await context.editor.run(edit, [await service.groupAddress(connection, target.group, signal), partition]);
+  service.refresh(connection);
+}
+
+async function openNextRecord(
+  { service, connection, snapshot }: PanelState,
+  { group, topic, partition }: { readonly group: string; readonly topic: string; readonly partition: number },
+  signal: AbortSignal,
+): Promise<void> {
+  const partitions = (snapshot && groupsById(snapshot).get(group))?.sample.partitions;
+  const sample = partitions?.find((candidate) => candidate.topic === topic && candidate.partition === partition);
+  const offset = sample && nextReadableOffset(sample);
+  const record =
+    offset === undefined ? undefined : await service.nextRecord(connection, { topic, partition, offset }, signal);
+  if (record) return openDocument(toUri(record.address));
+  throw new Failure({
+    code: "notFound",
+    what: text("{0} has no unread record in {1}.", group, `${topic}/${partition}`),
+  });
+}
+
 const treeFacts = (lag: GroupLag): readonly Fact[] => [
-  { label: text("Verdict"), value: verdictWords(lag.verdict) },
-  { label: text("Why"), value: lag.verdict.text },
+  { label: VERDICT[lag.verdict.state].word, value: headline(lag) },
   { label: text("Lag"), value: groupLag(lag) },
-  { label: text("Time lag"), value: timeLag(lag.timeLag) },
-  ...(lag.timeLag ? [{ label: text("Method"), value: timeLagMethod(lag.timeLag) }] : []),
-  ...(lag.rates.in === undefined ? [] : [{ label: text("Written"), value: rate(lag.rates.in) }]),
-  ...(lag.rates.out === undefined ? [] : [{ label: outWord(lag), value: rate(lag.rates.out) }]),
+  ...(lag.timeLag ? [{ label: text("Time lag"), value: timeLag(lag.timeLag) }] : []),
+  ...(lag.rates.in === undefined ? [] : [{ label: text("Produced"), value: rate(lag.rates.in) }]),
+  ...(lag.rates.out === undefined ? [] : [{ label: text("Consumed"), value: rate(lag.rates.out) }]),
 ];

@@ -1,11 +1,37 @@
 import { shown } from "../../../core/bytes";
-import type { MemberSample, PartitionSample } from "../../../core/contract/lag";
+import type { GroupSample, MemberSample, PartitionSample } from "../../../core/contract/lag";
 import { groupBy } from "../../../core/group-by";
 import { count, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
 import { type GroupLag, type PartitionLag, VERDICTS } from "../../../features/lag/snapshot";
 import type { Cell, Mark, Row, Section } from "../../../webview/panel/protocol";
 import { formatLowerBound, NONE, TableWriter } from "../table-writer";
-import { offset, partitionLag, problemWord, rate, timeLagCell, VERDICT, verdictWords } from "./group-rows";
+import { offset, partitionLag, problemWord, rate, timeLagCell, VERDICT } from "./group-rows";
+
+/** The actions on a partition's row. The ids of `skip` and `reset` are those of their edits. */
+export const PARTITION_ACTIONS = {
+  open: { id: "openRecord", label: text("Open Next Record"), icon: "go-to-file" },
+  skip: { id: "skipRecord", label: text("Skip Next Record…"), icon: "debug-step-over" },
+  reset: { id: "resetOffset", label: text("Reset Offset…"), icon: "history" },
+} as const;
+
+type PartitionName = Pick<PartitionSample, "topic" | "partition">;
+
+/** An action gets only the id of its row, which therefore includes the group. A topic's name has no spaces. */
+export const partitionRowId = (group: string, { topic, partition }: PartitionName): string =>
+  `partition ${topic} ${partition} ${group}`;
+
+export function parsePartitionRowId(id: string): (PartitionName & { readonly group: string }) | undefined {
+  const [, topic, partition, group = ""] = /^partition (\S+) (\d+) (.*)$/s.exec(id) ?? [];
+  return topic === undefined ? undefined : { group, topic, partition: Number(partition) };
+}
+
+function listActions({ lag, problem }: PartitionSample, { type }: GroupSample): readonly string[] {
+  const { open, skip, reset } = PARTITION_ACTIONS;
+  if (problem) return [];
+  // The offsets of these groups can be changed only with Kafka's own tools.
+  if (type === "share" || type === "streams") return lag ? [open.id] : [];
+  return lag ? [open.id, skip.id, reset.id] : [reset.id];
+}
 
 /** A tree of topics and their partitions, each with a bar and its offsets. */
 export function partitionTable({ partitions, sample }: GroupLag, reader: LocaleContext): Section {
@@ -16,29 +42,28 @@ export function partitionTable({ partitions, sample }: GroupLag, reader: LocaleC
     "partitions",
     text("Topics and Partitions"),
     [
-      write.column("partition", text("Partition"), { grow: 2, minWidth: 90 }),
-      write.column("verdict", text("Verdict"), { grow: 1, minWidth: 140 }),
-      write.figures("lag", text("Lag"), 70),
+      write.column("partition", text("Partition"), { grow: 4, minWidth: 90, essential: true }),
+      write.column("verdict", text("Verdict"), { grow: 2, minWidth: 140, essential: true }),
+      { ...write.figures("committed", text("Committed"), 92), essential: true },
+      { ...write.figures("end", text("End"), 50), essential: true },
+      write.figures("lag", text("Lag"), 50),
       write.column("bar", text("Log"), {
         help: text("From the start of the log to its end: committed, last stable."),
         grow: 3,
         minWidth: 120,
         sortable: false,
       }),
-      write.figures("committed", text("Committed"), 80),
-      write.figures("end", text("End"), 80),
       write.figures("timeLag", text("Time Lag"), 80),
-      write.figures("in", text("In"), 60),
-      write.figures("out", text("Out"), 60),
+      write.figures("in", text("Produced"), 84),
+      write.figures("out", text("Consumed"), 90),
       write.column("owner", text("Owner"), { grow: 2, minWidth: 110 }),
       write.figures("logStart", text("Log Start"), 80),
       write.figures("lastStable", text("Last Stable"), 80),
     ],
     [...byTopic].flatMap(([topic, own]) => [
       topicRow(topic, own, write),
-      ...own.map((partition) => partitionRow(partition, owners.get(partition.sample.member ?? ""), write)),
+      ...own.map((partition) => partitionRow(partition, sample, owners.get(partition.sample.member ?? ""), write)),
     ]),
-    text("The group has no committed offsets and no assigned partitions."),
   );
 }
 
@@ -61,13 +86,19 @@ function topicRow(topic: string, partitions: readonly PartitionLag[], write: Tab
 
 const verdictRank = ({ verdict }: PartitionLag): number => VERDICTS.indexOf(verdict.state);
 
-function partitionRow(partition: PartitionLag, owner: MemberSample | undefined, write: TableWriter): Row {
+function partitionRow(
+  partition: PartitionLag,
+  group: GroupSample,
+  owner: MemberSample | undefined,
+  write: TableWriter,
+): Row {
   const { sample, rates, hot } = partition;
   const offsets = (value: bigint | undefined): Cell => write.figure(offset(value, sample), value?.toString());
   const name = sample.partition.toString();
   const bar = barCell(sample, write);
   return {
-    id: `partition ${sample.topic} ${sample.partition}`,
+    id: partitionRowId(group.id, sample),
+    actions: listActions(sample, group),
     parent: topicId(sample.topic),
     cells: {
       partition: hot
@@ -99,10 +130,7 @@ function partitionRow(partition: PartitionLag, owner: MemberSample | undefined, 
 }
 
 const verdictCell = (partition: PartitionLag, write: TableWriter): Cell =>
-  write.state(
-    { word: verdictWords(partition.verdict), tone: VERDICT[partition.verdict.state].tone },
-    { title: partition.verdict.text, sort: verdictRank(partition) },
-  );
+  write.state(VERDICT[partition.verdict.state], { title: partition.verdict.text, sort: verdictRank(partition) });
 
 /** The bar covers all offsets, even if the commit lies before the start of the log or beyond its end. */
 function barCell(sample: PartitionSample, write: TableWriter): Cell | undefined {

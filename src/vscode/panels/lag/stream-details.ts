@@ -39,6 +39,6 @@ export function consumerTable({ members, phase }: GroupSample, write: TableWrite
         idle: write.figure(duration(idle), idle),
       },
     })),
-    members || phase === "empty" ? text("The group has no consumers.") : text("The consumers are unknown."),
+    members || phase === "empty" ? undefined : text("The consumers are unknown."),
   );
 }

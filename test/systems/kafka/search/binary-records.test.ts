@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { SearchQuery } from "../../../../src/core/contract/search";
 import { compileFilter } from "../../../../src/features/search/filter";
-import { keyLabel } from "../../../../src/systems/kafka/tree/record-texts";
+import { keyLabel } from "../../../../src/systems/kafka/records/record-texts";
 import { batchOf } from "../client/records/written";
 import { MemoryCluster, searchOf } from "./memory-cluster";
 import { searchAll } from "./search-all";

@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
+import type { NextRecord, Position } from "../../../../src/core/contract/lag";
+import { Failure } from "../../../../src/core/failure";
 import { english, verbatim } from "../../../../src/core/text";
 import type { GroupLag } from "../../../../src/features/lag/snapshot";
 import { groupDetails, spans } from "../../../../src/vscode/panels/lag/group-details";
+import { NextRecords } from "../../../../src/vscode/panels/lag/next-records";
+import { parsePartitionRowId } from "../../../../src/vscode/panels/lag/partition-table";
 import type { Cell, Section } from "../../../../src/webview/panel/protocol";
 import { group, partition, snapshot, verdict } from "./snapshot";
 
@@ -24,12 +28,58 @@ describe("an open group", () => {
     );
     assert.deepEqual(
       section(lag, "sentences", "verdict").lines.map((line) => line.text),
-      ["why it is STALLED", "Rule: the rule of STALLED", "why it is REWOUND"],
+      ["why it is STALLED", "why it is REWOUND"],
     );
-    assert.deepEqual(section(lag, "facts", "inputs").facts, [
-      { label: "committed", value: "9007199254740993" },
-      { label: "known", value: "–" },
-    ]);
+    const why = section(lag, "sentences", "why");
+    assert.deepEqual(
+      why.lines.map((line) => line.text),
+      ["the rule of STALLED", "committed: 9007199254740993"],
+    );
+    assert.equal(why.collapsed, true);
+  });
+
+  it("gives the whole lag of a group without members once, and leaves out what is unknown", () => {
+    const partitions = [partition({ lag: 40n }), partition({ partition: 1, lag: 2n })];
+    const lag = group("g", partitions, { verdict: verdict("STOPPED") }, { phase: "empty", state: "Empty" });
+    assert.equal(section(lag, "sentences", "verdict").lines[0]?.text, "The group has no members; 42 records waiting.");
+    assert.deepEqual(
+      section(lag, "facts", "facts").facts.map(({ label }) => label),
+      ["State", "Type"],
+    );
+    assert.equal(section(lag, "table", "members").empty, undefined);
+  });
+
+  it("names the topics that it has left, and the command that deletes their offsets", () => {
+    const left = partition({ topic: "old", lag: 9n }, { verdict: verdict("LEFT") });
+    const lag = group("it's", [left], { leftLag: 9n }, { leftTopics: ["old"] });
+    assert.deepEqual(
+      section(lag, "sentences", "verdict").lines.map((line) => line.text),
+      ["it is OK", "The group has left old, which does not count for its verdict."],
+    );
+    assert.match(
+      section(lag, "code", "left").code,
+      /^kafka-consumer-groups .* --delete-offsets --group 'it'\\''s' --topic old$/,
+    );
+  });
+
+  it("offers on a partition's row what can be done there, with an id that names the group", () => {
+    const rows = (type: string) => {
+      const lag = group("a b\nc", [partition({ lag: 2n }), partition({ partition: 1, lag: 0n })], {}, { type });
+      return section(lag, "table", "partitions").rows.slice(1);
+    };
+    assert.deepEqual(
+      rows("classic").map(({ actions }) => actions),
+      [["openRecord", "skipRecord", "resetOffset"], ["resetOffset"]],
+    );
+    assert.deepEqual(
+      rows("streams").map(({ actions }) => actions),
+      [["openRecord"], []],
+    );
+    assert.deepEqual(parsePartitionRowId(rows("classic")[1]?.id ?? ""), {
+      group: "a b\nc",
+      topic: "orders",
+      partition: 1,
+    });
   });
 
   it("has each partition below its topic, with all offsets, its owner and a bar", () => {
@@ -116,6 +166,15 @@ describe("an open group", () => {
     ]);
   });
 
+  it("names the lines of one topic after their partitions", () => {
+    const trend = [1, 2].map((at) => ({ at, lag: 41 }));
+    const lag = group("g", [partition({}, { trend }), partition({ partition: 1 }, { trend })], { trend });
+    assert.deepEqual(
+      section(lag, "chart", "chart").series.map(({ label }) => label),
+      ["all partitions", "P0", "P1"],
+    );
+  });
+
   it("writes partitions as spans", () => {
     assert.equal(spans([5, 0, 1, 2, 7, 8]), "0–2, 5, 7–8");
     assert.equal(spans([]), "");
@@ -123,5 +182,64 @@ describe("an open group", () => {
 
   it("is nothing where it is gone", () => {
     assert.equal(groupDetails(snapshot([]), "g", english(), []), undefined);
+  });
+});
+
+describe("the blocking record of an open group", () => {
+  const address = { profile: "p", connection: "kafka", path: [] };
+  const valid: NextRecord = { address, offset: 109n, value: "{}", faults: [], obstacles: [], aborted: 0 };
+  const malformed = { ...valid, value: '{"card":NaN}', faults: [verbatim("Not valid JSON at character 9")] };
+
+  function setUp(respond: () => NextRecord) {
+    const state = { now: 0, reads: [] as bigint[], changes: 0 };
+    const read = async ({ offset }: Position) => {
+      state.reads.push(offset);
+      return respond();
+    };
+    const records = new NextRecords(
+      read,
+      () => state.changes++,
+      () => state.now,
+    );
+    /** The sections about the record as JSON, after any read has ended. */
+    const show = async (verdictState: "STALLED" | "STOPPED" | "SILENT", committed = 108n) => {
+      const lag = group("g", [partition({ committed, end: 149n, lag: 41n }, { verdict: verdict(verdictState) })]);
+      const details = () => groupDetails(snapshot([lag]), "g", english(), [], records.get.bind(records));
+      details();
+      await new Promise(setImmediate);
+      return JSON.stringify(details()?.sections.filter(({ id }) => id.startsWith("record ")));
+    };
+    return { state, show };
+  }
+
+  it("is read once for each offset, and marked if it is malformed", async () => {
+    const { state, show } = setUp(() => malformed);
+    assert.match(
+      await show("STALLED"),
+      /Blocking Record orders\/0@109.*"Malformed: Not valid JSON at character 9","tone":"error".*NaN/,
+    );
+    state.now += 3_600_000;
+    await show("STALLED");
+    await show("STALLED", 110n);
+    assert.deepEqual([state.reads, state.changes], [[108n, 110n], 2]);
+  });
+
+  it("is not read without an alarm, and is shown for a stopped group only if it is malformed", async () => {
+    const { state, show } = setUp(() => valid);
+    assert.deepEqual([await show("SILENT"), state.reads], ["[]", []]);
+    assert.equal(await show("STOPPED"), "[]");
+    assert.doesNotMatch(await show("STALLED"), /Malformed/);
+    assert.match(await setUp(() => malformed).show("STOPPED"), /Next Record orders.*Malformed/);
+  });
+
+  it("says why it could not be read, and is tried again later", async () => {
+    const { state, show } = setUp(() => {
+      if (state.now) return valid;
+      throw new Failure({ code: "denied", what: verbatim("No permission.") });
+    });
+    assert.match(await show("STALLED"), /Not read: No permission\./);
+    state.now += 30_000;
+    assert.doesNotMatch(await show("STALLED"), /Not read/);
+    assert.equal(state.reads.length, 2);
   });
 });

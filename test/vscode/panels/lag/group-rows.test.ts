@@ -63,6 +63,8 @@ describe("a group as a row of the lag panel", () => {
   it("says for how long nothing was committed, and that it is no trouble", async () => {
     const silent = group("g", [partition({ lag: 1n })], { verdict: verdict("SILENT", { silentFor: 69_000 }) });
     assert.equal(said(row(silent).cells.verdict), "SILENT 1 min 9 s");
+    const atLeast = group("g", [], { verdict: verdict("SILENT", { silentFor: 41_000, isLowerBound: true }) });
+    assert.equal(said(row(atLeast).cells.verdict), "SILENT ≥ 41 s");
     const { summary, facets } = await groupTable(snapshot([silent]), english(), () => []);
     assert.equal(summary, "Groups: 1, unhealthy: 0");
     assert.equal(facets[0]?.options[0]?.label, "SILENT");
@@ -96,6 +98,22 @@ describe("a group as a row of the lag panel", () => {
     const { cells } = groupRow(group("g", [partition({ lag: 9n })], { trend }), english(), [], false);
     assert.deepEqual(cells.trend, { kind: "spark", values: [], title: "", sort: 4 });
     assert.ok(typeof cells.verdict === "object" && !("title" in cells.verdict));
+  });
+
+  it("names the group of a stream first, and keeps its id", () => {
+    const stream = { pending: 0n, isExact: true, lastDelivered: "0-0", consumers: 1, length: 0n };
+    const named = (id: string) => row(group(id, [partition({ queue: { stream } })]));
+    assert.equal(named("0/shop:events/mailer").id, "0/shop:events/mailer");
+    assert.equal(said(named("0/shop:events/mailer").cells.group), "mailer (shop:events)");
+    assert.equal(said(named("2/a~2Fb/mailer").cells.group), "mailer (db2 › a/b)");
+    assert.equal(said(row(group("0/a/b", [])).cells.group), "0/a/b");
+  });
+
+  it("sorts by verdict as the snapshot does: a stalled group before those without members", () => {
+    const rank = (state: VerdictState, phase: "stable" | "empty") =>
+      Number(sortOf(row(group("g", [], { verdict: verdict(state) }, { phase })).cells.verdict));
+    assert.ok(rank("STALLED", "stable") < rank("DATA_LOSS", "empty"));
+    assert.ok(rank("STOPPED", "empty") < rank("FALLING_BEHIND", "stable"));
   });
 
   it("cannot disguise its name", () => {

@@ -9,6 +9,7 @@ export const verdict = (state: VerdictState, more: Partial<Verdict> = {}): Verdi
   rule: verbatim(`the rule of ${state}`),
   inputs: { committed: "9007199254740993", known: null },
   text: verbatim(`why it is ${state}`),
+  summary: verbatim(`it is ${state}`),
   ...more,
 });
 

@@ -1,21 +1,30 @@
 import { shown } from "../../../../core/bytes";
-import type { Answers, EditInput } from "../../../../core/contract/edit";
+import type { Answers, EditInput, EditOutcome, EditStep } from "../../../../core/contract/edit";
 import { Failure } from "../../../../core/failure";
-import { count, text } from "../../../../core/text";
+import { count, type Text, text } from "../../../../core/text";
 import { assertUsable, checked, invalid, typed, unusable } from "../../../kit/edits";
 import { addressIn } from "../../call-context";
-import { type KafkaEditKind, notDone, singleTarget } from "../context";
+import { type KafkaEditContext, type KafkaEditKind, notDone, singleTarget } from "../context";
 import { topicNameProblem } from "../typed";
 import { commitOffsets, fetchPartitionOffsets, type IdleGroup, idleGroup } from "./commit-offsets";
 import { parseTime, timeInput } from "./parse-time";
-import { aimText, formatDetail, nothingToDo, planReset, type ResetTo, resetLoss, showReset } from "./reset-plan";
+import {
+  aimText,
+  formatDetail,
+  type Move,
+  nothingToDo,
+  planReset,
+  type ResetTo,
+  resetLoss,
+  showReset,
+} from "./reset-plan";
 
 /** Resets the committed offsets of a group without members. */
 export const offsetReset: KafkaEditKind = {
   async form(context, addresses) {
     const { group } = singleTarget(addresses, "group");
     const { commits } = await idleGroup(context, group, "invalid");
-    return [topicInput([...commits.keys()].sort()), ...INPUTS];
+    return [topicInput([...commits.keys()].sort()), ...resetInputs("each")];
   },
 
   async draft(context, addresses, answers) {
@@ -40,25 +49,38 @@ export const offsetReset: KafkaEditKind = {
       detail: [aimText(aim), ...formatDetail(plan)],
       button: text("Reset Offsets"),
       review: { title: text("New offsets"), text: showReset(plan) },
-      async run(now, progress) {
-        const fresh = await idleGroup(now, id, "changed").catch((error: unknown) => {
-          throw notDone(error, text("The offsets of {0} were not reset.", shown(id)));
-        });
-        for (const move of moves)
-          if (committed(fresh, move) !== move.now)
-            throw new Failure({
-              code: "changed",
-              what: text("The offsets of {0} were not reset: they have changed in the meantime.", shown(id)),
-              fix: text("Start again to see a new plan."),
-            });
-        const outcome = await commitOffsets(now, fresh, moves, (done) =>
-          progress({ text: text("Resetting the offsets of {0}", shown(id)), fraction: done / moves.length }),
-        );
-        return { ...outcome, changed: [addressIn(now, "groups", id)] };
-      },
+      run: (now, progress) => applyMoves(now, id, moves, progress),
     };
   },
 };
+
+/**
+ * Commits the planned offsets, unless the group has members again or one of its offsets has moved since the plan.
+ * @param success replaces the summary if all of them were committed
+ */
+export async function applyMoves(
+  context: KafkaEditContext,
+  id: string,
+  moves: readonly Move[],
+  progress: (step: EditStep) => void,
+  success?: Text,
+): Promise<EditOutcome> {
+  const fresh = await idleGroup(context, id, "changed").catch((error: unknown) => {
+    throw notDone(error, text("The offsets of {0} were not reset.", shown(id)));
+  });
+  if (moves.some((move) => committed(fresh, move) !== move.now)) {
+    throw new Failure({
+      code: "changed",
+      what: text("The offsets of {0} were not reset: they have changed in the meantime.", shown(id)),
+      fix: text("Start again to see a new plan."),
+    });
+  }
+  const outcome = await commitOffsets(context, fresh, moves, (done) =>
+    progress({ text: text("Resetting the offsets of {0}", shown(id)), fraction: done / moves.length }),
+  );
+  const isComplete = !outcome.failed.length && !outcome.left.length;
+  return { ...outcome, ...(success && isComplete && { done: [success] }), changed: [addressIn(context, "groups", id)] };
+}
 
 const committed = ({ commits }: IdleGroup, { topic, partition }: { topic: string; partition: number }) =>
   commits.get(topic)?.get(partition);
@@ -90,7 +112,8 @@ const to =
   (answers: Answers): boolean =>
     answers.to === wanted;
 
-const INPUTS: readonly EditInput[] = [
+/** @param partitions whether the answers apply to one partition, or to each of several */
+export const resetInputs = (partitions: "one" | "each"): readonly EditInput[] => [
   {
     name: "to",
     type: "choice",
@@ -103,11 +126,21 @@ const INPUTS: readonly EditInput[] = [
       },
       { value: "latest", label: text("Latest"), detail: text("Only new records are read.") },
       { value: "time", label: text("Date and time"), detail: text("The first record at or after that time.") },
-      { value: "offset", label: text("Specific offset"), detail: text("The same offset in each partition.") },
+      {
+        value: "offset",
+        label: text("Specific offset"),
+        detail:
+          partitions === "one"
+            ? text("The offset of the next record to read.")
+            : text("The same offset in each partition."),
+      },
       {
         value: "shift",
         label: text("Shift by"),
-        detail: text("Moves forward or back by a number of offsets in each partition."),
+        detail:
+          partitions === "one"
+            ? text("Moves forward or back by a number of offsets.")
+            : text("Moves forward or back by a number of offsets in each partition."),
       },
     ],
   },
@@ -133,7 +166,8 @@ const INPUTS: readonly EditInput[] = [
   },
 ];
 
-function parseResetTo(answers: Answers): ResetTo {
+export function parseResetTo(answers: Answers): ResetTo {
+  const inputs = resetInputs("each");
   const wanted = typed(answers, "to");
   switch (wanted) {
     case "earliest":
@@ -146,9 +180,9 @@ function parseResetTo(answers: Answers): ResetTo {
       return { to: "time", at };
     }
     case "offset":
-      return { to: "offset", offset: BigInt(checked(answers, INPUTS, "offset")) };
+      return { to: "offset", offset: BigInt(checked(answers, inputs, "offset")) };
     case "shift":
-      return { to: "shift", by: BigInt(checked(answers, INPUTS, "by").replace("+", "")) };
+      return { to: "shift", by: BigInt(checked(answers, inputs, "by").replace("+", "")) };
     default:
       throw invalid(text("Choose where to reset the offsets to."));
   }

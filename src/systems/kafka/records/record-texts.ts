@@ -7,7 +7,7 @@ import { decodingText } from "../../../decoders/decoding-text";
 import { withoutCutCharacter } from "../../kit/document-part";
 import type { Header } from "../client/records/batch";
 import { writeBytes, writeJson } from "../documents/json";
-import type { Meanings } from "../records/record-decoder";
+import type { Meanings } from "./record-decoder";
 
 /** number of characters of a value in a row */
 const MAX_VALUE_LENGTH = 80;

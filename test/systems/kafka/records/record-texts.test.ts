@@ -8,7 +8,7 @@ import {
   keyLabel,
   keyNotes,
   meaningFacts,
-} from "../../../../src/systems/kafka/tree/record-texts";
+} from "../../../../src/systems/kafka/records/record-texts";
 import { facts } from "../../../support/session";
 
 const bytes = Buffer.from("ff08", "hex");

@@ -1,0 +1,178 @@
+// The edits of a group's offset in one partition. Their targets are the group and the partition, in this order.
+import type { Address } from "../../../../core/address";
+import { shown } from "../../../../core/bytes";
+import type { EditInput } from "../../../../core/contract/edit";
+import { knownLoss } from "../../../../core/edit-plan";
+import { Failure } from "../../../../core/failure";
+import { count, type Text, text } from "../../../../core/text";
+import { invalid, typed } from "../../../kit/edits";
+import { greater } from "../../client/offsets";
+import type { RecordEntry } from "../../client/records/log";
+import { type FirstRecord, findFirstRecord } from "../../records/first-record";
+import { excerpt } from "../../records/record-texts";
+import { type KafkaEditContext, type KafkaEditKind, singleTarget } from "../context";
+import { fetchPartitionOffsets, idleGroup } from "./commit-offsets";
+import { applyMoves, parseResetTo, resetInputs } from "./reset-offsets";
+import { type Move, nothingToDo, type PartitionOffsets, planReset, type ResetTo } from "./reset-plan";
+
+interface GroupPartition {
+  readonly group: string;
+  readonly topic: string;
+  readonly partition: number;
+}
+
+function parseTargets(addresses: readonly Address[]): GroupPartition {
+  const { group } = singleTarget(addresses.slice(0, 1), "group");
+  const { topic, partition } = singleTarget(addresses.slice(1), "partition");
+  return { group, topic, partition };
+}
+
+const formatName = ({ topic, partition }: GroupPartition): string => `${topic}/${partition}`;
+
+/** Rejects if the group has members. */
+async function readOffsets(context: KafkaEditContext, target: GroupPartition, aim: ResetTo): Promise<PartitionOffsets> {
+  const group = await idleGroup(context, target.group, "invalid");
+  const all = await context.look((cluster) => fetchPartitionOffsets(cluster, group, target.topic, aim));
+  const offsets = all.find(({ partition }) => partition === target.partition);
+  if (offsets) return offsets;
+  throw new Failure({ code: "notFound", what: text("There is no partition {0}.", formatName(target)) });
+}
+
+const describeMove = ({ now, then }: Move): Text =>
+  now === undefined
+    ? text("Offset {0} is committed. Other partitions are not changed.", count(then))
+    : text("The committed offset moves from {0} to {1}. Other partitions are not changed.", count(now), count(then));
+
+const OVERWRITES = text("The committed offset is overwritten, with its metadata.");
+
+const confirmMove = (target: GroupPartition, { then }: Move): Text =>
+  text("{0} continues at offset {1} of {2}.", shown(target.group), count(then), formatName(target));
+
+export const partitionReset: KafkaEditKind = {
+  async form(context, addresses) {
+    await idleGroup(context, parseTargets(addresses).group, "invalid");
+    return resetInputs("one");
+  },
+
+  async draft(context, addresses, answers) {
+    const target = parseTargets(addresses);
+    const aim = parseResetTo(answers);
+    const plan = planReset(aim, [await readOffsets(context, target, aim)]);
+    const [move] = plan.moves;
+    if (!move) throw nothingToDo(target.group, plan);
+    const { now, then, skipped, bounded } = move;
+    return {
+      question: text("Reset the offset of {0} in {1}?", shown(target.group), formatName(target)),
+      destroys: knownLoss(
+        ...(skipped ? [text("Unread records to skip: up to {0}.", count(skipped))] : []),
+        ...(now === undefined ? [] : [OVERWRITES]),
+      ),
+      sideEffects: [],
+      writes: [],
+      detail: [
+        describeMove(move),
+        ...(now !== undefined && now > then ? [text("Records to read again: up to {0}.", count(now - then))] : []),
+        ...(bounded ? [text("The requested offset is outside of the log, so the nearest one is used.")] : []),
+      ],
+      button: text("Reset Offset"),
+      run: (current, progress) => applyMoves(current, target.group, [move], progress, confirmMove(target, move)),
+    };
+  },
+};
+
+/** The record at the group's position, and its committed offset. Rejects if there is nothing to skip. */
+async function readNext(context: KafkaEditContext, target: GroupPartition): Promise<FirstRecord & { now: bigint }> {
+  const { now, start, end } = await readOffsets(context, target, { to: "latest" });
+  if (now === undefined) {
+    throw new Failure({
+      code: "invalid",
+      what: text(
+        "{0} has no committed offset in {1}, so its next record is unknown.",
+        shown(target.group),
+        formatName(target),
+      ),
+      fix: text("Use “Reset Offset…” instead."),
+    });
+  }
+  if (end !== undefined && now >= end) throw nothingToSkip(target);
+  return { now, ...(await context.look((cluster) => findFirstRecord(cluster, target, greater(now, start ?? now)))) };
+}
+
+const nothingToSkip = (target: GroupPartition): Failure =>
+  invalid(text("{0} has no unread record in {1}.", shown(target.group), formatName(target)));
+
+/** If aborted records come first, the next record depends on a setting that only the consumer knows. */
+const ISOLATION: EditInput = {
+  name: "isolation",
+  type: "choice",
+  label: text("The next record is aborted. What is the consumer's isolation.level?"),
+  options: [
+    {
+      value: "read_uncommitted",
+      label: { verbatim: "read_uncommitted" },
+      detail: text("It gets aborted records: the first of them is skipped."),
+    },
+    {
+      value: "read_committed",
+      label: { verbatim: "read_committed" },
+      detail: text("It does not get aborted records: the first record after them is skipped."),
+    },
+  ],
+};
+
+export const recordSkip: KafkaEditKind = {
+  async form(context, addresses) {
+    const { firstAborted } = await readNext(context, parseTargets(addresses));
+    return firstAborted ? [ISOLATION] : [];
+  },
+
+  async draft(context, addresses, answers) {
+    const target = parseTargets(addresses);
+    const { topic, partition, group } = target;
+    const { now, entry, firstAborted, aborted } = await readNext(context, target);
+    const skipped = typed(answers, "isolation") === "read_committed" ? entry : (firstAborted ?? entry);
+    if (!skipped) throw nothingToSkip(target);
+    const then = skipped.offset + 1n;
+    const move: Move = { topic, partition, now, then, bounded: false, skipped: 1n };
+    return {
+      question: text(
+        "Skip the record at offset {0} of {1} for {2}?",
+        count(skipped.offset),
+        formatName(target),
+        shown(group),
+      ),
+      destroys: knownLoss(
+        text("The group will not process this record. It stays in the topic."),
+        ...(firstAborted && skipped !== firstAborted ? [text("Aborted records before it: {0}.", count(aborted))] : []),
+        OVERWRITES,
+      ),
+      sideEffects: [],
+      writes: [],
+      detail: [
+        ...(await previewRecord(context, topic, skipped)),
+        ...(skipped.outcome === "unstable"
+          ? [text("The record is in or behind a transaction that is still open.")]
+          : []),
+        describeMove(move),
+      ],
+      button: text("Skip Record"),
+      run: (current, progress) => applyMoves(current, group, [move], progress, confirmMove(target, move)),
+    };
+  },
+};
+
+/** characters of the key and the value in the confirmation */
+const MAX_PREVIEW_LENGTH = 300;
+
+async function previewRecord(
+  { decoder, signal }: KafkaEditContext,
+  topic: string,
+  { record }: RecordEntry,
+): Promise<readonly Text[]> {
+  const meanings = await decoder.meanings(topic, record, signal);
+  const line = (label: Text, part: "key" | "value") => {
+    const bytes = record[part];
+    return text("{0}: {1}", label, bytes ? excerpt(bytes, MAX_PREVIEW_LENGTH, meanings[part]) : "null");
+  };
+  return [...(record.key ? [line(text("Key"), "key")] : []), line(text("Value"), "value")];
+}

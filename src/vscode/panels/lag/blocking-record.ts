@@ -1,0 +1,81 @@
+import { clip } from "../../../core/bytes";
+import type { NextRecord, Position } from "../../../core/contract/lag";
+import { formatReason } from "../../../core/failure";
+import { count, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { nextReadableOffset } from "../../../features/lag/facts";
+import type { GroupLag, PartitionLag } from "../../../features/lag/snapshot";
+import type { Section, Sentence } from "../../../webview/panel/protocol";
+import type { TableWriter } from "../table-writer";
+import type { RecordState } from "./next-records";
+import { PARTITION_ACTIONS, partitionRowId } from "./partition-table";
+
+/** Returns the record at a position, and starts reading it if necessary. See `NextRecords.get`. */
+export type GetRecord = (position: Position, version: string) => RecordState;
+
+/** Max partitions whose records are shown. “Open Next Record” is there for the others. */
+const MAX_RECORDS = 3;
+/** Max characters of a key, and of a value. The record's document has all. */
+const MAX_KEY_LENGTH = 300;
+const MAX_VALUE_LENGTH = 20_000;
+
+/**
+ * The records at which the partitions of a group are stalled. For a stopped group, only malformed ones are shown: its
+ * consumer may have crashed on them.
+ */
+export function blockingRecords(group: GroupLag, write: TableWriter, getRecord: GetRecord): readonly Section[] {
+  const inState = (state: string) => group.partitions.filter(({ verdict }) => verdict.state === state);
+  const stalled = inState("STALLED");
+  const worst = (stalled.length ? stalled : inState("STOPPED")).sort(largestLagFirst).slice(0, MAX_RECORDS);
+  return worst.flatMap(({ sample, verdict }) => {
+    const { topic, partition } = sample;
+    const offset = nextReadableOffset(sample);
+    // In a share group, any record after the position can be the one that is held up.
+    if (offset === undefined || group.sample.type === "share") return [];
+    const state = getRecord({ topic, partition, offset }, String(verdict.inputs.nextRecordAt ?? ""));
+    const record = state.is === "read" ? state.record : undefined;
+    if (!stalled.length && !record?.faults.length) return [];
+    const row = partitionRowId(group.sample.id, sample);
+    const name = `${topic}/${partition}@${record?.offset ?? offset}`;
+    const title = stalled.length ? text("Blocking Record {0}", name) : text("Next Record {0}", name);
+    const id = `record ${topic} ${partition}`;
+    if (record) return recordSections(record, { id, title, row }, write);
+    if (state.is === "read") return [];
+    const message = state.is === "failed" ? text("Not read: {0}", formatReason(state.failure)) : text("Loading…");
+    return [
+      write.sentences(id, title, [{ text: write.say(message), tone: state.is === "failed" ? "warning" : "muted" }]),
+    ];
+  });
+}
+
+const largestLagFirst = (one: PartitionLag, other: PartitionLag): number =>
+  Number((other.sample.lag ?? 0n) - (one.sample.lag ?? 0n));
+
+function recordSections(
+  record: NextRecord,
+  { id, title, row }: { readonly id: string; readonly title: Text; readonly row: string },
+  write: TableWriter,
+): readonly Section[] {
+  const { faults, obstacles, aborted, key, value, headers, format } = record;
+  const line = (message: Text, tone: Sentence["tone"]): Sentence => ({ text: write.say(message), tone });
+  const link = ({ id: action, label }: (typeof PARTITION_ACTIONS)[keyof typeof PARTITION_ACTIONS]): Sentence => ({
+    text: "",
+    link: { label: write.say(label), action, row },
+  });
+  return [
+    write.sentences(id, title, [
+      ...faults.map((fault) => line(text("Malformed: {0}", fault), "error")),
+      ...obstacles.map((obstacle) => line(text("Not decoded: {0}", obstacle), "warning")),
+      ...(aborted ? [line(text("Aborted records before it: {0}.", count(aborted)), "info")] : []),
+      link(PARTITION_ACTIONS.open),
+      link(PARTITION_ACTIONS.skip),
+    ]),
+    write.facts(`${id} facts`, [
+      [text("Time"), record.timestamp === undefined ? undefined : timestamp(record.timestamp)],
+      [text("Key"), key === undefined ? undefined : verbatim(clip(key.replace(/\n\s*/g, " "), MAX_KEY_LENGTH))],
+      [text("Headers"), headers === undefined ? undefined : verbatim(headers)],
+      [text("Format"), format],
+      [text("Value"), value === undefined ? verbatim("null") : value === "" ? text("empty") : undefined],
+    ]),
+    ...(value ? [write.code(`${id} value`, text("Value"), clip(value, MAX_VALUE_LENGTH))] : []),
+  ];
+}
