@@ -198,7 +198,7 @@ function menus(): Record<string, Entry[]> {
       ...systems.flatMap(systemPaletteItems),
     ],
     "view/title": [
-      // Without a profile these two are the buttons of the welcome view.
+      // Without a profile, the welcome view has the ways to add one.
       item("addProfile", `${inProfiles} && !${ID}.noProfiles`, "navigation@1"),
       item("lookOnLocalhost", `${inProfiles} && !${ID}.noProfiles`, "navigation@2"),
       item("addConnection", inProfiles, "0_add@1"),

@@ -80,7 +80,14 @@ describe("“Add Connection…” in the workbench", () => {
     await quickInput.says("Cluster Observer: Cluster Health");
     assert.ok(!(await quickInput.choices()).includes(title));
     await quickInput.cancel();
-    await (await workbench.view("Redis")).menu("local", "Watch Health");
+    const view = await workbench.view("Redis");
+    await view.menu("local", "Watch Health");
+    // An open palette does not list a command that becomes available later.
+    await eventually(
+      "the watch",
+      () => view.find(["local"]),
+      ({ description }) => description.includes("watched"),
+    );
     await workbench.runCommand(title);
     await quickInput.says("local › redis");
     await quickInput.cancel();
