@@ -26,3 +26,9 @@ export const EXPANDED_VIEWS = 3;
 /** The name of a connection within its profile: its own, or else the title of its system. */
 export const connectionLabel = ({ name, system }: Connection): string =>
   name === system ? (findSystem(system)?.title ?? name) : name;
+
+/** A path with the labels that its rows have in the tree. It is for display, and no longer part of an address. */
+export function labelPath(connection: Connection | undefined, path: readonly string[]): readonly string[] {
+  const label = findSystem(connection?.system ?? "")?.labelFirstSegment;
+  return path.map((segment, at) => (at === 0 && label ? label(segment) : segment));
+}

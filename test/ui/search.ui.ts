@@ -159,8 +159,8 @@ describe("searching in the workbench", () => {
     await workbench.quickInput.accept();
     // This Redis would count reading as a use, so that it is not done unasked.
     await panel.frame.getByText("Searched key names only. Searching").waitFor();
-    await panel.frame.getByRole("button", { name: "Continue: redis › 0" }).click();
-    const found = ["hdfs › data/shop/export/orders", "kafka › orders", "kafka › payments", "redis › 0"];
+    await panel.frame.getByRole("button", { name: "Continue: redis › db0" }).click();
+    const found = ["hdfs › data/shop/export/orders", "kafka › orders", "kafka › payments", "redis › db0"];
     const where = (rows: readonly (readonly string[])[]) => rows.map((row) => row[1]?.replace(/\/date=.*$/, "")).sort();
     await panel.has("the order in all places", (rows) => where(rows).join() === found.join());
     await eventually(

@@ -48,6 +48,8 @@ export interface System {
   readonly offers?: Offers;
   /** its own settings, in addition to those of its connections: `clusterObserver.<id>.<name>` */
   readonly settings?: readonly SystemSetting[];
+  /** The first segment of a path as titles and lists show it, if its row has another label: `db2` for `2`. */
+  labelFirstSegment?(segment: string): string;
   /** the edits of its nodes */
   readonly edits?: readonly Edit[];
   /** the title of the command that filters its view, which says what it filters */

@@ -40,6 +40,7 @@ export const redis: System = {
     { name: "delimiter", fallback: ":" },
     { name: "scanLimit", fallback: 200_000, range: [1_000, 100_000_000] },
   ],
+  labelFirstSegment: (segment) => (/^\d+$/.test(segment) ? `db${segment}` : segment),
   edits: EDITS_OF_REDIS,
   ...declareKeys(
     text("A key in database 0, or a database and key: 3/app:user:42. End it with * for all keys with this prefix."),

@@ -14,7 +14,7 @@ import { gapText } from "../../core/coverage";
 import { count, joinSentences, type Text, text, verbatim } from "../../core/text";
 import { BYTE_ORDER_MARK, csv, markedFields } from "../../observer/exports/csv";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
-import { findSystem, offering } from "../../systems/index";
+import { findSystem, labelPath, offering } from "../../systems/index";
 import type { Choices } from "../../webview/panel/protocol";
 import { localize, reader } from "../localize";
 import { copy, inform } from "../notifications";
@@ -124,7 +124,7 @@ export class Panels<S> implements Disposable {
     const profile = profiles.byId(connection.profile)?.name ?? connection.profile;
     const name = known && known.name !== known.system ? connection.connection : undefined;
     // The address of a prefix ends with an empty segment.
-    const below = shownPath(connection.path.filter(Boolean).slice(-1));
+    const below = shownPath(labelPath(known, connection.path).filter(Boolean).slice(-1));
     const system = name || below ? undefined : this.ambiguousSystem(connection);
     return [profile, name, system, below].filter(Boolean).join(" › ");
   }

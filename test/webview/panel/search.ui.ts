@@ -19,7 +19,7 @@ const search: SearchView = {
     },
     {
       id: "cluster://shop/redis/0",
-      label: "redis › 0",
+      label: "redis › db0",
       state: "searching",
       text: "Searched 119 names",
       progress: 0.4,
@@ -113,7 +113,7 @@ describe("the search of a panel", () => {
     assert.equal(await panel.page.locator("footer").count(), 0);
     await button("Searched 0 of 2 locations").click();
     await panel.page.getByText("Searched 119 names").waitFor();
-    assert.deepEqual(await listed(), ["kafka › topics/orders", "redis › 0"]);
+    assert.deepEqual(await listed(), ["kafka › topics/orders", "redis › db0"]);
   });
 
   it("highlights the searched text in cells and across the tokens of JSON, as text", async () => {

@@ -1,4 +1,4 @@
-import { type Address, shownPath } from "../../../core/address";
+import { type Address, formatAddress } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { SearchHit } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
@@ -67,12 +67,20 @@ function explainNoRows(locations: LocationsSnapshot["locations"]): Text {
   return live.some(({ searched }) => searched.length) ? text("Waiting for records…") : text("Waiting for messages…");
 }
 
-export async function searchTable(snapshot: LocationsSnapshot, { reader, choices }: RowView): Promise<Table> {
+/** @param formatPath writes the path of a location for the user */
+export async function searchTable(
+  snapshot: LocationsSnapshot,
+  { reader, choices, connection }: RowView,
+  formatPath: (address: Address) => string,
+): Promise<Table> {
   const write = new TableWriter(reader);
   const { hits, takenAt, locations, wanted } = snapshot;
   const { fields = [] } = choices.search ?? {};
+  /** The topic of a record, the folder of everything else. */
+  const locationName = ({ address, item }: SearchHit) =>
+    String(item.facts.get("topic") ?? (formatPath({ ...address, path: address.path.slice(0, -1) }) || "/"));
   const formatLocation = (hit: SearchHit) => `${hit.address.connection} › ${locationName(hit)}`;
-  const onlyLocation = locations.length === 1 ? locations[0]?.address : undefined;
+  const isOwnLocation = locations.every(({ address }) => formatAddress(address) === formatAddress(connection));
   const highlight = compileHighlight(wanted);
   const rows: Row[] = [];
   const slice = new TimeSlice();
@@ -88,7 +96,7 @@ export async function searchTable(snapshot: LocationsSnapshot, { reader, choices
         : [],
     takenAt,
     summary: write.say(summarizeHits(snapshot)),
-    search: await searchView(snapshot, write),
+    search: await searchView(snapshot, write, formatPath),
     missing: locations.flatMap(({ searched }) =>
       searched.flatMap(({ what, problem }) =>
         problem ? [{ text: write.say(text("{0}: {1}", what, problem)), tone: "warning" as const }] : [],
@@ -99,7 +107,7 @@ export async function searchTable(snapshot: LocationsSnapshot, { reader, choices
   async function buildRow(hit: SearchHit, write: TableWriter, fields: readonly string[]): Promise<Row> {
     const { item, time: at, outcome } = hit;
     const { key, value, jsonError } = await readParts(item);
-    const where = onlyLocation ? nameWithin(onlyLocation, hit) : formatLocation(hit);
+    const where = !isOwnLocation ? formatLocation(hit) : isNamedInTitle(connection, hit) ? "" : locationName(hit);
     const shownValue = item.value ? formatCell(item.text("value") ?? value) : undefined;
     const warning = jsonError ? write.say(jsonError) : undefined;
     const offset = String(item.facts.get("offset") ?? "");
@@ -160,16 +168,9 @@ export function matchedLine({ item, found }: SearchHit, wanted: LocationsSnapsho
   return (from > begin ? "…" : "") + formatCell(line.replace(/^\p{Cs}|\p{Cs}$/gu, ""));
 }
 
-/** The topic of a record, the folder of everything else. */
-function locationName({ address, item }: SearchHit): string {
-  return String(item.facts.get("topic") ?? (shownPath(address.path.slice(0, -1)) || "/"));
-}
-
-/** Like `locationName`, but empty for the topic or channel that the whole panel shows. */
-function nameWithin({ path }: Address, hit: SearchHit): string {
-  const { facts } = hit.item;
-  const isSameTopic = hit.address.path.slice(0, -2).every((segment, at) => segment === path[at]);
-  return (facts.has("topic") ? isSameTopic : facts.size > 0) ? "" : locationName(hit);
+/** Whether a hit is from the topic or channel that the panel at this address shows as a whole. */
+function isNamedInTitle({ path }: Address, { address, item: { facts } }: SearchHit): boolean {
+  return facts.has("topic") ? address.path.slice(0, -2).every((segment, at) => segment === path[at]) : facts.size > 0;
 }
 
 /** The match instead of the value, if it is far behind the beginning. */

@@ -2,6 +2,7 @@ import { l10n, type QuickPickItem, window } from "vscode";
 import { type Address, formatAddress, shownPath } from "../../../core/address";
 import { text } from "../../../core/text";
 import { profileLocations } from "../../../observer/search/profile-locations";
+import { labelPath } from "../../../systems/index";
 import { pickConnection } from "../../commands/command";
 import { askLocation } from "../../commands/go-to";
 import { escapeMarkup } from "../../escape-markup";
@@ -25,7 +26,9 @@ export async function chooseLocations(
   const all = new Map([...connections, ...named, ...chosen].map((address) => [formatAddress(address), address]));
   const items: LocationItem[] = [...all].map(([id, address]) => ({
     label: escapeMarkup(address.connection),
-    description: escapeMarkup(shownPath(address.path) || l10n.t("everything")),
+    description: escapeMarkup(
+      shownPath(labelPath(services.observer.connection(address), address.path)) || l10n.t("everything"),
+    ),
     picked: ticked.has(id),
     address,
   }));

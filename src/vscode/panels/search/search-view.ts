@@ -1,4 +1,4 @@
-import { formatAddress, shownPath } from "../../../core/address";
+import { type Address, formatAddress } from "../../../core/address";
 import type { Coverage } from "../../../core/contract/coverage";
 import type { SearchHit, SearchRequest } from "../../../core/contract/search";
 import { coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
@@ -62,6 +62,7 @@ export function exportCoverage({ hits, locations, order }: LocationsSnapshot): C
 export async function searchView(
   { locations, hits, hidden, order, wanted }: LocationsSnapshot,
   write: TableWriter,
+  formatPath: (address: Address) => string,
 ): Promise<SearchView> {
   const sum = (of: "records" | "bytes" | "spent") => locations.reduce((all, location) => all + location[of], 0);
   const seconds = Math.max(...locations.map(({ spent }) => spent)) / 1_000;
@@ -78,7 +79,7 @@ export async function searchView(
       for (const { from, to, of = 0n } of searched) [read, all] = [read + to - from, all + of];
       // The summary has the limit of a single location, and the strip below it has the failure.
       const reason = locations.length === 1 ? location.why : locationWarning(location, order);
-      const path = shownPath(address.path);
+      const path = formatPath(address);
       return {
         id: formatAddress(address),
         label: path ? `${address.connection} › ${path}` : address.connection,

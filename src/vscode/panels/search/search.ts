@@ -8,7 +8,7 @@ import { search as feature } from "../../../features/features";
 import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/running-search";
 import { exportedHits } from "../../../observer/exports/hit-export";
-import { findSystem, offering } from "../../../systems/index";
+import { findSystem, labelPath, offering } from "../../../systems/index";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Command, pickProfile, type Target } from "../../commands/command";
 import { copyValueAt } from "../../commands/copy-value";
@@ -125,7 +125,10 @@ function searchPanel(
         ...options,
         notify: (failure) => notify(address, failure),
       }),
-    table: searchTable,
+    table: (snapshot, view) =>
+      searchTable(snapshot, view, (address) =>
+        shownPath(labelPath(services.observer.connection(address), address.path)),
+      ),
     details: (snapshot, id, { reader }) => {
       const hit = find(snapshot, id);
       return hit && hitDetails(hit, reader, snapshot.wanted);

@@ -33,16 +33,18 @@ function snapshot(
   return { takenAt: 0, hits, hidden: 0, locations: [{ ...location, ...read, ...more }] };
 }
 
-const table = (shown: LocationsSnapshot) => searchTable(shown, { reader: english(), connection: TOPIC, choices });
+const table = (shown: LocationsSnapshot, connection = TOPIC) =>
+  searchTable(shown, { reader: english(), connection, choices }, ({ path }) => path.join("/"));
 
 describe("the table of a search", () => {
   it("has the partition and offset of a record, and its topic only if the panel may show others", async () => {
-    const position = async (address: Address) => {
-      const cells = (await table(snapshot([record(1042)], { address }))).rows[0]?.cells;
+    const position = async (address: Address, panel = address) => {
+      const cells = (await table(snapshot([record(1042)], { address }), panel)).rows[0]?.cells;
       return [cells?.place, cells?.partition, cells?.offset];
     };
     assert.deepEqual(await position(TOPIC), ["", "2", "1042"]);
     assert.deepEqual(await position(at("groups", "orders")), ["orders", "2", "1042"]);
+    assert.deepEqual(await position(TOPIC, at("topics", "payments")), ["kafka › orders", "2", "1042"]);
   });
 
   it("states its limit once", async () => {
