@@ -148,7 +148,7 @@ class ProfileCheck {
   private granted(access: unknown): Access {
     if (access !== "edit") return "observe";
     if (this.origin === "user") return access;
-    this.problem("access", text("can be “edit” only in your own user settings: other profiles are observe-only"));
+    this.problem("access", text("can be “edit” only in your own user settings: other profiles are read-only"));
     return "observe";
   }
 

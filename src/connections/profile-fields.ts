@@ -147,7 +147,7 @@ export const PROFILE_QUESTIONS: readonly ProfileQuestion[] = [
     prompt: text("Select an access level"),
     choices: [
       {
-        label: text("Observe only"),
+        label: text("Read-only"),
         detail: text("Nothing can be changed on the servers"),
         values: { access: "observe" },
       },

@@ -218,9 +218,9 @@ describe("locks", () => {
       assert.equal(await client.exists(name), 1);
     });
 
-    it("stay if the profile has become observe-only while the confirmation was open", async () => {
+    it("stay if the profile has become read-only while the confirmation was open", async () => {
       const [error = ""] = await release(() => configure([name], "observe"));
-      assert.match(error, /^The profile editing is observe-only/);
+      assert.match(error, /^The profile editing is read-only/);
       assert.equal(await client.exists(name), 1);
     });
   });

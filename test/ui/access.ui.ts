@@ -12,7 +12,7 @@ import type { TreeView } from "../workbench/tree-view";
 
 const DB = 12;
 
-// The user types into a value of an observe-only profile, then allows editing, with auto-save switched on.
+// The user types into a value of a read-only profile, then allows editing, with auto-save switched on.
 describe("from observing to editing in the workbench", () => {
   const { redis } = servers();
   const client: Redis = writer(redis, DB);
@@ -50,7 +50,7 @@ describe("from observing to editing in the workbench", () => {
   };
   const dirty = () => workbench.page.locator(".tabs-container .tab.active.dirty").count();
 
-  it("says that the profile only observes, and lets it edit what is open", async () => {
+  it("says that the profile is read-only, and lets it edit what is open", async () => {
     await view.expand("shop", `db${DB}`);
     await workbench.openDocument(view, ["shop", `db${DB}`, "greeting"]);
     await workbench.editorText("hello");
@@ -58,17 +58,17 @@ describe("from observing to editing in the workbench", () => {
     await workbench.page.keyboard.press("x");
     const message = workbench.page.locator(".monaco-editor-overlaymessage");
     await message.waitFor();
-    assert.match((await message.allInnerTexts()).join(), /This profile is observe-only/);
-    assert.match((await workbench.statusBar()).join(), /Observe-Only Profile/);
+    assert.match((await message.allInnerTexts()).join(), /This profile is read-only/);
+    assert.match((await workbench.statusBar()).join(), /Read-Only Profile/);
     await workbench.picture("access-observes");
     await message.getByText("Allow Editing…").click();
     assert.match(await workbench.dialog("Allow Editing"), /Allow editing in the profile “shop”\?/);
     const status = async () => (await workbench.statusBar()).join();
-    await eventually("the status bar to follow", status, (text) => !text.includes("Observe-Only Profile"));
+    await eventually("the status bar to follow", status, (text) => !text.includes("Read-Only Profile"));
     // The editor becomes writable a moment later, which it does not show.
     const isDirty = async () => (await dirty()) === 1;
     await repeatUntil("typing into the value", () => rewrite("hello world"), isDirty);
-    assert.doesNotMatch((await workbench.statusBar()).join(), /Observe-Only Profile|Read-Only/);
+    assert.doesNotMatch((await workbench.statusBar()).join(), /Read-Only/);
   });
 
   it("leaves saving to the person where auto-save is on, and says so once", async () => {

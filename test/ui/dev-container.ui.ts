@@ -34,7 +34,7 @@ describe("the settings of a dev container", () => {
     const described = (await view.rows())
       .filter(({ level }) => level === 1)
       .map((row) => `${row.label}: ${row.description}`);
-    assert.deepEqual(described.slice(0, 2), ["prod: editable · production", "theirs: observe only · from the machine"]);
+    assert.deepEqual(described.slice(0, 2), ["prod: editable · production", "theirs: read-only · from the machine"]);
     assert.ok(described.some((line) => /^prod: name “prod” is already the name of another profile/.test(line)));
     await workbench.picture("dev-container-profiles");
   });

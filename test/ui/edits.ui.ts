@@ -94,7 +94,7 @@ describe("edits in the workbench", () => {
     await workbench.quickInput.answer("报告 100%");
     const said = await workbench.dialog("Create Directory");
     assert.match(said, /Create the directory \/exports\/报告 100%\?/);
-    assert.match(said, /Profile shop, hdfs\./);
+    assert.match(said, /shop › HDFS/);
     await workbench.quickInput.answer("shop");
     await view.find(["shop", TOP, "报告 100%"]);
     assert.match(await dfs("-ls", `/${TOP}`), /报告 100%/);
@@ -108,7 +108,7 @@ describe("edits in the workbench", () => {
     await quickInput.pick("returns.csv", "returns.csv");
     const tab = page.locator('.tabs-container .tab[data-resource-name="returns.csv"]');
     await tab.dragTo(await view.row("shop", TOP));
-    assert.match(await workbench.dialog("Upload"), /returns\.csv \(4 B\) to \/exports\?[\s\S]*Profile shop, hdfs\./);
+    assert.match(await workbench.dialog("Upload"), /returns\.csv \(4 B\) to \/exports\?[\s\S]*shop › HDFS/);
     await quickInput.answer("shop");
     await view.find(["shop", TOP, "returns.csv"]);
     assert.equal(await dfs("-cat", `/${TOP}/returns.csv`), "3,4\n");

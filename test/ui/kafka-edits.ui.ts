@@ -87,7 +87,7 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.quickInput.asks("New Topic: Settings (4/4)");
     await workbench.quickInput.answer("cleanup.policy=compact");
     const said = await workbench.dialog("Create");
-    assert.match(said, /Create the topic edits\.ui-new\?[\s\S]*cleanup\.policy=compact[\s\S]*Profile shop, kafka\./);
+    assert.match(said, /Create the topic edits\.ui-new\?[\s\S]*cleanup\.policy=compact[\s\S]*shop › Kafka/);
     await workbench.quickInput.answer("shop");
     await view.find(["shop", "Topics", NEW]);
     await workbench.picture("kafka-edits-created");
@@ -152,14 +152,14 @@ describe("edits of Kafka in the workbench", () => {
     const question = `Reset the offset of ${GROUP} in 1 partition?`;
     await workbench.quickInput.asks(question);
     const plan = await workbench.editorText("NEW-OFFSET");
-    assert.match(plan, /in 1 partition\?\nProfile shop, kafka\.\n[\s\S]*edits\.ui-orders\s+1\s+2\s+0\s+-2/);
+    assert.match(plan, /in 1 partition\?\nshop › Kafka\n[\s\S]*edits\.ui-orders\s+1\s+2\s+0\s+-2/);
     // Reading the review takes time, so the question must stay open.
     const lines = workbench.page.locator(".monaco-editor .view-lines").first();
     await lines.click({ position: { x: 200, y: 300 } });
     await workbench.picture("kafka-edits-review");
     await workbench.quickInput.asks(question);
     await workbench.quickInput.pick("Continue…");
-    assert.match(await workbench.dialog("Reset Offsets"), /offsets to overwrite[\s\S]*Profile shop, kafka\./);
+    assert.match(await workbench.dialog("Reset Offsets"), /offsets to overwrite[\s\S]*shop › Kafka/);
     await workbench.quickInput.answer("shop");
     await eventually(
       "the offset to be reset",

@@ -192,7 +192,7 @@ describe("locks in the workbench", () => {
     await panel.open("shop:lock:checkout");
     await panel.press("Release…");
     const said = await workbench.dialog("Release");
-    assert.match(said, /Release shop:lock:checkout\?.*Profile shop, redis\./s);
+    assert.match(said, /Release shop:lock:checkout\?.*shop › Redis/s);
     assert.match(said, /deletes shop:lock:checkout if it still holds exactly/);
     await workbench.quickInput.answer("shopp");
     await workbench.quickInput.message("The profile name does not match.");
@@ -210,10 +210,7 @@ describe("locks in the workbench", () => {
     await workbench.quickInput.answer("10 s");
     await workbench.quickInput.message("a lock is never shortened");
     await workbench.quickInput.answer("5 h");
-    assert.match(
-      await workbench.dialog("Extend"),
-      /Extend shop:lock:stocktaking to 5 h from now\?.*Profile shop, redis\./s,
-    );
+    assert.match(await workbench.dialog("Extend"), /Extend shop:lock:stocktaking to 5 h from now\?.*shop › Redis/s);
     await workbench.quickInput.answer("shop");
     await panel.says(/extended/);
     assert.ok((await holders.leftAtShop("shop:lock:stocktaking")) > 4 * 3_600_000);

@@ -50,9 +50,9 @@ describe("profiles in the workbench", () => {
     await quickInput.accept();
     await says(/needs a letter or a digit/);
     await quickInput.answer("staging");
-    await quickInput.pick("Observe only");
+    await quickInput.pick("Read-only");
     await quickInput.press("Back");
-    await quickInput.pick("Observe only");
+    await quickInput.pick("Read-only");
     await quickInput.pick("Green");
     await quickInput.pick("HDFS");
     await quickInput.asks("Add Profile: HDFS › URL");
@@ -85,7 +85,7 @@ describe("profiles in the workbench", () => {
     const { quickInput } = workbench;
     await quickInput.asks("Add Profile");
     await quickInput.answer("dead");
-    await quickInput.pick("Observe only");
+    await quickInput.pick("Read-only");
     await quickInput.pick("Red, and marked as production with a lock");
     await quickInput.pick("HDFS");
     await quickInput.asks("Add Profile: HDFS › URL");

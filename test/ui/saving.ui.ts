@@ -61,7 +61,7 @@ describe("saving and deleting in the workbench", () => {
     await rewrite("mine");
     assert.equal(await workbench.editorText("hello"), "hello");
     assert.equal(await dirty(), 0);
-    assert.match((await workbench.statusBar()).join(), /Observe-Only Profile/);
+    assert.match((await workbench.statusBar()).join(), /Read-Only Profile/);
     await workbench.picture("saving-read-only");
     // The document of the other profile has the same title. Close this one, so that the text does not go into it.
     await workbench.runCommand("View: Close All Editors");
@@ -80,7 +80,7 @@ describe("saving and deleting in the workbench", () => {
     await save();
     const said = await workbench.dialog("Save");
     assert.match(said, /Save note:1\?/);
-    assert.match(said, /Profile shop, redis\./);
+    assert.match(said, /shop › Redis/);
     await eventually(
       "the value to be written",
       () => client.get("note:1"),
@@ -197,7 +197,7 @@ describe("saving and deleting in the workbench", () => {
     await workbench.quickInput.answer("tmp:[ab]");
     assert.match(
       await workbench.editorText("tmp:a"),
-      /^Delete the 2 keys that match tmp:\[ab\]\?\nProfile shop, redis\.\n *\ntmp:a\ntmp:b\n?$/,
+      /^Delete the 2 keys that match tmp:\[ab\]\?\nshop › Redis\n *\ntmp:a\ntmp:b\n?$/,
     );
     await workbench.picture("saving-review");
     await workbench.quickInput.asks("Delete the 2 keys that match tmp:[ab]?");

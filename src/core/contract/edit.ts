@@ -37,7 +37,7 @@ export interface Edit {
 }
 
 /**
- * The edits of one connection. An observe-only profile has only the edits that read: for any other, `form` and `plan`
+ * The edits of one connection. A read-only profile has only the edits that read: for any other, `form` and `plan`
  * reject with a failure "forbidden", and the client refuses to send its requests.
  */
 export interface EditSource {

@@ -212,7 +212,7 @@ export interface Session {
   readonly entries?: EntrySource;
   /** decodes its values, including those of `readValue` */
   readonly decoder?: ValueDecoder;
-  /** edits; in an observe-only profile, all but those that only read are refused */
+  /** edits; in a read-only profile, all but those that only read are refused */
   readonly edits?: EditSource;
   close(): Promise<void>;
 }

@@ -179,7 +179,7 @@ function assertMayEdit(access: Access, system: string): void {
   if (access === "edit") return;
   throw new Failure({
     code: "forbidden",
-    what: text("Nothing was sent to {0}: this profile is observe-only.", system),
+    what: text("Nothing was sent to {0}: this profile is read-only.", system),
     fix: text("Set “access” to “edit” in the profile to make changes."),
   });
 }

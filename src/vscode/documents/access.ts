@@ -48,7 +48,7 @@ export class DocumentAccess implements Disposable {
 
   private register(): Disposable {
     const message = new MarkdownString(
-      l10n.t("This profile is observe-only: nothing can be changed here. [Allow Editing…]({0})", `command:${ALLOW}`),
+      l10n.t("This profile is read-only: nothing can be changed here. [Allow Editing…]({0})", `command:${ALLOW}`),
     );
     message.isTrusted = { enabledCommands: [ALLOW] };
     const isReadonly = this.editing.size === 0 && message;
@@ -92,7 +92,7 @@ export class DocumentAccess implements Disposable {
       status.hide();
       return;
     }
-    status.text = `$(lock) ${isObserved ? l10n.t("Observe-Only Profile") : l10n.t("Read-Only")}`;
+    status.text = `$(lock) ${isObserved ? l10n.t("Read-Only Profile") : l10n.t("Read-Only")}`;
     status.command = isObserved ? ALLOW : undefined;
     status.tooltip = isObserved
       ? escapeMarkup(observedWords(profile))
@@ -107,8 +107,8 @@ export class DocumentAccess implements Disposable {
 
 const observedWords = ({ name, origin }: Profile): string =>
   origin === "user"
-    ? l10n.t("The profile “{0}” is observe-only: nothing can be changed here. Click to allow editing.", name)
-    : l10n.t("The profile “{0}” is not from your own settings, so it is always observe-only.", name);
+    ? l10n.t("The profile “{0}” is read-only: nothing can be changed here. Click to allow editing.", name)
+    : l10n.t("The profile “{0}” is not from your own settings, so it is always read-only.", name);
 
 const editingIn = (profiles: readonly Profile[]): ReadonlySet<string> =>
   new Set(profiles.filter(({ access }) => access === "edit").map(({ id }) => id));

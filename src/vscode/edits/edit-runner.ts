@@ -17,6 +17,7 @@ import { Failure, isFailure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 import { type Answer, askAll } from "../../observer/edits/ask";
 import { formatReport, formatSummary } from "../../observer/edits/outcome";
+import { connectionLabel } from "../../systems/index";
 import { RecentCache } from "../../systems/kit/recent-cache";
 import { toUri } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
@@ -146,7 +147,7 @@ export class EditRunner {
     const connection = this.connection(at, edit);
     const profile = this.services.profiles.byId(connection.profile.id);
     if (!profile) throw observeOnly(connection.profile.name);
-    const where = text("Profile {0}, {1}.", verbatim(profile.name), verbatim(connection.name));
+    const where = verbatim(`${profile.name} › ${connectionLabel(connection)}`);
     if (plan.review && !(await this.reviewed(plan.question, where, plan.review))) return false;
     return confirmEdit({
       // Reading changes nothing, so it needs no production warning.
@@ -228,7 +229,7 @@ const profileChanged = (profile: string): Failure =>
 const observeOnly = (profile: string): Failure =>
   new Failure({
     code: "forbidden",
-    what: text("The profile {0} is observe-only.", verbatim(profile)),
+    what: text("The profile {0} is read-only.", verbatim(profile)),
     fix: text("Run “Allow Editing…” from the Command Palette to make changes."),
   });
 

@@ -161,7 +161,7 @@ function profileItem(profile: Profile): TreeItem {
     profile.color && new ThemeColor(`charts.${profile.color}`),
   );
   item.description = [
-    profile.access === "edit" ? l10n.t("editable") : l10n.t("observe only"),
+    profile.access === "edit" ? l10n.t("editable") : l10n.t("read-only"),
     profile.production ? l10n.t("production") : "",
     profile.origin === "workspace" ? l10n.t("from the workspace") : "",
     profile.origin === "machine" ? l10n.t("from the machine") : "",

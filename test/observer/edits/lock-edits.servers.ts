@@ -90,7 +90,7 @@ describe("the edits of a lock", () => {
       assert.ok((await client.pttl("job")) <= HOUR_MS);
     });
 
-    it(`do not ${id} it in an observe-only profile`, async () => {
+    it(`do not ${id} it in a read-only profile`, async () => {
       const edit = await editLock(watching, id, "observe");
       await assert.rejects(edit.form(), { code: "forbidden" });
       await assert.rejects(edit.plan("2h"), { code: "forbidden" });

@@ -39,7 +39,7 @@ export function sentSuite(system: System, fixture: () => Fixture, visit: () => V
   );
 
   check(
-    "lists only requests that an observe-only profile allows",
+    "lists only requests that a read-only profile allows",
     (calls) => {
       const allowed = system.allowed.flatMap(({ when, names }) => (when?.includes(MAY_EDIT) ? [] : [...names]));
       // WebHDFS operations are logged without their HTTP method.

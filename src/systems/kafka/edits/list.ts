@@ -106,7 +106,7 @@ export type Permit = ReadonlySet<ApiName>;
 
 export const NOTHING: Permit = new Set<ApiName>();
 
-/** Permits one kind of request for one edit. Throws a failure "forbidden" if the profile is observe-only. */
+/** Permits one kind of request for one edit. Throws a failure "forbidden" if the profile is read-only. */
 export function permitFor(access: Access, api: EditApi): Permit {
   if (access === "edit") return new Set<ApiName>([api]);
   throw notAllowed("Kafka", api);

@@ -223,5 +223,5 @@ const notOffered = (): Failure =>
   new Failure({
     code: "forbidden",
     what: text("This action is not currently available for this lock."),
-    why: text("It has changed in the meantime, or the profile is observe-only."),
+    why: text("It has changed in the meantime, or the profile is read-only."),
   });

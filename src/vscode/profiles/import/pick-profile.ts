@@ -19,7 +19,7 @@ export async function pickProfileName(profiles: Profiles): Promise<string | unde
   const taken = new Set(entries.map(({ name }) => profileId(String(name))));
   const folder = profileId(workspace.workspaceFolders?.[0]?.name ?? "").slice(0, MAX_NAME_LENGTH);
   const name = freeName(/[\p{L}\p{N}]/u.test(folder) ? folder : "imported", taken);
-  const access = { observe: l10n.t("Observe only"), edit: l10n.t("Allow editing") };
+  const access = { observe: l10n.t("Read-only"), edit: l10n.t("Allow editing") };
   const items = [
     { name, label: l10n.t("New profile “{0}”", name), description: access.observe },
     ...profiles.all

@@ -259,7 +259,7 @@ describe("producing from a document", () => {
     assert.equal(hexOf((await produce(topicAt("msgpack"), document)).value), "81a16101");
   });
 
-  it("asks for the registry instead of writing plain JSON, and refuses an observe-only profile", async () => {
+  it("asks for the registry instead of writing plain JSON, and refuses a read-only profile", async () => {
     const blind = await Editor.open({ brokers: kafka.brokers });
     const observer = await Editor.open({ brokers: kafka.brokers }, { access: "observe" });
     try {
