@@ -10,7 +10,7 @@ import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { HealthPanel } from "./health-panel";
 
-const AVAILABLE = "Available, tolerates 0 failures";
+const AVAILABLE = "Available, single node";
 const FULL = "Unavailable: Redis is out of memory and refuses writes";
 
 describe("Cluster Health", () => {
@@ -56,15 +56,20 @@ describe("Cluster Health", () => {
     await eventually("silence", foreignCommands, (count) => count === 0);
   }
 
-  it("has one line on an expanded connection, and polls only while it is expanded", async () => {
+  it("shows its health on an expanded connection only if it is bad, and polls only while it is expanded", async () => {
     const view = await workbench.view("Redis");
     await view.expand("mine › cache");
-    await inTree("Redis", AVAILABLE);
+    const profiles = await workbench.view("Profiles");
+    const inProfiles = () => profiles.find(["mine", "cache"]);
+    await eventually("the first verdict", inProfiles, ({ accessible }) => accessible.endsWith(AVAILABLE));
+    for (const { description } of [await inProfiles(), await view.find(["mine › cache"])])
+      assert.equal(description, new URL(redis.url).host);
     await setMaxMemory("1");
     assert.match(await redisCli(redis, ["SET", "a", "b"]), /^OOM/);
     await inTree("Redis", FULL);
     await inTree("Profiles", FULL);
     await workbench.page.locator(".activitybar .badge-content").getByText("1", { exact: true }).waitFor();
+    await workbench.picture("health-sidebar");
     await view.collapse("mine › cache");
     await fallsSilent();
   });

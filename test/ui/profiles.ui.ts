@@ -72,9 +72,8 @@ describe("profiles in the workbench", () => {
     await files.expand("staging");
     await eventually(
       "the connection to be shown",
-      async () => (await view.find(["staging", "HDFS"])).description,
-      // "connected" is shown only until the first verdict.
-      (said) => /^Available, .* · localhost:\d+$/.test(said),
+      () => view.find(["staging", "HDFS"]),
+      ({ description, accessible }) => /^localhost:\d+$/.test(description) && / · Available, /.test(accessible),
     );
     await workbench.picture("profiles");
   });

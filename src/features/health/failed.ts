@@ -9,6 +9,7 @@ export function healthAfter(failure: Failure, takenAt: number): Health {
   const isUnavailable = failure.outage;
   const state = isUnavailable ? "unavailable" : "unknown";
   const rule = isUnavailable ? "not-serving" : isUnreachable(failure) ? "unreachable" : "connection-failed";
+  const summary = summarizeFailure(failure);
   return {
     takenAt,
     state,
@@ -16,7 +17,9 @@ export function healthAfter(failure: Failure, takenAt: number): Health {
     tolerates: isUnavailable ? 0 : undefined,
     critical: [],
     isCriticalComplete: false,
-    summary: summarizeFailure(failure),
+    summary,
+    headline: summary,
+    isSingleNode: false,
     nodes: [],
     quorums: [],
     findings: [{ rule, severity: isUnavailable ? "error" : "warning", text: reason, fix }],

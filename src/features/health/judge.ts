@@ -20,6 +20,7 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
   const nodes = sample.nodes.map((node) => ({ ...node, stops: pickSubjects(tolerance.stops.get(node.id)) }));
   const critical = nodes.filter(({ stops }) => stops.total > 0).map(({ id }) => id);
   const hasUnnamed = tolerance.stops.size > critical.length;
+  const isSingleNode = nodes.length === 1 && !hasUnnamed && !sample.missing.some(({ hides }) => hides);
   return {
     takenAt: sample.takenAt,
     state,
@@ -28,6 +29,8 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
     critical,
     isCriticalComplete: !hasUnnamed && !tolerance.hasUncertainRisk && !sample.missing.some(({ hides }) => hides),
     summary: summarize({ state, tolerates, findings }, tolerance, sample),
+    headline: summarize({ state, tolerates, findings }, tolerance, sample, isSingleNode),
+    isSingleNode,
     nodes,
     quorums: sample.quorums,
     findings,

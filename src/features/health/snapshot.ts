@@ -22,6 +22,10 @@ export interface Health extends Pick<HealthSample, "takenAt" | "quorums" | "miss
   readonly isCriticalComplete: boolean;
   /** "Degraded: broker 3 is down; the next failure stops writes to orders" */
   readonly summary: Text;
+  /** `summary` for the views, which says "single node" where the API says "tolerates 0 failures" */
+  readonly headline: Text;
+  /** true: the whole system is known to be one node, so its failure tolerance says nothing */
+  readonly isSingleNode: boolean;
   readonly nodes: readonly NodeHealth[];
   /** the most severe first */
   readonly findings: readonly Finding[];

@@ -17,7 +17,9 @@ export function summarize(
   { state, tolerates, findings }: Pick<Health, "state" | "tolerates" | "findings">,
   tolerance: Tolerance,
   sample: HealthSample,
+  saysSingleNode = false,
 ): Text {
+  const redundancy = saysSingleNode ? text("single node") : toleranceText(tolerates);
   switch (state) {
     case "unavailable": {
       const unmet = firstSubject(tolerance.unmet);
@@ -26,14 +28,14 @@ export function summarize(
     }
     case "degraded": {
       const cause = describeCause(findings, state) ?? "";
-      const atRisk = tolerates === 0 && firstSubject(tolerance.atRisk);
+      const atRisk = tolerates === 0 && !saysSingleNode && firstSubject(tolerance.atRisk);
       if (atRisk) return text("Degraded: {0}; the next failure stops {1}", cause, atRisk);
-      return text("Degraded: {0}; {1}", cause, toleranceText(tolerates));
+      return text("Degraded: {0}; {1}", cause, redundancy);
     }
     case "unknown":
       return text("Unknown: {0}", unknownCause(sample, findings));
     case "available": {
-      const line = text("Available, {0}", toleranceText(tolerates));
+      const line = text("Available, {0}", redundancy);
       const doubt = describeCause(findings, "unconfirmed") ?? unknownNodes(sample);
       return doubt ? text("{0}; {1}", line, doubt) : line;
     }

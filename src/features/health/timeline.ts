@@ -28,7 +28,7 @@ export class Timeline {
     const isSame =
       !last || (last.state === health.state && last.level === health.level && last.tolerates === health.tolerates);
     const changes: Change[] = [
-      ...(isSame ? [] : [{ text: health.summary, severity: SEVERITY[health.level] }]),
+      ...(isSame ? [] : [{ text: health.headline, severity: SEVERITY[health.level] }]),
       ...(lastWithQuorums ? leaderChanges(lastWithQuorums, health) : []),
       ...(down ? nodeChanges(down, health) : []),
     ];

@@ -141,8 +141,9 @@ function connectionItem(
   const status = verdict.line ?? stateWords(state);
   item.id = `${id}/${name}`;
   const endpoint = system?.endpoint(values) ?? "";
-  const parts = verdict.line ? [status, endpoint] : [endpoint, status];
-  item.description = state.state === "closed" ? endpoint : parts.join(" · ");
+  // The icon says whether it is connected.
+  const isPending = !verdict.line && (state.state === "failed" || state.state === "connecting");
+  item.description = [verdict.trouble, endpoint, verdict.notes, isPending && status].filter(Boolean).join(" · ");
   item.iconPath = verdict.icon ?? stateIcon(state.state) ?? connectionIcon({ state, color, production });
   item.contextValue = `profileConnection ${state.state} ${connection.system}`;
   item.tooltip = status;

@@ -59,21 +59,34 @@ function connectionItem(look: ConnectionLook, mark: string, extra: Extra = {}): 
   item.iconPath = verdict.icon ?? connectionIcon(look);
   // Only states that need attention are shown.
   const status = look.state.state === "failed" || look.state.state === "connecting" ? stateWords(look.state) : "";
-  const parts = [verdict.line, look.endpoint, look.production ? l10n.t("production") : "", status];
+  const parts = [verdict.trouble, look.endpoint, look.production ? l10n.t("production") : "", verdict.notes, status];
   item.description = parts.filter(Boolean).join(" · ");
   item.contextValue = `connection.${look.state.state}${mark} ${extra.marks ?? ""}`.trimEnd();
   item.accessibilityInformation = { label: l10n.t("connection {0}, {1}", look.label, item.description) };
   return item;
 }
 
+interface ConnectionVerdict {
+  /** the health, good or bad */
+  readonly line?: string;
+  /** the health if it needs attention; only then does it precede the address */
+  readonly trouble?: string;
+  /** what follows the address, such as "watched" */
+  readonly notes?: string;
+  readonly icon?: ThemeIcon;
+}
+
 /** What an overlay says about a connection. Unless it is an error, a failed connection has its own, shorter words. */
 export function connectionVerdict(
   { state }: ConnectionState,
-  { detail, icon, tone }: Extra = {},
-): { readonly line?: string; readonly icon?: ThemeIcon } {
+  { detail: [health, ...notes] = [], icon, tone }: Extra = {},
+): ConnectionVerdict {
   if (state !== "connected" && tone !== "error") return {};
+  const line = health && localize(health);
   return {
-    line: localizeAll(detail),
+    line,
+    trouble: tone === "success" ? undefined : line,
+    notes: localizeAll(notes),
     icon: icon ? new ThemeIcon(icon, tone && new ThemeColor(TONES[tone])) : undefined,
   };
 }

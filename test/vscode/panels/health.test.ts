@@ -5,7 +5,7 @@ import { english, verbatim } from "../../../src/core/text";
 import { judgeHealth } from "../../../src/features/health/judge";
 import { exportedHealth } from "../../../src/observer/exports/health-export";
 import { healthDetails } from "../../../src/vscode/panels/health/health-details";
-import { buildNotice } from "../../../src/vscode/panels/health/health-rows";
+import { buildNotice, healthTable } from "../../../src/vscode/panels/health/health-rows";
 import { degraded, node, quorum, requirement, sample } from "../../features/health/samples";
 import { NEVER, say } from "../../support/session";
 
@@ -22,7 +22,38 @@ async function groupsOf(given: HealthSample) {
 
 const notesOf = async (given: HealthSample) => (await groupsOf(given))[0]?.nodes.map(({ note }) => note);
 
+const single = (more: Partial<HealthSample> = {}) =>
+  sample({ nodes: [node("1")], requirements: [requirement("all", ["1"], 1)], ...more });
+
 describe("the Cluster Health panel", () => {
+  const summaryOf = async (...samples: HealthSample[]) => {
+    const connections = await Promise.all(samples.map((given, index) => rowOf(given, `c${index}`)));
+    return healthTable({ takenAt: 0, connections }, english(), () => []).summary;
+  };
+
+  it("names a connection in its summary only if that needs attention", async () => {
+    assert.equal(await summaryOf(single(), sample(), sample()), "All 3 available");
+    assert.match(await summaryOf(degraded(), sample()), /^c0 · Degraded/);
+    const partly = sample({ nodes: [node("1"), node("2"), node("3", "unreachable")] });
+    assert.match(await summaryOf(partly, sample()), /^c0 · .*unreachable from here$/);
+  });
+
+  it("says single node where no other can exist, and leaves the API's sentence", async () => {
+    assert.equal(await summaryOf(single()), "Available, single node");
+    assert.equal(say((await rowOf(single())).health.summary), "Available, tolerates 0 failures");
+    const missing = [{ what: verbatim("Nodes"), why: verbatim("denied"), hides: "tolerance" } as const];
+    assert.equal(await summaryOf(single({ missing })), "Available, tolerates 0 failures");
+  });
+
+  it("draws no node of an unavailable system green", async () => {
+    const tones = async (given: HealthSample) => (await groupsOf(given))[0]?.nodes.map(({ tone }) => tone);
+    const impact = { state: "unavailable", clause: verbatim("full") } as const;
+    const findings = [{ rule: "full", severity: "error", text: impact.clause, fix: impact.clause, impact } as const];
+    assert.deepEqual(await tones(single()), ["ok"]);
+    assert.deepEqual(await tones(single({ findings })), ["error"]);
+    assert.deepEqual(await tones(sample({ findings })), ["info", "info", "info"]);
+  });
+
   it("says for each node what stops if it fails", async () => {
     assert.deepEqual((await notesOf(sample({ quorums: [quorum("1", 4n)] })))?.slice(0, 2), [
       "If broker 1 fails, all data can be read and written again once another node has taken over.",

@@ -24,10 +24,10 @@ export function healthDetails(
 }
 
 function buildSections(health: HealthSnapshot, write: TableWriter): Section[] {
-  const { level, summary, findings, missing, nodes, balance } = health;
+  const { level, headline, findings, missing, nodes, balance } = health;
   const critical = criticalNodes(health);
   const verdict: Sentence = {
-    text: write.say(summary),
+    text: write.say(headline),
     tone: STATES[level].tone,
     ...(critical && { note: write.say(text("Critical nodes: {0}", critical)) }),
   };

@@ -4,7 +4,7 @@ import { lagText } from "../../../features/health/findings";
 import { type Health, type NodeHealth, nodeLabel } from "../../../features/health/snapshot";
 import type { DiagramGroup, DiagramNode, Section, Tone } from "../../../webview/panel/protocol";
 import type { TableWriter } from "../table-writer";
-import { isCritical, listText } from "./health-rows";
+import { isCritical, listText, STATES } from "./health-rows";
 
 /** Beyond these, a diagram is no longer small. Those in trouble are kept. */
 const MAX_QUORUMS = 12;
@@ -82,7 +82,7 @@ function quorumTitle({ name, protocol, leader, term, isLeaderless }: QuorumSampl
 
 function diagramNode(box: Box, health: Health, write: TableWriter): DiagramNode {
   const { node, member, isLeader } = box;
-  const { word, tone } = STATUS[node.status];
+  const { word } = STATUS[node.status];
   const lag = member?.lag && !isLeader ? text("lag {0}", lagText(member.lag)) : undefined;
   const lines = [
     member && verbatim(member.role),
@@ -97,10 +97,18 @@ function diagramNode(box: Box, health: Health, write: TableWriter): DiagramNode 
     // The name of a member would repeat its role, but a number alone says too little.
     label: write.say(member && !/^\d+$/.test(node.id) ? verbatim(nodeLabel(node)) : node.name),
     lines: lines.flatMap((line) => (line ? write.say(line) : [])),
-    tone: node.status === "up" && isInTrouble(box) ? "warning" : tone,
+    tone: chooseTone(box, health),
     ...(isLeader && { isLeader }),
     note: write.say(consequence(box, health)),
   };
+}
+
+/** A running node is not green while its system fails. A single node is the system, and has its color. */
+function chooseTone(box: Box, { state, level, isSingleNode }: Health): Tone {
+  if (box.node.status !== "up") return STATUS[box.node.status].tone;
+  if (isSingleNode && level !== "available") return STATES[level].tone;
+  if (isInTrouble(box)) return "warning";
+  return state === "unavailable" ? "info" : "ok";
 }
 
 /** What stops if a node fails. */

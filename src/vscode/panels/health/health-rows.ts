@@ -53,22 +53,25 @@ export function healthTable(
     rows: connections.map((row) => ({ ...tableRow(row, write), actions: listActions(row.connection) })),
     facets: [],
     takenAt,
-    summary: write.say(headline(connections)),
+    summary: write.say(summarizeProfile(connections)),
     missing: [],
   };
 }
 
-/** The line of the worst connection. */
-function headline([worst, other]: readonly ConnectionHealth[]): Text {
+/** The line of the worst connection, unless there are several and all are available. */
+function summarizeProfile(connections: readonly ConnectionHealth[]): Text {
+  const [worst, other] = connections;
   if (!worst) return text("Cluster Health");
-  const summary = worst.health?.summary ?? text("Loading…");
+  if (other && connections.every(({ health }) => health?.level === "available"))
+    return text("All {0} available", count(connections.length));
+  const summary = worst.health?.headline ?? text("Loading…");
   return other ? text("{0} · {1}", connectionLabel(worst.connection), summary) : summary;
 }
 
 function tableRow({ connection, health }: ConnectionHealth, write: TableWriter): Row {
   const label = connectionLabel(connection);
   if (!health) return { id: connection.name, cells: { connection: label, health: write.muted(text("Loading…")) } };
-  const { level, summary, tolerates, nodes, findings } = health;
+  const { level, headline, tolerates, nodes, findings } = health;
   const { tone } = STATES[level];
   const up = nodes.filter(({ status }) => status === "up").length;
   const isExact = nodes.every(({ status }) => status === "up" || status === "down");
@@ -78,7 +81,7 @@ function tableRow({ connection, health }: ConnectionHealth, write: TableWriter):
     id: connection.name,
     cells: {
       connection: label,
-      health: write.state({ word: summary, tone }, { sort: HEALTH_STATES.indexOf(level) }),
+      health: write.state({ word: headline, tone }, { sort: HEALTH_STATES.indexOf(level) }),
       tolerates: write.figure(toleranceFigure(health), tolerates),
       nodes: up || (isExact && nodes.length) ? write.figure(nodesUp, up) : write.figure(NONE, undefined),
       age: { kind: "countup", from: health.takenAt, tone: "muted", sort: -health.takenAt },
@@ -102,9 +105,9 @@ export function listText(first: readonly Text[], total = first.length): Text | u
   return total > shown.length ? text("{0} (and {1} more)", list, count(total - shown.length)) : list;
 }
 
-/** Where something has stopped already, no node is marked as critical. */
-export const isCritical = ({ stops }: NodeHealth, { state }: Health): boolean =>
-  stops.total > 0 && state !== "unavailable";
+/** No node is marked as critical where something has stopped already, or where it is the only one. */
+export const isCritical = ({ stops }: NodeHealth, { state, isSingleNode }: Health): boolean =>
+  stops.total > 0 && state !== "unavailable" && !isSingleNode;
 
 export const criticalNodes = (health: Health): Text | undefined =>
   listText(health.nodes.filter((node) => isCritical(node, health)).map(({ name }) => name));
@@ -112,7 +115,7 @@ export const criticalNodes = (health: Health): Text | undefined =>
 export function treeFacts(health: Health): readonly Fact[] {
   const critical = criticalNodes(health);
   return [
-    { label: text("Health"), value: health.summary },
+    { label: text("Health"), value: health.headline },
     ...(critical ? [{ label: text("Critical nodes"), value: critical }] : []),
   ];
 }
@@ -123,11 +126,11 @@ export function treeFacts(health: Health): readonly Fact[] {
  */
 export function buildNotice(
   told: string | undefined,
-  { state, level, summary }: Health,
+  { state, level, headline }: Health,
   name: Text,
 ): { readonly told: string; readonly message: WatchMessage } | undefined {
   const now = state === level ? state : `${state} ${level}`;
   if (now === (told ?? "available")) return undefined;
   // No "has recovered": a cluster also becomes available by giving up on a node.
-  return { told: now, message: { text: text("{0} · {1}", name, summary), isWarning: level !== "available" } };
+  return { told: now, message: { text: text("{0} · {1}", name, headline), isWarning: level !== "available" } };
 }

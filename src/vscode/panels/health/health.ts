@@ -71,7 +71,7 @@ const TREE_ICONS: Partial<Record<HealthState, string>> = {
 
 const treeRows = (service: HealthService): TreeRows<HealthSnapshot> => ({
   at: (address) => ({ id: address.connection, row: service.current(address) }),
-  detail: ({ summary }) => [summary],
+  detail: ({ headline }) => [headline],
   icon: ({ level }) => TREE_ICONS[level],
   tone: ({ level }) => STATES[level].tone,
   facts: treeFacts,
