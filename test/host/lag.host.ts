@@ -125,6 +125,15 @@ describe("consumer lag", () => {
     );
   });
 
+  it("does not take a missing key, or one of another type, for a stream without groups", async () => {
+    for (const [key, reason] of Object.entries({ "shop:evnets": /no such key/, key: /not known to be a stream/ })) {
+      const { groups, missing, complete } = await observer.lag(Uri.parse(`cluster://local/redis/0/${key}`, true));
+      assert.deepEqual([groups, complete], [[], false]);
+      assert.match(JSON.stringify(missing), reason);
+    }
+    assert.deepEqual((await observer.lag(Uri.parse("cluster://local/redis", true))).missing, []);
+  });
+
   it("says why there is no answer", async () => {
     await assert.rejects(observer.lag(Uri.parse("cluster://nobody/kafka", true)), /No profile has the ID “nobody”/);
     await assert.rejects(observer.lag(Uri.parse("cluster://local/hdfs", true)), /does not report consumer lag/);

@@ -1,6 +1,7 @@
 import type { SessionPool } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
-import type { NextRecord, Position } from "../../core/contract/lag";
+import type { Missing, NextRecord, Position } from "../../core/contract/lag";
+import { isFailure, orFailure } from "../../core/failure";
 import { text } from "../../core/text";
 import { LagMonitor } from "../../features/lag/monitor";
 import type { LagSnapshot } from "../../features/lag/snapshot";
@@ -60,7 +61,19 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
       ({ sample }) =>
         (!wanted || wanted.has(sample.id)) && (stream === undefined || sample.partitions[0]?.topic === stream),
     );
-    return { ...snapshot, groups: chosen };
+    const absent = stream === undefined || chosen.length ? [] : await this.explainNoStream(address, stream, signal);
+    return { ...snapshot, groups: chosen, missing: [...absent, ...snapshot.missing] };
+  }
+
+  /** Says so if there is no stream at an address, so that a mistyped key does not look like a stream without groups. */
+  private async explainNoStream(address: Address, stream: string, signal: AbortSignal): Promise<readonly Missing[]> {
+    const node = await this.parts.pool
+      .run(address, signal, (session, inner) => session.find(address, inner))
+      .catch(orFailure(signal));
+    const what = text("The stream {0}", stream);
+    if (isFailure(node)) return [{ what, why: node.what }];
+    if (!node) return [{ what, why: text("There is no such key.") }];
+    return node.offers?.includes("lag") ? [] : [{ what, why: text("The key is not known to be a stream.") }];
   }
 }
 

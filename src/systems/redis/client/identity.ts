@@ -79,6 +79,16 @@ export function deleteIfEqual(identity: Identity): "DELEX" | "DELIFEQ" | undefin
   return identity.product === "Redis" && isFrom(identity, 8, 4) ? "DELEX" : undefined;
 }
 
+/**
+ * Whether a group's `entries-read` is corrected after it has skipped removed entries (redis/redis#13958). The fix came
+ * after Redis 7.2.6 and 7.4.1; other patch releases than those known to have it are not trusted.
+ */
+export function correctsEntriesRead(identity: Identity): boolean {
+  if (identity.product === "Valkey") return isFrom(identity, 9, 1);
+  const patch = /^7\.2\.(\d+)$/.exec(identity.version ?? "")?.[1];
+  return identity.product === "Redis" && (isFrom(identity, 8, 2) || Number(patch) >= 11);
+}
+
 function isFrom({ version }: Identity, major: number, minor: number): boolean {
   const [first = 0, second = 0] = (version ?? "").split(".").map(Number);
   return first > major || (first === major && second >= minor);

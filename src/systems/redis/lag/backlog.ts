@@ -22,7 +22,8 @@ export function countUndelivered(stream: StreamInfo, { lastDelivered, lag }: Gro
 }
 
 /** Entries that left the start of the stream before they were delivered; undefined if there are none. */
-export function countLost(stream: StreamInfo, { lastDelivered, read }: GroupInfo): StreamFigures["lost"] {
+export function countLost(stream: StreamInfo, group: GroupInfo): StreamFigures["lost"] {
+  const { lastDelivered, read } = group;
   const { length, added, first, lastGenerated, maxDeleted = 0n } = stream;
   if (lastDelivered >= (first ?? lastGenerated) || added === length) return undefined;
   const position = lastDelivered === 0n ? 0n : read;
@@ -30,5 +31,9 @@ export function countLost(stream: StreamInfo, { lastDelivered, read }: GroupInfo
   if (removed !== undefined && removed <= 0n) return undefined;
   // The counters do not tell entries that were deleted in the middle from those that were trimmed.
   if (first !== undefined && maxDeleted > first) return "unknown";
-  return removed ?? (first === undefined || maxDeleted > lastDelivered ? "some" : "unknown");
+  return removed ?? (isLossCertain(stream, group) ? "some" : "unknown");
 }
+
+/** Whether the ids alone prove a loss, for a group whose position is before the stream's first entry. */
+export const isLossCertain = ({ first, maxDeleted = 0n }: StreamInfo, { lastDelivered }: GroupInfo): boolean =>
+  first === undefined || maxDeleted > lastDelivered;

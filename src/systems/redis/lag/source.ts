@@ -1,18 +1,28 @@
 import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { chunks } from "../../../core/chunks";
-import type { GroupSample, LagRequest, LagSample, LagSource, MemberSample, Missing } from "../../../core/contract/lag";
+import type {
+  GroupSample,
+  LagRequest,
+  LagSample,
+  LagSource,
+  MemberSample,
+  Missing,
+  StreamFigures,
+} from "../../../core/contract/lag";
 import { type Failure, hasCode, isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
 import type { Opened } from "../client/connect";
 import type { KeyCommand } from "../client/deployment";
+import { correctsEntriesRead } from "../client/identity";
 import { isCommandRefused, isKeyDenied, refusalText } from "../client/refusals";
 import { arrayIn, serverMessage } from "../client/replies";
 import { countLost, countUndelivered } from "./backlog";
 import { type Backlog, EntryCounter, rangeAfter } from "./count";
 import { RESCAN_MS, StreamDiscovery } from "./discovery";
 import { groupId, parseStream, type StreamKey } from "./names";
+import { SkippedEntries } from "./skipped";
 import { consumersIn, type EntryId, entryIdIn, formatEntryId, groupsIn, streamIn } from "./xinfo";
 
 /** Streams per pipeline. XINFO STREAM returns two whole entries, so the responses must not pile up. */
@@ -34,12 +44,15 @@ export class StreamLag implements LagSource {
   /** Refused streams are not requested at every refresh, since the server logs each attempt. */
   private readonly refusals = new Map<string, { readonly failure: Failure; readonly until: number }>();
   private lastNames = new Map<string, readonly Buffer[]>();
+  /** absent: the server's own counter can be trusted */
+  private readonly skipped?: SkippedEntries;
 
   constructor(
     private readonly opened: Opened,
     private readonly root: Address,
   ) {
     this.discovery = new StreamDiscovery(opened);
+    if (!correctsEntriesRead(opened.identity)) this.skipped = new SkippedEntries();
   }
 
   async sample({ groups, topics = [], describe }: LagRequest, signal: AbortSignal): Promise<LagSample> {
@@ -54,7 +67,8 @@ export class StreamLag implements LagSource {
     const wanted = groups && new Set(groups);
     const names = new Map<string, readonly Buffer[]>();
     const unread: Unread = [];
-    const samples: GroupSample[] = [];
+    const all: Backlog[] = [];
+    const details = new Map<Backlog, Details>();
     for (const [db, own] of groupBy([...streams.values()], (stream) => stream.db)) {
       const backlogs: Backlog[] = [];
       await inBatches(own, async (batch) => {
@@ -63,10 +77,14 @@ export class StreamLag implements LagSource {
       });
       await counter.count(db, backlogs, signal);
       const described = backlogs.filter((backlog) => describe === "all" || describe.has(backlog.id));
-      const details = new Map<Backlog, Details>();
       await inBatches(described, (batch) => this.readDetails(db, batch, details, missing, signal));
-      for (const backlog of backlogs) samples.push(buildGroupSample(backlog, details.get(backlog)));
+      for (const backlog of backlogs) all.push(backlog);
     }
+    this.skipped?.update(all, !groups);
+    const samples = all.map((backlog) => {
+      const lost = this.skipped ? this.skipped.countLost(backlog) : countLost(backlog.info, backlog.group);
+      return buildGroupSample(backlog, lost, details.get(backlog));
+    });
     this.lastNames = names;
     samples.sort((one, other) => (one.id < other.id ? -1 : 1));
     return { takenAt, groups: samples, missing: [...missing, ...unreadStreams(unread)] };
@@ -198,7 +216,11 @@ function parseIdTime(id: EntryId): number | undefined {
   return milliseconds >= YEAR_2001 && milliseconds <= Date.now() + DAY_MS ? milliseconds : undefined;
 }
 
-function buildGroupSample(backlog: Backlog, { members, oldestAt }: Details = {}): GroupSample {
+function buildGroupSample(
+  backlog: Backlog,
+  lost: StreamFigures["lost"],
+  { members, oldestAt }: Details = {},
+): GroupSample {
   const { stream, info, group, undelivered, why = "" } = backlog;
   const { entries, isExact } = undelivered;
   const figures = {
@@ -209,7 +231,7 @@ function buildGroupSample(backlog: Backlog, { members, oldestAt }: Details = {})
     isExact,
     pending: group.pending,
     consumers: group.consumers,
-    lost: countLost(info, group),
+    lost,
   };
   const [topic, queue] = [stream.id, { oldestAt, stream: figures }];
   return {

@@ -34,11 +34,18 @@ for (const [name, program] of Object.entries(PROGRAMS)) {
     let server: OwnServer;
     let client: Redis;
     let hasCounters: boolean;
+    /** whether `entries-read` stays too low after a skipped entry */
+    let keepsDeficit: boolean;
 
     before(async () => {
       server = await ownServer([], "streams", await program());
       client = writer(server);
       hasCounters = !/redis_version:[56]/.test(await client.info("server"));
+      await fill(client, "s", 3);
+      await deliver(1);
+      await client.xtrim("s", "MAXLEN", 1);
+      await deliver(1);
+      keepsDeficit = /entries-read,2,/.test(String(await client.xinfo("GROUPS", "s")));
     });
     beforeEach(() => client.flushall());
     after(async () => {
@@ -49,12 +56,12 @@ for (const [name, program] of Object.entries(PROGRAMS)) {
     const deliver = (entries: number) => client.xreadgroup("GROUP", "g", "ada", "COUNT", entries, "STREAMS", "s", ">");
 
     /** What the API returns for the group `g` of the stream `s`. */
-    const read = () =>
-      withSession({ url: server.url }, {}, async ({ lag }) => {
-        const monitor = new LagMonitor({ run: (signal, call) => call(lag ?? assert.fail(), signal) });
-        const snapshot = await monitor.once(NEVER, ["0/s/g"]).finally(() => monitor.dispose());
-        return apiLag(snapshot).groups[0] ?? assert.fail();
-      });
+    async function readIn({ lag }: Session) {
+      const monitor = new LagMonitor({ run: (signal, call) => call(lag ?? assert.fail(), signal) });
+      const snapshot = await monitor.once(NEVER, ["0/s/g"]).finally(() => monitor.dispose());
+      return apiLag(snapshot).groups[0] ?? assert.fail();
+    }
+    const read = () => withSession({ url: server.url }, {}, readIn);
 
     it("adds undelivered and pending entries, and lists the consumers", async () => {
       await fill(client, "s", 10);
@@ -85,16 +92,62 @@ for (const [name, program] of Object.entries(PROGRAMS)) {
       await fill(client, "s", 10);
       await deliver(3);
       await client.xtrim("s", "MAXLEN", 7);
-      assert.notEqual((await read()).verdict.state, "DATA_LOSS");
-      await client.xtrim("s", "MAXLEN", 5);
-      const { verdict, stream } = await read();
-      assert.deepEqual(
-        [verdict.state, stream?.lost, stream?.undelivered],
-        hasCounters ? ["DATA_LOSS", "2", "5"] : ["UNKNOWN", null, "5"],
-      );
+      await withSession({ url: server.url }, {}, async (session) => {
+        assert.notEqual((await readIn(session)).verdict.state, "DATA_LOSS");
+        await client.xtrim("s", "MAXLEN", 5);
+        for (const refresh of ["first", "second"]) {
+          const { verdict, stream } = await readIn(session);
+          assert.deepEqual(
+            [verdict.state, stream?.lost, stream?.undelivered],
+            hasCounters ? ["DATA_LOSS", "2", "5"] : ["UNKNOWN", null, "5"],
+            refresh,
+          );
+        }
+      });
+      if (name === "Valkey 9") assert.equal((await read()).stream?.lost, "2");
       await client.xtrim("s", "MAXLEN", 0);
       assert.equal((await read()).verdict.state, "DATA_LOSS");
     });
+
+    for (const [how, removeSecond] of Object.entries({
+      deleted: () => client.xdel("s", "2-0"),
+      trimmed: () => client.xtrim("s", "MINID", 3),
+    })) {
+      it(`tells an entry that was ${how} long ago from a new loss`, async () => {
+        const consume = async (entries: number) => {
+          for (const [id] of (await deliver(entries))?.[0]?.[1] ?? [])
+            await client.multi().xack("s", "g", id).xdel("s", id).exec();
+        };
+        await fill(client, "s", 52);
+        await consume(1);
+        await withSession({ url: server.url }, {}, async (watching) => {
+          await readIn(watching);
+          await removeSecond();
+          await consume(50);
+          await readIn(watching);
+          await client.xadd("s", "53-0", "n", 53);
+          assert.notEqual((await readIn(watching)).verdict.state, "DATA_LOSS");
+        });
+        await withSession({ url: server.url }, {}, async (session) => {
+          const isLoss = async () => (await readIn(session)).verdict.state === "DATA_LOSS";
+          assert.equal(await isLoss(), false);
+          if (keepsDeficit) assert.equal((await readIn(session)).stream?.lost, null);
+          // Deleting entries that were delivered is no loss.
+          for (let id = 54; id <= 58; id++) await client.xadd("s", `${id}-0`, "n", id);
+          await deliver(2);
+          assert.equal(await isLoss(), false);
+          await client.xdel("s", "53-0", "54-0");
+          assert.equal(await isLoss(), false);
+          await client.xtrim("s", "MINID", 56);
+          assert.deepEqual([await isLoss(), await isLoss()], [hasCounters, hasCounters]);
+          await consume(1);
+          assert.equal(await isLoss(), false);
+        });
+        // The id of a deleted entry proves the loss without any history.
+        await client.xdel("s", "57-0");
+        assert.equal((await read()).verdict.state === "DATA_LOSS", hasCounters);
+      });
+    }
 
     it("agrees with XRANGE through deletions, trimming and rewinds", async () => {
       await fill(client, "s", 40);
