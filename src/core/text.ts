@@ -53,6 +53,9 @@ export const timestamp = (value: number): Figure => ({ as: "timestamp", value })
 export const age = (value: number): Figure => ({ as: "age", value });
 export const shortAge = (value: number): Figure => ({ as: "shortAge", value });
 
+/** Whether a text is an age, and so changes with time. */
+export const isAge = (text: Text): boolean => "as" in text && (text.as === "age" || text.as === "shortAge");
+
 /** Finds the translation of a pattern and fills in its arguments: `vscode.l10n.t`, or `fill` for English. */
 type Translate = (message: string, ...args: string[]) => string;
 

@@ -1,6 +1,7 @@
 import { type CancellationToken, type Disposable, EventEmitter, type TreeDataProvider, type TreeItem } from "vscode";
 import { type Address, connectionAddress, formatAddress, toParentAddress } from "../../core/address";
 import type { Connection, Node, System } from "../../core/contract/system";
+import { systemClock } from "../../core/deadline";
 import { nothingAt } from "../../core/failure";
 import { same } from "../../core/same";
 import type { Profiles } from "../../observer/profiles";
@@ -8,6 +9,7 @@ import type { Sessions } from "../../observer/sessions";
 import { toAbortSignal } from "../notifications";
 import { Branch } from "./branch";
 import { buildTooltip, buildTreeItem, type ConnectionLook } from "./items";
+import { MovingAges } from "./moving-ages";
 import {
   type ConnectionRow,
   connectionOf,
@@ -35,6 +37,11 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   /** the overlay last shown for each row */
   private readonly shownExtras = new WeakMap<Row, Extra>();
   private readonly connected = new WeakSet<ConnectionRow>();
+  private readonly ages = new MovingAges({
+    clock: systemClock,
+    shownRows: () => (this.revealing ? [] : this.shownRows()),
+    repaint: (rows) => this.changed.fire(rows),
+  });
   private readonly stopListening: readonly (() => void)[];
 
   constructor(
@@ -66,6 +73,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const extra = isParent(row) ? this.overlay.of(toNode(row)) : undefined;
     if (extra) this.shownExtras.set(row, extra);
     else this.shownExtras.delete(row);
+    this.ages.painted(row);
     return buildTreeItem(row, (parent) => this.look(connectionOf(parent)), extra);
   }
 
@@ -82,6 +90,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   }
 
   async resolveTreeItem(item: TreeItem, row: Row, token: CancellationToken): Promise<TreeItem> {
+    this.ages.setTooltip(row);
     if (row.type !== "note")
       item.tooltip = await buildTooltip(row, this.sessions, toAbortSignal(token), (node) => this.overlay.facts(node));
     return item;
@@ -90,12 +99,19 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   setVisible(visible: boolean): void {
     this.visible = visible;
     for (const branch of this.branches.values()) branch.setVisible(visible);
+    this.ages.setVisible(visible);
     this.reportExpanded();
   }
 
   expanded(row: Row): void {
     if (isParent(row)) this.branch(row).expanded();
+    this.ages.schedule();
     this.reportExpanded();
+  }
+
+  /** A click or a key has closed any tooltip. */
+  selectionChanged(): void {
+    this.ages.setTooltip();
   }
 
   collapsed(row: Row): void {
@@ -161,6 +177,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     } finally {
       this.revealing--;
       this.repaint();
+      this.ages.schedule();
     }
   }
 
@@ -280,17 +297,17 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     if (this.revealing) return;
     const isStale = (row: Row): boolean =>
       isParent(row) && !same(this.shownExtras.get(row), this.overlay.of(toNode(row)));
-    const rows: Row[] = [...this.connections.values()].filter(isStale);
-    for (const [parent, { level }] of this.branches) {
-      if (!this.isVisiblyExpanded(parent)) continue;
-      for (const row of level.rows()) {
-        if (isStale(row)) rows.push(row);
-      }
-    }
+    const rows = [...this.shownRows()].filter(isStale);
     if (rows.length) this.changed.fire(rows);
   }
 
+  private *shownRows(): Generator<Row> {
+    yield* this.connections.values();
+    for (const [parent, { level }] of this.branches) if (this.isVisiblyExpanded(parent)) yield* level.rows();
+  }
+
   dispose(): void {
+    this.ages.setVisible(false);
     for (const stop of this.stopListening) stop();
     this.overlay.seen([]);
     for (const branch of this.branches.values()) branch.stop();

@@ -52,7 +52,10 @@ export class ClusterView implements Disposable {
       host.onDidChangeVisibility(() => this.tree.setVisible(this.hosts.some(({ visible }) => visible))),
       host.onDidExpandElement(({ element }) => this.owns(element) && this.tree.expanded(element)),
       host.onDidCollapseElement(({ element }) => this.owns(element) && this.tree.collapsed(element)),
-      host.onDidChangeSelection(({ selection }) => this.readAgain(selection.filter(this.owns))),
+      host.onDidChangeSelection(({ selection }) => {
+        this.tree.selectionChanged();
+        this.readAgain(selection.filter(this.owns));
+      }),
     ];
   }
 
