@@ -236,6 +236,8 @@ export interface PageRequest {
   readonly refresh?: boolean;
   /** true: the caller only needs addresses, sizes and times, of many rows; what costs more requests may be missing */
   readonly brief?: boolean;
+  /** true: the caller shows the parent row, and wants `Page.parent` even if that costs requests */
+  readonly withParent?: boolean;
 }
 
 export interface Page {
@@ -263,6 +265,8 @@ export interface Node {
   readonly name?: string;
   /** what a developer scans for, in order of importance */
   readonly detail?: readonly Text[];
+  /** replaces `detail` in the tree, where the API keeps an older wording */
+  readonly displayDetail?: readonly Text[];
   /** a codicon's name, or `<system>:<name>` for a picture in media/ */
   readonly icon: string;
   readonly tone?: Tone;
@@ -301,6 +305,8 @@ export type Tone = "muted" | "warning" | "error" | "success";
 export interface Fact {
   readonly label: Text;
   readonly value: Text;
+  /** true: the value says what it is ("3 keys"), so a tooltip omits the label */
+  readonly isSelfExplanatory?: boolean;
   /** the beginning of the content, shown below the other facts */
   readonly content?: string;
   /** true: the fact could not be read, and `value` says why. A value whose text begins with "unknown" needs no mark. */

@@ -1,7 +1,7 @@
 import { root } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { Connection, Fact, Session, SessionContext, Suggestion } from "../../core/contract/system";
-import { Failure, hasCode } from "../../core/failure";
+import { Failure, hasCode, orUnknown } from "../../core/failure";
 import { matcher } from "../../core/matcher";
 import { count, text } from "../../core/text";
 import { serverAt } from "../kit/connection/declare-servers";
@@ -20,7 +20,7 @@ import { Documents, findDocument } from "./documents/documents";
 import { idText, parseId } from "./documents/id";
 import { mongodbEdits } from "./edits/source";
 import { MongodbHealth } from "./health/source";
-import { collectionNodes, collectionsPage, databaseNode, databasesPage } from "./tree/collections";
+import { collectionsPage, databaseNode, databasesPage, findCollection } from "./tree/collections";
 import { documentNode, documentsPage } from "./tree/documents";
 import { collectionFacts, documentFacts } from "./tree/facts";
 import { isCollection, isDocument, parseTarget, requireTarget, suggestion } from "./tree/target";
@@ -58,7 +58,11 @@ export async function openSession(connection: Connection, context: SessionContex
       if (db && collection) {
         const name = { db, collection };
         const listed = request.brief ? (page: readonly Buffer[]) => documents.keep(name, page) : undefined;
-        return documentsPage(queries, parent, name, request, signal, listed);
+        const [page, own] = await Promise.all([
+          documentsPage(queries, parent, name, request, signal, listed),
+          request.withParent ? findCollection(queries, parent, name, signal).catch(orUnknown) : undefined,
+        ]);
+        return own ? { ...page, parent: own } : page;
       }
       if (db) return collectionsPage(queries, parent, db, request, signal);
       return databasesPage(parent, await queries.databases(location.db, signal), request);
@@ -73,12 +77,7 @@ export async function openSession(connection: Connection, context: SessionContex
         const found = databases.find(({ name }) => name.equals(db));
         return found && databaseNode(above, found);
       }
-      if (!id) {
-        const found = (await queries.collections(db, signal)).filter(({ name }) =>
-          Buffer.from(name).equals(collection),
-        );
-        return (await collectionNodes(queries, above, db, found, signal))[0];
-      }
+      if (!id) return findCollection(queries, address, { db, collection }, signal);
       const wanted = parseId(id);
       const document = wanted && (await queries.findOne({ db, collection }, wanted, signal));
       return document && documentNode(above, document, 0);

@@ -1,4 +1,4 @@
-import type { PageRequest } from "../../core/contract/system";
+import type { Node, PageRequest } from "../../core/contract/system";
 import { isFailure, unexpected } from "../../core/failure";
 import { same } from "../../core/same";
 import type { Sessions } from "../../observer/sessions";
@@ -33,6 +33,8 @@ export class Branch {
   private open = false;
   /** whether a scan continues by itself while the row is visible */
   private scanning = false;
+  /** the row's node when the rows below it were last loaded */
+  private loadedFor: Node | undefined;
 
   constructor(
     private readonly row: ParentRow,
@@ -49,6 +51,7 @@ export class Branch {
   /** Returns the known rows at once; waits only for a level that was never loaded. */
   async rows(): Promise<Row[]> {
     this.open = true;
+    if (this.isOutdated()) this.expire(false);
     if (this.takenAt === 0) await (this.running()?.done ?? this.load(this.whole()));
     return this.level.rows();
   }
@@ -101,6 +104,12 @@ export class Branch {
     this.loading?.controller.abort();
   }
 
+  /** Whether the level above has brought other figures for this row than those that its own rows were loaded with. */
+  private isOutdated(): boolean {
+    if (this.row.type !== "node" || this.takenAt === 0 || this.scanning || this.running()) return false;
+    return !same(this.row.node.detail, this.loadedFor?.detail);
+  }
+
   private whole(): PageRequest {
     return { limit: Math.max(settings.pageSize(), this.level.shown) };
   }
@@ -129,7 +138,8 @@ export class Branch {
     this.refresh = false;
     const overtaken = () => this.loading?.controller !== controller;
     try {
-      const page = await this.context.sessions.children(address, { ...request, filter, refresh }, controller.signal);
+      const wanted = { ...request, filter, refresh, withParent: request.cursor === undefined };
+      const page = await this.context.sessions.children(address, wanted, controller.signal);
       if (overtaken()) return;
       if (request.cursor === undefined) this.level.replace(page, filter);
       else this.level.append(page, filter);
@@ -146,6 +156,7 @@ export class Branch {
       this.level.fail(isFailure(error) ? error : unexpected(error));
     }
     this.takenAt = Date.now();
+    if (this.row.type === "node") this.loadedFor = this.row.node;
     this.scanning = this.level.scanning;
   }
 

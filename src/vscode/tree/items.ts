@@ -104,7 +104,7 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
     node.expandable ? TreeItemCollapsibleState.Collapsed : TreeItemCollapsibleState.None,
   );
   const tone = extra.tone ?? node.tone;
-  item.description = localizeAll([...(extra.detail ?? []), ...(node.detail ?? [])]);
+  item.description = localizeAll([...(extra.detail ?? []), ...(node.displayDetail ?? node.detail ?? [])]);
   item.iconPath = new ThemeIcon(extra.icon ?? node.icon, tone && new ThemeColor(TONES[tone]));
   item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
   // A click expands an expandable row, unless it has a command. Its document is opened by its inline action or menu.
@@ -289,8 +289,9 @@ function factsTooltip(title: string, facts: readonly Fact[], open: number): Mark
   return markdown.appendMarkdown("\n\n</details><a></a>");
 }
 
-function appendFact(markdown: MarkdownString, { label, value, content }: Fact): void {
-  markdown.appendMarkdown(`\n\n${escaped(`${localize(label)}: ${localize(value)}`)}`);
+function appendFact(markdown: MarkdownString, { label, value, content, isSelfExplanatory }: Fact): void {
+  const line = isSelfExplanatory ? localize(value) : `${localize(label)}: ${localize(value)}`;
+  markdown.appendMarkdown(`\n\n${escaped(line)}`);
   if (content !== undefined) markdown.appendCodeblock(content, /^\s*[{[]/.test(content) ? "json" : "plaintext");
 }
 

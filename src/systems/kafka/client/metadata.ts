@@ -208,12 +208,13 @@ const PAUSES = [100, 300, 900];
 export async function withLeader<T>(
   cluster: Cluster,
   { topic, partition }: PartitionName,
-  call: (leader: number) => Promise<T>,
+  call: (leader: number, topic: Topic) => Promise<T>,
 ): Promise<T> {
   for (let attempt = 0; ; attempt++) {
     const pause = PAUSES[attempt];
     try {
-      return await call(requireLeader(await needTopic(cluster, topic), partition));
+      const current = await needTopic(cluster, topic);
+      return await call(requireLeader(current, partition), current);
     } catch (error) {
       if (error instanceof DelayFailure) throw error;
       if (pause === undefined || cluster.signal.aborted || !hasCode(error, "unavailable")) throw error;

@@ -18,6 +18,7 @@ import { brokerName, type Cluster } from "../client/cluster";
 import { describeGroup, type Member, needGroup } from "../client/group-details";
 import { type GroupListing, listGroups, lookUpGroup, throwIfNobodyResponded } from "../client/groups";
 import { partitionsLed } from "../client/metadata";
+import { groupsNode, listNode } from "./list-nodes";
 import { partitionsText } from "./topic-nodes";
 
 export async function groupPage(call: CallContext, request: PageRequest): Promise<Page> {
@@ -33,7 +34,7 @@ export async function groupPage(call: CallContext, request: PageRequest): Promis
   const gaps = [...list.failures].map(([id, { what }]) =>
     gap(text("The groups of {0} are missing: {1}", brokerName(call.cluster, id), what)),
   );
-  return { ...page, coverage: coverageOf(page.nodes.length, ...gaps) };
+  return { ...page, parent: groupsNode(call, list), coverage: coverageOf(page.nodes.length, ...gaps) };
 }
 
 function groupNode(call: CallContext, group: GroupListing): Node {
@@ -139,7 +140,9 @@ export async function brokerPage(call: CallContext, request: PageRequest): Promi
   const known = await fetchBrokers(call.cluster, "all");
   const nodes = brokerNodes(call, known);
   const piece = slicePage(nodes, request, ({ label }) => label, compareNumbers);
-  return buildPage(piece.items, piece);
+  const up = known.metadata.brokers.length;
+  const detail = up === nodes.length ? count(up) : text("{0} of {1}", count(up), count(nodes.length));
+  return { ...buildPage(piece.items, piece), parent: listNode(call, "brokers", detail) };
 }
 
 export async function findBroker(call: CallContext, id: number): Promise<Node | undefined> {

@@ -6,7 +6,7 @@ import { TimeSlice } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
 import { shortAge, size, type Text, text, time, verbatim } from "../../../core/text";
 import { addressIn, type CallContext } from "../call-context";
-import { type PartitionName, withLeader } from "../client/metadata";
+import { needPartition, type PartitionName, withLeader } from "../client/metadata";
 import { fetchExtents, lesser, needExtent } from "../client/offsets";
 import type { LogRecord } from "../client/records/batch";
 import { type Entry, PartitionLog, type RecordEntry } from "../client/records/log";
@@ -23,10 +23,11 @@ import {
   meaningFacts,
   wholeText,
 } from "../records/record-texts";
+import { partitionNode } from "./topic-nodes";
 
 /** The newest records of a partition first. The next page ends before the offset in the cursor. */
 export function recordPage(call: CallContext, name: PartitionName, request: PageRequest): Promise<Page> {
-  return withLeader(call.cluster, name, async (leader) => {
+  return withLeader(call.cluster, name, async (leader, topic) => {
     const wanted = { name: name.topic, partitions: [{ index: name.partition, leader }] };
     const { start, end } = needExtent(await fetchExtents(call.cluster, [wanted]), name, leader);
     const before = request.cursor === undefined ? end : parseCursor(request.cursor);
@@ -36,12 +37,17 @@ export function recordPage(call: CallContext, name: PartitionName, request: Page
     // The registry has half of the timeout for a schema, so its answer or failure is known by then.
     const timeoutMs = request.resume ? call.context.timeout() / 2 : TIMEOUT_MS;
     const { meanings, areAll } = await decodeEntries(call, name, entries, timeoutMs);
+    const records = entries.filter(({ is }) => is === "record").length;
+    const isWhole = older === undefined && entries.every(({ is }) => is !== "unreadable");
+    const partition = needPartition(topic, name.partition);
+    const parent = partitionNode(call, name.topic, partition, { start, end }, isWhole ? records : undefined);
     return {
       nodes: entries.map((entry) => entryNode(call, name, entry, meanings.get(entry))),
+      ...(request.cursor === undefined && { parent }),
       ...(older === undefined ? {} : { next: older.toString() }),
       // Continues by itself only once: if the decoding itself takes long, it would do so every time.
       coverage: coverageOf(
-        entries.filter(({ is }) => is === "record").length,
+        records,
         ...entries.map(unreadableGap),
         areAll ? undefined : { why: UNDECODED, state: request.resume ? "resume" : "scanning" },
       ),

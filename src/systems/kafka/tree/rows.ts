@@ -1,8 +1,8 @@
 import type { Fact, Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { hasCode, isFailure, orFailure } from "../../../core/failure";
-import { count, type Text, text } from "../../../core/text";
+import { count, text } from "../../../core/text";
 import { buildPage, fixedPage } from "../../kit/paging";
-import { addressIn, type CallContext } from "../call-context";
+import type { CallContext } from "../call-context";
 import { listGroups } from "../client/groups";
 import { fetchMetadata, findTopic } from "../client/metadata";
 import { findEntry } from "../records/find-entry";
@@ -18,6 +18,7 @@ import {
   memberFacts,
   memberPage,
 } from "./cluster-nodes";
+import { groupsNode, LISTS, listNode } from "./list-nodes";
 import { decodeEntries, entryNode, recordFacts, recordPage } from "./record-nodes";
 import { findSchemaNode, schemaFacts, schemaPage, schemasNode } from "./schema-nodes";
 import { isSchemaTarget, type KafkaTarget } from "./target";
@@ -135,60 +136,14 @@ export async function suggestions(call: CallContext, way: string, typed: string)
   return nodes.map(({ name, label, address }) => ({ label: name ?? label, address }));
 }
 
-const LISTS = {
-  topics: {
-    label: "Topics",
-    title: text("Topics"),
-    icon: "output",
-    role: text("list of topics"),
-    about: text("the topics in the cluster; internal topics are shown if enabled in the settings"),
-  },
-  groups: {
-    label: "Consumer Groups",
-    title: text("Consumer Groups"),
-    icon: "organization",
-    role: text("list of consumer groups"),
-    about: text("the consumer groups in the cluster; browsing never joins one"),
-  },
-  brokers: {
-    label: "Brokers",
-    title: text("Brokers"),
-    icon: "server-environment",
-    role: text("list of brokers"),
-    about: text("the servers of the cluster"),
-  },
-} as const;
-
 /** The lists of a cluster, with their sizes. */
 async function rootNodes(call: CallContext): Promise<readonly Node[]> {
   const { topics, brokers } = await fetchMetadata(call.cluster, "all");
   const groups = await listGroups(call.cluster).catch(orFailure(call.cluster.signal));
-  const isUnknown = isFailure(groups) || groups.failures.size === call.cluster.brokers.length;
-  const known = isUnknown ? text("unknown") : count(groups.groups.length);
-  // Brokers that did not answer may have more groups.
-  const isPartial = isUnknown || groups.failures.size > 0;
   return [
     listNode(call, "topics", count(shownTopics(call, topics).length)),
-    {
-      ...listNode(call, "groups", isPartial && !isUnknown ? text("≥ {0}", known) : known),
-      ...(isPartial ? { tone: "warning" } : {}),
-    },
+    groupsNode(call, isFailure(groups) ? undefined : groups),
     listNode(call, "brokers", count(brokers.length)),
     ...(call.subjects ? [schemasNode(call)] : []),
   ];
-}
-
-function listNode(call: CallContext, is: keyof typeof LISTS, detail?: Text): Node {
-  const { label, title, icon, role } = LISTS[is];
-  return {
-    address: addressIn(call, is),
-    kind: `kafka.${is}`,
-    label,
-    title,
-    ...(detail ? { detail: [detail] } : {}),
-    icon,
-    expandable: true,
-    readable: false,
-    role,
-  };
 }

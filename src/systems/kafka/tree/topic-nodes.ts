@@ -16,6 +16,7 @@ import {
 } from "../client/metadata";
 import { type Extent, type Extents, fetchExtents, LATEST, listOffsets, maxRecordCount } from "../client/offsets";
 import { responseFailure } from "../client/protocol/errors";
+import { listNode } from "./list-nodes";
 import { schemasNode } from "./schema-nodes";
 import { CONFIGURATION } from "./target";
 
@@ -32,9 +33,13 @@ export async function topicPage(call: CallContext, request: PageRequest): Promis
     () => fetchMetadata(call.cluster, "all"),
     again,
   );
-  const wanted = filtered(shownTopics(call, topics), request.filter, (topic) => topic.name);
+  const all = shownTopics(call, topics);
+  const wanted = filtered(all, request.filter, (topic) => topic.name);
   const piece = slicePage(wanted, request, (topic) => topic.name);
-  return buildPage(await topicNodes(call, piece.items), piece);
+  return {
+    ...buildPage(await topicNodes(call, piece.items), piece),
+    parent: listNode(call, "topics", count(all.length)),
+  };
 }
 
 /** Rows of topics. Offsets are only requested for these topics. */
@@ -46,12 +51,14 @@ export async function topicNodes(call: CallContext, topics: readonly Topic[]): P
 function topicNode(call: CallContext, topic: Topic, extent: Extents["extent"]): Node {
   const { name, partitions } = topic;
   const trouble = topicTrouble(topic);
-  const span = spanText(maxRecordCount(partitions.map(({ index }) => extent(name, index))));
+  const maxRecords = maxRecordCount(partitions.map(({ index }) => extent(name, index)));
+  const rest = [partitionsText(partitions.length), ...replicationText(topic)];
   return {
     address: addressIn(call, "topics", name),
     kind: "kafka.topic",
     label: name,
-    detail: [...trouble, span, partitionsText(partitions.length), ...replicationText(topic)],
+    detail: [...trouble, spanText(maxRecords), ...rest],
+    displayDetail: [...trouble, recordsText(maxRecords), ...rest],
     icon: isInternal(topic) ? "gear" : "output",
     ...(trouble.length ? { tone: "warning" } : isInternal(topic) ? { tone: "muted" } : {}),
     expandable: partitions.length > 0,
@@ -81,6 +88,16 @@ export const partitionsText = (partitions: number): Text =>
 function spanText(maxRecords: bigint | undefined): Text {
   if (maxRecords === undefined) return text("messages unknown");
   return maxRecords === 0n ? text("empty") : text("≤ {0}", count(maxRecords));
+}
+
+/**
+ * `spanText` for the tree. Offsets give only an upper bound, since compaction and transaction markers leave gaps.
+ * @param counted the exact number, if all records were read
+ */
+function recordsText(maxRecords: bigint | undefined, counted?: number): Text {
+  if (!maxRecords) return spanText(maxRecords);
+  if (counted !== undefined) return counted === 1 ? text("1 record") : text("{0} records", count(counted));
+  return maxRecords === 1n ? text("up to 1 record") : text("up to {0} records", count(maxRecords));
 }
 
 /** The same for a tooltip, which has a label. */
@@ -161,19 +178,30 @@ export async function findPartition(call: CallContext, topic: Topic, index: numb
   return partitionNode(call, topic.name, partition, extent(topic.name, index));
 }
 
-function partitionNode(call: CallContext, topic: string, partition: Partition, extent: Extent): Node {
+/** @param counted the number of its records, if all were read */
+export function partitionNode(
+  call: CallContext,
+  topic: string,
+  partition: Partition,
+  extent: Extent,
+  counted?: number,
+): Node {
   const trouble = describeTrouble(partition);
+  const maxRecords = maxRecordCount([extent]);
+  const detailWith = (records: Text) => [
+    ...(trouble ? [trouble] : []),
+    records,
+    ...offsetTexts(extent),
+    ...(isLed(partition) ? [text("leader {0}", partition.leader)] : []),
+    text("replicas {0}", partition.replicas.join(", ")),
+    text("in sync {0}", partition.inSync.join(", ") || "–"),
+  ];
   return {
     address: addressIn(call, "topics", topic, String(partition.index)),
     kind: "kafka.partition",
     label: String(partition.index),
-    detail: [
-      ...(trouble ? [trouble] : []),
-      ...extentTexts(extent),
-      ...(isLed(partition) ? [text("leader {0}", partition.leader)] : []),
-      text("replicas {0}", partition.replicas.join(", ")),
-      text("in sync {0}", partition.inSync.join(", ") || "–"),
-    ],
+    detail: detailWith(spanText(maxRecords)),
+    displayDetail: detailWith(recordsText(maxRecords, counted)),
     icon: "layers",
     ...(trouble ? { tone: isLed(partition) ? "warning" : "error" } : {}),
     expandable: true,
@@ -188,11 +216,8 @@ function describeTrouble(partition: Partition): Text | undefined {
 }
 
 /** Offsets are identifiers, so they have no thousands separators. */
-function extentTexts(extent: Extent): Text[] {
-  const { start, end } = extent;
-  if (start === undefined || end === undefined) return [spanText(undefined)];
-  return [spanText(maxRecordCount([extent])), text("start {0}", start), text("end {0}", end)];
-}
+const offsetTexts = ({ start, end }: Extent): Text[] =>
+  start === undefined || end === undefined ? [] : [text("start {0}", start), text("end {0}", end)];
 
 export async function partitionFacts(call: CallContext, name: string, index: number): Promise<readonly Fact[]> {
   const topic = await needTopic(call.cluster, name);

@@ -254,6 +254,12 @@ export class Keyspaces {
     return known;
   }
 
+  /** The number of keys in a database; undefined unless its scan has found all of them. */
+  countKeys(db: number): number | undefined {
+    const keyspace = this.known.get(db);
+    return keyspace?.gaps.length === 0 ? keyspace.size + keyspace.long.merged : undefined;
+  }
+
   /** The number and max length of the long names that were truncated to `beginning`. */
   longNames(db: number, beginning: Uint8Array): LongNamed | undefined {
     return this.known.get(db)?.long.of(beginning);

@@ -163,7 +163,7 @@ export class NameTree {
     const node = await this.find(namespaceAt(this.options.top, prefix), signal);
     return [
       { label: text("Prefix"), value: verbatim(shown(prefix)) },
-      { label: text("Keys"), value: node?.detail?.[0] ?? count(0) },
+      { label: text("Keys"), value: node?.detail?.[0] ?? count(0), isSelfExplanatory: node !== undefined },
     ];
   }
 

@@ -96,6 +96,11 @@ export interface LongNamed {
 export class LongNames {
   private readonly known = new Map<string, { readonly names: Set<string>; longest: number }>();
 
+  /** number of names that are not in the index, because another long name has the same beginning */
+  get merged(): number {
+    return [...this.known.values()].reduce((sum, { names }) => sum + names.size - 1, 0);
+  }
+
   /** Returns the beginning of a long name, and remembers it. SCAN may return the same name twice. */
   cut(name: Uint8Array): Uint8Array {
     const beginning = name.subarray(0, LONG_NAME);

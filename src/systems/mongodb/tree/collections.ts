@@ -5,7 +5,7 @@ import { coverageOf } from "../../../core/coverage";
 import { type Failure, isFailure } from "../../../core/failure";
 import { count, size, type Text, text } from "../../../core/text";
 import { buildPage, compareNames, filtered, slicePage } from "../../kit/paging";
-import type { Databases, Listed, Queries, Statistics } from "../client/queries";
+import type { CollectionName, Databases, Listed, Queries, Statistics } from "../client/queries";
 import { isQuery } from "./filter";
 
 interface Database {
@@ -56,7 +56,17 @@ export async function collectionsPage(
   return buildPage(await collectionNodes(queries, parent, db, piece.items, signal), piece);
 }
 
-export async function collectionNodes(
+export async function findCollection(
+  queries: Queries,
+  address: Address,
+  { db, collection }: CollectionName,
+  signal: AbortSignal,
+): Promise<Node | undefined> {
+  const found = (await queries.collections(db, signal)).filter(({ name }) => Buffer.from(name).equals(collection));
+  return (await collectionNodes(queries, { ...address, path: address.path.slice(0, -1) }, db, found, signal))[0];
+}
+
+async function collectionNodes(
   queries: Queries,
   parent: Address,
   db: Uint8Array,

@@ -86,7 +86,7 @@ export async function findDatabase(opened: Routed, root: Address, db: number, si
   return databaseNode(root, db, { keys, isLowerBound: (known?.missing ?? 0) > 0 });
 }
 
-function databaseNode(root: Address, db: number, keys: KeyCount): Node {
+export function databaseNode(root: Address, db: number, keys: KeyCount): Node {
   return {
     address: child(root, `${db}`),
     kind: "redis.database",

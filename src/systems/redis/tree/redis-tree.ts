@@ -30,7 +30,7 @@ import { NoReplica } from "../replicas/failures";
 import { FROM_REPLICAS, labelFacts, labelPage, labelRow, NO_IDLE_TIME } from "../replicas/origin";
 import type { Reads, Route } from "../replicas/reads";
 import { shardSource } from "../replicas/shard-source";
-import { countKeys, findDatabase, listDatabases, readDatabases, unlessRefused } from "./databases";
+import { countKeys, databaseNode, findDatabase, listDatabases, readDatabases, unlessRefused } from "./databases";
 import { isCollection, KeySummaries, keyNode, longNamesNode, longNamesText, TYPES, whyUnknown } from "./keys";
 import { type KeyTarget, parseTarget, requireTarget, splitTyped } from "./target";
 
@@ -62,7 +62,9 @@ export class RedisTree {
     if (request.refresh) this.summaries.forgetRefusals();
     if (target.kind !== "root") {
       const page = await this.names(target.db).children(parent, request, signal);
-      return labelPage(page, this.scanRoute(target.db).origin);
+      const keys = target.kind === "database" ? this.keyspaces.countKeys(target.db) : undefined;
+      const counted = keys === undefined ? page : { ...page, parent: databaseNode(this.root, target.db, { keys }) };
+      return labelPage(counted, this.scanRoute(target.db).origin);
     }
     if (request.refresh) this.forget();
     const route = this.reads.route("databases");

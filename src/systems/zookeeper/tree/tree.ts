@@ -5,7 +5,7 @@ import { hasCode, orNothing } from "../../../core/failure";
 import { buildPage, filtered, slicePage } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Client } from "../client/client";
-import { exists, getAcl, getChildren } from "../client/requests";
+import { type Children, exists, getAcl, getChildren } from "../client/requests";
 import { addressAt, parseTarget, pathBelow, requireTarget, type ZnodePath } from "./target";
 import { znodeFacts, znodeRow } from "./znodes";
 
@@ -17,21 +17,26 @@ const SUGGESTIONS = 20;
 
 /** The server returns all names of a znode's children at once. Only the rows of a page are looked at more closely. */
 export function znodeTree(client: Client, top: Address): Pick<Session, "children" | "find" | "describe" | "suggest"> {
-  const listings = new RecentCache<readonly string[]>(FRESH, 8);
+  const listings = new RecentCache<Children>(FRESH, 8);
 
-  async function childNames(path: ZnodePath, signal: AbortSignal, again = false): Promise<readonly string[]> {
+  async function listChildren(path: ZnodePath, signal: AbortSignal, again = false): Promise<Children> {
     const known = again ? undefined : listings.get(path);
     if (known) return known;
-    const names = [...(await client.one(getChildren(path), signal)).names].sort();
+    const { names, stat } = await client.one(getChildren(path), signal);
+    const listing = { names: names.toSorted(), stat };
     // A list that has become short must still replace its cached version.
-    if (names.length > FEW || listings.get(path)) listings.set(path, names);
-    return names;
+    if (names.length > FEW || listings.get(path)) listings.set(path, listing);
+    return listing;
   }
 
   return {
     async children(parent, request, signal) {
       const path = requireTarget(parent);
-      const all = await childNames(path, signal, request.cursor === undefined || request.refresh);
+      const { names: all, stat: own } = await listChildren(
+        path,
+        signal,
+        request.cursor === undefined || request.refresh,
+      );
       // There may be 100,000 names, and this is called for each page.
       const names = request.filter?.trim() ? filtered(all, request.filter, shown) : all;
       const { items: page, ...more } = slicePage(names, request, (name) => name);
@@ -43,7 +48,7 @@ export function znodeTree(client: Client, top: Address): Pick<Session, "children
         if (name === undefined || hasCode(stat, "notFound")) return [];
         return [znodeRow(child(parent, name), paths[index] ?? path, stat)];
       });
-      return buildPage(nodes, more);
+      return { ...buildPage(nodes, more), ...(parent.path.length > 0 && { parent: znodeRow(parent, path, own) }) };
     },
 
     async find(address, signal) {
@@ -67,9 +72,9 @@ export function znodeTree(client: Client, top: Address): Pick<Session, "children
     async suggest(_way, typed, signal) {
       const end = typed.lastIndexOf("/");
       const parent = parseTarget(addressAt(top, typed.slice(0, Math.max(0, end))));
-      const names = parent === undefined ? undefined : await childNames(parent, signal).catch(orNothing);
-      if (!names || parent === undefined) return [];
-      const begun = names.filter((name) => name.startsWith(typed.slice(end + 1))).slice(0, SUGGESTIONS);
+      const listing = parent === undefined ? undefined : await listChildren(parent, signal).catch(orNothing);
+      if (!listing || parent === undefined) return [];
+      const begun = listing.names.filter((name) => name.startsWith(typed.slice(end + 1))).slice(0, SUGGESTIONS);
       return begun.map((name) => {
         const path = pathBelow(parent, name);
         return { label: path, address: addressAt(top, path) };

@@ -1,0 +1,54 @@
+import type { Node } from "../../../core/contract/system";
+import { count, type Text, text } from "../../../core/text";
+import { addressIn, type CallContext } from "../call-context";
+import type { Groups } from "../client/groups";
+
+/** The rows directly below a connection. */
+export const LISTS = {
+  topics: {
+    label: "Topics",
+    title: text("Topics"),
+    icon: "output",
+    role: text("list of topics"),
+    about: text("the topics in the cluster; internal topics are shown if enabled in the settings"),
+  },
+  groups: {
+    label: "Consumer Groups",
+    title: text("Consumer Groups"),
+    icon: "organization",
+    role: text("list of consumer groups"),
+    about: text("the consumer groups in the cluster; browsing never joins one"),
+  },
+  brokers: {
+    label: "Brokers",
+    title: text("Brokers"),
+    icon: "server-environment",
+    role: text("list of brokers"),
+    about: text("the servers of the cluster"),
+  },
+} as const;
+
+export function listNode(call: CallContext, is: keyof typeof LISTS, detail?: Text): Node {
+  const { label, title, icon, role } = LISTS[is];
+  return {
+    address: addressIn(call, is),
+    kind: `kafka.${is}`,
+    label,
+    title,
+    ...(detail ? { detail: [detail] } : {}),
+    icon,
+    expandable: true,
+    readable: false,
+    role,
+  };
+}
+
+/** @param list absent: it could not be read */
+export function groupsNode(call: CallContext, list: Groups | undefined): Node {
+  if (!list || list.failures.size === call.cluster.brokers.length)
+    return { ...listNode(call, "groups", text("unknown")), tone: "warning" };
+  const known = count(list.groups.length);
+  // Brokers that did not respond may have more groups.
+  if (list.failures.size) return { ...listNode(call, "groups", text("≥ {0}", known)), tone: "warning" };
+  return listNode(call, "groups", known);
+}
