@@ -6,7 +6,6 @@ export const LOOKING = [
   "GET /api/overview",
   "GET /api/whoami",
   "GET /api/vhosts",
-  "GET /api/vhosts/{vhost}/connections",
   "GET /api/queues",
   "GET /api/queues/{vhost}",
   "GET /api/queues/{vhost}/{queue}",

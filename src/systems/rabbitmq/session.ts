@@ -5,6 +5,7 @@ import { WalkSearch } from "../kit/search/walk-search";
 import { verified } from "../kit/verified-session";
 import { EDITING, LOOKING } from "./allowed";
 import { createApi, openAmqp } from "./client/connect";
+import { Visibility } from "./client/visibility";
 import { readDocument } from "./documents/document";
 import { rabbitEdits } from "./edits/source";
 import { RabbitHealth } from "./health/source";
@@ -20,13 +21,14 @@ export async function openSession(connection: Connection, context: SessionContex
   const { profile, name, values } = connection;
   const top = root(profile.id, name);
   const api = createApi(LOOKING, values, context);
-  const tree = new RabbitTree(api, top);
+  const visibility = new Visibility(api);
+  const tree = new RabbitTree(api, visibility, top);
   const decoder = context.decoder?.();
 
   const session = {
     decoder,
     health: new RabbitHealth(api, top, context),
-    lag: rabbitLag(api, top),
+    lag: rabbitLag(api, visibility, top),
     edits: rabbitEdits(profile.access, decoder, (step, signal) => {
       const own = step === "apply" ? api.allowing(profile.access === "edit" ? [...LOOKING, ...EDITING] : LOOKING) : api;
       return { api: own, signal, top, decoder, openAmqp: (vhost) => openAmqp(own, vhost, values, context, signal) };

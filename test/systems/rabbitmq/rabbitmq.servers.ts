@@ -12,6 +12,7 @@ import { losesNoMessages } from "./data-loss";
 import { edits } from "./editing";
 import { isHealthyAlone } from "./health/single-node";
 import { logsIn, type SecuredRabbit } from "./login";
+import { saysWhatIsHidden } from "./visibility";
 
 // The one that is installed (Debian 12: 3.10), and a new one.
 for (const version of [undefined, "4.2.5"]) {
@@ -53,5 +54,6 @@ for (const version of [undefined, "4.2.5"]) {
     describe("when it is edited", () => edits(() => server));
     describe("when an edit could lose messages", () => losesNoMessages(() => server));
     describe("with TLS and a login", () => logsIn(() => server));
+    describe("for a restricted user, or without statistics", () => saysWhatIsHidden(() => server));
   });
 }

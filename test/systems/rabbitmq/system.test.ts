@@ -158,6 +158,7 @@ describe("a management API that", () => {
       const page = { items: [queue], filtered_count: 1 };
       const statistics = { rabbitmq_version: "4.2.5", disable_stats: true };
       const refusal = { error: "bad_request", reason: "Stats in management UI are disabled on this node" };
+      if (url === "/api/whoami") return void response.end(JSON.stringify({ tags: ["administrator"] }));
       if (url.startsWith("/api/consumers")) return void response.writeHead(400).end(JSON.stringify(refusal));
       response.end(JSON.stringify(url.includes("overview") ? statistics : url.includes("page=") ? page : [queue]));
     };

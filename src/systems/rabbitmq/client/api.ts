@@ -27,8 +27,14 @@ export class Api {
   }
 
   /** @param columns the only fields that are wanted, which spares the server most of the work */
-  async list(request: RabbitRequest, names: readonly string[], signal: AbortSignal, columns?: string) {
-    const query: Readonly<Record<string, string>> = columns === undefined ? {} : { columns };
+  async list(
+    request: RabbitRequest,
+    names: readonly string[],
+    signal: AbortSignal,
+    columns?: string,
+    more: Readonly<Record<string, string>> = {},
+  ) {
+    const query = columns === undefined ? more : { ...more, columns };
     const response = await this.http.json(request, addressable(names), signal, { query });
     if (Array.isArray(response)) return response.filter(isFields);
     throw this.http.unexpected(JSON.stringify(response));

@@ -108,7 +108,11 @@ function explained(status: number, message: string) {
   if (/^stats .*disabled/i.test(message))
     return {
       what: text("RabbitMQ does not report this: its statistics are turned off."),
-      fix: text("Turn them on with the server setting {0}.", "management.disable_stats = false"),
+      fix: text(
+        "Turn them on with the server settings {0} and {1}.",
+        "management.disable_stats = false",
+        "management_agent.disable_metrics_collector = false",
+      ),
     };
   return undefined;
 }

@@ -32,6 +32,9 @@ const COLUMNS = [
   ...["arguments", "head_message_timestamp", IN, ...OUT],
 ].join(",");
 
+/** Makes a server without statistics ask each queue for its counts. A server with statistics ignores it. */
+const WITH_TOTALS = { enable_queue_totals: "true" };
+
 /** A larger time was most likely written in milliseconds, against AMQP's rules: it tells nothing. */
 const MAX_SECONDS = 1e11;
 
@@ -54,13 +57,26 @@ export function queueIn(fields: Fields): Queue {
 
 /** Every queue that the user may see, of all virtual hosts. */
 export const allQueues = async (api: Api, signal: AbortSignal): Promise<readonly Queue[]> =>
-  (await api.list("GET /api/queues", [], signal, COLUMNS)).map(queueIn);
+  (await api.list("GET /api/queues", [], signal, COLUMNS, WITH_TOTALS)).map(queueIn);
 
 /** The fields of a queue; undefined if there is none. */
-export async function findQueue(api: Api, vhost: string, name: string, signal: AbortSignal) {
-  if (isDots(name))
-    return (await pageAt(api, "queues", vhost, { page: 1, size: 1, regex: exactly(name) }, signal)).items[0];
-  return api.object("GET /api/queues/{vhost}/{queue}", [vhost, name], signal).catch(orNothing);
+export async function findQueue(
+  api: Api,
+  vhost: string,
+  name: string,
+  signal: AbortSignal,
+): Promise<Fields | undefined> {
+  const findInList = async () =>
+    (await pageAt(api, "queues", vhost, { page: 1, size: 1, regex: exactly(name) }, signal)).items[0];
+  if (isDots(name)) return findInList();
+  const fields = await api
+    .object("GET /api/queues/{vhost}/{queue}", [vhost, name], signal, { query: WITH_TOTALS })
+    .catch(orNothing);
+  if (!fields || fields.type === "stream" || "consumers" in fields) return fields;
+  if (fields.type !== "quorum" && "messages_ready" in fields) return fields;
+  // RabbitMQ 3.10 has totals only in the list. Later versions report 0 for a quorum queue whose leader is another node.
+  const { messages_ready, messages_unacknowledged } = (await findInList()) ?? {};
+  return { ...fields, messages_ready, messages_unacknowledged };
 }
 
 /** Like `findQueue`, but rejects with a failure "notFound". */
@@ -75,7 +91,7 @@ export async function needQueue(api: Api, vhost: string, name: string, signal: A
 }
 
 /** largest page of the management API */
-const MAX_PAGE_SIZE = 500;
+export const MAX_PAGE_SIZE = 500;
 /** pages by which the rows after a cursor may have moved meanwhile */
 const MAX_MOVED_PAGES = 10;
 
@@ -108,7 +124,7 @@ export async function pageAt(
     page: `${page}`,
     page_size: `${size}`,
     // Without figures, the server answers several times faster.
-    ...(namesOnly ? { columns: "vhost,name", disable_stats: "true" } : { columns: COLUMNS }),
+    ...(namesOnly ? { columns: "vhost,name", disable_stats: "true" } : { columns: COLUMNS, ...WITH_TOTALS }),
     ...(regex === undefined ? {} : { name: regex, use_regex: "true" }),
   };
   const response =
@@ -126,6 +142,8 @@ export interface QueuePage {
   readonly queues: readonly Queue[];
   readonly next?: string;
   readonly left?: number;
+  /** queues that match the filter, on all pages */
+  readonly total: number;
   readonly skipped?: Gap;
 }
 
@@ -164,7 +182,7 @@ export async function queuePage(
   while (!found.fresh.length && last !== undefined && found.page < lastPage) found = await read(found.page + 1);
   const end = found.page * size;
   const name = found.fresh.at(-1)?.name ?? last;
-  const page = { queues: found.fresh, ...(isLost && { skipped: gap(MOVED) }) };
+  const page = { queues: found.fresh, total: found.total, ...(isLost && { skipped: gap(MOVED) }) };
   if (end >= found.total || name === undefined) return page;
   return { ...page, next: `${end} ${found.total} ${name}`, left: found.total - end };
 }

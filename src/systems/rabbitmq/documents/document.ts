@@ -2,10 +2,11 @@ import { encodeUtf8 } from "../../../core/bytes";
 import type { DocumentPart, Range } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
-import { Failure } from "../../../core/failure";
+import { Failure, orUnknown } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { partOfBytes } from "../../kit/document-part";
-import type { Api } from "../client/api";
+import { type Api, countIn } from "../client/api";
+import { findQueue } from "../client/queues";
 import type { RabbitTarget } from "../tree/target";
 
 type Json = ReadonlyMap<Decoded, Decoded>;
@@ -48,7 +49,8 @@ async function readContent(api: Api, target: RabbitTarget, signal: AbortSignal):
         api.exact("GET /api/queues/{vhost}/{queue}", [vhost, name], signal),
         api.exact("GET /api/queues/{vhost}/{queue}/bindings", [vhost, name], signal),
       ]);
-      return new Map([...asMap(queue), ["bindings", without(bindings, "destination", "destination_type")]]);
+      const totals = asMap(queue).has("messages_ready") ? [] : await readTotals(api, vhost, name, signal);
+      return new Map([...asMap(queue), ...totals, ["bindings", without(bindings, "destination", "destination_type")]]);
     }
     case "exchange": {
       const names = [target.vhost, target.name || DEFAULT_EXCHANGE];
@@ -62,6 +64,8 @@ async function readContent(api: Api, target: RabbitTarget, signal: AbortSignal):
         api.exact("GET /api/connections/{connection}", [target.name], signal),
         api.exact("GET /api/connections/{connection}/channels", [target.name], signal),
       ]);
+      // Without statistics, a connection has only its name, and its list of channels may be empty although it has some.
+      if (!asMap(connection).has("channels") && Array.isArray(channels) && !channels.length) return asMap(connection);
       return new Map([...asMap(connection), ["channel_details", without(channels, "connection_details")]]);
     }
     case "channel":
@@ -72,6 +76,17 @@ async function readContent(api: Api, target: RabbitTarget, signal: AbortSignal):
         what: text("Only queues, exchanges, connections and channels can be opened."),
       });
   }
+}
+
+/** The counts that a server without statistics reports only on request, in a response that lacks other fields. */
+async function readTotals(api: Api, vhost: string, name: string, signal: AbortSignal): Promise<Json> {
+  const fields = (await findQueue(api, vhost, name, signal).catch(orUnknown)) ?? {};
+  return new Map(
+    ["messages_ready", "messages_unacknowledged"].flatMap((total) => {
+      const value = countIn(fields, total);
+      return value === undefined ? [] : [[total, value] as const];
+    }),
+  );
 }
 
 /** The name of the default exchange in the management API. */

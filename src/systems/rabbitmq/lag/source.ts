@@ -1,10 +1,11 @@
 import { type Address, child } from "../../../core/address";
 import type { GroupSample, LagSource, MemberSample, Missing } from "../../../core/contract/lag";
-import { isFailure, orFailure, orUnknown } from "../../../core/failure";
+import { type Failure, isFailure, orFailure, orUnknown } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
-import { text } from "../../../core/text";
+import { count, text } from "../../../core/text";
 import { type Api, type Fields, fieldsIn, textIn } from "../client/api";
 import { allQueues, type Queue } from "../client/queues";
+import type { HiddenVhost, Visibility } from "../client/visibility";
 import { connectionLabel } from "../tree/nodes";
 import { nameIn, readName } from "../tree/target";
 
@@ -13,19 +14,30 @@ const CONSUMER_COLUMNS =
 const CONNECTION_COLUMNS = "name,user_provided_name,client_properties.connection_name";
 
 /** Each queue is a group with one partition, whose lag is its backlog. The server counts messages itself. */
-export const rabbitLag = (api: Api, top: Address): LagSource => ({
+export const rabbitLag = (api: Api, visibility: Visibility, top: Address): LagSource => ({
   async sample({ groups, describe }, signal) {
     const takenAt = Date.now();
-    const queues = await allQueues(api, signal);
+    const [queues, seesOtherUsers] = await Promise.all([allQueues(api, signal), visibility.seesOtherUsers(signal)]);
     const isDescribed = describe === "all" || describe.size > 0;
-    const consumers = isDescribed ? await consumersByQueue(api, signal).catch(orFailure(signal)) : undefined;
+    const [consumers, hidden] = await Promise.all([
+      isDescribed ? consumersByQueue(api, signal).catch(orFailure(signal)) : undefined,
+      visibility.hiddenVhosts(new Set(queues.map(({ vhost }) => vhost)), signal).catch(orFailure(signal)),
+    ]);
     const known = isFailure(consumers) ? undefined : consumers;
     const missing: Missing[] = isFailure(consumers) ? [{ what: text("The consumers"), why: consumers.what }] : [];
+    let hasOtherUsers = false;
     const samples = queues.map((queue) => {
       const id = nameIn(queue.vhost, queue.name);
       const isWanted = describe === "all" || describe.has(id);
-      return buildGroupSample(id, queue, isWanted ? known && (known.get(id) ?? []) : undefined);
+      const members = isWanted ? known && (known.get(id) ?? []) : undefined;
+      // The count includes consumers that the list lacks: those of other users, and for some seconds new ones.
+      const isPartial = members !== undefined && members.length < (queue.consumers ?? 0);
+      hasOtherUsers ||= isPartial && !seesOtherUsers;
+      return buildGroupSample(id, queue, isPartial && !(seesOtherUsers && members.length) ? undefined : members);
     });
+    if (hasOtherUsers)
+      missing.push({ what: text("The consumers of other users"), why: text("The user needs the tag “monitoring”.") });
+    missing.unshift(...listHiddenQueues(hidden));
     const wanted = groups && new Set(groups);
     return { takenAt, groups: wanted ? samples.filter(({ id }) => wanted.has(id)) : samples, missing };
   },
@@ -38,6 +50,30 @@ export const rabbitLag = (api: Api, top: Address): LagSource => ({
     return child(top, vhost, "queues", name);
   },
 });
+
+/** Virtual hosts that get a line of their own. */
+const MAX_NAMED_VHOSTS = 20;
+
+function listHiddenQueues(hidden: readonly HiddenVhost[] | Failure): readonly Missing[] {
+  if (isFailure(hidden)) return [{ what: text("The queues of some virtual hosts"), why: hidden.what }];
+  const why = text("The user needs permissions for it (even empty ones), or the tag “administrator”.");
+  const sorted = hidden.toSorted((one, other) => (other.messages ?? 0) - (one.messages ?? 0));
+  const named = sorted.slice(0, MAX_NAMED_VHOSTS).map(({ name, messages }) => ({
+    what: messages
+      ? text("The queues of the virtual host {0} (messages: {1})", name, count(messages))
+      : text("The queues of the virtual host {0}", name),
+    why,
+  }));
+  const rest = sorted.slice(MAX_NAMED_VHOSTS).map(({ name }) => name);
+  if (!rest.length) return named;
+  return [
+    ...named,
+    {
+      what: text("The queues of the virtual hosts {0}", rest.join(", ")),
+      why: text("The user needs permissions for them (even empty ones), or the tag “administrator”."),
+    },
+  ];
+}
 
 async function consumersByQueue(api: Api, signal: AbortSignal): Promise<ReadonlyMap<string, readonly MemberSample[]>> {
   const [consumers, connections = []] = await Promise.all([

@@ -6,10 +6,10 @@ import { type Api, type Fields, numberIn, pairsIn, textIn } from "../client/api"
 import { needQueue, queueIn } from "../client/queues";
 import { canMonitor, tagsIn } from "../client/tags";
 import { NO_MESSAGES, NO_STREAM } from "../documents/document";
-import { connectionLabel, exchangeLabel } from "./nodes";
+import { connectionLabel, figure as countOrUnknown, exchangeLabel } from "./nodes";
 import type { RabbitTarget } from "./target";
 
-/** The facts of tooltips. A figure that the server does not tell is left out. */
+/** The facts of tooltips. A figure that the server does not tell is left out, or unknown. */
 export async function readFacts(api: Api, target: RabbitTarget, signal: AbortSignal): Promise<readonly Fact[]> {
   switch (target.is) {
     case "root":
@@ -44,7 +44,12 @@ export async function serverFacts(api: Api, signal: AbortSignal): Promise<readon
     ...figure(text("Queues"), numberIn(fields, "object_totals.queues")),
     ...figure(text("Ready"), numberIn(fields, "queue_totals.messages_ready")),
     ...figure(text("Unacknowledged"), numberIn(fields, "queue_totals.messages_unacknowledged")),
-    ...figure(text("Connections"), numberIn(fields, "object_totals.connections")),
+    // Only a user who sees the connections of all users is told the listeners.
+    ...figure(text("Connections"), numberIn(fields, "object_totals.connections"), (connections) =>
+      "listeners" in fields || fields.disable_stats === true
+        ? count(connections)
+        : text("{0} of this user", count(connections)),
+    ),
     ...(fields.disable_stats === true
       ? [
           {
@@ -78,9 +83,9 @@ async function queueFacts(api: Api, vhost: string, name: string, signal: AbortSi
   const sources = (bindings ?? []).filter((binding) => textIn(binding, "source") !== "").map(formatSource);
   const more = sources.length > BINDINGS ? [`… (${sources.length})`] : [];
   return [
-    ...figure(text("Ready"), ready),
-    ...figure(text("Unacknowledged"), unacknowledged),
-    ...figure(text("Consumers"), consumers),
+    { label: text("Ready"), value: countOrUnknown(ready) },
+    { label: text("Unacknowledged"), value: countOrUnknown(unacknowledged) },
+    { label: text("Consumers"), value: countOrUnknown(consumers) },
     ...figure(text("Written"), written, perSecond),
     ...figure(text("Read"), out, perSecond),
     ...figure(text("Oldest message"), oldestAt, age),
@@ -128,7 +133,7 @@ const connectionFacts = (fields: Fields): readonly Fact[] => [
   ...words(text("State"), textIn(fields, "state")),
   ...figure(text("Connected"), numberIn(fields, "connected_at"), age),
   ...words(text("Protocol"), textIn(fields, "protocol")),
-  { label: text("TLS"), value: fields.ssl === true ? text("yes") : text("no") },
+  { label: text("TLS"), value: fields.ssl === undefined ? text("unknown") : fields.ssl ? text("yes") : text("no") },
   ...words(text("Address"), textIn(fields, "name")),
   ...words(text("Client"), pairsIn(fields, "client_properties")),
 ];

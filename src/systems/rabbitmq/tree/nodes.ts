@@ -49,11 +49,12 @@ const LISTS = {
   connections: { label: "Connections", title: text("Connections"), icon: "plug", role: text("list of connections") },
 } as const;
 
-export const listNode = (vhost: Address, list: ListName, length: number | undefined): Node => ({
+/** @param isOwn true: only the items of this user were counted */
+export const listNode = (vhost: Address, list: ListName, length: number | undefined, isOwn = false): Node => ({
   address: child(vhost, list),
   kind: `rabbitmq.${list}`,
   ...LISTS[list],
-  detail: [figure(length)],
+  detail: [isOwn && length !== undefined ? text("{0} of this user", count(length)) : figure(length)],
   expandable: true,
   readable: false,
 });

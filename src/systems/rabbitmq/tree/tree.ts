@@ -1,12 +1,17 @@
 import { type Address, child } from "../../../core/address";
+import type { Gap } from "../../../core/contract/coverage";
 import type { Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
-import { coverageOf } from "../../../core/coverage";
+import { coverageOf, gap } from "../../../core/coverage";
+import { withDeadline } from "../../../core/deadline";
 import { orNothing, orUnknown } from "../../../core/failure";
+import { groupBy } from "../../../core/group-by";
+import { text } from "../../../core/text";
 import { buildPage, compareNames, filtered, fixedPage, slicePage } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";
 import type { RabbitRequest } from "../allowed";
 import { type Api, type Fields, numberIn, textIn } from "../client/api";
-import { filterToRegex, findQueue, pageAt, queueIn, queuePage } from "../client/queues";
+import { allQueues, filterToRegex, findQueue, pageAt, queueIn, queuePage } from "../client/queues";
+import type { Visibility } from "../client/visibility";
 import {
   bindingId,
   bindingNode,
@@ -27,6 +32,8 @@ interface WholeList {
   readonly names: readonly string[];
   readonly columns: string;
   readonly parent: Address;
+  /** the virtual host to keep, of a list that has all */
+  readonly vhost?: string;
   node(parent: Address, fields: Fields): Node;
   getName(fields: Fields): string;
 }
@@ -35,12 +42,17 @@ const EXCHANGE_COLUMNS = "name,type,internal,message_stats.publish_in_details.ra
 const BINDING_COLUMNS = "destination,destination_type,routing_key,arguments,properties_key";
 const CHANNEL_COLUMNS = "name,number,consumer_count,messages_unacknowledged,prefetch_count";
 const CONNECTION_COLUMNS =
-  "name,user,user_provided_name,client_properties.connection_name,state,peer_host,peer_port,channels";
+  "name,vhost,user,user_provided_name,client_properties.connection_name,state,peer_host,peer_port,channels";
 
 /** milliseconds for which a whole list is cached, while its pages are read */
 const FRESH = 10_000;
 const MAX_LISTS = 20;
 const SUGGESTIONS = 20;
+/** How long the rows of virtual hosts wait for a server without statistics to ask all its queues. */
+const TOTALS_TIMEOUT_MS = 2_000;
+
+const OWN_CONNECTIONS = text("Connections of other users are not listed: the user needs the tag “monitoring”.");
+const NO_CHANNELS = text("RabbitMQ does not report this: its statistics are turned off.");
 
 /** Lists and finds the rows of a connection. Only queues can be many, so only they are read page by page. */
 export class RabbitTree {
@@ -48,29 +60,52 @@ export class RabbitTree {
 
   constructor(
     private readonly api: Api,
+    private readonly visibility: Visibility,
     readonly top: Address,
   ) {}
 
   async children(target: RabbitTarget, request: PageRequest, signal: AbortSignal): Promise<Page> {
+    if (request.refresh) this.visibility.forget();
     if (target.is === "vhost") {
       const { vhost } = target;
       return fixedPage(await Promise.all(LISTS.map((is) => this.list({ is, vhost }, signal))), request);
     }
     if (target.is === "queues") {
       const list = this.at(target.vhost, "queues");
-      const { queues, skipped, ...more } = await queuePage(this.api, target.vhost, request, signal);
+      const { queues, skipped, total, ...more } = await queuePage(this.api, target.vhost, request, signal);
       const nodes = queues.map((queue) => queueNode(list, queue));
-      return { ...buildPage(nodes, more), coverage: coverageOf(nodes.length, skipped) };
+      const parent = request.filter?.trim() ? undefined : listNode(child(this.top, target.vhost), "queues", total);
+      return { ...buildPage(nodes, more), ...(parent && { parent }), coverage: coverageOf(nodes.length, skipped) };
     }
     const list = this.wholeList(target);
     if (!list) return buildPage([]);
     const again = request.cursor === undefined || request.refresh === true;
-    const rows = filtered(await this.load(list, signal, again), request.filter, list.getName);
-    const piece = slicePage(rows, request, list.getName);
-    return buildPage(
-      piece.items.map((fields) => list.node(list.parent, fields)),
-      piece,
-    );
+    const all = await this.load(list, signal, again);
+    const piece = slicePage(filtered(all, request.filter, list.getName), request, list.getName);
+    const nodes = piece.items.map((fields) => list.node(list.parent, fields));
+    const [parent, unlisted] = await Promise.all([
+      this.countedParent(target, all.length, request, signal),
+      this.findGap(target, all.length, signal),
+    ]);
+    return { ...buildPage(nodes, piece), ...(parent && { parent }), coverage: coverageOf(nodes.length, unlisted) };
+  }
+
+  /** The row of a whole list, if it shows the list's length. */
+  private async countedParent(target: RabbitTarget, length: number, { withParent }: PageRequest, signal: AbortSignal) {
+    if (target.is === "exchanges" || target.is === "connections")
+      return this.listRow(target.is, target.vhost, length, signal);
+    if (target.is !== "connection" || !withParent || !length) return undefined;
+    const connections = this.wholeList({ is: "connections", vhost: target.vhost });
+    const all = connections && (await this.load(connections, signal, false).catch(orUnknown));
+    const own = all?.find((fields) => textIn(fields, "name") === target.name);
+    return own && connectionNode(this.at(target.vhost, "connections"), { ...own, channels: length });
+  }
+
+  /** What the server has left out of a whole list without saying so. */
+  private async findGap({ is }: RabbitTarget, length: number, signal: AbortSignal): Promise<Gap | undefined> {
+    if (is === "connections" && !(await this.visibility.seesOtherUsers(signal))) return gap(OWN_CONNECTIONS);
+    if (is === "connection" && !length && !(await this.visibility.hasStatistics(signal))) return gap(NO_CHANNELS);
+    return undefined;
   }
 
   async find(target: RabbitTarget, signal: AbortSignal): Promise<Node | undefined> {
@@ -137,8 +172,10 @@ export class RabbitTree {
         };
       case "connections":
         return {
-          request: "GET /api/vhosts/{vhost}/connections",
-          names: [target.vhost],
+          // The list of one virtual host needs permissions for it, and is empty without the metrics collector.
+          request: "GET /api/connections",
+          names: [],
+          vhost: target.vhost,
           columns: CONNECTION_COLUMNS,
           parent: this.at(target.vhost, "connections"),
           node: connectionNode,
@@ -167,13 +204,30 @@ export class RabbitTree {
     }
   }
 
-  private load(list: WholeList, signal: AbortSignal, again: boolean): Promise<readonly Fields[]> {
-    const { request, names, columns, getName } = list;
+  private async load(list: WholeList, signal: AbortSignal, again: boolean): Promise<readonly Fields[]> {
+    const { request, names, columns, vhost, getName } = list;
     const read = async () => {
-      const rows = await this.api.list(request, names, signal, columns);
+      const listed = await this.api.list(request, names, signal, columns);
+      const rows = request === "GET /api/vhosts" ? await this.addTotals(listed, signal) : listed;
       return [...rows].sort((one, other) => compareNames(getName(one), getName(other)));
     };
-    return this.lists.load(JSON.stringify([request, ...names]), signal, read, again);
+    const all = await this.lists.load(JSON.stringify([request, ...names]), signal, read, again);
+    return vhost === undefined ? all : all.filter((fields) => textIn(fields, "vhost") === vhost);
+  }
+
+  /** A server without statistics counts no messages for virtual hosts, but it does for their queues. */
+  private async addTotals(vhosts: readonly Fields[], signal: AbortSignal): Promise<readonly Fields[]> {
+    if (vhosts.some((fields) => "messages_ready" in fields)) return vhosts;
+    const queues = await withDeadline(text("The queues"), TOTALS_TIMEOUT_MS, signal, async (inner) =>
+      (await this.visibility.hasStatistics(inner)) ? [] : allQueues(this.api, inner),
+    ).catch(orUnknown);
+    const byVhost = groupBy(queues ?? [], ({ vhost }) => vhost);
+    return vhosts.map((fields) => {
+      const own = byVhost.get(textIn(fields, "name"));
+      if (!own || own.some(({ ready }) => ready === undefined)) return fields;
+      const sum = (part: "ready" | "unacknowledged") => own.reduce((all, queue) => all + (queue[part] ?? 0), 0);
+      return { ...fields, messages_ready: sum("ready"), messages_unacknowledged: sum("unacknowledged") };
+    });
   }
 
   private async findIn(target: RabbitTarget, signal: AbortSignal, isWanted: (fields: Fields) => boolean) {
@@ -185,7 +239,12 @@ export class RabbitTree {
 
   private async list({ is, vhost }: { readonly is: ListName; readonly vhost: string }, signal: AbortSignal) {
     const length = await this.countItems(is, vhost, signal).catch(orUnknown);
-    return listNode(child(this.top, vhost), is, length);
+    return this.listRow(is, vhost, length, signal);
+  }
+
+  private async listRow(is: ListName, vhost: string, length: number | undefined, signal: AbortSignal): Promise<Node> {
+    const isOwn = is === "connections" && !(await this.visibility.seesOtherUsers(signal));
+    return listNode(child(this.top, vhost), is, length, isOwn);
   }
 
   private async countItems(is: ListName, vhost: string, signal: AbortSignal): Promise<number> {
