@@ -35,7 +35,11 @@ export function keepsTheContract(session: () => Session, top: Address): void {
         assert.deepEqual(await session().find(address, NEVER), node, written);
         const known = session().ancestors?.(address) ?? prefixesOf(address);
         assert.deepEqual(known.slice(-above.length).map(formatAddress), above.map(formatAddress), written);
-        if (node.expandable) await walk([...above, node.address]);
+        if (!node.expandable) continue;
+        const { parent = node } = await session().children(node.address, { limit: 1, withParent: true }, NEVER);
+        // Only the records of a Kafka partition can make its row more precise.
+        assert.deepEqual({ ...parent, displayDetail: [] }, { ...node, displayDetail: [] }, written);
+        await walk([...above, node.address]);
       }
     };
     await walk([top]);

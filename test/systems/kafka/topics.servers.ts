@@ -159,6 +159,16 @@ describe("topics and partitions of a real cluster", () => {
     assert.match(detail(page.nodes[0]), /^≤ 5 · /);
   });
 
+  it("counts the topics anew with their rows, also under a filter", async () => {
+    const before = Number(rows(await session.children(at(), { limit: 10 }, NEVER)).Topics);
+    await tools.createTopics({ topic: "topics.servers-later", numPartitions: 1 });
+    const { parent } = await session.children(at("topics"), { limit: 1, filter: "later" }, NEVER);
+    assert.equal(detail(parent), `${before + 1}`);
+    const lists = (await session.children(at(), { limit: 10 }, NEVER)).nodes;
+    for (const list of lists)
+      assert.deepEqual((await session.children(list.address, { limit: 1 }, NEVER)).parent, list);
+  });
+
   it("shows internal topics when the setting says so", async () => {
     const other = await opened({ brokers: kafka.brokers }, { showInternal: true });
     try {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { servers } from "../../../dev/servers/shared";
 import type { Session } from "../../../src/core/contract/system";
-import { facts, NEVER } from "../../support/session";
+import { facts, NEVER, say } from "../../support/session";
 import { allNodes, at, detail, document, opened } from "./opened";
 import { Tools } from "./tools";
 
@@ -73,6 +73,17 @@ describe("transactions of a real cluster", () => {
 
   it("tells records that were committed, aborted and held back, whatever the size of a page", async () => {
     for (const limit of [1, 2, 3, 4, 100]) assert.deepEqual(await shown(limit), EXPECTED, `pages of ${limit}`);
+  });
+
+  it("gives the number of records as an upper bound until all are read", async () => {
+    const records = async (limit: number, ...path: string[]) => {
+      const { parent } = await session.children(at("topics", TOPIC, ...path), { limit, withParent: true }, NEVER);
+      return say(parent?.displayDetail?.[0]);
+    };
+    assert.deepEqual(
+      [await records(100), await records(2, "0"), await records(100, "0")],
+      ["up to 11 records", "up to 11 records", `${Object.keys(EXPECTED).length} records`],
+    );
   });
 
   it("agrees with the console consumer that reads committed records", async () => {

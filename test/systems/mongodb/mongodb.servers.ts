@@ -165,6 +165,15 @@ describeMongodb("a real MongoDB", () => {
     );
   });
 
+  it("counts a collection anew with its documents", async () => {
+    for (const [id, expected] of ["1 document", "2 documents"].entries()) {
+      await tell("growing", insert("items", `{ _id: ${id} }`));
+      const { parent } = await session.children(child(ROOT, "growing", "items"), { limit: 1, withParent: true }, NEVER);
+      assert.equal(renderAll(parent?.detail?.slice(0, 1), english()), expected);
+    }
+    await tell("growing", { dropDatabase: 1 });
+  });
+
   it("suggests collections, and then their documents", async () => {
     const labels = async (typed: string) =>
       (await session.suggest?.("goToDocument", typed, NEVER))?.map(({ label }) => label);

@@ -143,6 +143,7 @@ export function browses(server: () => OwnNeighbour): void {
     const list = child(TOP, "many", "queues");
     const first = await session.children(list, { limit: 20 }, NEVER);
     assert.deepEqual([first.nodes.length, first.left], [20, 25]);
+    assert.equal(first.parent && rowText(first.parent), "Queues: 45");
     const names = (await allRows(session, list)).map(({ label }) => label);
     const change = (method: string, name: string, body?: object) =>
       callManagement(server().port, method, `queues/many/${name}`, body);

@@ -2,12 +2,13 @@
 
 import assert from "node:assert/strict";
 import { SessionPool } from "../../../src/connections/session-pool";
-import { root } from "../../../src/core/address";
-import type { Connection, Page, PageRequest, Session, System } from "../../../src/core/contract/system";
+import { child, root } from "../../../src/core/address";
+import type { Connection, Node, Page, PageRequest, Session, System } from "../../../src/core/contract/system";
 import { coverageOf } from "../../../src/core/coverage";
-import { text } from "../../../src/core/text";
+import { count, text } from "../../../src/core/text";
 import { Sessions } from "../../../src/observer/sessions";
 import { Branch } from "../../../src/vscode/tree/branch";
+import type { ParentRow } from "../../../src/vscode/tree/rows";
 import { eventually } from "../../support/eventually";
 
 // A session that can be held still in the middle of an answer: no real server can.
@@ -29,7 +30,7 @@ class Stage {
   visible = true;
   readonly branch: Branch;
 
-  constructor() {
+  constructor(row: ParentRow = { type: "connection", connection }) {
     const session: Partial<Session> = {
       children: (_parent, request, signal) => {
         const at = this.requests.push(request) - 1;
@@ -62,10 +63,12 @@ class Stage {
     pool.configure([connection]);
     assert.ok(pool.connection(root("p", "slow")));
     const filter = () => undefined;
-    this.branch = new Branch(
-      { type: "connection", connection },
-      { sessions: new Sessions(pool), filter, visible: () => this.visible, changed: () => {} },
-    );
+    this.branch = new Branch(row, {
+      sessions: new Sessions(pool),
+      filter,
+      visible: () => this.visible,
+      changed: () => {},
+    });
   }
 }
 
@@ -111,6 +114,29 @@ describe("a branch of the tree", () => {
     await pause();
     await pause();
     assert.equal(stage.requests.length, after);
+  });
+
+  it("takes the count of its row from its page, and reloads when the level above brings another", async () => {
+    const address = child(root("p", "slow"), "list");
+    const counted = (rows: number): Node => ({
+      address,
+      kind: "list",
+      label: "list",
+      detail: [count(rows)],
+      icon: "",
+      expandable: true,
+      readable: false,
+    });
+    const row: ParentRow = { type: "node", node: counted(9), parent: { type: "connection", connection } };
+    const stage = new Stage(row);
+    stage.answer = async () => ({ nodes: [], parent: counted(11), coverage: coverageOf(0) });
+    await stage.branch.rows();
+    await stage.branch.rows();
+    assert.deepEqual([row.node, stage.requests.length], [counted(11), 1]);
+    row.node = counted(12);
+    await stage.branch.rows();
+    await stage.branch.rows();
+    assert.equal(stage.requests.length, 2);
   });
 
   it("shows the answer to the last question only", async () => {

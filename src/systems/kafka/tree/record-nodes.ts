@@ -39,11 +39,19 @@ export function recordPage(call: CallContext, name: PartitionName, request: Page
     const { meanings, areAll } = await decodeEntries(call, name, entries, timeoutMs);
     const records = entries.filter(({ is }) => is === "record").length;
     const isWhole = older === undefined && entries.every(({ is }) => is !== "unreadable");
-    const partition = needPartition(topic, name.partition);
-    const parent = partitionNode(call, name.topic, partition, { start, end }, isWhole ? records : undefined);
+    const parent =
+      request.withParent &&
+      request.cursor === undefined &&
+      partitionNode(
+        call,
+        name.topic,
+        needPartition(topic, name.partition),
+        { start, end },
+        isWhole ? records : undefined,
+      );
     return {
       nodes: entries.map((entry) => entryNode(call, name, entry, meanings.get(entry))),
-      ...(request.cursor === undefined && { parent }),
+      ...(parent && { parent }),
       ...(older === undefined ? {} : { next: older.toString() }),
       // Continues by itself only once: if the decoding itself takes long, it would do so every time.
       coverage: coverageOf(

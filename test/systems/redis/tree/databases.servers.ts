@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import type { Session } from "../../../../src/core/contract/system";
 import { eventually } from "../../../support/eventually";
-import { NEVER } from "../../../support/session";
+import { NEVER, say } from "../../../support/session";
 import { allRows, database, keyAt, opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 
@@ -43,6 +43,13 @@ describe("many databases of a real Redis", () => {
     for (const db of [0, 1, 2, 3, 4, 5, 0, DATABASES - 1]) assert.equal(await read(db), `${db}`);
     await eventually("few connections", ours, (count) => count <= 5);
     assert.deepEqual(lost, []);
+  });
+
+  it("are counted anew with their keys, also under a filter", async () => {
+    await client.mset("a:1", "", "a:2", "");
+    const { parent } = await session.children(database(0), { limit: 1, filter: "a:1", refresh: true }, NEVER);
+    assert.equal(say(parent?.detail?.[0]), `${await client.dbsize()} keys`);
+    assert.deepEqual(parent, await session.find(database(0), NEVER));
   });
 
   it("can be asked at the same time: no connection is closed that waits for an answer", async () => {
