@@ -1,8 +1,11 @@
 // @needs redis kafka hdfs @core @window:core
 
 import assert from "node:assert/strict";
+import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
+import { Tools } from "../systems/kafka/tools";
 import { TOOLTIPS } from "../workbench/browser";
+import { tooltipOf } from "../workbench/pointer";
 import { repeatUntil } from "../workbench/repeat";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
@@ -77,6 +80,33 @@ describe("the trees in the workbench", () => {
     await view.expand("local", "Consumer Groups");
     await view.expand("local", "Brokers");
     await workbench.picture("kafka");
+  });
+
+  it("moves the age of a record, and keeps the selection and the tooltip of another", async () => {
+    const tools = new Tools(servers().kafka);
+    const topic = "ages.trees-ui";
+    const view = await workbench.view("Kafka", { alone: true });
+    try {
+      await view.collapse("local", "Topics");
+      await tools.createTopics({ topic, numPartitions: 1 });
+      const old = { key: "old", value: "a", timestamp: `${Date.now() - 7_200_000}` };
+      await tools.produce(topic, [old, { key: "new", value: "b" }]);
+      await view.press("Refresh");
+      const partition = ["local", "Topics", topic, "0"];
+      await view.expand(...partition);
+      await workbench.openDocument(view, [...partition, "new"], "1");
+      await view.hover(...partition, "old");
+      const read = async () => (await view.find([...partition, "new"])).description;
+      const first = await read();
+      await eventually("the age to move", read, (description) => description !== first);
+      assert.ok(await tooltipOf(workbench.page).isVisible());
+      assert.equal(await (await view.row(...partition, "new")).getAttribute("aria-selected"), "true");
+      assert.match((await view.find(partition)).description, /^2 records · /);
+      await workbench.picture("kafka-ages");
+    } finally {
+      await tools.cleanUp();
+    }
+    await view.press("Refresh");
   });
 
   it("filters a view, and shows everything again", async () => {
