@@ -185,6 +185,12 @@ export function configuration(): Entry {
           interval ? [[name, number(name, interval.fallback, interval.min, MAX_SECONDS)]] : [],
       ),
     ),
+    ...features.flatMap(({ id, limits = {} }) =>
+      Object.entries(limits).map(([name, { fallback, min, max }]): [string, Entry] => [
+        `${id}.${name}`,
+        number(`${id}.${name}`, fallback, min, max),
+      ]),
+    ),
   ];
   const decode = {
     ...decodeSchema("%setting.decode.all%"),

@@ -365,12 +365,18 @@ export interface ApiLocks extends ApiCompleteness {
 
 export interface ApiLock {
   readonly name: string;
+  /** the number of its Redis database; absent in other systems */
+  readonly database?: number;
   /** `redlock`, `cas`, `redisson-lock`, …: an id in `CONVENTIONS` in locks/conventions.ts, or `own:<pattern>` */
   readonly convention: string;
   readonly confidence: "pattern" | "shape" | "guess";
   /** `held`, `leaked`, `split`, …: one of `LOCK_STATES` in locks/snapshot.ts */
   readonly state: string;
-  /** the holder, as its lock library writes it; absent if nobody holds the lock */
+  /** one sentence, if the lock has been held long without a renewal; `state` does not change */
+  readonly warning?: string;
+  /** a lower bound for how long its holder has held it; absent if nobody holds the lock */
+  readonly heldForMs?: number;
+  /** the holder, as its lock library writes it, and decoded if a serializer wrote it; absent if nobody holds the lock */
   readonly holder?: string;
   /** all holders; if nobody has a quorum, those that have acquired some of the masters */
   readonly holders?: readonly ApiHolder[];
@@ -456,6 +462,8 @@ export interface ApiSearched {
 
 export interface ApiHolder {
   readonly id: string;
+  /** the value as its document shows it, if a serializer wrote it; `id` then has its bytes in hexadecimal digits */
+  readonly decoded?: string;
   readonly mode?: "read" | "write";
   readonly count?: number;
   /** the holder's entry in CLIENT LIST, if it can be identified with certainty */

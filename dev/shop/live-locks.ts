@@ -9,7 +9,7 @@ const NAME = "locks";
 const folderOf = (redisDir: string): string => join(resolve(redisDir), "living");
 
 /**
- * Starts workers of the example shop that hold locks: a renewed RedLock, and CAS locks that are renewed, handed over,
+ * Starts workers of the example shop that hold locks: a renewed RedLock, and SET NX locks that are renewed, handed over,
  * left to expire or leaked. They run in one background process, which outlives this one and ends with the server or
  * with `stop`.
  */

@@ -10,7 +10,7 @@ const RELEASE = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call
 const EXTEND =
   "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) else return 0 end";
 
-/** A worker with a CAS lock. Its id is also the name of its connection, which is good practice. */
+/** A worker with a SET NX lock. Its id is also the name of its connection, which is good practice. */
 class Worker {
   private readonly client: Redis;
 
@@ -57,7 +57,7 @@ async function pack(port: number): Promise<never> {
   }
 }
 
-/** Two workers write the report in turn: a CAS lock that changes its holder. */
+/** Two workers write the report in turn: a SET NX lock that changes its holder. */
 async function report(workers: readonly Worker[]): Promise<never> {
   for (;;) {
     for (const worker of workers) {

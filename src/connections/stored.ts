@@ -24,7 +24,7 @@ export interface StoredWatch {
   readonly connection: string;
   /** a consumer group, or a lock as `[db/]name[@host:port[/db]]` with the name escaped as in an address */
   readonly id: string;
-  /** the state of the last notification: a lag verdict, `free`, `leaked` or `held <holder>` */
+  /** the state of the last notification: a lag verdict, `free`, `leaked`, `held <holder>` or `warned <holder>` */
   readonly told?: unknown;
 }
 
@@ -34,6 +34,12 @@ export const upgradeWatchId = (key: string, id: string): string =>
 
 /** In `workspaceState`: the ids of the systems whose views were expanded for the user, as a `string[]`. */
 export const EXPANDED_VIEWS_KEY = "expandedViews";
+
+/** In `globalState`: a `StoredHold[]`. It is a cache: without it, locks only show a shorter hold time. */
+export const LOCK_HOLDS_KEY = "lockHolds";
+
+/** The digest of a lock's connection, name and value; then since when it is held and when it expires, in milliseconds since 1970. */
+export type StoredHold = readonly [digest: string, since: number, end: number];
 
 /** In `globalState`: a `StoredFavorite[]`. */
 export const FAVORITES_KEY = "favorites";

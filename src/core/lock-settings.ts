@@ -12,6 +12,9 @@ export const LOCK_MASTERS = "locks.masters";
 export const LOCK_PATTERNS = "locks.patterns";
 export const LOCK_CONVENTIONS = "locks.conventions";
 
+/** Whether a pattern can match more than one name. */
+export const isGlob = (pattern: string): boolean => /[*?[\\]/.test(pattern);
+
 export function readLockSettings(values: Values): LockSettings {
   return {
     masters: [...new Set(listed(values[LOCK_MASTERS]))],

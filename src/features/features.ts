@@ -33,6 +33,8 @@ export interface Feature {
   };
   /** commands that change the server, on a row that the overlay marks with `edit`: command → icon */
   readonly edits?: Readonly<Record<string, string>>;
+  /** further settings in seconds, `clusterObserver.<id>.<name>` */
+  readonly limits?: Readonly<Record<string, Interval & { readonly max: number }>>;
   /** the id of the only system that supports `edits` */
   readonly editSystem?: string;
 }
@@ -56,6 +58,9 @@ export const lag = {
   watches: { watch: "watchGroup", unwatch: "unwatchGroup", stop: "stopWatching", interval: { fallback: 30, min: 5 } },
 } satisfies Feature;
 
+/** Seconds that a lock may be held without a renewal before it gets a warning; 0: never. */
+export const WARN_AFTER = { fallback: 300, min: 0, max: 604_800 };
+
 export const locks = {
   id: "locks",
   icon: "lock",
@@ -71,6 +76,7 @@ export const locks = {
     interval: { fallback: 10, min: 2 },
   },
   edits: { releaseLock: "unlock", extendLock: "history" },
+  limits: { warnAfter: WARN_AFTER },
   editSystem: "redis",
 } satisfies Feature;
 

@@ -2,6 +2,7 @@ import type { Question } from "../connections/consent";
 import type { RouteHost } from "../connections/dialer/route";
 import type { Environment, Source } from "../connections/profile";
 import type { SessionHost } from "../connections/session-pool";
+import type { StoredHold } from "../connections/stored";
 import type { SchemaFiles } from "../decoders/schemas/schema-file";
 
 /**
@@ -21,6 +22,14 @@ export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "
   readonly schemaFiles?: SchemaFiles;
   /** Absent: connections from untrusted settings are never opened. */
   readonly consent?: ConsentHost;
+  /** Absent: how long a lock has been held is known only for as long as the observer lives. */
+  readonly lockHolds?: HoldStore;
+}
+
+export interface HoldStore {
+  /** The value that `store` has stored last, also in another window; undefined at first. */
+  load(): unknown;
+  store(holds: readonly StoredHold[]): PromiseLike<void>;
 }
 
 export interface ConsentHost {

@@ -43,7 +43,7 @@ export class Observer extends Sessions {
     const { pool, profiles, consent, host } = this;
     const report = (error: unknown) => host.log(withoutSecrets(errorMessage(error)), "error");
     this.loadedMonitors ??= import("./monitors/monitors").then(({ createMonitors }) =>
-      createMonitors({ pool, profiles, consent, report }),
+      createMonitors({ host, pool, profiles, consent, report }),
     );
     return this.loadedMonitors;
   }

@@ -1,5 +1,5 @@
 import { type ExtensionContext, env, type LogOutputChannel, l10n, window, workspace } from "vscode";
-import { CONSENT_KEY } from "../connections/stored";
+import { CONSENT_KEY, LOCK_HOLDS_KEY } from "../connections/stored";
 import { shown } from "../core/bytes";
 import { createObserver, type Observer } from "../observer/observer";
 import { Interruptions } from "./access/interruptions";
@@ -58,6 +58,10 @@ export function createServices(context: ExtensionContext): Services {
       load: () => context.workspaceState.get(CONSENT_KEY),
       store: (fingerprints) => context.workspaceState.update(CONSENT_KEY, fingerprints),
       ask: ({ question, detail }) => confirm(localize(question), detail.map(localize).join("\n"), l10n.t("Allow")),
+    },
+    lockHolds: {
+      load: () => context.globalState.get(LOCK_HOLDS_KEY),
+      store: (holds) => context.globalState.update(LOCK_HOLDS_KEY, holds),
     },
     askSsh: async (question, signal) => interruptions.add((await loadEditorAccess()).askSsh(question, signal)),
     editorProxy: async (url) => (await loadEditorAccess()).editorProxy(url),

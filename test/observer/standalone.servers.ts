@@ -123,12 +123,6 @@ describe("the observer without the editor", () => {
       assert.match((await observer.api.decode(`${REDIS}/2/many`)).why ?? "", /1 to 1,000 of 3,000/);
     });
 
-    it("says that another database is not scanned for locks", async () => {
-      const { complete, why } = await observer.api.locks(`${REDIS}/2`);
-      assert.equal(complete, false);
-      assert.match(why ?? "", /db2: This connection scans for locks in database 0, not in 2\./);
-    });
-
     it("says that a named group was not found", async () => {
       const { groups, complete, why } = await observer.api.lag(REDIS, { groups: ["0/orders/typo"] });
       assert.deepEqual([groups, complete], [[], false]);

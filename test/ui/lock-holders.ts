@@ -53,6 +53,8 @@ export class LockHolders {
       ],
       "clusterObserver.locks.interval": 2,
       "clusterObserver.locks.watchInterval": 2,
+      // Longer than any run of the tests, and shorter than the hold of the forgotten lock.
+      "clusterObserver.locks.warnAfter": 18 * 60,
     };
   }
 
@@ -141,6 +143,18 @@ export class LockHolders {
     await cas.acquire("shop:lock:newsletter", 60 * MINUTE);
     await this.shopClient.set("shop:lock:refunds", "a3f1".repeat(8));
     await this.shopClient.rpush("shop:inbox", "a mail");
+    const other = writer(this.shop, 2);
+    await other.set(FORGOTTEN, UUID);
+    await other.call(
+      "RESTORE",
+      FORGOTTEN,
+      41 * MINUTE,
+      await other.dumpBuffer(FORGOTTEN),
+      "REPLACE",
+      "IDLETIME",
+      19 * 60,
+    );
+    other.disconnect();
   }
 
   private async on(indexes: readonly number[], call: (client: Redis, index: number) => Promise<unknown>) {
@@ -169,5 +183,7 @@ export class LockHolders {
 }
 
 const UUID = "5c2b0d4e-8a51-4b7e-9a53-4f1d2f0a7c11";
+/** In database 2 of the shop: taken 19 minutes ago, and never released. */
+export const FORGOTTEN = "lock:customer:17";
 const COOLING = "job-lock:prod:cleanup";
 const STUCK = "job-lock:prod:reindex";

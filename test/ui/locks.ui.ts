@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
-import { LockHolders } from "./lock-holders";
+import { FORGOTTEN, LockHolders } from "./lock-holders";
 import { LocksPanel } from "./locks-panel";
 
 // Real locks in all states over five masters, as shown in the panel and in the tree, and released in a profile with
@@ -58,12 +58,13 @@ describe("locks in the workbench", () => {
     await eventually("the scan", said, (text) => /unhealthy: \d+.*Scanned.*Last complete scan: \d+ s ago/s.test(text));
   });
 
-  it("shows the masters of a lock side by side, its evidence and its timeline", async () => {
+  it("shows the masters of a lock side by side, and its reasons on request", async () => {
     await panel.open("locks:stock:7");
-    await panel.says(/SPLIT: 3 holders have it on different masters/);
+    await panel.says(/3 holders have it on different masters/);
     await panel.says(/1f0c1f0c.*9d2e9d2e.*77ab77ab/s);
     await panel.says(/±/);
-    await panel.says(/Sampled:/);
+    await panel.press("Why?");
+    await panel.says(/It is listed in the profile/);
     await workbench.view("Redis", { alone: true });
     await panel.has("locks:leader", "HANDED OVER");
     await workbench.picture("locks");
@@ -117,16 +118,34 @@ describe("locks in the workbench", () => {
     assert.doesNotMatch(said, /Release|Extend/);
   });
 
-  it("survives a reload of the window, with what was open", async () => {
+  it("warns of a forgotten lock in another database at first sight, and selects the database of a row", async () => {
+    const view = await workbench.view("Redis", { alone: true });
+    await view.expand("shop");
+    await view.menu(["shop", "db2"], "Lock Status");
+    await panel.shows("only the forgotten lock", (rows) => rows.length === 1 && rows[0]?.state === "HELD LONG");
+    const [row] = await panel.rows();
+    assert.match(
+      row?.cells.join("|") ?? "",
+      /^lock:customer:17\|HELD LONG\|at least .*\|db2\|.*\|SET NX lock \(guess\)/,
+    );
+    await workbench.picture("locks-forgotten-row");
+    await panel.row(FORGOTTEN).locator("td").first().click();
+    await panel.says(/Held for at least [1-5]\d min.* with no renewal seen/);
+    await panel.press("Why?");
+    await panel.says(/OBJECT IDLETIME/);
+    await workbench.picture("locks-forgotten");
+  });
+
+  it("survives a reload of the window, with what was open and how long it has been held", async () => {
     await workbench.reload();
-    await panel.opened("locks:reports");
-    await panel.has("locks:stock:7", "SPLIT");
+    await panel.opened(`db2 › ${FORGOTTEN}`);
+    await panel.has(FORGOTTEN, "HELD LONG");
   });
 
   it("opens from a key in the tree, and marks locks there with their state", async () => {
+    const view = await workbench.view("Redis", { alone: true });
     await show("shop");
     await panel.has("shop:lock:refunds", "LEAKED");
-    const view = await workbench.view("Redis", { alone: true });
     await view.expand("shop", "db0", "shop:", "lock:");
     const path = ["shop", "db0", "shop:", "lock:", "refunds"];
     const description = async () => (await view.find(path)).description;
@@ -160,7 +179,6 @@ describe("locks in the workbench", () => {
 
   it("subscribes to what the server tells of a lock only when it is asked to", async () => {
     await panel.open("shop:lock:stocktaking");
-    await panel.says(/Sampled:/);
     await panel.press("Subscribe to Events");
     await panel.says(/The servers report its events/);
     await holders.renewAtShop("shop:lock:stocktaking");

@@ -26,6 +26,8 @@ export type Guard =
 
 interface Plan {
   readonly name: Uint8Array;
+  /** absent: the source's own database */
+  readonly database?: string;
   /** the masters to change, each with the value that was read there, since the values of a split lock differ */
   readonly at: readonly { readonly master: string; readonly guard: Guard }[];
 }

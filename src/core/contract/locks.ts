@@ -26,7 +26,7 @@ export interface LockSource {
   readonly masters: readonly Master[];
   /** The types of the entries that its locks consist of; only conventions for these are tried. Absent: those of Redis. */
   readonly entryTypes?: readonly EntryType[];
-  /** the database of locks that name none, as `LockTarget.database` writes it; absent: the system has no databases */
+  /** its own database, as `LockTarget.database` writes it; absent: the system has no databases */
   readonly database?: string;
   /**
    * Reads the requested locks once, from all masters in parallel. A master that does not respond has a `problem`.
@@ -34,23 +34,29 @@ export interface LockSource {
    */
   sample(request: LockRequest, signal: AbortSignal): Promise<LockSample>;
   /**
-   * Runs one bounded step of a scan of all masters for names, continuing at `cursor`. Never waits for the whole scan.
+   * Runs one bounded step of a scan of all masters and databases for names, continuing at `cursor`. Never waits for the
+   * whole scan.
    */
   discover(request: DiscoverRequest, signal: AbortSignal): Promise<Discovery>;
   /** The address of a lock's entry in the tree and for documents. @param database absent: the connection's own */
   address(name: Uint8Array, database?: string): Address;
+  /** A lock's value in one line, as its document shows it. Undefined if the value is plain text or of no known format. */
+  decode?(name: Uint8Array, value: Uint8Array, signal: AbortSignal): Promise<string | undefined>;
   /** only in a profile with `access: "edit"`, and only where the server can compare and change in one step */
   readonly actions?: LockActions;
   /**
-   * Passes on the servers' own notifications about these names until `signal` is aborted. Resolves once it is
+   * Passes on the servers' own notifications about this lock until `signal` is aborted. Resolves once it is
    * subscribed at every master, with the kinds of events that they will report. Rejects with "unsupported" if their
    * notifications are off (they are never switched on). Call it only when the user asks for it, since it subscribes.
    */
-  listen?(
-    names: readonly Uint8Array[],
-    listener: (notice: Notice) => void,
-    signal: AbortSignal,
-  ): Promise<readonly Notice["what"][]>;
+  listen?(lock: LockName, listener: (notice: Notice) => void, signal: AbortSignal): Promise<readonly Notice["what"][]>;
+}
+
+/** Identifies a lock within its connection. */
+export interface LockName {
+  readonly name: Uint8Array;
+  /** absent: the source's own database, or the system has none */
+  readonly database?: string;
 }
 
 /**
@@ -109,10 +115,7 @@ export interface LockRequest {
 /**
  * The entries to read for one lock. A sample takes at most one round trip for each master, however many locks it has.
  */
-export interface LockReads {
-  readonly name: Uint8Array;
-  /** absent: the connection's own */
-  readonly database?: string;
+export interface LockReads extends LockName {
   /** the lock's own entry first, then its side entries */
   readonly entries: readonly EntryRead[];
   /** the channels that waiters subscribe to, whose subscribers are counted (`PUBSUB NUMSUB`) */
@@ -169,6 +172,16 @@ export interface LockEntries {
   readonly entries: readonly Entry[];
   /** in the order of the lock's `channels`; null where it could not be counted */
   readonly subscribers?: readonly (number | null)[];
+  /** what the server knows about the age of the first entry; it may be reported only once */
+  readonly age?: EntryAge;
+}
+
+/** A lower bound for how long a lock has had its present holder without being renewed. */
+export interface EntryAge {
+  /** milliseconds since 1970 by the local clock */
+  readonly since: number;
+  /** idle: no client has used the key since then · created: a node was created then, and none was removed afterwards */
+  readonly by: "idle" | "created";
 }
 
 /** One entry as the server stores it, not interpreted. */
@@ -224,8 +237,7 @@ export interface LockClient {
 }
 
 /** An event that a server reported by itself (keyspace notifications; ZooKeeper's watches). */
-export interface Notice {
-  readonly name: Uint8Array;
+export interface Notice extends LockName {
   readonly master: string;
   /** when it arrived, in milliseconds since 1970 by the local clock */
   readonly at: number;
@@ -234,7 +246,10 @@ export interface Notice {
 }
 
 export interface DiscoverRequest {
-  /** globs; a name is found when it matches one. Empty: every name, for `filter` to choose */
+  /**
+   * globs; a name is found when it matches one. Empty: every name, for `filter` to choose. If none has a wildcard, a
+   * source with databases looks the names up instead of scanning.
+   */
   readonly patterns: readonly string[];
   readonly filter: ScanFilter;
   /** max names to scan in this step, at each server */
@@ -246,24 +261,25 @@ export interface DiscoverRequest {
 /** Selects the names of a scan that may be locks. Called for every name, so it is cheap and never throws. */
 export interface ScanFilter {
   /** "lock": keep the name · "look": call `shape` · "no": skip it, as for a side entry of another lock */
-  name(name: Uint8Array): "lock" | "look" | "no";
+  name(name: Uint8Array, database?: string): "lock" | "look" | "no";
   /**
    * The max length that `shape` accepts for this key; undefined if the length does not affect its result, so that it
    * need not be read, which counts as an access. Absent: every length is read.
    */
-  maxLength?(found: Omit<Parameters<ScanFilter["shape"]>[0], "length">): number | undefined;
-  /** `length`: bytes of a string, fields or elements of the others */
-  shape(found: {
-    readonly name: Uint8Array;
-    readonly type: EntryType | "other";
-    readonly length: number;
-    readonly ttl: number | null;
-  }): boolean;
+  maxLength?(found: Omit<ScannedKey, "length">): number | undefined;
+  shape(found: ScannedKey): boolean;
+}
+
+export interface ScannedKey extends LockName {
+  readonly type: EntryType | "other";
+  /** bytes of a string, fields or elements of the others */
+  readonly length: number;
+  readonly ttl: number | null;
 }
 
 export interface Discovery {
   /** each once, whatever the number of masters that have it */
-  readonly names: readonly Uint8Array[];
+  readonly names: readonly LockName[];
   readonly coverage: DiscoveryCoverage;
   /** what could not be searched, because the user lacks a permission */
   readonly missing: readonly Missing[];

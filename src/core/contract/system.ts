@@ -123,8 +123,11 @@ export interface GoTo {
   readonly placeholder: string;
   /** finds links in terminals and logs, with the flag `g`; each match is passed to `parse` */
   readonly link?: RegExp;
-  /** The address below `root`, or why there is none. Never asks the server. */
-  parse(typed: string, root: Address): Address | Text;
+  /**
+   * The address below `root`, or why there is none. Never asks the server.
+   * @param values of the connection, which may name a default such as a database
+   */
+  parse(typed: string, root: Address, values?: Values): Address | Text;
 }
 
 export type Access = "observe" | "edit";

@@ -1,3 +1,4 @@
+import { shown } from "../../core/bytes";
 import type { Guard, WakeSignal } from "../../core/contract/lock-actions";
 import type { Entry, EntryRead } from "../../core/contract/locks";
 import { type Text, text } from "../../core/text";
@@ -12,6 +13,10 @@ export interface Convention {
   readonly title: Text;
   /** true if the same lock may be on several masters, and a quorum of them decides */
   readonly quorum?: boolean;
+  /** true if its locks are held long by design, as in a leader election */
+  readonly isHeldLong?: boolean;
+  /** true if a program stores a value of its own choice, which may have to be decoded */
+  readonly isPlain?: boolean;
   /**
    * The name of the lock that an entry belongs to, if the entry's name alone tells it; otherwise undefined.
    * `{app}:timeout` belongs to `app`.
@@ -47,6 +52,8 @@ export interface ReadContext {
   readonly subscribers: readonly (number | null)[];
   /** milliseconds since 1970 by the master's clock, or else by the local one */
   readonly now: number;
+  /** for plain locks: the decoded form of their values, by the value in binary text */
+  readonly decoded?: ReadonlyMap<string, string | undefined>;
 }
 
 /** The state of one lock on one master, interpreted from its entries. */
@@ -67,6 +74,10 @@ export interface HeldLock {
   readonly token: string;
   /** milliseconds; null: never expires */
   readonly ttl: number | null;
+  /** like that of the convention, for a single lock */
+  readonly isHeldLong?: boolean;
+  /** true if the next hold may write the same value, so that it cannot be told from a renewal */
+  readonly isReusable?: boolean;
   /** true where the library sets no time to live and cleans up by itself: then it is not leaked */
   readonly endless?: boolean;
   /** true where it ends with the session of its holder (ZooKeeper): nothing of it has a time to live */
@@ -111,9 +122,6 @@ export const prefixed = (prefix: string, name: string): string =>
 export const suffixed = (name: string, suffix: string): string =>
   name.includes("{") ? `${name}:${suffix}` : `{${name}}:${suffix}`;
 
-/** Whether a pattern can match more than one name. */
-export const isGlob = (pattern: string): boolean => /[*?[\\]/.test(pattern);
-
 export type HashEntry = Extract<Entry, { type: "hash" }>;
 
 /** The value of a string that was read whole, as binary text. */
@@ -132,9 +140,14 @@ export function shownToken(value: string): string {
   const bytes = Buffer.from(value, "latin1");
   const decoded = bytes.toString("utf8");
   const clean = !/[\p{Cc}\ufffd\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/u.test(decoded);
-  const line = clean ? decoded : bytes.toString("hex");
-  return line.length > 200 ? `${Array.from(line.slice(0, 201)).slice(0, 199).join("")}…` : line;
+  return shorten(clean ? decoded : bytes.toString("hex"));
 }
+
+/** Decoded text as one line that is safe to show. */
+export const shownText = (content: string): string => shorten(shown(content));
+
+const shorten = (line: string): string =>
+  line.length > 200 ? `${Array.from(line.slice(0, 201)).slice(0, 199).join("")}…` : line;
 
 /** Recognised with certainty. The arguments are those of `text`. */
 export const shape = (how: string, ...args: readonly string[]): Recognised => {

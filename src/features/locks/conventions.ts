@@ -3,11 +3,11 @@ import type { Convention, Recognised } from "./convention";
 import { bullmq, shedLock, sidekiqUniqueJobs } from "./conventions/job-locks";
 import { curatorSemaphore, kazooSemaphore, nodeQueues } from "./conventions/node-queues";
 import { ownConvention } from "./conventions/own";
+import { casLock } from "./conventions/plain-lock";
 import { medallion, medallionReadWrite, rueidislock } from "./conventions/quorum-locks";
 import { redissonLock, redissonPermits, redissonReadWrite } from "./conventions/redisson";
 import {
   anyRedlock,
-  casLock,
   laravel,
   nodeRedlock,
   pythonRedisLock,

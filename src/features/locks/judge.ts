@@ -1,17 +1,28 @@
 import type { Missing } from "../../core/contract/lag";
-import type { Entry, LockClient, LockSample, MasterSample, Notice } from "../../core/contract/locks";
+import type { LockSample, LockSource, Notice } from "../../core/contract/locks";
 import { TimeSlice } from "../../core/deadline";
 import { type Text, text } from "../../core/text";
 import { binary, type Reads } from "./convention";
 import { bullmq } from "./conventions/job-locks";
 import { plainKey, unknownConvention } from "./conventions/string-locks";
-import { type LockHistory, noted } from "./lock-history";
-import { type Entries, masterStatus, observe } from "./observe";
+import type { HoldMemory } from "./hold-memory";
+import { type LockHistory, noted, withoutExpiry } from "./lock-history";
+import { masterStatus, observe } from "./observe";
 import { LIMITS, type Limits } from "./rules";
-import { isNamedLikeLock } from "./scan-filter";
-import { LOCK_STATES, type LockSnapshot, type LockStatus, type TimelineEntry } from "./snapshot";
+import {
+  byKey,
+  decodeValues,
+  expectedBy,
+  isHidden,
+  isThere,
+  keepAges,
+  needsRecognition,
+  type SampledLock,
+  sampledLocks,
+} from "./sampled-lock";
+import { type LockSnapshot, type LockStatus, rankLock, type TimelineEntry } from "./snapshot";
 import { judge } from "./status";
-import type { Tracked, Tracker } from "./tracker";
+import { type Tracked, type Tracker, trackedKey } from "./tracker";
 import type { LockToJudge } from "./verdict";
 
 export interface LockToRead {
@@ -27,7 +38,14 @@ interface Taken {
   readonly coverage: LockSnapshot["coverage"];
   /** Reads these locks again, with the conventions that are known now. */
   again(asked: readonly LockToRead[]): Promise<LockSample>;
+  /** absent: values are shown as they are */
+  readonly decode?: LockSource["decode"];
 }
+
+/** How often a sample is repeated for locks whose convention has changed. A queue can change its kind in between. */
+const MAX_REREADS = 3;
+/** Milliseconds that a hold must have lasted before its start is stored, so that busy locks cause no writes. */
+const MIN_REMEMBERED_MS = 15_000;
 
 /** Turns samples into snapshots, and remembers what is needed to compare them. */
 export class LockJudge {
@@ -36,22 +54,32 @@ export class LockJudge {
   private ids: ReadonlyMap<string, readonly string[]> = new Map();
   /** the locks that should have been held by the last sample */
   private expected: ReadonlySet<string> = new Set();
-  private readonly limits: Limits;
+  /** the decoded values of the plain locks of the last sample, by the value in binary text */
+  private decoded: ReadonlyMap<string, string | undefined> = new Map();
 
-  constructor(limits: Partial<Limits> = {}) {
-    this.limits = { ...LIMITS, ...limits };
-  }
+  /** @param limits read with each sample, so that a changed setting applies at once */
+  constructor(
+    private readonly limits: Partial<Limits> = {},
+    private readonly memory?: HoldMemory,
+  ) {}
 
   async take(taken: Taken, signal: AbortSignal): Promise<LockSnapshot> {
     const { tracker, asked, sample } = taken;
     const sampled = await this.recognised(taken, sampledLocks(asked, sample), signal);
+    this.decoded = await decodeValues(sampled, this.decoded, taken.decode, signal);
+    const limits = { ...LIMITS, ...this.limits };
     const clients = new Map(sample.masters.map(({ id, clients = [] }) => [id, clients]));
     const histories = new Map<string, LockHistory>();
     const ids = new Map<string, readonly string[]>();
     const locks: LockStatus[] = [];
     // A single sample proves nothing: the job may have ended or begun between two commands.
-    const expected = new Set(sampled.flatMap(expectedBy));
-    for (const name of expected) tracker.expect(name, bullmq);
+    const expected = new Set<string>();
+    for (const one of sampled) {
+      for (const name of expectedBy(one)) {
+        expected.add(trackedKey(name, one.lock.database));
+        tracker.expect(name, one.lock.database, bullmq);
+      }
+    }
     const before = this.expected;
     this.expected = expected;
     const slice = new TimeSlice();
@@ -59,22 +87,21 @@ export class LockJudge {
       if (slice.isOver) await slice.next(signal);
       // A key from a scan that no convention recognises is no lock and is left out, unless it could not be read.
       const known = one.lock.by !== undefined || one.lock.given !== undefined || isHidden(one);
-      const { name, by, given } = one.lock;
+      const { name, database, by, given } = one.lock;
+      const key = trackedKey(name, database);
       const isShown = known && (given !== undefined || by?.expects === undefined);
-      const missed = one.lock.database === undefined && expected.has(name) && before.has(name);
-      const judged = isShown
-        ? buildCases(one, this.histories, clients, missed).map((lock) => judge(lock, this.limits))
-        : [];
+      const missed = expected.has(key) && before.has(key);
+      const { histories: earlier, decoded, memory } = this;
+      const context = { histories: earlier, clients, decoded, memory, expected: missed };
+      const judged = isShown ? buildCases(one, context).map((lock) => judge(lock, limits)) : [];
       for (const { status, history } of judged) {
         histories.set(status.id, history);
         locks.push(status);
       }
-      if (one.lock.database === undefined) {
-        ids.set(
-          name,
-          judged.map(({ status }) => status.id),
-        );
-      }
+      ids.set(
+        key,
+        judged.map(({ status }) => status.id),
+      );
       const free = judged.every(({ status }) => status.state === "free");
       if (one.found.some((found) => found !== undefined)) {
         tracker.settle(one.lock, { free, known, there: isThere(one), now: sample.takenAt });
@@ -82,6 +109,7 @@ export class LockJudge {
     }
     this.histories = histories;
     this.ids = ids;
+    this.memory?.remember(listLastingHolds(histories));
     const { masters } = sample;
     const away = masters.flatMap(({ id, problem }) =>
       problem ? [{ what: text("The locks on {0}", id), why: problem.why }] : [],
@@ -102,17 +130,27 @@ export class LockJudge {
     signal: AbortSignal,
   ): Promise<readonly SampledLock[]> {
     const { tracker } = taken;
-    const changed = sampled.filter((one) => needsRecognition(one) && tracker.recognise(one.lock, byKey(one)));
-    if (!changed.length || signal.aborted) return sampled;
-    const asked = changed.map(({ lock }) => ({ lock, reads: tracker.reads(lock) }));
-    const second = await taken.again(asked);
-    const fresh = new Map(sampledLocks(asked, second).map((one) => [one.lock, one]));
-    return sampled.map((one) => fresh.get(one.lock) ?? one);
+    const latest = new Map<Tracked, SampledLock>();
+    let unsettled = sampled;
+    for (let round = 0; round < MAX_REREADS && !signal.aborted; round++) {
+      const changed = unsettled.filter((one) => needsRecognition(one) && tracker.recognise(one.lock, byKey(one)));
+      if (!changed.length) break;
+      const asked = changed.map(({ lock }) => ({ lock, reads: tracker.reads(lock) }));
+      unsettled = sampledLocks(asked, await taken.again(asked)).map((one, index) => keepAges(one, changed[index]));
+      for (const one of unsettled) latest.set(one.lock, one);
+    }
+    return latest.size ? sampled.map((one) => latest.get(one.lock) ?? one) : sampled;
   }
 
-  notice({ name, at, what, master }: Notice): void {
+  /** The user is extending this lock, which is no sign of life from its holder. */
+  ignoreExtension(id: string): void {
+    const history = this.histories.get(id);
+    if (history) this.histories = new Map(this.histories).set(id, withoutExpiry(history));
+  }
+
+  notice({ name, database, at, what, master }: Notice): void {
     const histories = new Map(this.histories);
-    for (const id of this.ids.get(binary(name)) ?? []) {
+    for (const id of this.ids.get(trackedKey(binary(name), database)) ?? []) {
       const history = histories.get(id);
       if (!history) continue;
       const entry = {
@@ -148,62 +186,27 @@ const NOTICES: Readonly<Record<Notice["what"], { what: TimelineEntry["what"]; sa
 };
 
 function sorted(locks: readonly LockStatus[]): readonly LockStatus[] {
-  const rank = new Map(LOCK_STATES.map((state, index) => [state, index]));
-  return [...locks].sort(
-    (one, other) => (rank.get(one.state) ?? 0) - (rank.get(other.state) ?? 0) || (one.id < other.id ? -1 : 1),
+  const ranked = locks.map((lock) => ({ lock, rank: rankLock(lock), since: lock.warning ? (lock.heldSince ?? 0) : 0 }));
+  ranked.sort(
+    (one, other) => one.rank - other.rank || one.since - other.since || (one.lock.id < other.lock.id ? -1 : 1),
   );
+  return ranked.map(({ lock }) => lock);
 }
 
-interface SampledLock {
-  readonly lock: Tracked;
-  readonly reads: Reads;
-  /** the master samples that it was read in */
-  readonly masters: readonly MasterSample[];
-  /** in the order of the masters; undefined for one that did not respond */
-  readonly found: readonly (Entries | undefined)[];
+/** The holds that expire, have lasted a while, and were never renewed. */
+function listLastingHolds(histories: ReadonlyMap<string, LockHistory>): Parameters<HoldMemory["remember"]>[0] {
+  const holds = [];
+  for (const [id, { at, hold }] of histories) {
+    if (!hold || hold.renewals > 0 || at - hold.observedSince < MIN_REMEMBERED_MS) continue;
+    const [end] = hold.ends.values();
+    if (end !== undefined) holds.push({ id, token: hold.token, end, since: hold.observedSince });
+  }
+  return holds;
 }
 
-function sampledLocks(
-  asked: readonly { lock: Tracked; reads: Reads }[],
-  { masters }: LockSample,
-): readonly SampledLock[] {
-  return asked.map(({ lock, reads }, index) => ({
-    lock,
-    reads,
-    masters,
-    found: masters.map(({ locks }) => {
-      const one = locks[index];
-      return one && { entries: one.entries, subscribers: one.subscribers ?? [] };
-    }),
-  }));
-}
-
-/** The entries by key, for each master that responded. */
-function byKey({ reads, found }: SampledLock): readonly ReadonlyMap<string, Entry>[] {
-  return found.flatMap((one) => {
-    if (!one) return [];
-    const pairs = reads.entries.map(({ key }, index): [string, Entry] => [key, one.entries[index] ?? { type: "none" }]);
-    return [new Map(pairs)];
-  });
-}
-
-/** Whether a master has anything that could be read under the lock's names. */
-const isThere = ({ found }: SampledLock): boolean =>
-  found.some((one) => one?.entries.some(({ type }) => type !== "none" && type !== "failed"));
-
-/** The locks that should be held by what was read of a queue. */
-const expectedBy = ({ lock, found }: SampledLock): readonly string[] =>
-  lock.by?.expects ? found.flatMap((one) => (one && lock.by?.expects?.(lock.name, one.entries)) ?? []) : [];
-
-/** Whether there is a key that is named like a lock but may not be read. */
-const isHidden = ({ lock, found }: SampledLock): boolean =>
-  isNamedLikeLock(lock.name) && found.some((one) => one?.entries.some(({ type }) => type === "failed"));
-
-/** Whether entries exist that the lock's convention does not recognise, so that another convention may apply. */
-function needsRecognition({ lock, found }: SampledLock): boolean {
-  const there = found.filter((one) => one?.entries.some(({ type }) => type !== "none" && type !== "failed"));
-  const { by } = lock;
-  return there.length > 0 && !(by && there.some((one) => one && by.recognise(lock.name, one.entries)));
+interface CaseContext extends Pick<LockToJudge, "clients" | "memory" | "expected"> {
+  readonly histories: ReadonlyMap<string, LockHistory>;
+  readonly decoded: ReadonlyMap<string, string | undefined>;
 }
 
 /**
@@ -212,14 +215,26 @@ function needsRecognition({ lock, found }: SampledLock): boolean {
  */
 function buildCases(
   { lock, masters, found }: SampledLock,
-  histories: ReadonlyMap<string, LockHistory>,
-  clients: ReadonlyMap<string, readonly LockClient[]>,
-  expected: boolean,
+  { histories, decoded, ...context }: CaseContext,
 ): readonly LockToJudge[] {
   const by = lock.by ?? (lock.asked === "key" ? plainKey : unknownConvention);
-  const observations = masters.map((master, index) => observe(by, lock.name, master, found[index]));
-  const { id, name, bytes, database, confidence, recognised, asked } = lock;
-  const common = { name, bytes, by, confidence, recognised, clients, asked: asked !== undefined, expected, database };
+  const observations = masters.map((master, index) => observe(by, lock.name, master, found[index], decoded));
+  const { id, name, bytes, database, confidence, recognised, asked, isLibraryGuess = false } = lock;
+  const { clients, memory, expected } = context;
+  const origin = { asked: asked !== undefined, isWatched: asked === "watch" };
+  const common = {
+    name,
+    bytes,
+    database,
+    by,
+    confidence,
+    recognised,
+    isLibraryGuess,
+    clients,
+    memory,
+    expected,
+    ...origin,
+  };
   const whole: LockToJudge = {
     ...common,
     id,

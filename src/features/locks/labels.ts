@@ -1,15 +1,18 @@
-import { segment } from "../../core/address";
 import { shown } from "../../core/bytes";
 import { count, type Text, text, verbatim } from "../../core/text";
 import type { Holder, LockStatus } from "./snapshot";
+import { formatLockId } from "./tracker";
 
 /** The name as the tree shows it, with the server if the lock exists on that one alone. */
-export function lockName({ id, name, database }: Pick<LockStatus, "id" | "name" | "database">): string {
-  if (database !== undefined) return `db${database} › ${shown(name)}`;
-  const own = id.slice(segment(name).length + 1);
+export function shortLockName({ id, name, database }: Pick<LockStatus, "id" | "name" | "database">): string {
+  const own = id.slice(formatLockId({ name, database }).length + 1);
   const label = name.length ? shown(name) : '""';
   return own ? `${label} @ ${own}` : label;
 }
+
+/** The name, after its database unless that is the connection's own. */
+export const lockName = (lock: Pick<LockStatus, "id" | "name" | "database">): string =>
+  lock.database === undefined ? shortLockName(lock) : `db${lock.database} › ${shortLockName(lock)}`;
 
 /** The holders. If nobody has a quorum, those that have acquired some of the masters. */
 export function listHolders(lock: LockStatus): readonly Holder[] {
@@ -21,8 +24,8 @@ export function listHolders(lock: LockStatus): readonly Holder[] {
 }
 
 /** A holder as its library writes it: `9f86d081…:32 ×2`, `reader 1f3a…`. */
-export function holderText({ id, mode, count: times }: Holder): Text {
-  const name = verbatim(shown(id));
+export function holderText({ id, decoded, mode, count: times }: Holder): Text {
+  const name = verbatim(decoded ?? shown(id));
   const label = times !== undefined && times > 1 ? text("{0} ×{1}", name, count(times)) : name;
   if (mode === undefined) return label;
   return mode === "read" ? text("reads: {0}", label) : text("writes: {0}", label);

@@ -1,4 +1,5 @@
 import { duration, type Text, text } from "../../core/text";
+import { earlier, type HoldStart } from "./hold-start";
 import type { TimelineEntry } from "./snapshot";
 
 /** Timeline entries that are kept of one lock. */
@@ -14,6 +15,14 @@ export interface Moment {
   /** the holders, and what identifies them all */
   readonly holders: readonly string[];
   readonly token: string;
+  /** the holders as the timeline names them */
+  readonly names: string;
+  /** for each holder: the start that it wrote into the lock */
+  readonly written: readonly (HoldStart | undefined)[];
+  /** since when the lock is known to be unchanged, apart from the history */
+  readonly age?: HoldStart;
+  /** true if a new hold can have the same token, so that it cannot be told from a renewal */
+  readonly isReusable: boolean;
   /** for each master on which the token expires: the milliseconds left, and the end by the local clock */
   readonly told: readonly { readonly master: string; readonly ttl: number; readonly end: number }[];
   /** true where the library shortens the time to live when the work is done */
@@ -25,12 +34,15 @@ export interface Moment {
 }
 
 /** The period in which one holder had the lock, as far as it was observed. */
-interface Hold {
+export interface Hold {
   readonly holders: readonly string[];
   readonly token: string;
   readonly origin?: string;
-  /** of the sample that showed it first */
-  readonly since: number;
+  readonly names: string;
+  /** for each holder */
+  readonly starts: readonly HoldStart[];
+  /** since when a renewal would have been noticed */
+  readonly observedSince: number;
   /** milliseconds; 0 where it never expires */
   readonly largestTtl: number;
   /** by master: when the hold ends, by the local clock */
@@ -66,12 +78,12 @@ export function nextHistory(history: LockHistory | undefined, now: Moment): Lock
   if (!before) {
     const hold = begun(now);
     const event = history
-      ? entry(now, history, "acquired", text("{0} acquired it.", now.holders.join(", ")))
-      : entry(now, undefined, "found", text("{0} already held it when first seen.", now.holders.join(", ")));
+      ? entry(now, history, "acquired", text("{0} acquired it.", now.names))
+      : entry(now, undefined, "found", text("{0} already held it when first seen.", now.names));
     return { ...base, hold, timeline: noted(base.timeline, event) };
   }
   if (!now.holders.some((one) => before.holders.includes(one)) && !isRewritten(history, before, now)) {
-    const words = text("Now held by {0}, no longer by {1}.", now.holders.join(", "), before.holders.join(", "));
+    const words = text("Now held by {0}, no longer by {1}.", now.names, before.names);
     return {
       ...base,
       hold: begun(now),
@@ -86,12 +98,33 @@ const begun = (now: Moment): Hold => ({
   holders: now.holders,
   token: now.token,
   ...(now.origin === undefined ? {} : { origin: now.origin }),
-  since: now.at,
+  names: now.names,
+  starts: now.holders.map((_, index) => findStart(now, index)),
+  observedSince: Math.min(now.at, now.age?.since ?? now.at),
   largestTtl: largestIn(now),
   ends: mergeEnds(now),
   endsWithSession: now.endsWithSession ?? false,
   renewals: 0,
 });
+
+/** The age of the entry says nothing about holders behind the first, which may have come later. */
+const findStart = ({ at, written, age }: Moment, index: number): HoldStart =>
+  earlier(earlier({ since: at, by: "seen" }, index === 0 ? age : undefined), written[index]);
+
+/** Holders that stay keep their start. Readers and permits come and go while the lock as a whole stays held. */
+function continueStarts(before: Hold, now: Moment): readonly HoldStart[] {
+  if (before.token === now.token && before.holders.length < 2) return before.starts;
+  const known = new Map(before.holders.map((holder, index) => [holder, before.starts[index]]));
+  return now.holders.map((holder, index) => known.get(holder) ?? findStart({ ...now, age: undefined }, index));
+}
+
+/** The start of the holder that has held the lock longest. */
+export const oldestStart = ({ starts: [first, ...others] }: Hold): HoldStart | undefined =>
+  first && others.reduce(earlier, first);
+
+/** Forgets when the hold expires, so that an extension by the user does not count as a renewal by the holder. */
+export const withoutExpiry = (history: LockHistory): LockHistory =>
+  history.hold ? { ...history, hold: { ...history.hold, ends: new Map() } } : history;
 
 const largestIn = ({ told }: Moment): number => told.reduce((max, { ttl }) => Math.max(max, ttl), 0);
 
@@ -118,12 +151,15 @@ function kept(base: LockHistory, before: Hold, now: Moment, history: LockHistory
     ...before,
     holders: now.holders,
     token: now.token,
+    names: now.names,
+    starts: continueStarts(before, now),
     ends,
     largestTtl: Math.max(before.largestTtl, largestIn(now)),
   };
   if (change > 0) {
     const { cooledAt: _, ...warm } = hold;
-    const renewed: Hold = { ...warm, renewals: before.renewals + 1, renewedAt: now.at };
+    const starts = now.isReusable ? begun(now).starts : hold.starts;
+    const renewed: Hold = { ...warm, starts, renewals: before.renewals + 1, renewedAt: now.at };
     return { ...base, hold: renewed, timeline: noted(base.timeline, renewal(now, history, renewed)) };
   }
   if (change < 0 && now.cools && before.cooledAt === undefined) {
@@ -143,20 +179,20 @@ function kept(base: LockHistory, before: Hold, now: Moment, history: LockHistory
  */
 function compareEnds(history: LockHistory | undefined, { ends }: Hold, { told, spread }: Moment): number {
   const margin = (history?.spread ?? 0) + spread + 5;
-  let [known, earlier] = [0, 0];
+  let [known, sooner] = [0, 0];
   for (const { master, end } of told) {
     const was = ends.get(master);
     if (was === undefined) continue;
     if (end - was > margin) return 1;
     known++;
-    if (end - was < -margin) earlier++;
+    if (end - was < -margin) sooner++;
   }
-  return known > 0 && known === earlier ? -1 : 0;
+  return known > 0 && known === sooner ? -1 : 0;
 }
 
 function ended(history: LockHistory, before: Hold, now: Moment): TimelineEntry {
   const last = Math.max(...before.ends.values());
-  const who = before.holders.join(", ");
+  const who = before.names;
   if (before.endsWithSession) {
     const words = text("{0} no longer holds it: it was released, or the session has ended.", who);
     return entry(now, history, "gone", words);

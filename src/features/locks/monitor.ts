@@ -1,41 +1,30 @@
-import { segment } from "../../core/address";
+import { isDeepStrictEqual } from "node:util";
 import { encodeUtf8 } from "../../core/bytes";
 import type { Missing } from "../../core/contract/lag";
-import type {
-  DiscoverRequest,
-  Discovery,
-  DiscoveryCoverage,
-  LockSample,
-  LockSource,
-  Notice,
-} from "../../core/contract/locks";
-import { isComplete } from "../../core/coverage";
-import { type Clock, systemClock } from "../../core/deadline";
-import { errorMessage, isFailure } from "../../core/failure";
+import type { LockName, LockSample, LockSource, Notice } from "../../core/contract/locks";
+import { isGlob } from "../../core/lock-settings";
 import { globber } from "../../core/matcher";
-import { count, text, verbatim } from "../../core/text";
+import { count, text } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
-import { isGlob } from "./convention";
 import { selectConventions } from "./conventions";
+import type { HoldMemory } from "./hold-memory";
 import { LockJudge, type LockToRead } from "./judge";
+import { type Budget, LockSearch, type RunLocks } from "./lock-search";
 import type { Limits } from "./rules";
-import { scanFilter } from "./scan-filter";
-import type { LockSnapshot, ScanCoverage } from "./snapshot";
-import { asRequest, MAX_LOCKS, Tracker } from "./tracker";
+import type { LockSnapshot } from "./snapshot";
+import { type Asked, asRequest, formatLockId, MAX_LOCKS, Tracker } from "./tracker";
 
 export interface LockMonitorParts extends Omit<MonitorParts<LockSnapshot>, "read"> {
   readonly run: RunLocks;
   readonly limits?: Partial<Limits>;
+  readonly memory?: HoldMemory;
   /** how much of the keyspace is searched for locks */
   readonly budget?: Partial<Budget>;
 }
 
-/** A requested name. "lock": the caller says that it is a lock, such as a watched one; "key": any key of the tree. */
-interface Followed {
-  readonly name: Uint8Array;
-  readonly asked: "lock" | "key";
-  /** absent: the connection's own */
-  readonly database?: string;
+/** A requested name. */
+interface Followed extends LockName {
+  readonly asked: Asked;
 }
 
 /** Watches the locks of one connection. Keep it for as long as the connection lives: it holds the history. */
@@ -50,12 +39,12 @@ export class LockMonitor extends Monitor<LockSnapshot> {
 
   constructor(private readonly source: LockMonitorParts) {
     super({ ...source, read: (signal) => this.read(signal) });
-    this.judge = new LockJudge(source.limits);
+    this.judge = new LockJudge(source.limits, source.memory);
     this.search = new LockSearch(source.run, source);
   }
 
   override reset(): void {
-    this.judge = new LockJudge(this.source.limits);
+    this.judge = new LockJudge(this.source.limits, this.source.memory);
     this.search = new LockSearch(this.source.run, this.source);
     this.tracker = undefined;
     this.added = new Map(this.followed);
@@ -63,8 +52,8 @@ export class LockMonitor extends Monitor<LockSnapshot> {
   }
 
   /** Reads this name from the next read on, even if the profile does not name it. */
-  follow(name: Uint8Array, asked: Followed["asked"] = "lock", database?: string): void {
-    const key = followKey(name, database);
+  follow(name: Uint8Array, asked: Asked = "lock", database?: string): void {
+    const key = formatLockId({ name, database });
     const followed = { name, asked, ...(database === undefined ? {} : { database }) };
     this.followed.set(key, followed);
     this.added.set(key, followed);
@@ -72,9 +61,9 @@ export class LockMonitor extends Monitor<LockSnapshot> {
 
   /** Stops following a name. It stays if the profile names it or a scan finds it. */
   unfollow(name: Uint8Array, database?: string): void {
-    this.followed.delete(followKey(name, database));
-    this.added.delete(followKey(name, database));
-    this.tracker?.remove(name, database);
+    this.followed.delete(formatLockId({ name, database }));
+    this.added.delete(formatLockId({ name, database }));
+    this.tracker?.remove({ name, database });
   }
 
   /** The next read searches the whole keyspace anew, as far as the budget goes. */
@@ -84,8 +73,13 @@ export class LockMonitor extends Monitor<LockSnapshot> {
 
   /** Adds a server's notification to the timeline of its lock. An unknown lock is followed from now on. */
   notice(notice: Notice): void {
-    if (notice.what === "written") this.tracker?.add(notice.name);
+    if (notice.what === "written") this.tracker?.add(notice);
     this.judge.notice(notice);
+  }
+
+  /** Call this before and after the user extends a lock, so that it does not count as renewed by its holder. */
+  ignoreExtension(id: string): void {
+    this.judge.ignoreExtension(id);
   }
 
   /**
@@ -93,15 +87,19 @@ export class LockMonitor extends Monitor<LockSnapshot> {
    * round's budget goes, and only they are in the snapshot
    */
   override async once(signal: AbortSignal, patterns: readonly string[] = []): Promise<LockSnapshot> {
-    const add = (name: Uint8Array) => this.added.set(followKey(name), { name, asked: "lock" });
-    for (const pattern of patterns) if (!isGlob(pattern)) add(encodeUtf8(pattern));
-    const coverage = await this.search.matching(patterns.filter(isGlob), signal, add);
+    const add = (lock: LockName) => this.added.set(formatLockId(lock), { ...lock, asked: "lock" });
+    for (const pattern of patterns) if (!isGlob(pattern)) add({ name: encodeUtf8(pattern) });
+    const matched = await this.search.matching(patterns, signal, add);
     if (!patterns.length) this.searchAgain();
     const snapshot = await super.once(signal);
     if (!patterns.length) return snapshot;
     const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
     const locks = snapshot.locks.filter(({ name }) => globs.some((matches) => matches(name)));
-    return { ...snapshot, locks, ...(coverage ? { coverage } : {}) };
+    const missing = [
+      ...snapshot.missing,
+      ...(matched?.missing ?? []).filter((one) => !snapshot.missing.some((known) => isDeepStrictEqual(known, one))),
+    ];
+    return { ...snapshot, locks, missing, ...(matched && patterns.some(isGlob) ? { coverage: matched.coverage } : {}) };
   }
 
   private async read(signal: AbortSignal): Promise<LockSnapshot> {
@@ -110,18 +108,17 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     const { judge, search } = this;
     const tracker = this.tracker ?? (await this.source.run(signal, async (source) => this.start(source)));
     this.tracker = tracker;
-    for (const { name, asked, database } of this.added.values()) {
-      if (database === undefined) tracker.add(name, Buffer.from(name).toString(), asked);
-      else tracker.addElsewhere(name, database, asked);
-    }
+    for (const lock of this.added.values()) tracker.add(lock, Buffer.from(lock.name).toString(), lock.asked);
     this.added.clear();
     const missing: Missing[] = [];
     const readers = this.readers();
     if (search.isWhole || readers.some(({ background }) => !background)) await search.step(tracker, signal, missing);
     // The clients of holders are looked up only if rows are visible.
     const clients = this.readers().some(({ visibleRows }) => visibleRows.length > 0);
+    let sampled: LockSource | undefined;
     const ask = (locks: readonly LockToRead[], withClients: boolean): Promise<LockSample> =>
       this.source.run(signal, (source, inner) => {
+        sampled = source;
         const request = { locks: locks.map(({ lock, reads }) => asRequest(lock, reads)), clients: withClients };
         return source.sample(request, inner);
       });
@@ -133,10 +130,13 @@ export class LockMonitor extends Monitor<LockSnapshot> {
         why: text("The tracking limit was reached. Use narrower patterns."),
       });
     }
-    return judge.take(
-      { tracker, asked, sample, missing, coverage: search.coverage, again: (locks) => ask(locks, false) },
+    const again = (locks: readonly LockToRead[]) => ask(locks, false);
+    const decode = sampled?.decode?.bind(sampled);
+    const snapshot = await judge.take(
+      { tracker, asked, sample, missing, coverage: search.coverage, again, decode },
       signal,
     );
+    return sampled?.database === undefined ? snapshot : { ...snapshot, database: sampled.database };
   }
 
   private asked = (tracker: Tracker) => tracker.all.map((lock) => ({ lock, reads: tracker.reads(lock) }));
@@ -144,130 +144,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
   private start({ settings, masters, entryTypes }: LockSource): Tracker {
     const tracker = new Tracker(settings, masters.length, selectConventions(entryTypes));
     const patterns = [...settings.patterns, ...settings.conventions.map(({ pattern }) => pattern)];
-    for (const pattern of patterns) if (!isGlob(pattern)) tracker.add(encodeUtf8(pattern), pattern);
+    for (const pattern of patterns) if (!isGlob(pattern)) tracker.add({ name: encodeUtf8(pattern) }, pattern);
     return tracker;
-  }
-}
-
-const followKey = (name: Uint8Array, database?: string): string => `${database ?? ""}/${segment(name)}`;
-
-/** Runs one call on the connection's lock source: opens the session where there is none, and keeps the deadline. */
-type RunLocks = <T>(signal: AbortSignal, call: (source: LockSource, signal: AbortSignal) => Promise<T>) => Promise<T>;
-
-/** How much of a keyspace is scanned for locks. */
-interface Budget {
-  /** names that are asked for in one call, at each server */
-  readonly slice: number;
-  /** calls with each refresh, enough for 20,000 names; a larger keyspace is continued with the next refresh */
-  readonly slices: number;
-  /** max calls for a full scan: "Refresh Now" and the exports */
-  readonly maxSlices: number;
-  /** milliseconds after which no further call is made, for a refresh and for a full scan */
-  readonly ms: number;
-  readonly maxMs: number;
-}
-
-const BUDGET: Budget = { slice: 5_000, slices: 5, maxSlices: 40, ms: 500, maxMs: 3_000 };
-
-/**
- * Searches a keyspace for locks, round after round: a small one as a whole with every refresh, a large one slice by slice.
- * Names that turned out to be no locks are not asked about in the next round (see `PassedNames`).
- */
-class LockSearch {
-  private readonly budget: Budget;
-  private readonly clock: Clock;
-  private cursor?: string;
-  private seen?: DiscoveryCoverage;
-  private completeAt?: number;
-  private whole = false;
-
-  constructor(
-    private readonly run: RunLocks,
-    { budget, clock = systemClock }: { readonly budget?: Partial<Budget>; readonly clock?: Clock },
-  ) {
-    this.budget = { ...BUDGET, ...budget };
-    this.clock = clock;
-  }
-
-  /** What the present round has seen so far, and when the last one was complete; undefined before the first step. */
-  get coverage(): ScanCoverage | undefined {
-    const { seen, completeAt } = this;
-    return seen && { ...seen, ...(completeAt === undefined ? {} : { completeAt }) };
-  }
-
-  /** Whether the next step begins a new round and goes as far as it may. */
-  get isWhole(): boolean {
-    return this.whole;
-  }
-
-  again(): void {
-    this.whole = true;
-  }
-
-  /** Runs one step, and follows the names that it finds. A failure is added to `missing`. */
-  async step(tracker: Tracker, signal: AbortSignal, missing: Missing[]): Promise<void> {
-    const { whole, budget } = this;
-    const [slices, ms] = whole ? [budget.maxSlices, budget.maxMs] : [budget.slices, budget.ms];
-    const end = this.clock.now() + ms;
-    this.whole = false;
-    if (whole) this.cursor = undefined;
-    let denied: readonly Missing[] = [];
-    try {
-      for (let slice = 0; slice < slices && (slice === 0 || this.clock.now() < end); slice++) {
-        const begunAt = this.clock.now();
-        const found = await this.slice(tracker, signal);
-        for (const name of found.names) tracker.add(name);
-        this.cursor = found.cursor;
-        this.seen = found.coverage;
-        denied = found.missing;
-        if (found.cursor !== undefined) continue;
-        if (isComplete(found.coverage)) this.completeAt = begunAt;
-        tracker.passed.age();
-        break;
-      }
-      missing.push(...denied);
-    } catch (error) {
-      this.whole ||= whole;
-      if (signal.aborted) throw error;
-      const why = isFailure(error) ? error.what : verbatim(errorMessage(error));
-      missing.push({ what: text("Locks that have not been found yet"), why });
-    }
-  }
-
-  private slice(tracker: Tracker, signal: AbortSignal): Promise<Discovery> {
-    return this.run(signal, (source, inner) => {
-      const { patterns, conventions } = source.settings;
-      const globs = [...patterns, ...conventions.map(({ pattern }) => pattern)].filter(isGlob);
-      return source.discover(this.request([], scanFilter(globs, tracker), this.cursor), inner);
-    });
-  }
-
-  /** Finds what matches one of these globs, as far as the budget goes; `found` gets each name. */
-  async matching(
-    globs: readonly string[],
-    signal: AbortSignal,
-    found: (name: Uint8Array) => void,
-  ): Promise<DiscoveryCoverage | undefined> {
-    let cursor: string | undefined;
-    let coverage: DiscoveryCoverage | undefined;
-    let names = 0;
-    for (let slice = 0; globs.length && slice < this.budget.maxSlices && names < MAX_LOCKS; slice++) {
-      const request = this.request(globs, scanFilter(globs), cursor);
-      const step = await this.run(signal, (source, inner) => source.discover(request, inner));
-      for (const name of step.names) found(name);
-      names += step.names.length;
-      coverage = step.coverage;
-      cursor = step.cursor;
-      if (cursor === undefined) break;
-    }
-    return coverage;
-  }
-
-  private request(
-    patterns: readonly string[],
-    filter: DiscoverRequest["filter"],
-    cursor: string | undefined,
-  ): DiscoverRequest {
-    return { patterns, filter, budget: this.budget.slice, ...(cursor === undefined ? {} : { cursor }) };
   }
 }

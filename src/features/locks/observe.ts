@@ -1,6 +1,6 @@
 import type { Problem } from "../../core/contract/lag";
-import type { Entry, LockClient, MasterSample } from "../../core/contract/locks";
-import type { Convention, HeldLock, InterpretedLock } from "./convention";
+import type { Entry, EntryAge, LockClient, MasterSample } from "../../core/contract/locks";
+import type { Convention, HeldLock, InterpretedLock, ReadContext } from "./convention";
 import type { Vote } from "./rules";
 import type { Holder, LockAtMaster, MasterStatus } from "./snapshot";
 
@@ -18,20 +18,31 @@ export interface Observation {
   readonly at: number;
   readonly spread: number;
   readonly reading: InterpretedLock | Unread;
+  /** how far the master's clock is ahead of the local one, in milliseconds */
+  readonly clockOffset?: number;
+  readonly age?: EntryAge;
 }
 
 /** The entries of one lock at one master, in the order of its convention's reads; absent where it did not answer. */
 export interface Entries {
   readonly entries: readonly Entry[];
   readonly subscribers: readonly (number | null)[];
+  readonly age?: EntryAge;
 }
 
-export function observe(by: Convention, name: string, master: MasterSample, found: Entries | undefined): Observation {
+export function observe(
+  by: Convention,
+  name: string,
+  master: MasterSample,
+  found: Entries | undefined,
+  decoded?: ReadContext["decoded"],
+): Observation {
   const { id, problem } = master;
   const [at, around] = [readAt(master), spread(master)];
   if (!found)
     return { master: id, at, spread: around, reading: { state: "unreachable", ...(problem ? { problem } : {}) } };
-  const reading = by.read(name, found.entries, { subscribers: found.subscribers, now: timeAt(master) });
+  const now = timeAt(master);
+  const reading = by.read(name, found.entries, { subscribers: found.subscribers, now, decoded });
   const failed = found.entries.find((entry) => entry.type === "failed");
   // A partial read can prove that the lock is held. If it says "free" or "no lock", the rest might say otherwise.
   if (failed && (reading.state !== "held" || found.entries[0] === failed)) {
@@ -42,7 +53,7 @@ export function observe(by: Convention, name: string, master: MasterSample, foun
       reading: { state: "unreadable", problem: failed.problem, ttl: failed.ttl },
     };
   }
-  return { master: id, at, spread: around, reading };
+  return { master: id, at, spread: around, reading, clockOffset: now - at, age: found.age };
 }
 
 export const heldIn = ({ reading }: Observation): HeldLock | undefined =>

@@ -1,18 +1,23 @@
 import { duration, type Text, text } from "../../core/text";
-import type { LockHistory } from "./lock-history";
+import { WARN_AFTER } from "../features";
+import { type LockHistory, oldestStart } from "./lock-history";
 import { LOCK_STATES, type LockState, type Quorum } from "./snapshot";
 
 export interface Limits {
   /** milliseconds that a hold may be renewed before it counts as stuck */
   readonly stuckAfter: number;
+  /** milliseconds that a lock may be held without a renewal before it gets a warning; 0: never */
+  readonly warnAfter: number;
 }
 
-export const LIMITS: Limits = { stuckAfter: 600_000 };
+export const LIMITS: Limits = { stuckAfter: 600_000, warnAfter: WARN_AFTER.fallback * 1_000 };
 
 /** A state, and the rule that gave it as one sentence that includes the rule's inputs. */
 export interface StateWithRule {
   readonly state: LockState;
   readonly rule: Text;
+  /** set if the lock has been held long without a renewal */
+  readonly warning?: Text;
 }
 
 export interface HeldFacts {
@@ -23,37 +28,60 @@ export interface HeldFacts {
   readonly endless: boolean;
   /** it ends with the session of its holder */
   readonly endsWithSession: boolean;
-  /** when the holder began, as its value says, by its own clock */
-  readonly since?: number;
+  /** true if it is held long by design, or may be no lock at all. Only called for a long hold. */
+  mayBeHeldLong(): boolean;
   readonly history: LockHistory;
 }
 
+/** Milliseconds that the lock has at least been held. */
+export function measureHold({ hold }: LockHistory, at: number): number {
+  const start = hold && oldestStart(hold);
+  return start ? Math.max(0, Math.round(at - start.since)) : 0;
+}
+
+/** The states that say nothing about a long hold. */
+const MAY_WARN: ReadonlySet<LockState> = new Set(["held", "expiring", "handedOver", "fragile"]);
+
+/** The warning for a lock that has been held long without a renewal, as it is after a missing release. */
+export function warnOfLongHold(state: LockState, facts: HeldFacts, { warnAfter }: Limits): Text | undefined {
+  const { at, ttl, history } = facts;
+  const { hold } = history;
+  const held = measureHold(history, at);
+  if (!hold || hold.renewals > 0 || warnAfter === 0 || held < warnAfter || !MAY_WARN.has(state)) return undefined;
+  // If only its value says that it is old, a short time to live suggests a renewal that has not been seen yet.
+  const mayBeRenewed = ttl !== null && ttl < warnAfter && at - hold.observedSince < warnAfter;
+  if (mayBeRenewed || facts.mayBeHeldLong()) return undefined;
+  return ttl === null
+    ? text("Held for at least {0}; its holder may have failed to release it.", duration(held))
+    : text(
+        "Held for at least {0} with no renewal seen; it blocks others for {1} more unless it is released.",
+        duration(held),
+        duration(ttl),
+      );
+}
+
 export function ruleHeld(facts: HeldFacts, { stuckAfter }: Limits): StateWithRule {
-  const { at, ttl, endless, endsWithSession, since, history } = facts;
+  const { at, ttl, endless, endsWithSession, history } = facts;
   const { hold } = history;
   if (ttl === null && !endless && !endsWithSession) {
     return {
       state: "leaked",
-      rule: text("It is held and has no time to live: if its holder is gone, nothing will free it."),
+      rule: text("Held with no time to live; if its holder is gone, nothing will free it."),
     };
   }
-  const held = at - Math.min(since ?? at, hold?.since ?? at);
-  if (hold?.renewals && held >= stuckAfter) {
+  const held = measureHold(history, at);
+  if (hold?.renewals && held >= stuckAfter && !facts.mayBeHeldLong()) {
     return {
       state: "stuck",
-      rule: text(
-        "Its holder has kept renewing it for {0}, longer than {1}: it may have forgotten to release it.",
-        duration(held),
-        duration(stuckAfter),
-      ),
+      rule: text("Renewed for at least {0}; its holder may have failed to release it.", duration(held)),
     };
   }
   if (ttl === null) {
     return {
       state: handed(history) ?? "held",
       rule: endsWithSession
-        ? text("It is held until its holder releases it, or until the session of its holder ends.")
-        : text("It is held until its holder releases it; this library sets no time to live."),
+        ? text("Held until its holder releases it or loses its session.")
+        : text("Held until its holder releases it; this library sets no time to live."),
     };
   }
   if (hold?.cooledAt !== undefined) {
@@ -69,22 +97,22 @@ export function ruleHeld(facts: HeldFacts, { stuckAfter }: Limits): StateWithRul
   if (ttl < 1000 || ttl < largest / 5) {
     return {
       state: "expiring",
-      rule: text("Only {0} of up to {1} left: it expires then unless it is renewed.", duration(ttl), duration(largest)),
+      rule: text("Expires in {0} unless it is renewed.", duration(ttl)),
     };
   }
   if (history.handedOver) {
     return {
       state: "handedOver",
-      rule: text("It has changed hands since the previous sample; {0} left.", duration(ttl)),
+      rule: text("Taken over by a new holder; expires in {0}.", duration(ttl)),
     };
   }
   if (hold?.renewedAt !== undefined && at - hold.renewedAt <= largest) {
     return {
       state: "renewing",
-      rule: text("Its holder keeps it alive: renewed {0} ago, {1} left.", duration(at - hold.renewedAt), duration(ttl)),
+      rule: text("Renewed {0} ago; expires in {1}.", duration(at - hold.renewedAt), duration(ttl)),
     };
   }
-  return { state: "held", rule: text("It is held; {0} left.", duration(ttl)) };
+  return { state: "held", rule: text("Held; expires in {0}.", duration(ttl)) };
 }
 
 const handed = (history: LockHistory): LockState | undefined => (history.handedOver ? "handedOver" : undefined);

@@ -1,9 +1,11 @@
 import { encodeUtf8 } from "../../core/bytes";
-import type { ScanFilter } from "../../core/contract/locks";
+import type { ScanFilter, ScannedKey } from "../../core/contract/locks";
 import { globber } from "../../core/matcher";
 import { binary, type Convention } from "./convention";
 import { CONVENTIONS, identifyLock } from "./conventions";
 import { isActiveList } from "./conventions/job-locks";
+import { MAX_OBJECT_LENGTH } from "./conventions/plain-lock";
+import { isLockName } from "./names";
 
 /**
  * Max time to live in milliseconds of a lock that is not named like one. Keys that live longer are sessions and caches.
@@ -23,7 +25,7 @@ export const isSideEntry = (name: string): boolean => SIDE_ENTRY.test(name);
 /** What earlier rounds of a scan have found out about names. */
 interface SeenNames {
   /** whether a lock of this name (binary text) is followed already */
-  follows(lock: string): boolean;
+  follows(lock: string, database?: string): boolean;
   readonly passed: PassedNames;
   readonly conventions: readonly Convention[];
 }
@@ -37,34 +39,36 @@ interface SeenNames {
 export function scanFilter(patterns: readonly string[], seen?: SeenNames): ScanFilter {
   const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
   return {
-    name(bytes) {
-      if (seen?.passed.has(bytes)) return "no";
+    name(bytes, database) {
+      if (seen?.passed.has(bytes, database)) return "no";
       const name = binary(bytes);
       // A read-write lock of which only a reader's timeout was scanned is found by its own name.
       if (SIDE_ENTRY.test(name)) return "no";
       if (globs.some((matches) => matches(bytes))) return "lock";
       const { lock, by } = identifyLock(name, seen?.conventions ?? CONVENTIONS);
-      if (seen?.follows(lock)) return "no";
+      if (seen?.follows(lock, database)) return "no";
       if (by.some(({ id }) => SURE.has(id))) return "lock";
       return "look";
     },
     maxLength({ name, type, ttl }) {
       if (type !== "string" && type !== "hash") return undefined;
+      if (type === "string" && isLockName(binary(name))) return MAX_OBJECT_LENGTH;
       return (ttl !== null && ttl <= LOCK_TTL) || isNamedLikeLock(binary(name)) ? MAX_LENGTHS[type] : undefined;
     },
     shape(found) {
       const worth = isLockShaped(found);
-      if (!worth) seen?.passed.add(found.name);
+      if (!worth) seen?.passed.add(found.name, found.database);
       return worth;
     },
   };
 }
 
-function isLockShaped({ name, type, length, ttl }: Parameters<ScanFilter["shape"]>[0]): boolean {
+function isLockShaped({ name, type, length, ttl }: ScannedKey): boolean {
   const text = binary(name);
   const named = isNamedLikeLock(text);
   switch (type) {
     case "string":
+      if (named && isLockName(text)) return length <= MAX_OBJECT_LENGTH;
       if (length < 8 || length > MAX_LENGTHS.string) return false;
       return named || (ttl !== null && ttl <= LOCK_TTL && (LENGTHS.has(length) || length > 36));
     case "hash":
@@ -97,13 +101,13 @@ export class PassedNames {
   private readonly tags = new Uint32Array(SLOTS);
   private part = 0;
 
-  has(name: Uint8Array): boolean {
-    const [slot, tag] = hashes(name);
+  has(name: Uint8Array, database?: string): boolean {
+    const [slot, tag] = hashes(name, database);
     return this.tags[slot] === tag;
   }
 
-  add(name: Uint8Array): void {
-    const [slot, tag] = hashes(name);
+  add(name: Uint8Array, database?: string): void {
+    const [slot, tag] = hashes(name, database);
     this.tags[slot] = tag;
   }
 
@@ -116,8 +120,9 @@ export class PassedNames {
 }
 
 /** Two independent hashes (FNV-1a and a multiplicative one): together 52 bits, so that no two names are taken for one. */
-function hashes(name: Uint8Array): readonly [slot: number, tag: number] {
-  let [one, other] = [0x811c9dc5, 0x9e3779b9];
+function hashes(name: Uint8Array, database?: string): readonly [slot: number, tag: number] {
+  const seed = database === undefined ? 0 : Math.imul(Number(database) + 1, 0x27d4eb2f);
+  let [one, other] = [0x811c9dc5 ^ seed, 0x9e3779b9 ^ seed];
   for (const byte of name) {
     one = Math.imul(one ^ byte, 0x01000193);
     other = Math.imul(other + byte, 0x85ebca6b) ^ (other >>> 15);

@@ -36,6 +36,10 @@ export const LOCK_STATES = [
 
 export type LockState = (typeof LOCK_STATES)[number];
 
+/** The position of a lock in the order from worst to best. A warning ranks like "stuck", its counterpart with renewals. */
+export const rankLock = ({ state, warning }: Pick<LockStatus, "state" | "warning">): number =>
+  LOCK_STATES.indexOf(warning ? "stuck" : state);
+
 /**
  * How a convention was recognised. pattern: by the profile · shape: nothing else looks like it · guess: other values
  * may look the same
@@ -47,7 +51,9 @@ export interface LockSnapshot {
   /** milliseconds since 1970 */
   readonly takenAt: number;
   readonly masters: readonly MasterStatus[];
-  /** worst first; within a state by name */
+  /** the database of the locks that name none; absent: the system has no databases */
+  readonly database?: string;
+  /** worst first; those with a warning by how long they have been held, the others by name */
   readonly locks: readonly LockStatus[];
   /** absent where nothing was scanned */
   readonly coverage?: ScanCoverage;
@@ -76,8 +82,10 @@ export interface LockStatus {
   readonly name: Uint8Array;
   /** absent: the connection's own; the id begins with it then */
   readonly database?: string;
-  /** its id in `CONVENTIONS`, or `own:<pattern>`; the title is a product's name or "CAS lock" */
+  /** its id in `CONVENTIONS`, or `own:<pattern>`; the title is a product's name or "SET NX lock" */
   readonly convention: { readonly id: string; readonly title: Text };
+  /** true if the title is a guess: it may be no lock, or one of another library */
+  readonly isGuess: boolean;
   readonly confidence: Confidence;
   /** true if it is listed only because it was requested, not because of the profile or a scan */
   readonly asked: boolean;
@@ -86,10 +94,18 @@ export interface LockStatus {
   readonly state: LockState;
   /** the rule that gave the state, with its inputs, in one sentence */
   readonly rule: Text;
+  /** set if it has been held long without a renewal; its state does not change */
+  readonly warning?: Text;
+  /** how it was recognised, how its hold time is known, and what its library implies */
+  readonly reasons: readonly Text[];
   /** what a person can check with the system's own tool: the rule first, then how it was recognised, then each fact */
   readonly evidence: readonly Text[];
   /** none: free, or nobody has a quorum (then `masters` has who holds what) */
   readonly holders: readonly Holder[];
+  /** a lower bound in milliseconds for the holder that has held it longest; absent: nobody holds it */
+  readonly heldForMs?: number;
+  /** the same as a time of the local clock, for counting up */
+  readonly heldSince?: number;
   /** the shortest time to live on the holder's masters in milliseconds; null: never expires; absent: free or unknown */
   readonly ttlMs?: number | null;
   /** the same as a time of the local clock, for counting down */
@@ -118,6 +134,8 @@ export interface LockStatus {
 export interface Holder {
   /** identifies the hold in its library's own terms, in one line that is safe to show */
   readonly id: string;
+  /** the value as its document shows it, if a serializer wrote it; one line that is safe to show */
+  readonly decoded?: string;
   /** the parts of it that the library wrote: uuid, thread, host, pid, owner; times in milliseconds since 1970 */
   readonly parts: readonly HolderPart[];
   /** of a read-write lock */

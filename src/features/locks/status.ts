@@ -1,7 +1,9 @@
 import { text } from "../../core/text";
 import type { HeldLock } from "./convention";
 import { plainKey } from "./conventions/string-locks";
+import { earlier, findCommonAge, findWrittenStart } from "./hold-start";
 import { type LockHistory, type Moment, nextHistory } from "./lock-history";
+import { suggestsElection, suggestsLock } from "./names";
 import { heldIn, type Observation, toVote } from "./observe";
 import {
   type Count,
@@ -11,6 +13,7 @@ import {
   ruleHeld,
   ruleQuorum,
   type StateWithRule,
+  warnOfLongHold,
   worse,
 } from "./rules";
 import type { LockStatus, Quorum } from "./snapshot";
@@ -28,11 +31,11 @@ export function judge(one: LockToJudge, limits: Limits): Judged {
     one.history?.hold?.largestTtl ?? Math.max(0, ...observations.map((observation) => heldIn(observation)?.ttl ?? 0));
   const count = one.quorum && observations.length > 1 ? countVotes(observations.map(toVote), largest) : undefined;
   const winners = findWinners(observations, count);
-  const history = nextHistory(one.history, buildMoment(observations, winners, count));
+  const history = nextHistory(one.history, buildMoment(one, winners, count));
   const ruled = judgeState(one, count, winners, history, limits);
   const held = winners[0] && heldIn(winners[0]);
   const quorum = count ? withoutToken(count) : held?.entries && entriesQuorum(held.entries);
-  return { status: new Verdict(one, ruled, quorum, winners, history), history };
+  return { status: new Verdict(one, ruled, quorum, winners, history, limits), history };
 }
 
 /** The masters that have the holder's value; without a quorum none. */
@@ -42,11 +45,8 @@ function findWinners(observations: readonly Observation[], count: Count | undefi
   return observations.filter((observation) => heldIn(observation)?.token === count.token);
 }
 
-function buildMoment(
-  observations: readonly Observation[],
-  winners: readonly Observation[],
-  count: Count | undefined,
-): Moment {
+function buildMoment(one: LockToJudge, winners: readonly Observation[], count: Count | undefined): Moment {
+  const { observations, history, memory, id } = one;
   const [winner] = winners;
   const held = winner && heldIn(winner);
   const unsure = count
@@ -56,12 +56,20 @@ function buildMoment(
     const ttl = heldIn(observation)?.ttl;
     return typeof ttl === "number" ? [{ master: observation.master, ttl, end: observation.at + ttl }] : [];
   });
+  const age = findCommonAge(winners);
+  const end = told[0]?.end;
+  const since =
+    held && !history?.hold && end !== undefined ? memory?.recall({ id, token: held.token, end }) : undefined;
   return {
     at: winner?.at ?? Math.max(...observations.map(({ at }) => at)),
     spread: Math.max(...observations.map(({ spread }) => spread)),
     state: held ? "held" : unsure ? "unknown" : "free",
     holders: held?.holders.map(({ id }) => id) ?? [],
     token: held?.token ?? "",
+    names: held?.holders.map(({ id, decoded }) => decoded ?? id).join(", ") ?? "",
+    written: winner && held ? held.holders.map((holder) => findWrittenStart(holder, winner.clockOffset)) : [],
+    age: since === undefined ? age : earlier({ since, by: "remembered" }, age),
+    isReusable: held?.isReusable ?? false,
     told,
     cools: held?.cools ?? false,
     endsWithSession: held?.endsWithSession ?? false,
@@ -70,12 +78,13 @@ function buildMoment(
 }
 
 function judgeState(
-  { observations, by, expected }: LockToJudge,
+  one: LockToJudge,
   count: Count | undefined,
   winners: readonly Observation[],
   history: LockHistory,
   limits: Limits,
 ): StateWithRule {
+  const { observations, by, expected } = one;
   const blocked = observations.flatMap(({ reading }) => (reading.state === "notLockShaped" ? [reading.why] : []));
   const [why] = blocked;
   if (why && by === plainKey) {
@@ -93,17 +102,24 @@ function judgeState(
   const held = winner && heldIn(winner);
   if (!winner || !held) return byCount ?? ruleFree(observations, expected);
   const ends = winners.flatMap((observation) => heldIn(observation)?.ttl ?? []);
-  const since = held.holders[0]?.parts.find(({ part }) => part === "since")?.value;
   const facts: HeldFacts = {
     at: winner.at,
     ttl: ends.length ? Math.min(...ends) : null,
     endless: held.endless ?? false,
     endsWithSession: held.endsWithSession ?? false,
     history,
-    ...(typeof since === "number" ? { since } : {}),
+    mayBeHeldLong: () => mayBeHeldLong(one, held),
   };
   const entries = held.entries && ruleQuorum(entriesQuorum(held.entries), 1 + Math.min(1, held.entries.others));
-  return worse(ruleHeld(facts, limits), byCount ?? entries);
+  const ruled = worse(ruleHeld(facts, limits), byCount ?? entries);
+  const warning = warnOfLongHold(ruled.state, facts, limits);
+  return warning ? { ...ruled, warning } : ruled;
+}
+
+/** A guess without a lock's name may be a session or an idempotency key, which also holds a random value for long. */
+function mayBeHeldLong({ by, name, confidence, isWatched }: LockToJudge, held: HeldLock): boolean {
+  if (by.isHeldLong || held.isHeldLong || suggestsElection(name)) return true;
+  return confidence === "guess" && !isWatched && !suggestsLock(name);
 }
 
 function ruleFree(observations: readonly Observation[], expected: boolean): StateWithRule {

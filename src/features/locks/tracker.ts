@@ -1,6 +1,6 @@
 import { segment } from "../../core/address";
 import { encodeUtf8 } from "../../core/bytes";
-import type { Entry, LockReads, LockSettings } from "../../core/contract/locks";
+import type { Entry, LockName, LockReads, LockSettings } from "../../core/contract/locks";
 import { globber } from "../../core/matcher";
 import { type Text, text } from "../../core/text";
 import { binary, bytesOfBinary, type Convention, decimal, type Reads } from "./convention";
@@ -15,6 +15,13 @@ export const MAX_LOCKS = 20_000;
 /** How long a lock that only a scan has found stays listed after it became free, in milliseconds. */
 const KEPT_FREE = 300_000;
 
+/**
+ * Why a name is followed, from the weakest claim to the strongest. key: the user looks at a key of the tree · watch: the
+ * user watches a row · lock: a program says that it is a lock
+ */
+const CLAIMS = ["key", "watch", "lock"] as const;
+export type Asked = (typeof CLAIMS)[number];
+
 export interface Tracked {
   /** binary text; the same as bytes, and as a segment of an address */
   readonly name: string;
@@ -25,14 +32,16 @@ export interface Tracked {
   readonly database?: string;
   /** the pattern (or the name itself) by which the profile or the user names it; absent: found by a scan */
   readonly given?: string;
-  /** set if it was requested and the profile does not name it: "lock" if the caller says that it is one */
-  readonly asked?: "lock" | "key";
+  /** set if it was requested and the profile does not name it */
+  readonly asked?: Asked;
   /** the conventions that its name suggests */
   readonly claims: readonly Convention[];
   /** its convention; absent until its entries were recognised */
   by?: Convention;
   confidence: Confidence;
   recognised: Text;
+  /** true if only a guess says which library wrote it, even if it certainly is a lock */
+  isLibraryGuess?: boolean;
   /** since when it is free, by the local clock; absent: it is not free, or was not read yet */
   freeSince?: number;
 }
@@ -40,8 +49,6 @@ export interface Tracked {
 /** The locks that are followed, with the convention that is assumed for each. */
 export class Tracker {
   private readonly locks = new Map<string, Tracked>();
-  /** locks of other databases by their ids, which are added only on request */
-  private readonly elsewhere = new Map<string, Tracked>();
   private readonly own: ReturnType<typeof ownConventions>;
   private readonly globs: readonly {
     readonly pattern: string;
@@ -64,58 +71,38 @@ export class Tracker {
   }
 
   get all(): readonly Tracked[] {
-    return [...this.locks.values(), ...this.elsewhere.values()];
+    return [...this.locks.values()];
   }
 
-  follows(name: string): boolean {
-    return this.locks.has(name);
+  /** @param name binary text */
+  follows(name: string, database?: string): boolean {
+    return this.locks.has(trackedKey(name, database));
   }
 
   /** Follows a lock that should be held, though it may not be there. */
-  expect(name: string, by: Convention): void {
-    if (this.locks.has(name)) return;
-    this.add(bytesOfBinary(name));
-    const lock = this.locks.get(name);
+  expect(name: string, database: string | undefined, by: Convention): void {
+    if (this.follows(name, database)) return;
+    this.add({ name: bytesOfBinary(name), database });
+    const lock = this.locks.get(trackedKey(name, database));
     if (lock) lock.by = by;
   }
 
   /** Stops following a requested name. A scan may find it again. */
-  remove(bytes: Uint8Array, database?: string): void {
-    if (database === undefined) this.locks.delete(identifyLock(binary(bytes), this.conventions).lock);
-    else this.elsewhere.delete(formatLockId(bytes, database));
-  }
-
-  /** Follows a name of another database, of which the profile says nothing. */
-  addElsewhere(bytes: Uint8Array, database: string, asked: Tracked["asked"]): void {
-    const id = formatLockId(bytes, database);
-    const given = Buffer.from(bytes).toString();
-    const { asked: before } = this.elsewhere.get(id) ?? {};
-    if (before === "lock" || before === asked) return;
-    const recognised = byPattern(given);
-    const name = binary(bytes);
-    this.elsewhere.set(id, {
-      name,
-      bytes,
-      id,
-      database,
-      given,
-      asked,
-      claims: [],
-      confidence: sure(asked),
-      recognised,
-    });
+  remove({ name, database }: LockName): void {
+    this.locks.delete(trackedKey(identifyLock(binary(name), this.conventions).lock, database));
   }
 
   /**
    * Follows a name that was found, or that somebody gives.
    * @param asked absent: the profile gives it
    */
-  add(bytes: Uint8Array, givenBy?: string, asked?: Tracked["asked"]): void {
+  add({ name: bytes, database }: LockName, givenBy?: string, asked?: Asked): void {
     const found = binary(bytes);
     if (isSideEntry(found)) return;
     const { lock: name, by: claims } = identifyLock(found, this.conventions);
-    const known = this.locks.get(name);
-    const better = known?.asked === "key" && asked === "lock";
+    const key = trackedKey(name, database);
+    const known = this.locks.get(key);
+    const better = known?.asked && asked && CLAIMS.indexOf(asked) > CLAIMS.indexOf(known.asked);
     if (known && !better && (givenBy === undefined || known.given !== undefined)) return;
     if (this.locks.size >= MAX_LOCKS && !known) {
       this.full = true;
@@ -124,17 +111,22 @@ export class Tracker {
     const glob = this.globs.find(({ matches }) => matches(bytes) || matches(bytesOfBinary(name)));
     const given = glob?.pattern ?? givenBy;
     const exact = bytesOfBinary(name);
-    this.locks.set(name, {
+    const lock = {
       name,
       bytes: exact,
-      id: segment(exact),
+      id: formatLockId({ name: exact, database }),
+      ...(database === undefined ? {} : { database }),
       ...(given === undefined ? {} : { given }),
       ...(asked === undefined || glob ? {} : { asked }),
       claims,
-      ...(glob?.by ? { by: glob.by } : known?.by ? { by: known.by } : {}),
-      confidence: given === undefined ? "guess" : sure(glob ? undefined : asked),
-      recognised: given === undefined ? text("It was found by a scan.") : byPattern(given),
-    });
+      ...(glob?.by ? { by: glob.by } : known?.by ? { by: known.by, isLibraryGuess: known.isLibraryGuess } : {}),
+    };
+    const origin = given === undefined ? text("It was found by a scan.") : byPattern(given);
+    // Looking at a lock or watching it does not make it more certain.
+    const { confidence, recognised } = isDeclared(lock)
+      ? ({ confidence: "pattern", recognised: origin } as const)
+      : (known ?? ({ confidence: "guess", recognised: origin } as const));
+    this.locks.set(key, { ...lock, confidence, recognised });
   }
 
   /**
@@ -165,7 +157,8 @@ export class Tracker {
       const found = recogniseAmong(order, lock.name, entries, (by, { confidence }) => this.fits(by, confidence));
       if (!found) continue;
       lock.by = found.by;
-      lock.confidence = lock.given === undefined || lock.asked === "key" ? found.recognised.confidence : "pattern";
+      lock.confidence = isDeclared(lock) ? "pattern" : found.recognised.confidence;
+      lock.isLibraryGuess = found.recognised.confidence === "guess";
       lock.recognised = joined(lock, found.recognised.how);
       return lock.by !== before;
     }
@@ -200,30 +193,35 @@ export class Tracker {
     lock: Tracked,
     { free, known, there, now }: { free: boolean; known: boolean; there: boolean; now: number },
   ): void {
-    if (lock.database !== undefined) return;
     if (!free) delete lock.freeSince;
     else lock.freeSince ??= now;
     const long = lock.freeSince !== undefined && now - lock.freeSince > KEPT_FREE;
-    if (lock.given === undefined && !known && there) this.passed.add(lock.bytes);
-    if (lock.given === undefined && (!known || long)) this.locks.delete(lock.name);
+    if (lock.given === undefined && !known && there) this.passed.add(lock.bytes, lock.database);
+    if (lock.given === undefined && (!known || long)) this.locks.delete(trackedKey(lock.name, lock.database));
     // A name that matches a pattern is dropped as well; one that was given literally stays.
-    else if (lock.given !== undefined && long && bytesDiffer(lock)) this.locks.delete(lock.name);
+    else if (lock.given !== undefined && long && lock.asked === undefined && bytesDiffer(lock))
+      this.locks.delete(trackedKey(lock.name, lock.database));
     if (this.locks.size < MAX_LOCKS) this.full = false;
   }
 }
 
-/** The confidence for a given name. Asking to see a key does not claim that it is a lock. */
-const sure = (asked: Tracked["asked"]): Confidence => (asked === "key" ? "guess" : "pattern");
+/** Whether the profile or a program says that the name is a lock. */
+const isDeclared = ({ given, asked }: Pick<Tracked, "given" | "asked">): boolean =>
+  given !== undefined && (asked === undefined || asked === "lock");
 
-/** A unique id, since a segment has no slash. */
-const formatLockId = (name: Uint8Array, database: string): string => `${database}/${segment(name)}`;
+/** Identifies a name in binary text within its connection. */
+export const trackedKey = (name: string, database?: string): string => `${database ?? ""}/${name}`;
+
+/** The id of a lock's row. It is unique, since a segment has no slash. */
+export const formatLockId = ({ name, database }: LockName): string =>
+  database === undefined ? segment(name) : `${database}/${segment(name)}`;
 
 const bytesDiffer = ({ given = "", name }: Tracked): boolean => Buffer.from(given, "utf8").toString("latin1") !== name;
 
 const byPattern = (given: string): Text => text("It is listed in the profile or was added manually ({0}).", given);
 
-const joined = ({ given }: Tracked, how: Text): Text =>
-  given === undefined ? how : text("It is listed in the profile or was added manually ({0}). {1}", given, how);
+const joined = (lock: Tracked, how: Text): Text =>
+  isDeclared(lock) ? text("It is listed in the profile or was added manually ({0}). {1}", lock.given ?? "", how) : how;
 
 /** Converts the reads of a lock to the source's form, in which names are bytes. */
 export const asRequest = ({ name, bytes, database }: Tracked, { entries, channels }: Reads): LockReads => ({

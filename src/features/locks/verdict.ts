@@ -2,9 +2,12 @@ import type { ExtendPlan, ReleasePlan } from "../../core/contract/lock-actions";
 import type { LockClient } from "../../core/contract/locks";
 import { duration, type Text, text } from "../../core/text";
 import { bytesOfBinary, type Convention, type HeldLock, shownToken } from "./convention";
-import type { LockHistory } from "./lock-history";
+import { SET_NX_LOCK } from "./conventions/plain-lock";
+import type { HoldMemory } from "./hold-memory";
+import { explainStart } from "./hold-start";
+import { type LockHistory, oldestStart } from "./lock-history";
 import { atMaster, heldIn, type Observation, withClient } from "./observe";
-import type { StateWithRule } from "./rules";
+import { type Limits, measureHold, type StateWithRule } from "./rules";
 import type { Confidence, Holder, LockAtMaster, LockStatus, Quorum } from "./snapshot";
 
 /**
@@ -17,10 +20,14 @@ export class Verdict implements LockStatus {
   readonly database?: string;
   readonly convention;
   readonly confidence;
+  readonly isGuess;
   readonly recognised;
   readonly asked;
   readonly state;
   readonly rule;
+  readonly warning?: Text;
+  readonly heldForMs?: number;
+  readonly heldSince?: number;
   readonly holders: readonly Holder[];
   readonly ttlMs?: number | null;
   readonly expiresAt?: number;
@@ -34,13 +41,15 @@ export class Verdict implements LockStatus {
   readonly #held: HeldLock | undefined;
   readonly #winners: readonly Observation[];
   readonly #history: LockHistory;
+  readonly #limits: Limits;
 
   constructor(
     one: LockToJudge,
-    { state, rule }: StateWithRule,
+    { state, rule, warning }: StateWithRule,
     readonly quorum: Quorum | undefined,
     winners: readonly Observation[],
     history: LockHistory,
+    limits: Limits,
   ) {
     const [winner] = winners;
     const held = winner && heldIn(winner);
@@ -49,10 +58,18 @@ export class Verdict implements LockStatus {
     if (one.database !== undefined) this.database = one.database;
     this.convention = { id: one.by.id, title: held?.title ?? one.by.title };
     this.confidence = one.confidence;
+    this.isGuess =
+      one.confidence === "guess" || (one.isLibraryGuess && !one.by.isPlain && this.convention.title !== SET_NX_LOCK);
     this.recognised = one.recognised;
     this.asked = one.asked;
     this.state = state;
     this.rule = rule;
+    if (warning) this.warning = warning;
+    const start = held && history.hold && oldestStart(history.hold);
+    if (winner && start) {
+      this.heldForMs = measureHold(history, winner.at);
+      this.heldSince = Math.round(start.since);
+    }
     const clients = winner && one.clients.get(winner.master);
     this.holders = held
       ? clients?.length
@@ -70,10 +87,23 @@ export class Verdict implements LockStatus {
     this.#held = held;
     this.#winners = winners;
     this.#history = history;
+    this.#limits = limits;
+  }
+
+  get reasons(): readonly Text[] {
+    const { hold } = this.#history;
+    const start = this.#held && hold && oldestStart(hold);
+    return [
+      this.recognised,
+      ...(start ? [explainStart(start, this.heldForMs ?? 0)] : []),
+      ...explainLimit(this, this.#held, this.#limits),
+      ...(this.#held?.facts ?? []),
+    ];
   }
 
   get evidence(): readonly Text[] {
-    return listEvidence({ ...this.#one, rule: this.rule, held: this.#held, quorum: this.quorum });
+    const [recognised = this.recognised, ...others] = this.reasons;
+    return [this.rule, recognised, ...listReadings(this.#one, this.#held, this.quorum), ...others];
   }
 
   get masters(): readonly LockAtMaster[] {
@@ -89,6 +119,20 @@ export class Verdict implements LockStatus {
   get extend(): ExtendPlan | undefined {
     return planLockActions(this.#one, this.#winners, this.#history).extend;
   }
+}
+
+function explainLimit({ state, warning }: LockStatus, held: HeldLock | undefined, limits: Limits): readonly Text[] {
+  if (state === "stuck")
+    return [text("A lock counts as stuck when it is renewed for more than {0}.", duration(limits.stuckAfter))];
+  if (!warning) return [];
+  return [
+    text(
+      "A lock gets a warning when it is held for {0} without a renewal. The setting {1} changes this limit.",
+      duration(limits.warnAfter),
+      "clusterObserver.locks.warnAfter",
+    ),
+    ...(held?.cools ? [text("A finished job can also keep its lock on purpose, for lockAtLeastFor.")] : []),
+  ];
 }
 
 /** The time to live of a single-server lock whose value could not be read. */
@@ -118,8 +162,6 @@ function planLockActions(
   winners: readonly Observation[],
   history: LockHistory,
 ): { release?: ReleasePlan; extend?: ExtendPlan } {
-  // Changes are made in the connection's own database only.
-  if (database !== undefined) return {};
   const held = (winners.length ? winners : observations).flatMap((observation) => {
     const reading = heldIn(observation);
     return reading?.act ? [{ master: observation.master, reading, act: reading.act }] : [];
@@ -127,7 +169,11 @@ function planLockActions(
   const [first] = held;
   if (!first) return {};
   const bytes = (names: readonly string[] = []) => names.map(bytesOfBinary);
-  const plan = { name, at: held.map(({ master, act: { guard } }) => ({ master, guard })) };
+  const plan = {
+    name,
+    ...(database === undefined ? {} : { database }),
+    at: held.map(({ master, act: { guard } }) => ({ master, guard })),
+  };
   const ttl = history.hold?.largestTtl ?? 0;
   const expires = winners.length > 0 && held.every(({ reading }) => reading.ttl !== null);
   return {
@@ -136,29 +182,23 @@ function planLockActions(
   };
 }
 
-interface Known {
-  /** binary text */
-  readonly name: string;
-  readonly rule: Text;
-  readonly recognised: Text;
-  readonly observations: readonly Observation[];
-  readonly held: HeldLock | undefined;
-  readonly quorum: Quorum | undefined;
-}
-
-/** What is known of a lock, as sentences that a person can check with redis-cli: the rule, how it was recognised, the facts. */
-function listEvidence({ name: bytes, rule, recognised, observations, held, quorum }: Known): readonly Text[] {
+/** What was read of a lock, as sentences that a person can check with the system's own tool. */
+function listReadings(
+  { name: bytes, observations }: LockToJudge,
+  held: HeldLock | undefined,
+  quorum: Quorum | undefined,
+): readonly Text[] {
   const name = shownToken(bytes);
-  const facts: Text[] = [rule, recognised];
+  const facts: Text[] = [];
   for (const { master, reading } of observations) {
     if (reading.state === "held") {
-      const who = reading.holders.map(({ id }) => id).join(", ");
+      const who = reading.holders.map(({ id, decoded }) => decoded ?? id).join(", ");
       facts.push(
         reading.endsWithSession
           ? text("{0}: {1} is held by {2} until it is released or its session ends.", master, name, who)
           : reading.ttl === null
             ? text("{0}: {1} is held by {2} and has no time to live.", master, name, who)
-            : text("{0}: {1} is held by {2} for another {3} ms.", master, name, who, Math.round(reading.ttl)),
+            : text("{0}: {1} is held by {2} for another {3}.", master, name, who, duration(reading.ttl)),
       );
     } else if (reading.state === "free" && !reading.why) facts.push(text("{0}: {1} does not exist.", master, name));
     else if ("problem" in reading && reading.problem) {
@@ -174,7 +214,7 @@ function listEvidence({ name: bytes, rule, recognised, observations, held, quoru
       ),
     );
   }
-  return [...facts, ...(held?.facts ?? [])];
+  return facts;
 }
 
 /** One lock to judge: its assumed convention, and what was read on each master. */
@@ -189,8 +229,10 @@ export interface LockToJudge {
   readonly by: Convention;
   readonly confidence: Confidence;
   readonly recognised: Text;
+  readonly isLibraryGuess: boolean;
   /** a person or a program has asked for it */
   readonly asked: boolean;
+  readonly isWatched: boolean;
   /** it should be held: its job is being worked on */
   readonly expected: boolean;
   /** of all masters, or of the one that it is on */
@@ -198,5 +240,6 @@ export interface LockToJudge {
   /** true: the lock spans a quorum of masters; false: the observations are of one master */
   readonly quorum: boolean;
   readonly history: LockHistory | undefined;
+  readonly memory: HoldMemory | undefined;
   readonly clients: ReadonlyMap<string, readonly LockClient[]>;
 }

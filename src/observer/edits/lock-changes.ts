@@ -35,6 +35,7 @@ export class LockChanges {
       openSource: (signal) => service.run(connection, signal, async (source) => source),
       onChange: (change) => {
         this.keep(lockKey(connection, lock.id), change);
+        if (change.what === "extend") service.monitor(connection).ignoreExtension(lock.id);
         if (change.results) service.refresh(connection);
       },
     });

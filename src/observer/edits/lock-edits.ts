@@ -137,7 +137,7 @@ async function prepareChange(
     try {
       const results = await send(actions, signal);
       onChange({ what, at, results });
-      return buildOutcome(what, lock, results, source.address(lock.name));
+      return buildOutcome(what, lock, results, source.address(lock.name, lock.database));
     } catch (error) {
       const why = isFailure(error) ? error.what : undefined;
       const results = lock[what]?.at.map(({ master }): ActionResult => ({ master, result: "unconfirmed", why }));

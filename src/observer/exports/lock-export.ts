@@ -22,6 +22,9 @@ const HEADER = [
   "quorum_unreachable",
   "waiters",
   "rule",
+  "database",
+  "held_for_ms",
+  "warning",
 ];
 
 /** Copy and export of locks: CSV has a line for each lock, JSON is the API's result. */
@@ -29,12 +32,12 @@ export function lockRecords(snapshot: LockSnapshot, rows: readonly string[]): Ex
   const chosen = chosenBy(rows, snapshot.locks, ({ id }) => id);
   return {
     header: HEADER,
-    lines: chosen.map(lockLine),
+    lines: chosen.map((lock) => lockLine(lock, snapshot)),
     json: apiLocks({ ...snapshot, locks: chosen }),
   };
 }
 
-function lockLine(lock: LockStatus): Field[] {
+function lockLine(lock: LockStatus, snapshot: LockSnapshot): Field[] {
   const { quorum, waiters } = lock;
   return [
     shown(lock.name),
@@ -42,7 +45,7 @@ function lockLine(lock: LockStatus): Field[] {
     lock.confidence,
     lock.state,
     listHolders(lock)
-      .map(({ id }) => shown(id))
+      .map(({ id, decoded }) => decoded ?? shown(id))
       .join(" "),
     lock.ttlMs,
     lock.acquiredCount,
@@ -53,5 +56,8 @@ function lockLine(lock: LockStatus): Field[] {
     quorum?.unreachable,
     waiters === "unknown" ? waiters : waiters.count,
     render(lock.rule, english()),
+    lock.database ?? snapshot.database,
+    lock.heldForMs,
+    lock.warning && render(lock.warning, english()),
   ];
 }

@@ -1,9 +1,11 @@
 import type { SessionPool } from "../../connections/session-pool";
 import { connectionAddress } from "../../core/address";
 import type { Consent } from "../consent";
+import type { ObserverHost } from "../host";
 import type { Profiles } from "../profiles";
 import { HealthService } from "./health-service";
 import { LagService } from "./lag-service";
+import { LockEvents } from "./lock-events";
 import { LockService } from "./lock-service";
 
 /** The features that poll. Panels, trees, watches and the API share them, and with that their history. */
@@ -11,10 +13,12 @@ export interface Monitors {
   readonly health: HealthService;
   readonly lag: LagService;
   readonly locks: LockService;
+  readonly lockEvents: LockEvents;
   dispose(): void;
 }
 
 interface MonitorsParts {
+  readonly host: ObserverHost;
   readonly pool: SessionPool;
   readonly profiles: Profiles;
   readonly consent: Consent;
@@ -22,12 +26,13 @@ interface MonitorsParts {
   report(error: unknown): void;
 }
 
-export function createMonitors({ pool, profiles, consent, report }: MonitorsParts): Monitors {
+export function createMonitors({ host, pool, profiles, consent, report }: MonitorsParts): Monitors {
   const services = {
     health: new HealthService(pool, consent, report),
     lag: new LagService(pool, report),
-    locks: new LockService(pool, report),
+    locks: new LockService(pool, report, host),
   };
+  const lockEvents = new LockEvents(services.locks, report);
   const listening = [
     profiles.onDidChange(() => {
       for (const service of Object.values(services)) service.configured();
@@ -36,7 +41,9 @@ export function createMonitors({ pool, profiles, consent, report }: MonitorsPart
   ];
   return {
     ...services,
+    lockEvents,
     dispose() {
+      lockEvents.dispose();
       for (const stop of listening) stop();
       for (const service of Object.values(services)) service.dispose();
     },

@@ -7,7 +7,7 @@ import type { Holder, LockSnapshot, LockStatus } from "../../features/locks/snap
 import { apiCompleteness, apiMissing } from "./completeness";
 
 /** A snapshot for programs: in English, with exact numbers, and null for what does not exist. */
-export function apiLocks({ takenAt, coverage, locks, missing }: LockSnapshot): ApiLocks {
+export function apiLocks({ takenAt, database, coverage, locks, missing }: LockSnapshot): ApiLocks {
   return {
     takenAt,
     coverage: coverage
@@ -17,23 +17,26 @@ export function apiLocks({ takenAt, coverage, locks, missing }: LockSnapshot): A
           complete: isComplete(coverage),
         }
       : null,
-    locks: locks.map(apiLock),
+    locks: locks.map((lock) => apiLock(lock, lock.database ?? database)),
     missing: apiMissing(missing),
     ...apiCompleteness([...(coverage?.gaps ?? []), ...missing.map(missingGap)]),
   };
 }
 
-function apiLock(lock: LockStatus): ApiLock {
-  const { acquiredCount, fencing, quorum, waiters } = lock;
+function apiLock(lock: LockStatus, database: string | undefined): ApiLock {
+  const { acquiredCount, fencing, quorum, waiters, heldForMs, warning } = lock;
   const reader = english();
   const holders = listHolders(lock).map(apiHolder);
   const [holder] = lock.holders;
   return {
     name: shown(lock.name),
+    ...(database === undefined ? {} : { database: Number(database) }),
     convention: lock.convention.id,
     confidence: lock.confidence,
     state: lock.state,
-    ...(holder ? { holder: shown(holder.id) } : {}),
+    ...(warning ? { warning: render(warning, reader) } : {}),
+    ...(heldForMs === undefined ? {} : { heldForMs }),
+    ...(holder ? { holder: holder.decoded ?? shown(holder.id) } : {}),
     ...(holders.length ? { holders } : {}),
     ttlMs: lock.ttlMs ?? null,
     ...(acquiredCount === undefined ? {} : { acquiredCount }),
@@ -59,9 +62,10 @@ function apiLock(lock: LockStatus): ApiLock {
   };
 }
 
-function apiHolder({ id, mode, count, client }: Holder): ApiHolder {
+function apiHolder({ id, decoded, mode, count, client }: Holder): ApiHolder {
   return {
     id: shown(id),
+    ...(decoded === undefined ? {} : { decoded }),
     ...(mode === undefined ? {} : { mode }),
     ...(count === undefined ? {} : { count }),
     ...(client ? { client: { address: client.address, ...(client.name ? { name: client.name } : {}) } } : {}),

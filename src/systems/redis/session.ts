@@ -35,8 +35,8 @@ export async function openSession(connection: Connection, context: SessionContex
     : primaryReads(opened.deployment);
   const tree = new RedisTree(opened, reads, connection, context, (stream) => lag.knownGroups(stream));
   const health = redisHealth(opened, connection, context);
-  const locks = new RedisLocks(connection, context, opened.home);
   const decoder = context.decoder?.();
+  const locks = new RedisLocks(connection, context, decoder);
   const { access } = connection.profile;
   const documents = new KeyDocuments(opened, reads, access, decoder);
 

@@ -43,7 +43,9 @@ export const redis: System = {
   labelFirstSegment: (segment) => (/^\d+$/.test(segment) ? `db${segment}` : segment),
   edits: EDITS_OF_REDIS,
   ...declareKeys(
-    text("A key in database 0, or a database and key: 3/app:user:42. End it with * for all keys with this prefix."),
+    text(
+      "A key in the database of the connection's URL, or a database and key: 3/app:user:42. End it with * for all keys with this prefix.",
+    ),
     parseTyped,
   ),
   open: async (...options) => (await import("./session")).openSession(...options),

@@ -65,7 +65,11 @@ async function askTarget(
     : pickEditableConnection(profiles, list, question));
   const goTo = system.goTo.find(({ id }) => id === edit.goTo);
   if (!connection || !goTo) return connection ? [connection] : [];
-  const way = { ...goTo, parse: (typed: string) => parseAddress(typed) ?? goTo.parse(typed, connection) };
+  const way = {
+    ...goTo,
+    parse: (typed: string) =>
+      parseAddress(typed) ?? goTo.parse(typed, connection, observer.connection(connection)?.values),
+  };
   const address = await askAddress(observer, way, connection, formatPromptTitle(edit.title, connection));
   return address ? [address] : [];
 }

@@ -101,7 +101,7 @@ export function askAddress(observer: Observer, way: GoTo, top: Address, title: s
 
   const typedItem = (problem?: string): LocationItem | undefined => {
     if (!box.value) return undefined;
-    const parsed = way.parse(box.value, top);
+    const parsed = way.parse(box.value, top, observer.connection(top)?.values);
     const item = { label: escapeMarkup(box.value), alwaysShow: true };
     if (!("path" in parsed)) return { ...item, description: escapeMarkup(localize(parsed)) };
     return problem ? { ...item, description: problem } : { ...item, address: parsed };

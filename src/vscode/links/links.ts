@@ -79,7 +79,8 @@ async function addressOfTyped(
   const list = () => observer.connections().filter((connection) => connection.system === system);
   const none = l10n.t("No profile has a connection to {0} yet.", title);
   const connection = await pickConnection(list, { title: typed, none });
-  const parsed =
-    connection && goTo.find(({ id }) => id === way)?.parse(typed, root(connection.profile, connection.connection));
+  if (!connection) return undefined;
+  const top = root(connection.profile, connection.connection);
+  const parsed = goTo.find(({ id }) => id === way)?.parse(typed, top, observer.connection(top)?.values);
   return parsed && "path" in parsed ? parsed : undefined;
 }

@@ -20,7 +20,6 @@ export type RestorePanel = (panel: WebviewPanel, state: unknown) => void;
 /** What a feature gets when it is activated. */
 export interface FeatureContext extends FeatureHost {
   report(error: unknown): void;
-  logError(error: unknown): void;
   /** Implements commands that src/features/features.ts declares. */
   addCommands(commands: Readonly<Record<string, Command>>): void;
   addRestorer(feature: FeatureId, restore: RestorePanel): void;

@@ -5,7 +5,7 @@ import { getOrCreate } from "../../core/group-by";
 import { features, findTreeRows, listFeatureCommands, listShortcuts, listViewCommands } from "../../features/features";
 import { systems } from "../../systems/index";
 import { type Command, register } from "../commands/command";
-import { explain, report } from "../notifications";
+import { report } from "../notifications";
 import { SECTION } from "../settings";
 import { Overlays } from "../tree/overlays";
 import type { FeatureContext, FeatureHost, RestorePanel } from "./context";
@@ -27,7 +27,6 @@ export class FeatureLoader {
     this.context = {
       ...host,
       report: (error) => void report(error, log),
-      logError: (error) => log.error(explain(error)),
       addCommands: (commands) => Object.assign(this.commands, commands),
       addRestorer: (feature, restore) => this.restorers.set(feature, restore),
       addOverlay: (system, overlay) => this.getOverlays(system).add(overlay),

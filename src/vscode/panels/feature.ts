@@ -39,6 +39,8 @@ interface PanelOptions<S> {
   readonly noConnection: Text;
   /** What the panel shows first when it is opened from a row of the tree. */
   wanted?(address: Address): InitialChoices | Promise<InitialChoices>;
+  /** what it shows first when it is opened for a whole connection; absent: the user's last choices */
+  readonly whole?: InitialChoices;
   /** what it shows for a `Shortcut` that is live */
   readonly live?: InitialChoices;
 }
@@ -64,7 +66,7 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
     );
   const open = (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target | Uri) => {
     const address = givenAddress(target) ?? (await pick(system));
-    if (address) panels.show(address, await wanted?.(address));
+    if (address) panels.show(address, wanted ? await wanted(address) : options.whole);
   };
   context.addCommands({ [show]: open(), [showRow]: open(options.wanted) });
   for (const { id: command, system } of listViewCommands(feature, systems)) {

@@ -15,7 +15,7 @@ export function activateFeatures(context: FeatureContext, monitors: Monitors) {
   return {
     health: activateHealth(context, monitors.health),
     lag: activateLag(context, monitors.lag, search.open),
-    locks: activateLocks(context, monitors.locks),
+    locks: activateLocks(context, monitors.locks, monitors.lockEvents),
     search,
     usage: activateUsage(context),
     diskUsage: activateDiskUsage(context),

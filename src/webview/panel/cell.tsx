@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { Icon } from "../shared/controls";
 import { highlightText } from "../shared/marks";
-import { visibleText } from "../shared/text";
+import { fill, visibleText } from "../shared/text";
 import { sparkPath, spell } from "./format";
 import { usePanel } from "./hooks";
 import type { Cell, Column, Mark, Row, Tone } from "./protocol";
@@ -26,7 +26,11 @@ export function CellContent({ cell, shapes, highlight }: CellProps) {
     case "countup":
       return (
         <span class={`text tone-${cell.tone ?? "none"}`} title={cell.title}>
-          <Ticking at={cell.kind === "countup" ? cell.from : cell.to} up={cell.kind === "countup"} />
+          {cell.kind === "countup" ? (
+            <Ticking at={cell.from} up say={(time) => fill(cell.template ?? "{0}", time)} />
+          ) : (
+            <Ticking at={cell.to} />
+          )}
         </span>
       );
     default: {
@@ -162,12 +166,12 @@ const toneClass = (tone: Tone | undefined): string => (tone ? `tone-${tone}` : "
 
 /** A line with marks. The filled part is thicker, so that it is visible without colours. */
 function Bar({ cell, shapes }: { readonly cell: BarCell; readonly shapes: Shapes }) {
-  const { marks, fill, title, tone } = cell;
+  const { marks, fill: filled, title, tone } = cell;
   return (
     <svg class={`bar ${toneClass(tone)}`} role="img" aria-label={title}>
       <title>{title}</title>
       <line class="bar-line" x1="0" x2="100%" y1="50%" y2="50%" />
-      {fill ? <line class="bar-fill" x1={percent(fill[0])} x2={percent(fill[1])} y1="50%" y2="50%" /> : null}
+      {filled ? <line class="bar-fill" x1={percent(filled[0])} x2={percent(filled[1])} y1="50%" y2="50%" /> : null}
       {marks.map((mark) => (
         <svg key={mark.legend ?? mark.label} x={percent(mark.at)} y="50%" class={`bar-mark ${toneClass(mark.tone)}`}>
           <title>{mark.label}</title>

@@ -76,6 +76,8 @@ export type Cell =
   | {
       readonly kind: "countup";
       readonly from: number;
+      /** the text around the time, which replaces `{0}` */
+      readonly template?: string;
       readonly title?: string;
       readonly tone?: Tone;
       readonly sort?: number;

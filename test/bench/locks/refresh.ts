@@ -23,7 +23,6 @@ function ours(locks: number, urls: readonly string[]): Way {
   const source = new RedisLocks(
     { profile, name: "redis", system: "redis", values },
     sessionContext(values, { timeout: 60_000 }),
-    0,
   );
   const wanted = Array.from({ length: locks }, (_, index) => {
     const name = Buffer.from(nameOf(index));

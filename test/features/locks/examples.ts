@@ -317,7 +317,7 @@ export const EXAMPLES: readonly Example[] = [
     holders: [CLIENT],
   },
   {
-    title: "a plain CAS lock, by its name",
+    title: "a plain SET NX lock, by its name",
     name: "jobs:nightly:lock",
     kept: { "jobs:nightly:lock": string("worker-7/4711", 10_000) },
     id: "cas",

@@ -56,8 +56,9 @@ describe("a lock that is taken while the panel is open", () => {
     await other.set("order:7", "a6bc18c6a3c62ca8dd9ae91c1c74e3b5", "PX", 600_000);
     const watching = await Watching.begin(server, {});
     watching.monitor.follow(Buffer.from("order:7"), "key", "3");
-    const seen = async () => (await watching.all()).locks.map(({ id, state, release }) => [id, state, release]);
-    assert.deepEqual(await seen(), [["3/order:7", "held", undefined]]);
+    const seen = async () =>
+      (await watching.all()).locks.map(({ id, state, release }) => [id, state, release?.database]);
+    assert.deepEqual(await seen(), [["3/order:7", "held", "3"]]);
     await other.del("order:7");
     assert.deepEqual(await seen(), [["3/order:7", "free", undefined]]);
     watching.monitor.unfollow(Buffer.from("order:7"), "3");

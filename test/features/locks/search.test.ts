@@ -5,7 +5,7 @@ import { verbatim } from "../../../src/core/text";
 import { LockMonitor } from "../../../src/features/locks/monitor";
 import type { LockSnapshot } from "../../../src/features/locks/snapshot";
 import { ManualClock } from "../../support/manual-clock";
-import { hash, list, string } from "./entries";
+import { children, hash, list, string } from "./entries";
 
 const TOKEN = "a6bc18c6a3c62ca8dd9ae91c1c74e3b5";
 
@@ -67,7 +67,7 @@ class Keyspace {
       of: all.length,
       text: verbatim(`${scanned} of ${all.length}`),
     };
-    return { names: found, coverage, missing: [], ...(complete ? {} : { cursor: `${end}` }) };
+    return { names: found.map((name) => ({ name })), coverage, missing: [], ...(complete ? {} : { cursor: `${end}` }) };
   }
 }
 
@@ -171,6 +171,21 @@ describe("the search for locks", () => {
     keyspace.entries.set("bull:mail:active", list("42"));
     await clock.pass(1_000);
     assert.deepEqual(shown(), ["bull:mail:42:lock held", "bull:mail:43:lock free"]);
+  });
+
+  it("recognises a queue again if it has changed its kind between two reads of one sample", async () => {
+    const { keyspace, monitor } = begin(0);
+    const writer = [`${TOKEN}__lock__0000000000`, "writer", "0x1"] as const;
+    keyspace.entries.set("/stock", children([writer]));
+    const { sample } = keyspace.source;
+    Object.assign(keyspace.source, { entryTypes: ["children"] });
+    keyspace.source.sample = async (request, signal) => {
+      const result = await sample(request, signal);
+      keyspace.entries.set("/stock", children([writer, [`${TOKEN}__rlock__0000000001`, "reader", "0x2"]]));
+      return result;
+    };
+    const [lock] = (await monitor.once(new AbortController().signal)).locks;
+    assert.deepEqual([lock?.convention.id, lock?.holders[0]?.mode], ["kazoo-read-write", "write"]);
   });
 
   it("does not go on for a watch in the background, nor for nobody", async () => {

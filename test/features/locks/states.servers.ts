@@ -72,7 +72,7 @@ describe("the states of locks that real libraries hold", () => {
     const [one, two] = [casLock(server), casLock(server)];
     const first = await one.acquire("st:cas", 600_000);
     const seen = await watching.see("st:cas");
-    assert.deepEqual([titleOf(seen), holdersOf(seen)], ["CAS lock", [first.value]]);
+    assert.deepEqual([titleOf(seen), holdersOf(seen)], ["SET NX lock", [first.value]]);
     await first.release();
     const next = await two.acquire("st:cas", 600_000);
     const after = await watching.see("st:cas");
@@ -96,7 +96,7 @@ describe("the states of locks that real libraries hold", () => {
       strict.until("lock:st:stuck", "stuck"),
     ]).finally(() => strict.end());
     assert.equal(renewing.convention.id, "python-redis-lock");
-    assert.match(evidenceOf(stuck), /has kept renewing it for .*, longer than 2 s/);
+    assert.match(evidenceOf(stuck), /^Renewed for at least .*renewed for more than 2 s/s);
     await python.ask("b", "release", "st:stuck");
   });
 

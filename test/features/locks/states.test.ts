@@ -42,7 +42,7 @@ describe("the state of a lock on one server", () => {
     assert.match(said(renewed.timeline.at(-1)?.text ?? { verbatim: "" }), /^Renewed, 29 s left \(seen once\)\.$/);
     const later = await story.step(5_000, lk(A, 24_000));
     assert.equal(later.state, "renewing");
-    assert.match(said(later.rule), /renewed 5 s ago, 24 s left/);
+    assert.match(said(later.rule), /^Renewed 5 s ago; expires in 24 s\.$/);
     await story.step(10_000, lk(A, 29_000));
     assert.equal(events(await story.step(10_000, lk(A, 29_000))), "found renewed");
   });
@@ -166,13 +166,13 @@ describe("the state of a lock on one server", () => {
   it("says what it saw in sentences that can be checked", async () => {
     const { evidence, convention } = await new Story().step(0, lk(A, 30_000));
     const sentences = evidence.map(said);
-    assert.equal(said(convention.title), "RedLock (node-redlock)");
-    assert.equal(sentences[0], "It is held; 30 s left.");
+    assert.equal(said(convention.title), "node-redlock");
+    assert.equal(sentences[0], "Held; expires in 30 s.");
     assert.match(
       sentences[1] ?? "",
       /listed in the profile or was added manually \(lk\)\. The value is 32 random hexadecimal digits/,
     );
-    assert.match(sentences[2] ?? "", new RegExp(`^redis-1:6379: lk is held by ${A} for another 30000 ms\\.$`));
+    assert.match(sentences[2] ?? "", new RegExp(`^redis-1:6379: lk is held by ${A} for another 30 s\\.$`));
   });
 
   it("releases and extends only what was seen", async () => {

@@ -28,7 +28,7 @@ export class Story {
     private readonly masters = 1,
   ) {
     this.tracker = new Tracker({ masters: [], patterns: [name], conventions: [] }, masters);
-    this.tracker.add(encodeUtf8(name), name);
+    this.tracker.add({ name: encodeUtf8(name) }, name);
   }
 
   private sample(keeps: readonly Keeps[]): (asked: ReturnType<Story["asked"]>) => LockSample {
@@ -54,6 +54,11 @@ export class Story {
   /** What a server told by itself, right after the step before. */
   notice(name: string, what: Notice["what"]): void {
     this.judge.notice({ name: encodeUtf8(name), master: "redis-1:6379", at: this.now + 10, what });
+  }
+
+  /** The user extends the lock. */
+  extend(id: string): void {
+    this.judge.ignoreExtension(id);
   }
 
   async step(after: number, ...keeps: readonly Keeps[]): Promise<LockStatus> {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { csv } from "../../../src/observer/exports/csv";
 import { lockRecords } from "../../../src/observer/exports/lock-export";
 import { apiLocks } from "../../../src/observer/operations/locks";
-import { lockOfId } from "../../../src/vscode/panels/locks/lock-rows";
+import { lockOfId } from "../../../src/vscode/panels/locks/lock-notices";
 import { held, holder, lock, snapshot, split, TAKEN_AT } from "../../vscode/panels/locks/snapshot";
 
 describe("the exports of locks", () => {
@@ -54,10 +54,10 @@ describe("the exports of locks", () => {
     const records = lockRecords(names, ["b", "nobody", "=cmd()"]);
     const { text, guarded } = csv(records);
     const [header = "", ...lines] = text.trimEnd().split("\r\n");
-    assert.equal(header.split(",").length, 14);
+    assert.equal(header.split(",").length, 17);
     assert.deepEqual(lines, [
-      "b,cas,pattern,held,z,5,,,,,,,unknown,why it is held",
-      "'=cmd(),cas,pattern,leaked,x y,,,,,,,,unknown,why it is leaked",
+      "b,cas,pattern,held,z,5,,,,,,,unknown,why it is held,,,",
+      "'=cmd(),cas,pattern,leaked,x y,,,,,,,,unknown,why it is leaked,,,",
     ]);
     assert.equal(guarded, 1);
   });

@@ -44,7 +44,7 @@ describe("keys of a real Redis whose names are very long", () => {
       const filter: ScanFilter = { name: () => "lock", shape: () => true };
       const request = { patterns: ["lock:*"], filter, budget: 100_000, ...(cursor === undefined ? {} : { cursor }) };
       const step = await locksOf(session).discover(request, NEVER);
-      for (const name of step.names) names.add(Buffer.from(name).toString());
+      for (const { name } of step.names) names.add(Buffer.from(name).toString());
       cursor = step.cursor;
       if (cursor === undefined) return { names, coverage: step.coverage };
     }

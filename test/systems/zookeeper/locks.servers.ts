@@ -88,6 +88,31 @@ describe("locks in ZooKeeper", () => {
     assert.ok(!names.includes("/printers/locks"), "the queue of a semaphore is shown with it");
   });
 
+  it("have been held since their node was created, unless it may have waited", async () => {
+    const atFirstSight = async () => {
+      const fresh = Watching.on(watching.session);
+      const { heldSince = Number.NaN } = await fresh.see("/locks/aged");
+      fresh.monitor.dispose();
+      return heldSince;
+    };
+    const beforeFirst = Date.now();
+    await curator.ask("a", "mutex", "/locks/aged");
+    const afterFirst = Date.now();
+    const second = curator.ask("b", "mutex", "/locks/aged");
+    await waited("/locks/aged", 1);
+    const first = await atFirstSight();
+    assert.ok(beforeFirst <= first && first <= afterFirst, "the creation of the first node");
+    const beforeRelease = Date.now();
+    await curator.ask("a", "release", "/locks/aged");
+    await second;
+    assert.ok((await atFirstSight()) >= beforeRelease, "the wait does not count");
+    void curator.ask("third", "mutex", "/locks/aged");
+    await waited("/locks/aged", 1);
+    const afterThird = Date.now();
+    const next = await atFirstSight();
+    assert.ok(beforeRelease <= next && next <= afterThird, "the creation of the last node");
+  });
+
   it("are held by the first of many", async () => {
     const node = "/locks/long/_c_ef8ca9c5-eeaf-4a0c-b2a9-4b9b1d7a5f30-lock-";
     const worker = Buffer.from("10.0.0.5").toString("base64");

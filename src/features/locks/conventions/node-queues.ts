@@ -88,6 +88,7 @@ function queueLock(recipe: Recipe): Convention {
   return {
     id,
     title: verbatim(title),
+    isHeldLong: id === "curator-latch",
     // The sibling nodes must be read before the lock can be recognised.
     parseLockName: (name) => (beside(name).length ? name : undefined),
     reads: (name) => ({ entries: [{ key: name, as: "children" }, ...beside(name)] }),
@@ -130,7 +131,7 @@ function heldBy({ children, length }: ChildrenEntry, holders: number, recipe: Re
     recipe.id === "curator-mutex" && first !== undefined && first.value.length > 0 && !isAddress(binary(first.value));
   return {
     state: "held",
-    ...(isSelector ? { title: verbatim("Curator LeaderSelector") } : {}),
+    ...(isSelector ? { title: verbatim("Curator LeaderSelector"), isHeldLong: true } : {}),
     holders: holding,
     token: combinedToken(holding),
     ttl: null,

@@ -14,6 +14,7 @@ import {
   wholeString,
 } from "../convention";
 import type { HolderPart } from "../snapshot";
+import { casLock, SET_NX_LOCK } from "./plain-lock";
 
 /** Libraries whose lock is one string: `SET key token NX PX`, with the token compared to release and to extend it. */
 
@@ -60,21 +61,6 @@ function isUuid1(hex: string): boolean {
 const EARLIEST = Date.UTC(2009, 0, 1);
 const LATEST = Date.UTC(2100, 0, 1);
 
-/** The generic string lock on one server: a key whose value is a unique id. */
-export const casLock = stringLock({
-  id: "cas",
-  title: verbatim("CAS lock"),
-  recognise(value, name, ttl) {
-    // Without a pattern from the profile, a key counts only if it is named like a lock and its value looks like an id.
-    const named = /(^|[^a-z])(lock|mutex|lease|leader)([^a-z]|$)/i.test(name);
-    const token = value.length >= 8 && value.length <= 200 && /^[\x21-\x7e]+$/.test(value);
-    if (!named || !token) return undefined;
-    return ttl === null
-      ? guess("Its name suggests a lock, and its value looks like an ID.")
-      : guess("Its name suggests a lock, its value looks like an ID, and it expires.");
-  },
-});
-
 /** 16 letters and digits, serialised by some clients. */
 const OWNER = /^(?:s:16:")?([A-Za-z0-9]{16})(?:";)?$/;
 
@@ -102,7 +88,7 @@ export const laravel = stringLock({
 /** node-redlock 4 and 5: the resource itself, with 16 random bytes in hexadecimal digits, the same on all masters. */
 export const nodeRedlock = stringLock({
   id: "node-redlock",
-  title: verbatim("RedLock (node-redlock)"),
+  title: verbatim("node-redlock"),
   quorum: true,
   recognise: (value) =>
     HEX32.test(value) && !isUuid1(value)
@@ -118,6 +104,8 @@ export const anyRedlock: Convention = {
   ...nodeRedlock,
   id: "redlock",
   title: verbatim("RedLock"),
+  isPlain: true,
+  read: casLock.read,
   recognise: (_, [entry]) =>
     entry?.type === "string" ? guess("It is a string on several masters: the RedLock algorithm.") : undefined,
 };
@@ -147,26 +135,23 @@ export const redLockNet = stringLock({
 
 const uuidPart = (value: string): readonly HolderPart[] => (UUID.test(value) ? [{ part: "uuid", value }] : []);
 
-/** Upstash's lock: the id as given, with a UUID that expires with its lease. */
+/** A UUID that expires, under a name that suggests a lock. Upstash's library is one of many that write this. */
 export const upstash = stringLock({
   id: "upstash",
-  title: verbatim("Upstash lock"),
+  title: SET_NX_LOCK,
   recognise: (value, name, ttl) =>
     // Sessions hold bare UUIDs too, so the name must suggest a lock.
     UUID.test(value) && ttl !== null && /lock|mutex|lease/i.test(name)
-      ? guess(
-          "The value is a UUID that expires, as written by {0}; other libraries may use the same format.",
-          "Upstash lock",
-        )
+      ? guess("Its name suggests a lock, and its value is a UUID that expires.")
       : undefined,
   parts: uuidPart,
 });
 
-/** Spring's RedisLockRegistry: `<registry>:<key>` with the UUID of the JVM's registry. */
+/** `<registry>:<key>` with a UUID, as Spring's RedisLockRegistry and many programs without a library write it. */
 export const spring: Convention = {
   ...stringLock({
     id: "spring",
-    title: verbatim("Spring RedisLockRegistry"),
+    title: SET_NX_LOCK,
     recognise: (value, name, ttl) =>
       name.includes(":") && UUID.test(value) && ttl !== null
         ? guess(
@@ -180,7 +165,7 @@ export const spring: Convention = {
     if (reading.state !== "held") return reading;
     return {
       ...reading,
-      facts: [text("The UUID belongs to the registry of one JVM; which of its threads holds the lock cannot be seen.")],
+      facts: [text("If Spring wrote it, the UUID identifies a JVM, not the thread that holds the lock.")],
       ...(reading.act ? { act: { ...reading.act, wake: listWakeChannels(name) } } : {}),
     };
   },
@@ -203,7 +188,7 @@ function listWakeChannels(name: string) {
 }
 
 /** redis-py's Lock: a UUID in hexadecimal digits, of version 4 since 8.2; without a `timeout` it never expires. */
-export const redisPy = stringLock({
+const redisPyLock = stringLock({
   id: "redis-py",
   title: verbatim("redis-py Lock"),
   recognise(value) {
@@ -223,10 +208,20 @@ export const redisPy = stringLock({
   },
 });
 
+export const redisPy: Convention = {
+  ...redisPyLock,
+  read(name, entries, around): InterpretedLock {
+    const reading = redisPyLock.read(name, entries, around);
+    // Any program can write a random UUID.
+    return reading.state === "held" && !isUuid1(reading.token) ? { ...reading, title: SET_NX_LOCK } : reading;
+  },
+};
+
 /** RedBeat's one lock: redis-py's, held by the scheduler that runs. */
 export const redBeat: Convention = {
-  ...redisPy,
+  ...redisPyLock,
   id: "redbeat",
+  isHeldLong: true,
   title: verbatim("RedBeat"),
   parseLockName: (name) => (name.endsWith("redbeat::lock") ? name : undefined),
   recognise: (name, [entry]) =>

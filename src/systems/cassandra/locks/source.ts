@@ -77,7 +77,7 @@ export function cassandraLocks(view: View, values: Values): LockSource {
         ? text("Scanned {0} rows of {1}.", count(scanned), tables.join(", "))
         : text("The profile lists no lock tables: see “locks.conventions”.");
       return {
-        names,
+        names: names.map((name) => ({ name })),
         coverage: {
           ...coverageOf(scanned, complete ? undefined : IN_PROGRESS, ...missing.map(missingGap)),
           text: what,

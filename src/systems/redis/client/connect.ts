@@ -42,6 +42,7 @@ class Connector {
     private readonly permits?: () => Permit,
     /** receives the messages of all subscriptions */
     private readonly hear?: ClientOptions["onMessage"],
+    private readonly maxIdle = MAX_IDLE_CONNECTIONS,
   ) {}
 
   /** The node for an announced address, mapped if the profile says so. */
@@ -94,7 +95,7 @@ class Connector {
     const open = (db: number, signal: AbortSignal) => connect(db, signal, { hangUps, onLost });
     // Connections of edits and subscriptions have a state (WATCH, SUBSCRIBE), so they are never closed for being
     // unused.
-    const idle = this.permits || this.hear ? undefined : MAX_IDLE_CONNECTIONS;
+    const idle = this.permits || this.hear ? undefined : this.maxIdle;
     return new ServerNode(formatHostPort(location), open, hangUps, timeout, idle);
   }
 }
@@ -154,6 +155,7 @@ export function connectReplica(
  * Connects and identifies the server. Leaves no socket open if it rejects.
  * @param permits creates the permit of each connection; absent: only browsing is allowed
  * @param hear receives the messages of subscriptions, if `permits` allows them
+ * @param maxIdle unused connections to databases that stay open on each server
  */
 export async function openDeployment(
   values: Values,
@@ -161,10 +163,19 @@ export async function openDeployment(
   signal: AbortSignal,
   permits?: () => Permit,
   hear?: ClientOptions["onMessage"],
+  maxIdle?: number,
 ): Promise<Opened> {
   const location = requireLocation(values);
   const master = fieldText(values.master);
-  const connector = new Connector(values, location, context, (failure) => context.lost(failure), permits, hear);
+  const connector = new Connector(
+    values,
+    location,
+    context,
+    (failure) => context.lost(failure),
+    permits,
+    hear,
+    maxIdle,
+  );
   const node = master
     ? connector.node(await findMaster(connector, master, [location, ...otherSentinels(values, location)], signal))
     : connector.serverAt(location);

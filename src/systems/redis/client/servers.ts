@@ -152,6 +152,12 @@ export function serverIn(url: string): string {
   return isLocation(location) ? formatHostPort(location) : url;
 }
 
+/** The database of a URL; 0 if it names none or is invalid. */
+export function databaseIn(url: string): number {
+  const location = parseUrl(url);
+  return isLocation(location) ? location.db : 0;
+}
+
 export const isLocation = (parsed: Location | Text): parsed is Location => "tls" in parsed;
 
 const bare = (host: string): string => host.replace(/^\[(.*)\]$/, "$1").toLowerCase();

@@ -1,22 +1,31 @@
 import { chunks } from "../../../core/chunks";
 import type { Missing } from "../../../core/contract/lag";
 import type { EntryType, ScanFilter } from "../../../core/contract/locks";
-import { isFailure } from "../../../core/failure";
+import { type Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { aboutKey, type Command, fullName } from "../allowed";
 import type { ServerNode } from "../client/deployment";
 import { isKeyDenied, isRefusal, type Permissions, refusalText } from "../client/refusals";
 import { numberIn, type Reply, redirection, textIn } from "../client/replies";
 import { ENTRY_TYPES } from "./entry-questions";
+import type { IdleTimes } from "./idle-times";
 
 const KEYS_PER_BATCH = 500;
 
-/** A server that is scanned for locks. */
+/** The name under which a refusal to list the databases is remembered. */
+export const KEYSPACE = "INFO keyspace";
+
+/** One database of one server, which is scanned for locks. */
 export interface Scanned {
   /** the same in every step */
   readonly id: string;
   readonly node: ServerNode;
   readonly db: number;
+  /** `db` as a lock names it; undefined: the source's own database */
+  readonly database: string | undefined;
+  /** its number of keys, if INFO has reported it */
+  readonly size: number | undefined;
+  readonly idleTimes: IdleTimes;
   /** true if reading a length does not count as an access */
   readonly noTouch: boolean;
   readonly denied: ScanRefusals;
@@ -27,6 +36,8 @@ export interface ScanRefusals {
   readonly commands: Permissions;
   /** true once a key was outside the user's ACL patterns */
   keys: boolean;
+  /** the other databases that the user may not select */
+  readonly databases: Map<number, Failure>;
 }
 
 interface Candidate {
@@ -65,7 +76,8 @@ export async function lookAt(
     const typed = await readTypes(server, all, signal);
     await readLengths(server, typed, filter, signal);
     for (const { name, type, ttl, changed, length = type === "other" ? 0 : ASSUMED_LENGTH } of all)
-      if (!changed && filter.shape({ name, type, ttl, length })) kept.push(name);
+      if (!changed && filter.shape({ name, database: server.database, type, ttl, length })) kept.push(name);
+      else server.idleTimes.forget(name);
   }
   return kept;
 }
@@ -95,6 +107,17 @@ async function readLengths(server: Scanned, typed: readonly Candidate[], filter:
       const max = filter.maxLength(candidate) ?? 0;
       if (numberIn(memory ?? "0") > maxMemory(candidate.name, max)) candidate.length = max + 1;
     }
+  }
+  if (!server.noTouch) {
+    const touched = needed.filter(({ type, length }) => length === undefined && type in LENGTH_COMMANDS);
+    const { node, db } = server;
+    await server.idleTimes.read(touched, (commands) =>
+      node.batch(
+        db,
+        commands.map(({ command }) => command),
+        signal,
+      ),
+    );
   }
   await Promise.all(
     Object.entries(LENGTH_COMMANDS).map(async ([type, command]) => {
@@ -140,5 +163,9 @@ export function deniedAt({ node, denied }: Scanned): readonly Missing[] {
       what: text("Locks on {0} outside your user's key patterns", node.hostPort),
       why: text("access denied"),
     });
+  for (const [db, failure] of denied.databases)
+    missing.push({ what: text("Locks in {0}", `db${db}`), why: refusalText("SELECT", failure) });
+  const info = denied.commands.refusal(KEYSPACE);
+  if (info) missing.push({ what: text("Locks in other databases"), why: refusalText("INFO", info) });
   return missing;
 }

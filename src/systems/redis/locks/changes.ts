@@ -26,6 +26,8 @@ class GuardedKey {
   constructor(
     readonly opened: Opened,
     readonly guard: Guard,
+    /** absent: the master's own */
+    private readonly database: string | undefined,
     private readonly signal: AbortSignal,
   ) {
     this.key = Buffer.from(guard.key);
@@ -35,7 +37,7 @@ class GuardedKey {
   async ask(...commands: readonly Command[]): Promise<readonly Reply[]> {
     const { deployment, home } = this.opened;
     const about = commands.map((command): KeyCommand => ({ key: this.key, command }));
-    return (await deployment.batch(home, about, this.signal)).map(requireReply);
+    return (await deployment.batch(Number(this.database ?? home), about, this.signal)).map(requireReply);
   }
 
   /**
@@ -49,7 +51,7 @@ class GuardedKey {
 
 /** Deletes the lock and its related keys if it is unchanged, and notifies the waiting clients. */
 export async function releaseAt(opened: Opened, guard: Guard, plan: ReleasePlan, signal: AbortSignal): Promise<Result> {
-  const guarded = new GuardedKey(opened, guard, signal);
+  const guarded = new GuardedKey(opened, guard, plan.database, signal);
   const alone = plan.remove.length === 0 && plan.wake.length === 0;
   return (
     (alone ? await guarded.attempt(() => deleteEqual(guarded)) : undefined) ??
@@ -60,7 +62,7 @@ export async function releaseAt(opened: Opened, guard: Guard, plan: ReleasePlan,
 
 /** Extends the time to live if the lock is unchanged. Never shortens it. */
 export async function extendAt(opened: Opened, guard: Guard, plan: ExtendPlan, signal: AbortSignal): Promise<Result> {
-  const guarded = new GuardedKey(opened, guard, signal);
+  const guarded = new GuardedKey(opened, guard, plan.database, signal);
   return (
     (await guarded.attempt(() => evaluate(guarded, EXTEND, plan.also.map(bytes), [`${plan.ttl}`]))) ??
     watched(guarded, () => extendCommands(guarded, plan))

@@ -1,22 +1,29 @@
-import type { DiscoverRequest, Discovery } from "../../../core/contract/locks";
+import type { DiscoverRequest, Discovery, LockName } from "../../../core/contract/locks";
 import { coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
-import { type Failure, isFailure } from "../../../core/failure";
+import { type Failure, hasCode, isFailure } from "../../../core/failure";
+import { groupBy } from "../../../core/group-by";
+import { isRecord } from "../../../core/is-record";
+import { isGlob } from "../../../core/lock-settings";
 import { globber } from "../../../core/matcher";
-import { count, text } from "../../../core/text";
+import { count, joinSentences, type Text, text, verbatim } from "../../../core/text";
 import { isRefusal } from "../client/refusals";
-import { numberIn } from "../client/replies";
+import { numberIn, serverMessage, textIn } from "../client/replies";
 import { Scan } from "../tree/scanner";
 import { deniedAt, lookAt, type Scanned } from "./candidates";
 
+/** Databases of one server that are scanned at a time, each over its own connection. It is Redis' default number. */
+export const MAX_DATABASES = 16;
+/** More databases than these are counted instead of named. */
+const MAX_NAMED = 4;
+
 interface State {
-  /** the cursor of each server's scan; "" at the end */
+  /** the cursor of each database's scan; "" at the end */
   readonly at: Readonly<Record<string, string>>;
   readonly scanned: number;
 }
 
-/** The result of one server in a step. `failed`: it did not answer. */
+/** The result of one database in a step. `failed`: its server did not respond. */
 interface Part {
-  readonly id: string;
   readonly cursor: string;
   readonly scanned: number;
   readonly found: readonly Buffer[];
@@ -27,29 +34,32 @@ interface Part {
 }
 
 /**
- * One step of a scan of several servers in parallel. Type, time to live and length are only requested for names that
- * may be locks.
+ * One step of a scan of several servers and their databases in parallel. Type, time to live and length are only
+ * requested for names that may be locks.
  *
  * @param unreachable servers that could not be connected to
  */
 export async function discoverNames(
-  servers: readonly Scanned[],
+  databases: readonly Scanned[],
   unreachable: number,
   request: DiscoverRequest,
   signal: AbortSignal,
 ): Promise<Discovery> {
   const state = stateIn(request.cursor);
-  const parts = await Promise.all(
-    servers.map((server) => scanPart(server, state.at[server.id] ?? "0", request, signal)),
+  const servers = [...groupBy(databases, ({ node }) => node).values()];
+  const parts = (await Promise.all(servers.map((some) => scanServer(some, state, request, signal)))).flat();
+  const at = { ...state.at, ...Object.fromEntries(parts.map(({ server, cursor }) => [server.id, cursor])) };
+  const names = new Map(
+    parts.flatMap(({ server: { database }, found }) =>
+      found.map((name): [string, LockName] => [`${database}/${name.toString("latin1")}`, { name, database }]),
+    ),
   );
-  const at = { ...state.at, ...Object.fromEntries(parts.map(({ id, cursor }) => [id, cursor])) };
-  const names = new Map(parts.flatMap(({ found }) => found.map((name) => [name.toString("latin1"), name])));
   const sizes = parts.map(({ size }) => size);
   const of = sizes.some((size) => size === undefined)
     ? undefined
     : sizes.reduce<number>((all, size) => all + (size ?? 0), 0);
-  const over = Object.values(at).every((cursor) => cursor === "");
-  const away = unreachable + parts.filter(({ failed }) => failed).length;
+  const over = parts.every(({ cursor }) => cursor === "");
+  const away = unreachable + new Set(parts.filter(({ failed }) => failed).map(({ server }) => server.node)).size;
   const problem = parts.find((part) => part.problem)?.problem;
   const { gaps } = coverageOf(
     0,
@@ -60,26 +70,61 @@ export async function discoverNames(
   const seen = state.scanned + parts.reduce((all, { scanned }) => all + scanned, 0);
   // This is an estimate: if a table grows or shrinks meanwhile, SCAN returns some keys several times.
   const scanned = of === undefined ? seen : gaps.length === 0 ? of : Math.min(seen, of);
+  const progress = describeProgress(scanned, gaps.length ? of : undefined, away, parts);
   return {
     names: [...names.values()],
     coverage: {
       read: scanned,
       ...(of === undefined ? {} : { of }),
       gaps,
-      text: problem ? text("{0} {1}", coverageText(scanned, of, away), problem.what) : coverageText(scanned, of, away),
+      text: problem ? joinSentences(progress, problem.what) : progress,
     },
-    missing: servers.flatMap(deniedAt),
+    missing: servers.flatMap(([first]) => (first ? deniedAt(first) : [])),
     ...(over ? {} : { cursor: JSON.stringify({ at, scanned: seen } satisfies State) }),
   };
 }
 
-function coverageText(scanned: number, of: number | undefined, away: number) {
-  if (away > 0) {
-    return text("Scanned {0} keys; servers that did not respond: {1}.", count(scanned), count(away));
+/** @param of the number of all keys, while some are not scanned yet */
+function describeProgress(scanned: number, of: number | undefined, away: number, parts: readonly ServerPart[]): Text {
+  if (away > 0) return text("Scanned {0} keys; servers that did not respond: {1}.", count(scanned), count(away));
+  const numbers = [...new Set(parts.filter(({ size }) => size !== 0).map(({ server }) => server.db))].sort(
+    (a, b) => a - b,
+  );
+  if (numbers.every((db) => db === 0)) {
+    return of === undefined
+      ? text("Scanned {0} keys.", count(scanned))
+      : text("Scanned {0} of about {1} keys.", count(scanned), count(of));
   }
+  const where =
+    numbers.length > MAX_NAMED
+      ? text("{0} databases", count(numbers.length))
+      : verbatim(numbers.map((db) => `db${db}`).join(", "));
   return of === undefined
-    ? text("Scanned {0} keys.", count(scanned))
-    : text("Scanned {0} of about {1} keys.", count(scanned), count(of));
+    ? text("Scanned {0} keys in {1}.", count(scanned), where)
+    : text("Scanned {0} of about {1} keys in {2}.", count(scanned), count(of), where);
+}
+
+type ServerPart = Part & { readonly server: Scanned };
+
+/** Shares the budget among the unfinished databases of one server, so that a large one does not delay the others. */
+async function scanServer(
+  databases: readonly Scanned[],
+  { at }: State,
+  request: DiscoverRequest,
+  signal: AbortSignal,
+): Promise<readonly ServerPart[]> {
+  const unfinished = databases.filter(({ id }) => at[id] !== "").sort((a, b) => (a.size ?? 0) - (b.size ?? 0));
+  const active = new Set(unfinished.slice(0, MAX_DATABASES));
+  const share = { ...request, budget: Math.ceil(request.budget / Math.max(1, active.size)) };
+  return Promise.all(
+    databases.map(async (server): Promise<ServerPart> => {
+      const cursor = at[server.id] ?? "0";
+      // Without a size from INFO, even a finished part asks for it.
+      if (active.has(server) || server.size === undefined)
+        return { server, ...(await scanPart(server, cursor, share, signal)) };
+      return { server, cursor, scanned: 0, found: [], size: server.size };
+    }),
+  );
 }
 
 async function scanPart(
@@ -88,8 +133,9 @@ async function scanPart(
   { patterns, filter, budget }: DiscoverRequest,
   signal: AbortSignal,
 ): Promise<Part> {
-  const { id, node, db } = server;
+  const { node, db, database } = server;
   const size = async (): Promise<number | undefined> => {
+    if (server.size !== undefined) return server.size;
     const [outcome] = await node.batch(db, [["DBSIZE"]], signal);
     return outcome === undefined || isFailure(outcome) ? undefined : numberIn(outcome);
   };
@@ -98,7 +144,9 @@ async function scanPart(
   let problem: Failure | undefined;
   try {
     const known = await size();
-    if (begin === "") return { id, cursor: "", scanned: 0, found, size: known };
+    if (begin === "") return { cursor: "", scanned: 0, found, size: known };
+    if (patterns.length && !patterns.some(isGlob))
+      return { cursor: "", scanned: 0, found: await findExisting(server, patterns, signal), size: known };
     const candidates: Buffer[] = [];
     const matches = patterns.map((pattern) => globber(Buffer.from(pattern)));
     const [only] = patterns;
@@ -114,19 +162,37 @@ async function scanPart(
           if (matches.some((matching) => matching(name))) found.push(name);
           continue;
         }
-        const worth = filter.name(name);
+        const worth = filter.name(name, database);
         if (worth === "lock") found.push(name);
         else if (worth === "look") candidates.push(name);
       }
     } while (cursor !== "0" && scanned < budget);
     found.push(...(await lookAt(server, candidates, filter, signal)));
-    return { id, cursor: cursor === "0" ? "" : cursor, scanned, found, size: known, problem };
+    return { cursor: cursor === "0" ? "" : cursor, scanned, found, size: known, problem };
   } catch (error) {
     if (signal.aborted || !isFailure(error)) throw error;
-    if (isRefusal(error)) return { id, cursor: "", scanned, found, size: undefined, problem: error };
+    if (database !== undefined && hasCode(error, "denied") && /'select'/i.test(serverMessage(error))) {
+      server.denied.databases.set(db, error);
+      return { cursor: "", scanned, found, size: 0 };
+    }
+    if (isRefusal(error)) return { cursor: "", scanned, found, size: undefined, problem: error };
     // The server is skipped until the next round.
-    return { id, cursor: "", scanned, found, size: undefined, failed: true };
+    return { cursor: "", scanned, found, size: undefined, failed: true };
   }
+}
+
+/** The names that exist in a database. TYPE does not count as a use of a key. */
+async function findExisting({ node, db }: Scanned, names: readonly string[], signal: AbortSignal): Promise<Buffer[]> {
+  const keys = names.map((name) => Buffer.from(name));
+  const types = await node.batch(
+    db,
+    keys.map((key) => ["TYPE", key]),
+    signal,
+  );
+  return keys.filter((_, index) => {
+    const type = types[index];
+    return !isFailure(type) && textIn(type) !== "none";
+  });
 }
 
 /** Reads a cursor; an invalid one starts a new round. */
@@ -134,7 +200,7 @@ function stateIn(cursor: string | undefined): State {
   if (cursor === undefined) return { at: {}, scanned: 0 };
   try {
     const state = JSON.parse(cursor) as State;
-    return typeof state.at === "object" && typeof state.scanned === "number" ? state : { at: {}, scanned: 0 };
+    return isRecord(state.at) && typeof state.scanned === "number" ? state : { at: {}, scanned: 0 };
   } catch {
     return { at: {}, scanned: 0 };
   }

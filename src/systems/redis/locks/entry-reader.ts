@@ -16,6 +16,7 @@ import {
   resultForShortString,
   toEntryResult,
 } from "./entry-questions";
+import type { Batch, IdleTimes } from "./idle-times";
 
 /** Number of commands per batch, so that other clients of the server and the event loop get their turn. */
 const CHUNK = 250;
@@ -30,9 +31,8 @@ const REMEMBERED = 100_000;
  * Reading a key of unknown type takes two rounds. There are more if the key changes meanwhile or commands are denied.
  */
 const ROUNDS = 6;
-
-/** Sends commands about keys together, and returns an outcome for each. Rejects if the server cannot be reached. */
-export type Batch = (commands: readonly KeyCommand[]) => Promise<readonly Outcome[]>;
+/** After a pause this long, a lock may have got a new holder long ago, so its idle time is read before its value again. */
+const MAX_PAUSE_MS = 30_000;
 
 /** An entry to read, prepared once for all masters. */
 export interface WantedEntry {
@@ -44,13 +44,15 @@ export interface WantedEntry {
   readonly sent: string | Buffer;
   /** absent: the master's own database */
   readonly db?: number;
+  /** true for the first entry of a lock, whose age is wanted */
+  readonly isFirst: boolean;
 }
 
-export function wantedEntry(read: EntryRead, database?: string): WantedEntry {
+export function wantedEntry(read: EntryRead, database?: string, isFirst = false): WantedEntry {
   const key = Buffer.from(read.key.buffer, read.key.byteOffset, read.key.length);
   const name = key.toString("latin1");
   const db = database === undefined ? {} : { db: Number(database) };
-  return { read, key, name, sent: ASCII.test(name) ? name : key, ...db };
+  return { read, key, name, sent: ASCII.test(name) ? name : key, isFirst, ...db };
 }
 
 /** Characters that are the same in every encoding. */
@@ -77,17 +79,31 @@ export class EntryReader {
   private together: boolean;
   private readonly refused: Refused = {};
 
-  constructor(cluster: boolean) {
+  private lastReadAt = 0;
+
+  constructor(
+    cluster: boolean,
+    private readonly idleTimes?: IdleTimes,
+  ) {
     this.together = !cluster;
   }
 
   /** Returns an entry for each request, in the same order. */
   async read(wants: readonly WantedEntry[], batch: Batch): Promise<readonly Entry[]> {
-    if (this.known.size > REMEMBERED) this.known.clear();
+    if (this.known.size > REMEMBERED || Date.now() - this.lastReadAt > MAX_PAUSE_MS) this.known.clear();
     const reading: EntriesRead = { wants, entries: new Array<Entry | undefined>(wants.length).fill(undefined) };
     let open = wants.map((_, index) => index);
+    const untouched = new Set(wants.filter(({ isFirst, name }) => isFirst && !this.known.has(name)));
     try {
       for (let round = 0; round < ROUNDS && open.length; round++) {
+        // The first round has only asked for the type of new keys, which does not count as a use.
+        if (round === 1) {
+          const existing = open.flatMap((index) => wants[index] ?? []).filter((want) => untouched.has(want));
+          await this.idleTimes?.read(
+            existing.map(({ key }) => ({ name: key })),
+            batch,
+          );
+        }
         await this.ask(reading, open, batch);
         open = open.filter((index) => !reading.entries[index]);
       }
@@ -96,6 +112,7 @@ export class EntryReader {
       if (hasCode(error, "tooLarge")) this.known.clear();
       throw error;
     }
+    this.lastReadAt = Date.now();
     return reading.entries.map((entry) => entry ?? UNSTEADY);
   }
 

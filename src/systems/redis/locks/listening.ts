@@ -1,4 +1,4 @@
-import type { Notice } from "../../../core/contract/locks";
+import type { LockName, Notice } from "../../../core/contract/locks";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { Failure, isFailure, isUnanswered } from "../../../core/failure";
 import { text } from "../../../core/text";
@@ -20,12 +20,12 @@ const AGAIN = 1_000;
 const MAX_RETRY_MS = 30_000;
 
 interface ListenRequest {
-  readonly names: readonly Uint8Array[];
+  readonly lock: LockName;
   readonly listener: (notice: Notice) => void;
 }
 
 /**
- * Subscribes to the keyspace notifications for these names at all masters, on new connections, until the signal is
+ * Subscribes to the keyspace notifications for a lock at all masters, on new connections, until the signal is
  * aborted. Resolves with the events that all of them report, after each was tried once; unreachable masters are tried
  * again. Rejects if no master can be reached, or if one does not send notifications: its setting is never changed.
  */
@@ -78,10 +78,10 @@ async function keep(
 async function subscribe(
   target: LockServer,
   context: SessionContext,
-  { names, listener }: ListenRequest,
+  { lock, listener }: ListenRequest,
   signal: AbortSignal,
 ): Promise<readonly What[]> {
-  const notices = new Notices(target.id, listener);
+  const notices = new Notices(target.id, (notice) => listener({ ...lock, ...notice }));
   const hear = (channel: Buffer, event: Buffer): void => {
     const name = channel.subarray(channel.indexOf(":") + 1);
     if (!signal.aborted) notices.take(name, event.toString(), Date.now());
@@ -90,7 +90,7 @@ async function subscribe(
   const close = (): void => opened.deployment.close();
   try {
     const nodes = await opened.deployment.nodes(signal);
-    const told = await Promise.all(nodes.map((node) => subscribeAt(node, opened, names, signal)));
+    const told = await Promise.all(nodes.map((node) => subscribeAt(node, opened, lock, signal)));
     signal.throwIfAborted();
     signal.addEventListener("abort", close, { once: true });
     return (told[0] ?? []).filter((what) => told.every((one) => one.includes(what)));
@@ -103,7 +103,7 @@ async function subscribe(
 async function subscribeAt(
   node: ServerNode,
   { home }: Opened,
-  names: readonly Uint8Array[],
+  { name, database }: LockName,
   signal: AbortSignal,
 ): Promise<readonly What[]> {
   const [setting] = await node.batch(home, [["CONFIG", "GET", NOTIFICATIONS]], signal);
@@ -126,9 +126,9 @@ async function subscribeAt(
       fix: text("Its administrator can enable them: {0} with at least “{1}”.", NOTIFICATIONS, "Kg$hx"),
     });
   }
-  const channels = names.map((name) => Buffer.concat([Buffer.from(`__keyspace@${home}__:`), name]));
+  const channel = Buffer.concat([Buffer.from(`__keyspace@${database ?? home}__:`), name]);
   // The library only recognises the command in lower case.
-  await node.call(home, ["subscribe", ...channels], signal);
+  await node.call(home, ["subscribe", channel], signal);
   return told;
 }
 

@@ -1,15 +1,18 @@
 import type { Missing } from "../../../core/contract/lag";
-import type { Entry, LockRequest, MasterSample } from "../../../core/contract/locks";
-import { Failure, hasCode, orFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
+import type { Entry, EntryAge, LockRequest, MasterSample } from "../../../core/contract/locks";
+import { Failure, hasCode, isFailure, isUnanswered, orFailure } from "../../../core/failure";
+import { getOrCreate, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { SharedTask } from "../../kit/recent-cache";
 import type { Opened } from "../client/connect";
+import type { ServerNode } from "../client/deployment";
 import { type Role, readRole } from "../client/identity";
 import { Permissions } from "../client/refusals";
-import type { Scanned, ScanRefusals } from "./candidates";
+import { type DatabaseFacts, parseKeyspace } from "../tree/databases";
+import { KEYSPACE, type Scanned, type ScanRefusals } from "./candidates";
 import { toProblem } from "./entry-questions";
 import { EntryReader, type WantedEntry } from "./entry-reader";
+import { type Batch, IdleTimes } from "./idle-times";
 import { countClients, type OpenServers, readServerStates } from "./server-state";
 
 /** After a timeout, a master is not asked for this many times as long as the timeout, … */
@@ -20,7 +23,7 @@ const MAX_REST_MS = 30_000;
 /** A connected master, with what is remembered about it. */
 interface Open extends OpenServers {
   /** by database */
-  readonly readers: Map<number, EntryReader>;
+  readonly databases: Map<number, { readonly reader: EntryReader; readonly idleTimes: IdleTimes }>;
   readonly role: Role;
   /** by node: what was refused during a scan */
   readonly denied: Map<string, ScanRefusals>;
@@ -64,14 +67,42 @@ export class LockMaster {
     }
   }
 
-  /** The servers to scan for locks. Rejects with a `Failure`. */
-  servers(signal: AbortSignal): Promise<readonly Scanned[]> {
-    return this.use(signal, async ({ opened, denied }) =>
-      (await opened.deployment.nodes(signal)).map((node) => {
-        const known = getOrCreate(denied, node.hostPort, () => ({ commands: new Permissions(), keys: false }));
-        return { id: `${this.id} ${node.hostPort}`, node, db: opened.home, noTouch: opened.noTouch, denied: known };
-      }),
-    );
+  /**
+   * The databases to scan for locks, on each of its servers: its own, and the others that have keys. Rejects with a
+   * `Failure`.
+   * @param homes the own databases of all masters, which are never scanned as another database
+   */
+  databases(homes: ReadonlySet<number>, signal: AbortSignal): Promise<readonly Scanned[]> {
+    return this.use(signal, async (open) => {
+      const nodes = await open.opened.deployment.nodes(signal);
+      return (await Promise.all(nodes.map((node) => this.databasesOn(open, node, homes, signal)))).flat();
+    });
+  }
+
+  private async databasesOn(
+    open: Open,
+    node: ServerNode,
+    homes: ReadonlySet<number>,
+    signal: AbortSignal,
+  ): Promise<readonly Scanned[]> {
+    const { home, noTouch } = open.opened;
+    const denied = getOrCreate(open.denied, node.hostPort, () => ({
+      commands: new Permissions(),
+      keys: false,
+      databases: new Map(),
+    }));
+    const sizes = await readKeyspace(open.opened, node, denied.commands, signal);
+    const others = [...(sizes?.keys() ?? [])].filter((db) => !homes.has(db) && !denied.databases.has(db));
+    return [home, ...others].map((db) => ({
+      id: `${this.id} ${node.hostPort} ${db}`,
+      node,
+      db,
+      database: db === home ? undefined : `${db}`,
+      size: sizes && (sizes.get(db)?.keys ?? 0),
+      idleTimes: openDatabase(open, db).idleTimes,
+      noTouch,
+      denied,
+    }));
   }
 
   /**
@@ -110,7 +141,7 @@ export class LockMaster {
       if (role.replica) throw replicaFailure(this.id);
       const connected = await countClients(opened, signal);
       const permissions = new Permissions();
-      const open = { opened, role, readers: new Map(), permissions, denied: new Map(), connected };
+      const open = { opened, role, databases: new Map(), permissions, denied: new Map(), connected };
       if (this.closed) opened.deployment.close();
       else this.open = open;
       return open;
@@ -133,7 +164,7 @@ export class LockMaster {
   ): Promise<MasterResponse> {
     const channels = uniqueChannels(request);
     const sentAt = Date.now();
-    const [around, entries] = await Promise.all([
+    const [around, { entries, ages }] = await Promise.all([
       readServerStates(open, { clients: request.clients === true, channels }, signal),
       readEntries(open, wants, signal),
     ]);
@@ -147,8 +178,10 @@ export class LockMaster {
     const locks = request.locks.map((lock) => {
       const begin = end;
       end += lock.entries.length;
+      const first = entries[begin];
       return {
         entries: entries.slice(begin, end),
+        age: first && ages.get(first),
         ...(lock.channels ? { subscribers: lock.channels.map((channel) => around.subscribed(channel)) } : {}),
       };
     });
@@ -159,27 +192,61 @@ export class LockMaster {
   }
 }
 
-/** In the order of `wants`. */
+/** The databases with keys on one server; undefined if that is not known. */
+async function readKeyspace(
+  { deployment, home }: Opened,
+  node: ServerNode,
+  permissions: Permissions,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<number, DatabaseFacts> | undefined> {
+  if (!permissions.may(KEYSPACE)) return undefined;
+  const asking = node.batch(home, [["INFO", "keyspace"]], signal);
+  if (deployment.mode !== "cluster") return permissions.learn(KEYSPACE, (await asking)[0], parseKeyspace);
+  // Most clusters have only database 0, so a refusal hides nothing. The scan reports a node that does not respond.
+  const outcomes = await asking.catch(orFailure(signal));
+  const [info] = isFailure(outcomes) ? [] : outcomes;
+  return info === undefined || isFailure(info) ? undefined : parseKeyspace(info);
+}
+
+function openDatabase({ opened, permissions, databases }: Open, db: number) {
+  return getOrCreate(databases, db, () => {
+    const idleTimes = new IdleTimes(!opened.countsUses, permissions);
+    return { idleTimes, reader: new EntryReader(opened.deployment.mode === "cluster", idleTimes) };
+  });
+}
+
+/** The entries in the order of `wants`, and the ages of those that were read for the first time. */
 async function readEntries(
-  { opened: { deployment, home }, readers }: Open,
+  open: Open,
   wants: readonly WantedEntry[],
   signal: AbortSignal,
-): Promise<readonly Entry[]> {
-  const read = (db: number, some: readonly WantedEntry[]): Promise<readonly Entry[]> => {
-    const reader = getOrCreate(readers, db, () => new EntryReader(deployment.mode === "cluster"));
-    return reader.read(some, (commands) => deployment.batch(db, commands, signal));
+): Promise<{ readonly entries: readonly Entry[]; readonly ages: ReadonlyMap<Entry, EntryAge> }> {
+  const { deployment, home } = open.opened;
+  const ages = new Map<Entry, EntryAge>();
+  const read = async (db: number, some: readonly WantedEntry[]): Promise<readonly Entry[]> => {
+    const { reader, idleTimes } = openDatabase(open, db);
+    const batch: Batch = (commands) => deployment.batch(db, commands, signal);
+    const entries = await reader.read(some, batch);
+    if (idleTimes.isEmpty) return entries;
+    const firsts = some.flatMap(({ key, isFirst }, index) => {
+      const entry = entries[index];
+      return isFirst && entry ? [{ name: key, entry }] : [];
+    });
+    for (const [entry, age] of await idleTimes.take(firsts, batch)) ages.set(entry, age);
+    return entries;
   };
-  const databases = [...new Set(wants.map(({ db = home }) => db))];
-  if (databases.length < 2) return read(databases[0] ?? home, wants);
-  const found = new Map<WantedEntry, Entry>();
-  for (const db of databases) {
-    const own = wants.filter((want) => (want.db ?? home) === db);
-    for (const [index, entry] of (await read(db, own)).entries()) {
-      const want = own[index];
-      if (want) found.set(want, entry);
-    }
+  if (wants.every(({ db = home }) => db === home)) return { entries: await read(home, wants), ages };
+  const found = new Map<WantedEntry, Entry | undefined>();
+  for (const [db, some] of groupBy(wants, ({ db = home }) => db)) {
+    const entries = await read(db, some).catch((error: unknown) => {
+      const failure = orFailure(signal)(error);
+      // A database that the user may not select, or that does not exist, must not hide the others.
+      if (db === home || isUnanswered(failure)) throw failure;
+      return some.map((): Entry => ({ type: "failed", problem: toProblem(failure) }));
+    });
+    for (const [index, want] of some.entries()) found.set(want, entries[index]);
   }
-  return wants.map((want) => found.get(want) ?? { type: "none" });
+  return { entries: wants.map((want) => found.get(want) ?? { type: "none" }), ages };
 }
 
 function uniqueChannels(request: LockRequest): readonly Buffer[] {

@@ -1,8 +1,10 @@
 import { type Address, child, root } from "../../../core/address";
+import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { ActionResult, ExtendPlan, Guard, LockActions, ReleasePlan } from "../../../core/contract/lock-actions";
 import type {
   DiscoverRequest,
   Discovery,
+  LockName,
   LockRequest,
   LockSample,
   LockSettings,
@@ -10,16 +12,20 @@ import type {
   Master,
   Notice,
 } from "../../../core/contract/locks";
+import { VALUE_LIMIT } from "../../../core/contract/locks";
 import type { Access, Connection, SessionContext, Values } from "../../../core/contract/system";
+import { decodedLine } from "../../../core/decoded-json";
 import { Failure, hasCode, isFailure, isOutcomeUnknown, orFailure } from "../../../core/failure";
 import { readLockSettings } from "../../../core/lock-settings";
 import { count, text } from "../../../core/text";
+import { isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
+import { keyValue } from "../../kit/names/name-address";
 import { allowLooking } from "../allowed";
 import { type Opened, openDeployment, withMaster } from "../client/connect";
-import { isLocation, parseUrl, serverIn } from "../client/servers";
+import { databaseIn, serverIn } from "../client/servers";
 import { allowLockChanges } from "../edits/permit";
 import { extendAt, type Result, releaseAt, SCRIPTS } from "./changes";
-import { discoverNames } from "./discovery";
+import { discoverNames, MAX_DATABASES } from "./discovery";
 import { wantedEntry } from "./entry-reader";
 import { type LockServer, listenAt } from "./listening";
 import { LockMaster } from "./master";
@@ -35,23 +41,27 @@ export class RedisLocks implements LockSource {
   readonly actions?: RedisLockActions;
   private readonly lockMasters: readonly LockMaster[];
   private readonly targets: readonly LockServer[];
+  /** the databases that the URLs of the masters name */
+  private readonly homes: ReadonlySet<number>;
 
-  /** @param home the database of the connection's URL */
   constructor(
     private readonly connection: Connection,
     private readonly context: SessionContext,
-    home: number,
+    private readonly decoder: ValueDecoder = UNDECODED,
   ) {
     this.settings = readLockSettings(connection.values);
     const targets = listLockServers(connection.values, this.settings.masters);
     this.lockMasters = targets.map(
       ({ id, values }) =>
-        new LockMaster(id, (lost, signal) => openDeployment(values, ownContext(context, lost), signal)),
+        new LockMaster(id, (lost, signal) =>
+          openDeployment(values, ownContext(context, lost), signal, undefined, undefined, MAX_DATABASES),
+        ),
     );
     this.targets = targets;
     const own = serverIn(String(connection.values.url ?? ""));
     this.masters = targets.map(({ id, values }) => ({ id, isOwn: serverIn(String(values.url)) === own }));
-    this.database = `${home}`;
+    this.homes = new Set(targets.map(({ values }) => databaseIn(String(values.url ?? ""))));
+    this.database = `${[...this.homes][0] ?? 0}`;
     const { access } = connection.profile;
     const inner = ownContext(context, () => {});
     if (access === "edit") this.actions = new RedisLockActions(targets, inner, access);
@@ -60,7 +70,7 @@ export class RedisLocks implements LockSource {
   async sample(request: LockRequest, signal: AbortSignal): Promise<LockSample> {
     const takenAt = Date.now();
     const wants = request.locks.flatMap(({ entries, database }) =>
-      entries.map((entry) => wantedEntry(entry, database)),
+      entries.map((entry, index) => wantedEntry(entry, database, index === 0)),
     );
     const told = await Promise.all(this.lockMasters.map((master) => master.sample(request, wants, signal)));
     const failures = told.flatMap(({ failure }) => failure ?? []);
@@ -74,7 +84,9 @@ export class RedisLocks implements LockSource {
   }
 
   async discover(request: DiscoverRequest, signal: AbortSignal): Promise<Discovery> {
-    const told = await Promise.all(this.lockMasters.map((master) => master.servers(signal).catch(orFailure(signal))));
+    const told = await Promise.all(
+      this.lockMasters.map((master) => master.databases(this.homes, signal).catch(orFailure(signal))),
+    );
     const failures = told.filter(isFailure);
     const [first] = failures;
     if (first && failures.length === told.length) throw allFailed(first, failures.length);
@@ -82,13 +94,18 @@ export class RedisLocks implements LockSource {
     return discoverNames(servers, failures.length, request, signal);
   }
 
-  listen(
-    names: readonly Uint8Array[],
-    listener: (notice: Notice) => void,
-    signal: AbortSignal,
-  ): Promise<readonly Notice["what"][]> {
+  async decode(name: Uint8Array, value: Uint8Array, signal: AbortSignal): Promise<string | undefined> {
+    const source = keyValue(name);
+    if (!mayBeEncoded(value, source, this.decoder)) return undefined;
+    const decoding = await this.decoder.decode(value, source, signal);
+    // Random tokens can pass for a format.
+    if (isAsWritten(decoding) || decoding.chosen === "guess" || decoding.value instanceof Uint8Array) return undefined;
+    return typeof decoding.value === "string" ? decoding.value : decodedLine(decoding.value, VALUE_LIMIT);
+  }
+
+  listen(lock: LockName, listener: (notice: Notice) => void, signal: AbortSignal): Promise<readonly Notice["what"][]> {
     const context = ownContext(this.context, () => {});
-    return listenAt(this.targets, context, { names, listener }, signal);
+    return listenAt(this.targets, context, { lock, listener }, signal);
   }
 
   address(name: Uint8Array, database = this.database): Address {
@@ -110,8 +127,8 @@ function listLockServers(values: Values, masters: readonly string[]): readonly L
 
 /** The server's address, with the database unless it is 0. */
 function formatServerId(url: string): string {
-  const location = parseUrl(url);
-  return isLocation(location) && location.db > 0 ? `${serverIn(url)}/${location.db}` : serverIn(url);
+  const db = databaseIn(url);
+  return db > 0 ? `${serverIn(url)}/${db}` : serverIn(url);
 }
 
 /** Problems of a lock master do not affect the connection itself. */

@@ -30,21 +30,30 @@ export async function readDatabases({ deployment, home }: Routed, signal: AbortS
   if (isFailure(told)) return told;
   const databases = new Map<number, DatabaseFacts>();
   for (const info of told.replies) {
-    for (const [name, line] of infoIn(info)) {
-      const number = /^db(\d+)$/.exec(name)?.[1];
-      if (number === undefined) continue;
-      // keys=3,expires=1,avg_ttl=2500
-      const facts = new Map([...line.matchAll(/(\w+)=(\d+)/g)].map(([, name = "", value]) => [name, Number(value)]));
-      const before = databases.get(Number(number));
-      databases.set(Number(number), {
-        keys: (before?.keys ?? 0) + (facts.get("keys") ?? 0),
-        expires: (before?.expires ?? 0) + (facts.get("expires") ?? 0),
+    for (const [db, facts] of parseKeyspace(info)) {
+      const before = databases.get(db);
+      databases.set(db, {
+        keys: (before?.keys ?? 0) + facts.keys,
+        expires: (before?.expires ?? 0) + facts.expires,
         // The average over several nodes is left out, since their weights are unknown.
-        averageTtl: before ? undefined : facts.get("avg_ttl"),
+        averageTtl: before ? undefined : facts.averageTtl,
       });
     }
   }
   return { facts: databases, missing: told.missing };
+}
+
+/** Parses the response of `INFO keyspace`, which has a line for each database with keys: `db0:keys=3,expires=1,avg_ttl=2500`. */
+export function parseKeyspace(info: Reply): ReadonlyMap<number, DatabaseFacts> {
+  const databases = new Map<number, DatabaseFacts>();
+  for (const [name, line] of infoIn(info)) {
+    const number = /^db(\d+)$/.exec(name)?.[1];
+    if (number === undefined) continue;
+    const facts = new Map([...line.matchAll(/(\w+)=(\d+)/g)].map(([, name = "", value]) => [name, Number(value)]));
+    const [keys = 0, expires = 0, averageTtl] = ["keys", "expires", "avg_ttl"].map((fact) => facts.get(fact));
+    databases.set(Number(number), { keys, expires, averageTtl });
+  }
+  return databases;
 }
 
 /**
@@ -83,15 +92,16 @@ export const unlessRefused = (databases: Databases | Failure): Databases | undef
 export async function findDatabase(opened: Routed, root: Address, db: number, signal: AbortSignal): Promise<Node> {
   const known = unlessRefused(await readDatabases(opened, signal));
   const keys = known?.facts.get(db)?.keys ?? (await countKeys(opened, db, signal));
-  return databaseNode(root, db, { keys, isLowerBound: (known?.missing ?? 0) > 0 });
+  return databaseNode(root, db, opened.home, { keys, isLowerBound: (known?.missing ?? 0) > 0 });
 }
 
-export function databaseNode(root: Address, db: number, keys: KeyCount): Node {
+export function databaseNode(root: Address, db: number, home: number, keys: KeyCount): Node {
   return {
     address: child(root, `${db}`),
     kind: "redis.database",
     label: `db${db}`,
-    detail: [countText(keys)],
+    // Database 0 is what every client uses unless told otherwise, so it needs no mark.
+    detail: [countText(keys), ...(db === home && home > 0 ? [text("default")] : [])],
     icon: "database",
     ...(keys.keys === 0 ? { tone: "muted" as const } : {}),
     expandable: true,
@@ -122,7 +132,7 @@ export async function listDatabases(
   const nodes: Node[] = [];
   for (const db of page) {
     const keys = known ? (known.facts.get(db)?.keys ?? 0) : await countKeys(opened, db, signal);
-    nodes.push(databaseNode(root, db, { keys, isLowerBound: (known?.missing ?? 0) > 0 }));
+    nodes.push(databaseNode(root, db, opened.home, { keys, isLowerBound: (known?.missing ?? 0) > 0 }));
   }
   return {
     nodes,

@@ -63,7 +63,8 @@ export class RedisTree {
     if (target.kind !== "root") {
       const page = await this.names(target.db).children(parent, request, signal);
       const keys = target.kind === "database" ? this.keyspaces.countKeys(target.db) : undefined;
-      const counted = keys === undefined ? page : { ...page, parent: databaseNode(this.root, target.db, { keys }) };
+      const counted =
+        keys === undefined ? page : { ...page, parent: databaseNode(this.root, target.db, this.opened.home, { keys }) };
       return labelPage(counted, this.scanRoute(target.db).origin);
     }
     if (request.refresh) this.forget();
@@ -135,7 +136,7 @@ export class RedisTree {
 
   async suggest(way: string, typed: string, signal: AbortSignal): Promise<readonly Suggestion[]> {
     const { db, name } = splitTyped(typed);
-    const found = await this.names(db ?? 0).suggest(way, name, signal);
+    const found = await this.names(db ?? this.opened.home).suggest(way, name, signal);
     return db === undefined ? found : found.map(({ label, address }) => ({ label: `${db}/${label}`, address }));
   }
 

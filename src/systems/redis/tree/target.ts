@@ -1,7 +1,9 @@
 import { type Address, child, root, segmentText } from "../../../core/address";
+import type { Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { parseName, parseNameTarget } from "../../kit/names/name-address";
+import { databaseIn } from "../client/servers";
 
 /** What an address of a Redis connection refers to. */
 export type RedisTarget =
@@ -45,12 +47,12 @@ export function requireTarget(address: Address): RedisTarget {
 }
 
 /**
- * Reads a typed key: `app:user:42` in database 0, `3/app:user:42` in database 3, `app:user:*` for all keys with this
- * prefix. A key that itself begins with a number and a slash needs its database: `0/3/x`.
+ * Reads a typed key: `app:user:42` in the database of the URL, `3/app:user:42` in database 3, `app:user:*` for all keys
+ * with this prefix. A key that itself begins with a number and a slash needs its database: `0/3/x`.
  */
-export function parseTyped(typed: string, root: Address): Address | Text {
+export function parseTyped(typed: string, root: Address, values?: Values): Address | Text {
   const { db, name } = splitTyped(typed);
-  const database = child(root, `${db ?? 0}`);
+  const database = child(root, `${db ?? databaseIn(String(values?.url ?? ""))}`);
   return db !== undefined && !name ? database : parseName(name, database);
 }
 

@@ -1,5 +1,5 @@
 import { root } from "../../../core/address";
-import type { Entry, EntryRead, LockSource } from "../../../core/contract/locks";
+import type { Entry, EntryAge, EntryRead, LockSource } from "../../../core/contract/locks";
 import { VALUE_LIMIT } from "../../../core/contract/locks";
 import type { Connection } from "../../../core/contract/system";
 import { type Failure, hasCode, isFailure } from "../../../core/failure";
@@ -31,12 +31,12 @@ export function zooKeeperLocks(client: Client, connection: Connection): LockSour
     async sample({ locks }, signal) {
       const takenAt = Date.now();
       const reads = locks.flatMap((lock) => lock.entries);
-      const entries = await readEntries(client, reads, signal);
+      const queues = await readQueues(client, reads, signal);
       let next = 0;
       const found = locks.map((lock) => {
         const begin = next;
         next += lock.entries.length;
-        return { entries: entries.slice(begin, next) };
+        return { entries: queues.slice(begin, next).map(({ entry }) => entry), age: queues[begin]?.age };
       });
       const sample = { id, sentAt: takenAt, receivedAt: Date.now(), locks: found };
       // The other servers may have given the locks to somebody else long ago.
@@ -49,7 +49,7 @@ export function zooKeeperLocks(client: Client, connection: Connection): LockSour
       const known = request.cursor === undefined ? undefined : walks.get(request.cursor);
       const walk = known ?? new LockWalk();
       const names = await walk.step(client, request, signal);
-      const common = { names, coverage: walk.coverage, missing: walk.missing };
+      const common = { names: names.map((name) => ({ name })), coverage: walk.coverage, missing: walk.missing };
       if (walk.isOver) return common;
       const cursor = request.cursor !== undefined && known ? request.cursor : `${++lastWalk}`;
       walks.set(cursor, walk);
@@ -61,11 +61,11 @@ export function zooKeeperLocks(client: Client, connection: Connection): LockSour
 }
 
 /** First all lists of children, then the data of all nodes that matter. */
-async function readEntries(
+async function readQueues(
   client: Client,
   reads: readonly EntryRead[],
   signal: AbortSignal,
-): Promise<readonly Entry[]> {
+): Promise<readonly { readonly entry: Entry; readonly age: EntryAge | undefined }[]> {
   const paths = reads.map(({ key }) => Buffer.from(key).toString());
   const lists = await askAll(client, paths.map(getChildren), signal);
   const wanted = lists.map((list, index) => {
@@ -80,8 +80,23 @@ async function readEntries(
     const begin = next;
     next += wanted[index]?.length ?? 0;
     const [own, ...children] = nodes.slice(begin, next);
-    return buildEntry(list, own, children, (wanted[index] ?? []).slice(1));
+    const entry = buildEntry(list, own, children, (wanted[index] ?? []).slice(1));
+    return { entry, age: isFailure(list) ? undefined : findAge(list, children, wanted[index]?.[1]) };
   });
+}
+
+/**
+ * Since when the first node of a queue has certainly been the first. Its own creation time counts only if it had no
+ * predecessor, since it may have waited. Otherwise, if the last change of the queue was a creation, nobody has left since.
+ */
+function findAge(list: Children, nodes: readonly (Znode | Failure)[], firstPath = ""): EntryAge | undefined {
+  const stats = nodes.flatMap((node) => (isFailure(node) ? [] : [node.stat]));
+  if (stats.length === 0 || stats.length < nodes.length) return undefined;
+  const since =
+    parseSequence(firstPath) === 0
+      ? Math.min(...stats.map(({ createdAt }) => createdAt))
+      : stats.find(({ created }) => created === list.stat.childrenChanged)?.createdAt;
+  return since === undefined ? undefined : { since, by: "created" };
 }
 
 async function askAll<T>(

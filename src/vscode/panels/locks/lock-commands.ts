@@ -14,7 +14,7 @@ import { localize } from "../../localize";
 import { addressOfRow, type Row } from "../../tree/rows";
 import type { FeatureContext } from "../context";
 import type { Panels } from "../panels";
-import { LOCK_STATE } from "./lock-rows";
+import { stateWord } from "./lock-rows";
 
 interface CommandParts {
   readonly service: LockService;
@@ -74,7 +74,7 @@ async function pickLock(
     .filter((lock) => changes.offered(connection, lock).includes(what))
     .map((lock) => ({
       label: escapeMarkup(lockName(lock)),
-      description: localize(LOCK_STATE[lock.state].word),
+      description: localize(stateWord(lock).word),
       detail: listHolders(lock)
         .map((holder) => escapeMarkup(localize(holderText(holder))))
         .join(", "),

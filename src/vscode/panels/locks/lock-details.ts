@@ -7,9 +7,9 @@ import type { LockSnapshot, LockStatus, TimelineEntry } from "../../../features/
 import type { LockChange } from "../../../observer/edits/lock-edits";
 import type { Section, Tone } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
-import { NONE, type StateWord, TableWriter } from "../table-writer";
-import { LOCK_STATE, lifeText, quorumText, typeText, waitersText } from "./lock-rows";
-import { clientTable, holderTable, masterTable, queueSection } from "./lock-tables";
+import { type StateWord, TableWriter } from "../table-writer";
+import { quorumText, stateWord, typeText, verdictText, waitersText } from "./lock-rows";
+import { clientTable, holderTable, listHolderFacts, masterTable, queueTable } from "./lock-tables";
 
 export interface LockExtras {
   readonly actions: readonly string[];
@@ -19,7 +19,7 @@ export interface LockExtras {
   readonly listening?: "waiting" | "live";
 }
 
-/** The details of the open row. Evidence and masters are computed only for this row. */
+/** The details of the open row: the verdict, what it does not say already, and its reasons. */
 export function lockDetails(
   snapshot: LockSnapshot,
   lock: LockStatus,
@@ -28,53 +28,56 @@ export function lockDetails(
 ): Details {
   const write = new TableWriter(reader);
   const { actions, change, listening } = extras;
-  const [rule, evidence] = [ruleSection(lock, write), evidenceSection(lock, write)];
+  const verdict: Section = {
+    kind: "sentences",
+    id: "rule",
+    lines: [{ text: write.say(verdictText(lock)), tone: stateWord(lock).tone }],
+  };
   const holders = listHolders(lock);
+  const masters = masterTable(lock, snapshot, write);
+  // The values of a split lock are in the table of masters.
+  const holderSections = holderTable(lock.holders, write);
   const sections =
     lock.state === "plain"
-      ? [rule, evidence]
+      ? [verdict]
       : [
-          rule,
+          verdict,
           ...(change ? [changeSection(change, write)] : []),
-          ...masterTable(lock, snapshot, write),
-          factsSection(lock, snapshot, write),
-          timelineSection(lock, write, listening),
-          queueSection(lock, snapshot, write),
-          ...holderTable(holders, write),
+          write.facts("facts", [
+            ...(holderSections.length
+              ? []
+              : lock.holders.flatMap((holder) => listHolderFacts(holder, masters.length > 0))),
+            ...listFacts(lock, snapshot),
+          ]),
+          ...masters,
+          ...holderSections,
           ...clientTable(holders, write),
-          evidence,
+          ...queueTable(lock, snapshot, write),
+          ...timelineSection(lock, write, listening),
+          write.why(lock.reasons),
         ];
   return { title: lockName(lock), sections, actions };
 }
 
-/** The state and the rule behind it, which is the first sentence of the evidence. */
-function ruleSection({ state, rule }: LockStatus, write: TableWriter): Section {
-  const { word, tone } = LOCK_STATE[state];
-  return { kind: "sentences", id: "rule", lines: [{ text: write.say(text("{0}: {1}", word, rule)), tone }] };
-}
-
-/** Statements that the user can verify with the system's own tool. */
-function evidenceSection({ evidence }: LockStatus, write: TableWriter): Section {
-  const lines = evidence.slice(1).map((sentence) => ({ text: write.say(sentence) }));
-  return write.sentences("evidence", text("Evidence"), lines);
-}
-
-function factsSection(lock: LockStatus, snapshot: LockSnapshot, write: TableWriter): Section {
-  const { quorum, acquiredCount, fencing, largestTtlMs } = lock;
-  return write.facts("facts", [
+function listFacts(
+  lock: LockStatus,
+  snapshot: LockSnapshot,
+): readonly (readonly [label: Text, value: Text | undefined])[] {
+  const { quorum, acquiredCount, fencing, heldForMs, waiters, holders } = lock;
+  const isInVerdict = lock.warning !== undefined || lock.state === "stuck";
+  const isCounted =
+    acquiredCount !== undefined && acquiredCount > 1 && holders.every((holder) => holder.count === undefined);
+  return [
+    [text("Held for"), heldForMs === undefined || isInVerdict ? undefined : text("at least {0}", duration(heldForMs))],
     [text("Type"), typeText(lock)],
-    [text("Recognized"), CONFIDENCE[lock.confidence]],
-    [text("Time to live"), lifeText(lock)],
-    [text("Longest time to live seen"), largestTtlMs ? duration(largestTtlMs) : undefined],
-    [text("Times acquired"), acquiredCount === undefined ? undefined : count(acquiredCount)],
-    [text("Fencing token"), fencing === undefined ? NONE : verbatim(fencing)],
+    [text("Times acquired"), isCounted ? count(acquiredCount) : undefined],
+    [text("Fencing token"), fencing === undefined ? undefined : verbatim(fencing)],
     [text("Masters that agree"), quorumText(lock)],
     [text("Quorum"), quorum && count(quorum.need)],
-    [text("Unreachable masters"), quorum && count(quorum.unreachable)],
     [text("Valid for"), quorum?.validityMs === undefined ? undefined : duration(quorum.validityMs)],
     [text("Clock difference"), describeClockDifference(lock, snapshot)],
-    [text("Waiters"), waitersText(lock)],
-  ]);
+    [text("Waiters"), waiters === "unknown" || waiters.order?.length === waiters.count ? undefined : waitersText(lock)],
+  ];
 }
 
 /** The largest clock difference between the masters of a lock, if known. */
@@ -84,13 +87,9 @@ function describeClockDifference({ masters: own, quorum }: LockStatus, { masters
   return difference && text("{0} ± {1} ms", count(Math.round(difference.ms)), count(Math.ceil(difference.error)));
 }
 
-const CONFIDENCE: Readonly<Record<LockStatus["confidence"], Text>> = {
-  pattern: text("By name: listed in the profile or added manually"),
-  shape: text("By structure: unique to this kind of lock"),
-  guess: text("Best guess: other data may look the same"),
-};
-
-function timelineSection({ timeline }: LockStatus, write: TableWriter, listening: LockExtras["listening"]): Section {
+/** Empty until something has happened or the user has subscribed to events. */
+function timelineSection({ timeline }: LockStatus, write: TableWriter, listening: LockExtras["listening"]): Section[] {
+  if (listening === undefined && timeline.every(({ what }) => what === "found")) return [];
   const sampled = text("Sampled: changes between two samples are not shown.");
   const note =
     listening === undefined
@@ -98,7 +97,7 @@ function timelineSection({ timeline }: LockStatus, write: TableWriter, listening
       : listening === "live"
         ? text("The servers report its events. Entries marked as sampled come from comparing samples.")
         : text("Subscribing to server events…");
-  return {
+  const section: Section = {
     kind: "timeline",
     id: "timeline",
     title: write.say(text("Timeline")),
@@ -107,11 +106,12 @@ function timelineSection({ timeline }: LockStatus, write: TableWriter, listening
       const tone = EVENT_TONES[what];
       return {
         at,
-        text: write.say(source === "sampled" ? text("{0} (sampled)", message) : message),
+        text: write.say(source === "sampled" && listening ? text("{0} (sampled)", message) : message),
         ...(tone && { tone }),
       };
     }),
   };
+  return [section];
 }
 
 const EVENT_TONES: Readonly<Record<TimelineEntry["what"], Tone | undefined>> = {

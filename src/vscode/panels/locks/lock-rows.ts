@@ -1,12 +1,12 @@
-import { segmentBytes } from "../../../core/address";
-import { shown } from "../../../core/bytes";
 import { count, duration, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
-import { holderText, listHolders, lockName } from "../../../features/locks/labels";
+import { casLock } from "../../../features/locks/conventions/plain-lock";
+import { holderText, listHolders, shortLockName } from "../../../features/locks/labels";
 import {
   LOCK_STATES,
   type LockSnapshot,
   type LockState,
   type LockStatus,
+  rankLock,
   type ScanCoverage,
 } from "../../../features/locks/snapshot";
 import type { Cell, Facet, Row, Scan } from "../../../webview/panel/protocol";
@@ -17,15 +17,13 @@ import { formatLowerBound, isTrouble, NONE, type StateWord, TableWriter, writeRo
 const NAMED = 2;
 
 /** All rows of the panel, worst first, and their facets. Without the parts that only visible rows need. */
-export async function lockTable(
-  { locks, takenAt, missing, coverage }: LockSnapshot,
-  reader: LocaleContext,
-): Promise<Table> {
+export async function lockTable(snapshot: LockSnapshot, reader: LocaleContext): Promise<Table> {
+  const { locks, takenAt, missing, coverage } = snapshot;
   const write = new TableWriter(reader);
-  const trouble = locks.filter(({ state }) => inTrouble(state)).length;
+  const trouble = locks.filter(inTrouble).length;
   return {
-    rows: await writeRows(locks, (lock) => lockRow(lock, reader)),
-    facets: lockFacets(locks, write),
+    rows: await writeRows(locks, (lock) => lockRow(lock, snapshot, reader)),
+    facets: lockFacets(snapshot, write),
     takenAt,
     summary: write.say(text("Locks: {0}, unhealthy: {1}", count(locks.length), count(trouble))),
     ...(coverage ? { scan: describeScan(coverage, write) } : {}),
@@ -42,23 +40,24 @@ function describeScan({ text: message, completeAt }: ScanCoverage, write: TableW
 /** @param closely what only visible rows have: their actions */
 export function lockRow(
   lock: LockStatus,
+  snapshot: Pick<LockSnapshot, "database">,
   reader: LocaleContext,
   closely?: { readonly actions: readonly string[] },
 ): Row {
   const write = new TableWriter(reader);
   const { state, fencing, waiters } = lock;
+  const database = databaseName(lock, snapshot);
   return {
     id: lock.id,
     cells: {
-      lock: lockName(lock),
-      state: write.state(LOCK_STATE[state], {
-        title: closely && lock.rule,
-        sort: LOCK_STATES.indexOf(state),
-      }),
+      lock: shortLockName(lock),
+      state: write.state(stateWord(lock), { title: closely && verdictText(lock), sort: rankLock(lock) }),
+      heldFor: heldForCell(lock, write),
+      ...(database === undefined ? {} : { database: { text: database, sort: Number(database.slice(2)) } }),
       holder: holderCell(lock, write),
       ttl: ttlCell(lock, write),
       type: write.cell(typeText(lock), {
-        tone: lock.confidence === "guess" ? "muted" : undefined,
+        tone: lock.isGuess ? "muted" : undefined,
         title: closely && lock.recognised,
       }),
       masters: mastersCell(lock, write),
@@ -66,13 +65,20 @@ export function lockRow(
       fencing: fencing === undefined ? write.muted() : { text: fencing, sort: fencing },
     },
     search: listHolders(lock)
-      .flatMap(({ id, parts, client }) => [
+      .flatMap(({ id, decoded, parts, client }) => [
         id,
+        ...(decoded === undefined ? [] : [decoded]),
         ...parts.map(({ value }) => `${value}`),
         ...(client ? [client.address, client.name ?? ""] : []),
       ])
       .join("\n"),
-    facets: { state: [state], type: [lock.convention.id], holder: holderIds(lock) },
+    facets: {
+      // A filter for the state or the convention of the API must not hide a row that is shown under another word.
+      state: [...new Set([shownState(lock), state])],
+      type: [...new Set([shownType(lock), lock.convention.id])],
+      holder: holderIds(lock),
+      database: database === undefined ? [] : [database],
+    },
     actions: closely?.actions ?? [],
   };
 }
@@ -84,6 +90,12 @@ function holderCell(lock: LockStatus, write: TableWriter): Cell {
   const rest = holders.length - names.length;
   const all = rest > 0 ? [...names, write.say(text("{0} more", count(rest)))] : names;
   return { text: all.join(", "), ...(lock.holders.length ? {} : { tone: "muted" }) };
+}
+
+function heldForCell({ heldSince, warning }: LockStatus, write: TableWriter): Cell {
+  if (heldSince === undefined) return write.muted();
+  const template = write.say(text("at least {0}", "{0}"));
+  return { kind: "countup", from: heldSince, template, sort: -heldSince, ...(warning ? { tone: "warning" } : {}) };
 }
 
 function ttlCell(lock: LockStatus, write: TableWriter): Cell {
@@ -112,21 +124,36 @@ function mastersCell(lock: LockStatus, write: TableWriter): Cell {
 /** Largest number of holders in the filter. */
 const HOLDERS = 100;
 
-function lockFacets(rows: readonly LockStatus[], write: TableWriter): Facet[] {
-  const titles = new Map(rows.map(({ convention }) => [convention.id, convention.title]));
-  const states = rows.map(({ state }) => state);
+function lockFacets(snapshot: LockSnapshot, write: TableWriter): Facet[] {
+  const rows = snapshot.locks;
+  const titles = new Map(rows.map((lock) => [shownType(lock), lock.convention.title]));
+  const getValues = (lock: LockStatus) => [databaseName(lock, snapshot) ?? ""];
   return [
-    write.states("state", text("State"), LOCK_STATES, LOCK_STATE, states),
+    ...(snapshot.database === undefined ? [] : [write.facet("database", text("Database"), { rows, getValues })]),
+    write.states("state", text("State"), SHOWN_STATES, LOCK_STATE, rows.map(shownState)),
     write.facet("type", text("Type"), {
       rows,
-      getValues: ({ convention }) => [convention.id],
+      getValues: (lock) => [shownType(lock)],
       getLabel: (id) => titles.get(id) ?? verbatim(id),
     }),
     write.facet("holder", text("Holder"), { rows, getValues: holderIds, max: HOLDERS }),
   ];
 }
 
-const holderIds = (lock: LockStatus): readonly string[] => listHolders(lock).map(({ id }) => id);
+const holderIds = (lock: LockStatus): readonly string[] => listHolders(lock).map(({ id, decoded }) => decoded ?? id);
+
+/** Several conventions have the title of the plain lock, and share its entry in the filter. */
+const shownType = ({ convention }: LockStatus): string =>
+  convention.title === casLock.title ? casLock.id : convention.id;
+
+/** `db2`; undefined if the system has no databases. */
+export function databaseName(
+  lock: Pick<LockStatus, "database">,
+  snapshot: Pick<LockSnapshot, "database">,
+): string | undefined {
+  const database = lock.database ?? snapshot.database;
+  return database === undefined ? undefined : `db${database}`;
+}
 
 export function lockFrame(reader: LocaleContext): FrameParts {
   const write = new TableWriter(reader);
@@ -138,12 +165,19 @@ export function lockFrame(reader: LocaleContext): FrameParts {
         grow: 2,
         minWidth: 146,
       }),
+      write.figures(
+        "heldFor",
+        text("Held For"),
+        150,
+        text("A lower bound for how long its holder has held it. Open a row to see how it is known."),
+      ),
+      write.figures("ttl", text("Time to Live"), 100, text("Counts down between two samples.")),
+      write.column("database", text("Database"), { minWidth: 80, optional: true }),
       write.column("holder", text("Holder"), {
         help: text("The holder, as identified by the lock's library."),
         grow: 4,
         minWidth: 140,
       }),
-      write.figures("ttl", text("Time to Live"), 100, text("Counts down between two samples.")),
       write.column("type", text("Type"), {
         help: text("Its library or convention. Marked as a guess if other data could look the same."),
         grow: 3,
@@ -191,8 +225,6 @@ export function lockFrame(reader: LocaleContext): FrameParts {
   };
 }
 
-/** Information about a lock for the user. What is unknown is a word or "–", never 0. */
-
 /** "3 of 5"; undefined for locks without a quorum. */
 export const quorumText = ({ quorum }: LockStatus): Text | undefined =>
   quorum && text("{0} of {1}", count(quorum.have), count(quorum.of));
@@ -202,8 +234,8 @@ export function waitersText({ waiters }: Pick<LockStatus, "waiters">): Text {
   return formatLowerBound(waiters.count, waiters.exact);
 }
 
-export function typeText({ convention, confidence }: LockStatus): Text {
-  return confidence === "guess" ? text("{0} (guess)", convention.title) : convention.title;
+export function typeText({ convention, isGuess }: LockStatus): Text {
+  return isGuess ? text("{0} (guess)", convention.title) : convention.title;
 }
 
 /** How long a lock still stands. */
@@ -215,11 +247,24 @@ export function ttlText(ttl: number | null | undefined): Text {
   return ttl === null ? text("never expires") : duration(ttl);
 }
 
-export const LOCK_STATE: Readonly<Record<LockState, StateWord>> = {
+/** A lock with a warning is shown under a word of its own. */
+type ShownState = LockState | "heldLong";
+
+const SHOWN_STATES = LOCK_STATES.flatMap((state): ShownState[] => (state === "stuck" ? [state, "heldLong"] : [state]));
+
+const shownState = ({ state, warning }: LockStatus): ShownState => (warning ? "heldLong" : state);
+
+export const stateWord = (lock: LockStatus): StateWord => LOCK_STATE[shownState(lock)];
+
+/** The one sentence that says how the lock is doing. */
+export const verdictText = ({ warning, rule }: LockStatus): Text => warning ?? rule;
+
+const LOCK_STATE: Readonly<Record<ShownState, StateWord>> = {
   split: { word: text("SPLIT"), tone: "error" },
   notLockShaped: { word: text("NOT A LOCK"), tone: "error" },
   leaked: { word: text("LEAKED"), tone: "error" },
   stuck: { word: text("STUCK"), tone: "warning" },
+  heldLong: { word: text("HELD LONG"), tone: "warning" },
   stalled: { word: text("STALLED"), tone: "warning" },
   fragile: { word: text("FRAGILE"), tone: "warning" },
   residue: { word: text("RESIDUE"), tone: "warning" },
@@ -234,58 +279,4 @@ export const LOCK_STATE: Readonly<Record<LockState, StateWord>> = {
 };
 
 /** Whether the lock needs attention. */
-export const inTrouble = (state: LockState): boolean => isTrouble(LOCK_STATE[state].tone);
-
-/** The last known state of a watched lock. "awaited": it has been free since the watch began. */
-export type Seen = `held ${string}` | "leaked" | "free" | "awaited";
-
-export type LockNotice =
-  | { readonly kind: "released" }
-  /** for the first time since the watch began */
-  | { readonly kind: "acquired" }
-  | { readonly kind: "leaked" }
-  /** released and taken by another holder between two samples */
-  | { readonly kind: "handedOver"; readonly from: Text };
-
-/**
- * The notification for a watched lock, if any: when a free lock is taken, when a lock is released (even if another
- * holder took it at once), and when it no longer has a time to live. An unknown state causes none.
- * @param before the last known state; undefined when the watch begins
- */
-export function buildLockNotice(
-  before: Seen | undefined,
-  lock: LockStatus,
-): { readonly told: Seen; readonly notice?: LockNotice } | undefined {
-  const now = toSeen(lock);
-  if (now === undefined || now === before) return undefined;
-  if (now === "leaked") return { told: now, notice: { kind: "leaked" } };
-  if (before === undefined) return { told: now === "free" ? "awaited" : now };
-  if (before === "awaited") return now === "free" ? undefined : { told: now, notice: { kind: "acquired" } };
-  if (now === "free") return { told: now, notice: { kind: "released" } };
-  if (!before.startsWith(HELD)) return { told: now };
-  return { told: now, notice: { kind: "handedOver", from: verbatim(shown(before.slice(HELD.length))) } };
-}
-
-export const isSeen = (value: unknown): value is Seen =>
-  value === "leaked" ||
-  value === "free" ||
-  value === "awaited" ||
-  (typeof value === "string" && value.startsWith(HELD));
-
-const HELD = "held ";
-
-function toSeen({ state, holders }: LockStatus): Seen | undefined {
-  if (state === "leaked") return "leaked";
-  if (state === "free") return "free";
-  const [holder] = holders;
-  return holder && `held ${holder.id}`;
-}
-
-/**
- * Reads the name and the database from a row's id. If the lock exists on one server alone, the id is
- * `<segment>@<host>:<port>`.
- */
-export function lockOfId(id: string): { readonly name: Uint8Array; readonly database?: string } {
-  const [, database, name = ""] = /^(?:(\d+)\/)?(.*?)(?:@[^@]*:\d+(?:\/\d+)?)?$/s.exec(id) ?? [];
-  return { name: segmentBytes(name), ...(database === undefined ? {} : { database }) };
-}
+export const inTrouble = (lock: LockStatus): boolean => isTrouble(stateWord(lock).tone);

@@ -19,14 +19,12 @@ import { ttlText } from "./lock-rows";
 const APART = 1_000;
 
 /**
- * The masters side by side: holder, time to live and clock difference. Empty for a single one of which nothing else is
- * known than what the lock shows.
+ * The masters side by side: holder, time to live and clock difference. Empty for a single one, since the verdict says
+ * the same.
  */
 export function masterTable(lock: LockStatus, { masters, takenAt }: LockSnapshot, write: TableWriter): Section[] {
   const statuses = new Map(masters.map((master) => [master.id, master]));
-  const [first, other] = lock.masters;
-  const status = first && statuses.get(first.master);
-  if (!other && !first?.problem && !status?.problem && !status?.clock) return [];
+  if (lock.masters.length < 2) return [];
   // Without problems, that column is left out, and the others use its space.
   const troubled = lock.masters.some((at) => at.problem ?? statuses.get(at.master)?.problem);
   const problem = write.column("problem", text("Problem"), { grow: 3, minWidth: 120, sortable: false });
@@ -89,39 +87,50 @@ const AT_MASTER: Readonly<Record<LockAtMaster["state"], StateWord>> = {
   notLockShaped: { word: text("not a lock"), tone: "error" },
 };
 
-/** The holders with the parts of their value. Empty if nothing but their ids is known. */
-export function holderTable(holders: readonly Holder[], write: TableWriter): Section[] {
-  const isPlain = ({ mode, count: times, until, parts }: Holder) =>
-    mode === undefined && times === undefined && until === undefined && parts.length === 0;
-  if (holders.every(isPlain)) return [];
+/**
+ * A single holder as facts: its name, and the parts of its value that say more than that.
+ * @param isNamed true if the table of masters has its name
+ */
+export function listHolderFacts(holder: Holder, isNamed: boolean): (readonly [label: Text, value: Text | undefined])[] {
   return [
-    write.table(
-      "holders",
-      text("Holders"),
-      [
-        write.column("holder", text("Holder"), { grow: 3, minWidth: 140 }),
-        write.column("mode", text("Mode"), { minWidth: 70 }),
-        write.figures("count", text("Acquired"), 80),
-        write.figures("until", text("Until"), 90),
-        write.column("parts", text("Identity"), { grow: 4, minWidth: 140, sortable: false }),
-      ],
-      holders.map((holder) => holderRow(holder, write)),
-    ),
+    [text("Holder"), isNamed ? undefined : holderText(holder)],
+    [text("Identity"), describeParts(holder)],
+    [text("Until"), holder.until === undefined ? undefined : time(holder.until)],
   ];
 }
 
-function holderRow({ id, mode, count: times, until, parts }: Holder, write: TableWriter): Row {
-  const none = write.muted();
+/** Several holders side by side, with the columns that any of them fills. */
+export function holderTable(holders: readonly Holder[], write: TableWriter): Section[] {
+  if (holders.length < 2) return [];
+  const columns = [
+    write.column("holder", text("Holder"), { grow: 3, minWidth: 140 }),
+    write.figures("until", text("Until"), 90),
+    write.column("parts", text("Identity"), { grow: 4, minWidth: 140, sortable: false }),
+  ];
+  const rows = holders.map((holder) => holderRow(holder, write));
+  const filled = columns.filter(({ id }) => rows.some(({ cells }) => cells[id] !== undefined));
+  return [write.table("holders", text("Holders"), filled, rows)];
+}
+
+function holderRow(holder: Holder, write: TableWriter): Row {
+  const { id, until } = holder;
+  const parts = describeParts(holder);
   return {
     id,
     cells: {
-      holder: shown(id),
-      mode: mode === undefined ? none : write.say(mode === "read" ? text("read") : text("write")),
-      count: times === undefined ? none : write.cell(count(times), { sort: times }),
-      until: until === undefined ? none : write.cell(time(until), { sort: until }),
-      parts: parts.map((part) => write.say(text("{0}: {1}", PARTS[part.part], partValue(part)))).join(" · ") || none,
+      holder: write.say(holderText(holder)),
+      ...(until === undefined ? {} : { until: write.cell(time(until), { sort: until }) }),
+      ...(parts ? { parts: write.say(parts) } : {}),
     },
   };
+}
+
+/** "host: web-1 · process: 4711". A part that is the whole value says nothing new. */
+function describeParts({ id, parts }: Holder): Text | undefined {
+  const described = parts
+    .filter(({ part, value }) => part !== "uuid" && part !== "token" && value !== id)
+    .map((part): Text => text("{0}: {1}", PARTS[part.part], partValue(part)));
+  return described.length ? described.reduce((all, next) => text("{0} · {1}", all, next)) : undefined;
 }
 
 const partValue = ({ part, value }: HolderPart): Text =>
@@ -173,23 +182,15 @@ export function clientTable(holders: readonly Holder[], write: TableWriter): Sec
 }
 
 /** The waiting clients in their order, with their deadlines, if the library stores them. */
-export function queueSection({ waiters, masters }: LockStatus, snapshot: LockSnapshot, write: TableWriter): Section {
-  const title = text("Waiters");
-  const line = (message: Text): Section => write.sentences("queue", title, [{ text: write.say(message) }]);
-  if (waiters === "unknown") {
-    return line(text("Unknown: clients that wait for a lock of this kind leave no trace on the server."));
-  }
-  if (!waiters.order) {
-    const number = count(waiters.count);
-    return line(waiters.exact ? text("Waiting: {0}", number) : text("Waiting: at least {0}", number));
-  }
+export function queueTable({ waiters, masters }: LockStatus, snapshot: LockSnapshot, write: TableWriter): Section[] {
+  if (waiters === "unknown" || !waiters.order?.length) return [];
   // Deadlines use the server's clock.
   const [first] = masters;
   const hasDeadlines = waiters.order.some(({ deadline }) => deadline !== undefined);
   const ahead = snapshot.masters.find(({ id }) => id === first?.master)?.clock?.offset ?? 0;
-  return write.table(
+  const table = write.table(
     "queue",
-    title,
+    text("Waiters"),
     [
       write.figures("place", text("Position"), 60),
       write.column("waiter", text("Waiter"), { grow: 4, minWidth: 140 }),
@@ -206,6 +207,6 @@ export function queueSection({ waiters, masters }: LockStatus, snapshot: LockSna
             : { kind: "countdown", to: Math.round(deadline - ahead), title: write.say(time(deadline)), sort: deadline },
       },
     })),
-    text("Nobody is waiting."),
   );
+  return [table];
 }

@@ -1,15 +1,17 @@
-import { type Address, segment } from "../../../core/address";
+import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Fact } from "../../../core/contract/system";
 import { coverageOf, missingGap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
-import { type Text, text, verbatim } from "../../../core/text";
+import { text } from "../../../core/text";
 import { locks as feature } from "../../../features/features";
-import { holderText, listHolders, lockName } from "../../../features/locks/labels";
+import { holderText, listHolders } from "../../../features/locks/labels";
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
+import { formatLockId } from "../../../features/locks/tracker";
 import { LockChanges } from "../../../observer/edits/lock-changes";
 import { lockRecords } from "../../../observer/exports/lock-export";
-import { LockEvents, type LockService, locksById } from "../../../observer/monitors/lock-service";
+import type { LockEvents } from "../../../observer/monitors/lock-events";
+import { type LockService, locksById } from "../../../observer/monitors/lock-service";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches } from "../feature";
 import type { TreeRows } from "../feature-overlay";
@@ -17,23 +19,11 @@ import type { InitialChoices, PanelKind } from "../kind";
 import type { Watches } from "../watches";
 import { changeCommands, runLockEdit } from "./lock-commands";
 import { type LockExtras, lockDetails } from "./lock-details";
-import {
-  buildLockNotice,
-  inTrouble,
-  isSeen,
-  LOCK_STATE,
-  type LockNotice,
-  lifeText,
-  lockFrame,
-  lockOfId,
-  lockRow,
-  lockTable,
-  type Seen,
-  typeText,
-} from "./lock-rows";
+import type { Seen } from "./lock-notices";
+import { buildLockNotice, isSeen, lockOfId, noticeText } from "./lock-notices";
+import { inTrouble, lifeText, lockFrame, lockRow, lockTable, stateWord, typeText, verdictText } from "./lock-rows";
 
-export function activateLocks(context: FeatureContext, service: LockService): void {
-  const events = new LockEvents(service, context.logError);
+export function activateLocks(context: FeatureContext, service: LockService, events: LockEvents): void {
   const changes = new LockChanges(service);
   const { editor } = context;
   const tree = treeRows(service);
@@ -46,7 +36,7 @@ export function activateLocks(context: FeatureContext, service: LockService): vo
       // Without this, a lock that stays free would no longer be read.
       begin: ({ connection, id }) => {
         const { name, database } = lockOfId(id);
-        service.monitor(connection).follow(name, "lock", database);
+        service.monitor(connection).follow(name, "watch", database);
       },
       readTold: (value) => (isSeen(value) ? value : undefined),
       noticeOf: (before, lock) => {
@@ -54,7 +44,7 @@ export function activateLocks(context: FeatureContext, service: LockService): vo
         if (!next?.notice) return next && { told: next.told };
         return {
           told: next.told,
-          message: { text: noticeText(next.notice, lock), isWarning: next.notice.kind === "leaked" },
+          message: { text: noticeText(next.notice, lock), isWarning: inTrouble(lock) },
         };
       },
     },
@@ -62,18 +52,19 @@ export function activateLocks(context: FeatureContext, service: LockService): vo
       getName: (id) => shown(lockOfId(id).name),
       noWatches: text("No locks are being watched."),
       selectWatches: text("Select the locks to stop watching"),
-      watching: (name) => text("You will be notified when “{0}” is released or leaks.", name),
+      watching: (name) => text("You will be notified when “{0}” is released, is held long or leaks.", name),
     },
   });
   const panels = addPanel(context, feature, {
     kind: lockPanel({ service, watches, events, changes, editor, reveal: context.reveal }),
     noConnection: text("No profile has a connection with locks yet."),
     wanted: (address) => chooseInitialView(address, service),
+    // A database that an earlier row has selected would hide the locks of the others.
+    whole: { facets: { database: [] } },
   });
   addPolling(context, feature, { service, panels });
   addTreeRows(context, feature, { service, watches, rowsOf: locksById, tree });
   context.addCommands(changeCommands({ service, changes, editor, panels, profiles: context.services.profiles }));
-  context.extension.subscriptions.push(events);
 }
 
 const treeRows = (service: LockService): TreeRows<LockStatus> => ({
@@ -81,58 +72,31 @@ const treeRows = (service: LockService): TreeRows<LockStatus> => ({
     const lock = service.lockAt(address);
     return lock && lock.state !== "plain" ? { id: lock.id, row: lock } : undefined;
   },
-  detail: ({ state }) => [LOCK_STATE[state].word],
-  icon: ({ state }) => (inTrouble(state) ? "warning" : "lock"),
-  tone: ({ state }) => LOCK_STATE[state].tone,
+  detail: (lock) => [stateWord(lock).word],
+  icon: (lock) => (inTrouble(lock) ? "warning" : "lock"),
+  tone: (lock) => stateWord(lock).tone,
   facts: treeFacts,
   badge: (number) => text("Lock alerts: {0}", number),
 });
 
-/** A key is opened; a prefix filters the table by the locks below it that have been found. */
+/** A row selects its database. A key is opened, and a prefix filters the table. */
 async function chooseInitialView(address: Address, service: LockService): Promise<InitialChoices> {
   const { name, prefix, database } = service.target(address);
-  if (!name && !prefix && database === undefined) return {};
-  // It may be a lock, or have locks below it: the filter finds both.
-  if (name && prefix) return { filter: shown(prefix), facets: NO_FACETS };
-  const other = await service.otherDatabase(address, database, new AbortController().signal);
-  if (other !== undefined && prefix) throw otherDatabase(other, database ?? "");
-  if (!name) return { filter: prefix ? shown(prefix) : "", facets: NO_FACETS };
-  const id = segment(name);
-  service.monitor(address).follow(name, "key", other === undefined ? undefined : database);
-  return { filter: "", facets: NO_FACETS, open: other === undefined ? id : `${database}/${id}` };
+  const facets = { state: [], type: [], holder: [], database: database === undefined ? [] : [`db${database}`] };
+  // A znode has both a name and a prefix: it may be a lock or have locks below it, and the filter finds both.
+  if (prefix || !name) return { filter: prefix ? shown(prefix) : "", facets };
+  const lock = await service.resolveName(address, name, new AbortController().signal);
+  service.monitor(address).follow(name, "key", lock.database);
+  return { filter: "", facets, open: formatLockId(lock) };
 }
 
-const NO_FACETS = { state: [], type: [], holder: [] };
-
-const otherDatabase = (own: string, database: string): Failure =>
-  new Failure({
-    code: "unsupported",
-    what: text("This connection scans for locks in database {0}, not in {1}.", verbatim(own), verbatim(database)),
-    fix: text("Add a connection whose URL ends with /{0}.", verbatim(database)),
-  });
-
 const treeFacts = (lock: LockStatus): readonly Fact[] => [
-  { label: text("Lock"), value: LOCK_STATE[lock.state].word },
-  { label: text("Why"), value: lock.rule },
+  { label: text("Lock"), value: stateWord(lock).word },
+  { label: text("Why"), value: verdictText(lock) },
   { label: text("Type"), value: typeText(lock) },
   ...listHolders(lock).map((holder) => ({ label: text("Holder"), value: holderText(holder) })),
   ...(lock.ttlMs === undefined ? [] : [{ label: text("Time to live"), value: lifeText(lock) }]),
 ];
-
-function noticeText(notice: LockNotice, lock: LockStatus): Text {
-  const name = verbatim(lockName(lock));
-  const holder = verbatim(lock.holders[0]?.id ?? "");
-  switch (notice.kind) {
-    case "leaked":
-      return text("{0} has leaked. {1}", name, lock.rule);
-    case "released":
-      return text("{0} is now free.", name);
-    case "acquired":
-      return text("{0} is now held by {1}.", name, holder);
-    case "handedOver":
-      return text("{0} is no longer held by {1}; {2} holds it now.", name, notice.from, holder);
-  }
-}
 
 interface PanelParts {
   readonly service: LockService;
@@ -154,7 +118,7 @@ function lockPanel(parts: PanelParts): PanelKind<LockSnapshot> {
     table: (snapshot, { reader }) => lockTable(snapshot, reader),
     visibleRow: (snapshot, id, { reader, connection }) => {
       const lock = locksById(snapshot).get(id);
-      return lock && lockRow(lock, reader, buildExtras(parts, connection, lock));
+      return lock && lockRow(lock, snapshot, reader, buildExtras(parts, connection, lock));
     },
     details: (snapshot, id, { reader, connection }) => {
       const lock = locksById(snapshot).get(id);
@@ -188,7 +152,7 @@ function buildExtras({ watches, events, changes }: PanelParts, connection: Addre
       "reveal",
       isWatched ? "unwatch" : "watch",
       ...(lock.asked && !isWatched ? ["remove"] : []),
-      ...(lock.database === undefined && events.canListen(connection) ? [listening ? "unlisten" : "listen"] : []),
+      ...(events.canListen(connection) ? [listening ? "unlisten" : "listen"] : []),
       ...changes.offered(connection, lock),
     ],
     ...(listening ? { listening } : {}),

@@ -30,7 +30,7 @@ async function round(session: Session, request: Partial<DiscoverRequest>): Promi
 }
 
 const namesIn = (steps: readonly Discovery[]): readonly string[] =>
-  [...new Set(steps.flatMap(({ names }) => names.map((name) => Buffer.from(name).toString())))].sort();
+  [...new Set(steps.flatMap(({ names }) => names.map(({ name }) => Buffer.from(name).toString())))].sort();
 
 describe("finding locks by their names", () => {
   let server: OwnServer;
@@ -67,7 +67,7 @@ describe("finding locks by their names", () => {
       assert.equal(isComplete(first), false);
       assert.ok(first.read >= 1_000 && first.read < 5_000, `${first.read}`);
       assert.deepEqual([isComplete(last), last.read, last.of], [true, 20_034, 20_034]);
-      assert.equal(say(last.text), "Scanned 20,034 of about 20,034 keys.");
+      assert.equal(say(last.text), "Scanned 20,034 keys.");
     }
   });
 
@@ -136,6 +136,32 @@ describe("finding locks by their names", () => {
   });
 });
 
+describe("finding locks in several databases", () => {
+  let server: OwnServer;
+  let session: Session;
+  after(async () => {
+    await session?.close();
+    await server?.stop();
+  });
+
+  it("covers more of them than are scanned at a time, and the small ones before a large one", async () => {
+    server = await ownServer(["--databases", "40"]);
+    const client = writer(server);
+    const writes = client.pipeline();
+    for (let index = 0; index < 10_000; index++) writes.set(`other:${index}`, "x");
+    for (let db = 0; db < 40; db++) writes.select(db).set("locks:job", "token");
+    await writes.exec();
+    client.disconnect();
+    session = await opened({ url: server.url });
+    const steps = await round(session, { patterns: ["locks:*"] });
+    const databases = (some: readonly Discovery[]) =>
+      new Set(some.flatMap(({ names }) => names.map(({ database }) => database)));
+    assert.equal(databases(steps).size, 40);
+    assert.ok(steps.length > 3 && databases(steps.slice(0, 3)).size >= 39);
+    assert.equal(say(steps.at(-1)?.coverage.text), "Scanned 10,040 keys in 40 databases.");
+  });
+});
+
 describe("finding locks on several masters", () => {
   it("finds each once, whatever the number of masters that have it, and says which did not answer", async () => {
     const three = await masters(3);
@@ -146,7 +172,7 @@ describe("finding locks on several masters", () => {
     }
     const session = await openedOn(three);
     const [step] = await round(session, { patterns: ["locks:*"], budget: 100_000 });
-    assert.deepEqual(step?.names.map((name) => Buffer.from(name).toString()).sort(), [
+    assert.deepEqual(step?.names.map(({ name }) => Buffer.from(name).toString()).sort(), [
       "locks:0",
       "locks:1",
       "locks:2",

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { redlock5 } from "../../../../dev/servers/locks/node";
-import type { Notice } from "../../../../src/core/contract/locks";
+import type { LockName, Notice } from "../../../../src/core/contract/locks";
 import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { monitored } from "../monitored";
@@ -25,9 +25,11 @@ describe("listening to what masters tell of a lock by themselves", () => {
     const session = await openedOn(three);
     const heard: Notice[] = [];
     const end = new AbortController();
-    const names = [Buffer.from("listen:lock"), Buffer.from([0xff, 0x3a, 0x00])];
+    const other = { name: Buffer.from([0xff, 0x3a, 0x00]), database: "3" };
     const subscribedAt = Date.now();
-    const told = await locksOf(session).listen?.(names, (notice) => heard.push(notice), end.signal);
+    const listen = (lock: LockName) => locksOf(session).listen?.(lock, (notice) => heard.push(notice), end.signal);
+    const told = await listen({ name: Buffer.from("listen:lock") });
+    await listen(other);
     assert.deepEqual([...(told ?? [])].sort(), ["deleted", "evicted", "expired", "extended", "written"]);
     const redlock = redlock5(three);
     const held = await redlock.acquire("listen:lock", 60_000);
@@ -46,13 +48,13 @@ describe("listening to what masters tell of a lock by themselves", () => {
     heard.length = 0;
     await redlock.acquire("listen:lock", 300);
     await eventually("it expired on all", async () => heard.filter(({ what }) => what === "expired").length === 3);
-    const client = writer(three[0] ?? { port: 0, dir: "" });
-    await client.set(names[1] ?? "", "x", "PX", 60_000);
-    await eventually("a name of any bytes", async () =>
-      heard.some(({ name }) => Buffer.from(name).equals(names[1] ?? name)),
+    const client = writer(three[0] ?? { port: 0, dir: "" }, 3);
+    await client.set(other.name, "x", "PX", 60_000);
+    await eventually("a name of any bytes in another database", async () =>
+      heard.some(({ name, database }) => other.name.equals(name) && database === "3"),
     );
     await new Promise((resolve) => setTimeout(resolve, 20));
-    await client.pexpire(names[1] ?? "", 90_000);
+    await client.pexpire(other.name, 90_000);
     await eventually("it was extended", async () => heard.at(-1)?.what === "extended");
     end.abort();
     await eventually(
@@ -69,7 +71,8 @@ describe("listening to what masters tell of a lock by themselves", () => {
     const server = await ownServer();
     const client = writer(server);
     const session = await opened({ url: server.url });
-    const listen = (of = session) => locksOf(of).listen?.([Buffer.from("off")], () => {}, NEVER) ?? Promise.resolve();
+    const listen = (of = session) =>
+      locksOf(of).listen?.({ name: Buffer.from("off") }, () => {}, NEVER) ?? Promise.resolve();
     const commands = await monitored(server, async () => {
       await assert.rejects(listen(), { code: "unsupported", message: /has keyspace notifications turned off/ });
     });
@@ -102,7 +105,7 @@ describe("listening to what masters tell of a lock by themselves", () => {
     await second.end();
     const heard: Notice[] = [];
     const end = new AbortController();
-    await locksOf(session).listen?.([Buffer.from("back")], (notice) => heard.push(notice), end.signal);
+    await locksOf(session).listen?.({ name: Buffer.from("back") }, (notice) => heard.push(notice), end.signal);
     await first.end();
     await first.start();
     await on(first, "KA");

@@ -53,7 +53,7 @@ export async function analyze({ usage }: Session, address: Address) {
 export async function scanLocks(session: Session) {
   const found = await locksOf(session).discover({ patterns: [], filter: scanFilter([]), budget: 100_000 }, NEVER);
   return {
-    names: found.names.map((name) => Buffer.from(name).toString()).sort(),
+    names: found.names.map(({ name }) => Buffer.from(name).toString()).sort(),
     notes: [say(found.coverage.text), ...found.missing.map(({ what, why }) => `${say(what)}: ${say(why)}`)].join("\n"),
   };
 }

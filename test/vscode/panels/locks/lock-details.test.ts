@@ -19,11 +19,21 @@ function section<K extends Section["kind"]>(sections: readonly Section[], id: st
 describe("the details of a lock", () => {
   it("begin with the rule of its state, and end with the facts behind it", () => {
     const sections = details(held("a", "x", null));
-    assert.deepEqual(section(sections, "rule", "sentences").lines, [
-      { text: "LEAKED: why it is leaked", tone: "error" },
-    ]);
-    assert.deepEqual([sections[0]?.id, sections.at(-1)?.id], ["rule", "evidence"]);
-    assert.deepEqual(section(sections, "evidence", "sentences").lines, [{ text: "a fact" }]);
+    assert.deepEqual(section(sections, "rule", "sentences").lines, [{ text: "why it is leaked", tone: "error" }]);
+    assert.deepEqual([sections[0]?.id, sections.at(-1)?.id], ["rule", "why"]);
+    const { lines, collapsed } = section(sections, "why", "sentences");
+    assert.deepEqual([lines, collapsed], [[{ text: "a fact" }], true]);
+  });
+
+  it("name the holder once, and have no section without content", () => {
+    const holders = [holder("token-7", { parts: [{ part: "uuid", value: "token-7" }] })];
+    const timeline = [{ at: 1, what: "found", source: "sampled", text: verbatim("token-7 held it.") }] as const;
+    const sections = details(held("a", "", 1, { holders, timeline, masters: [at("m1:6379", "token-7")] }));
+    assert.deepEqual(
+      sections.map(({ id }) => id),
+      ["rule", "facts", "why"],
+    );
+    assert.equal(JSON.stringify(sections).split("token-7").length, 2);
   });
 
   it("put the masters side by side, with how their clocks differ and what is wrong with one", () => {
@@ -50,13 +60,17 @@ describe("the details of a lock", () => {
     assert.match(sampled.note ?? "", /^Sampled/);
     assert.deepEqual(
       sampled.events.map(({ text }) => text),
-      ["x acquired it. (sampled)", "m1: extended."],
+      ["x acquired it.", "m1: extended."],
     );
     const live = section(details(held("a", "x", 1, { timeline }), { listening: "live" }), "timeline", "timeline");
     assert.match(live.note ?? "", /^The servers report/);
+    assert.deepEqual(
+      live.events.map(({ text }) => text),
+      ["x acquired it. (sampled)", "m1: extended."],
+    );
   });
 
-  it("show the queue in its order with deadlines, and say where nobody can know it", () => {
+  it("show the queue in its order with deadlines", () => {
     const order = [{ id: "first", deadline: TAKEN_AT }, { id: "second" }];
     const masters = [at("m2:6379", "x")];
     const queue = section(
@@ -77,8 +91,6 @@ describe("the details of a lock", () => {
     const [first] = queue.rows;
     assert.ok(typeof first?.cells.deadline === "object" && first.cells.deadline.kind === "countdown");
     assert.equal(first.cells.deadline.to, TAKEN_AT + 2_400, "by our clock: the server's is behind");
-    const { lines } = section(details(held("a", "x", 1)), "queue", "sentences");
-    assert.match(lines[0]?.text ?? "", /^Unknown/);
   });
 
   it("name the connection of a holder only where one is surely its", () => {

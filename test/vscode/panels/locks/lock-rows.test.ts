@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
-import { english } from "../../../../src/core/text";
-import { lockRow, lockTable } from "../../../../src/vscode/panels/locks/lock-rows";
+import { english, verbatim } from "../../../../src/core/text";
+import type { LockStatus } from "../../../../src/features/locks/snapshot";
+import { lockRow as buildRow, lockTable } from "../../../../src/vscode/panels/locks/lock-rows";
 import { held, holder, lock, snapshot, split, TAKEN_AT } from "./snapshot";
 
 const reader = english();
+const lockRow = (status: LockStatus, locale: typeof reader, extras?: { actions: string[] }) =>
+  buildRow(status, { database: "0" }, locale, extras);
 const textOf = (row: ReturnType<typeof lockRow>, column: string): string => {
   const cell = row.cells[column];
   return typeof cell === "string" ? cell : cell && "text" in cell ? cell.text : (cell?.kind ?? "");
@@ -44,9 +47,9 @@ describe("a lock's row", () => {
   });
 
   it("marks a guess", () => {
-    const guess = held("a", "x", 1, { confidence: "guess" });
-    assert.equal(textOf(lockRow(guess, reader), "type"), "CAS lock (guess)");
-    assert.equal(textOf(lockRow(held("a", "x", 1), reader), "type"), "CAS lock");
+    const guess = held("a", "x", 1, { isGuess: true });
+    assert.equal(textOf(lockRow(guess, reader), "type"), "SET NX lock (guess)");
+    assert.equal(textOf(lockRow(held("a", "x", 1), reader), "type"), "SET NX lock");
   });
 
   it("shows a hostile name as what it is, and whose server's lock it is", () => {
@@ -54,6 +57,27 @@ describe("a lock's row", () => {
     assert.equal(textOf(lockRow(lock(name, "free"), reader), "lock"), "a\\u{202e}b\\n<b>");
     const { id } = lock("job", "held");
     assert.equal(textOf(lockRow(lock("job", "held", { id: `${id}@m1:6379` }), reader), "lock"), "job @ m1:6379");
+  });
+
+  it("names its database, and counts up from a lower bound", () => {
+    const row = lockRow(held("a", "x", 1, { id: "2/a", database: "2", heldSince: TAKEN_AT }), reader);
+    assert.deepEqual([textOf(row, "lock"), textOf(row, "database"), row.facets?.database], ["a", "db2", ["db2"]]);
+    assert.deepEqual(row.cells.heldFor, { kind: "countup", from: TAKEN_AT, template: "at least {0}", sort: -TAKEN_AT });
+    assert.equal(textOf(lockRow(lock("a", "free"), reader), "database"), "db0");
+    assert.equal(buildRow(lock("a", "free"), {}, reader).cells.database, undefined);
+  });
+
+  it("is unhealthy with a warning, and stays in a filter for held locks", async () => {
+    const warned = held("a", "x", 1, { warning: verbatim("Held long.") });
+    const { summary, rows } = await lockTable(snapshot(warned, held("b", "x", 1)), reader);
+    assert.equal(summary, "Locks: 2, unhealthy: 1");
+    assert.deepEqual(
+      rows.map((row) => [textOf(row, "state"), row.facets?.state]),
+      [
+        ["HELD LONG", ["heldLong", "held"]],
+        ["HELD", ["held"]],
+      ],
+    );
   });
 
   it("offers its actions only where it can be seen", () => {

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { verbatim } from "../../../../src/core/text";
 import type { LockStatus } from "../../../../src/features/locks/snapshot";
-import { buildLockNotice, type Seen } from "../../../../src/vscode/panels/locks/lock-rows";
+import type { Seen } from "../../../../src/vscode/panels/locks/lock-notices";
+import { buildLockNotice } from "../../../../src/vscode/panels/locks/lock-notices";
 import { held, lock, split } from "./snapshot";
 
 /** What is told while a watched lock goes through these. */
@@ -38,6 +40,13 @@ describe("a watched lock", () => {
   it("is told of when it leaks, once, also where it did so from the start", () => {
     assert.deepEqual(told(held("a", "x", 1), held("a", "x", null), held("a", "x", null)), ["", "leaked", ""]);
     assert.deepEqual(told(held("a", "x", null), lock("a", "free")), ["leaked", "released"]);
+  });
+
+  it("is reported once when it is held long, also from the start", () => {
+    const by = (id: string) => held("a", id, 5_000);
+    const long = held("a", "x", 5_000, { warning: verbatim("Held long.") });
+    assert.deepEqual(told(by("x"), long, long, by("x"), long, by("y")), ["", "warned", "", "", "warned", "handedOver"]);
+    assert.deepEqual(told(long, lock("a", "free")), ["warned", "released"]);
   });
 
   it("says nothing of what is not known", () => {

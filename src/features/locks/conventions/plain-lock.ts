@@ -1,0 +1,88 @@
+import { type Text, text } from "../../../core/text";
+import {
+  type Convention,
+  guess,
+  type InterpretedLock,
+  type Reads,
+  readString,
+  shownText,
+  wholeString,
+} from "../convention";
+import { isLockName, suggestsLock } from "../names";
+
+/** The lock that a program takes without a lock library: `SET key value NX`, or the "add" of its cache library. */
+
+export const SET_NX_LOCK: Text = text("SET NX lock");
+
+/** Max bytes of a value that is text. */
+const MAX_TEXT_LENGTH = 256;
+/** Max bytes of a serialized object. It must expire, since a long value that stays is more likely a document. */
+export const MAX_OBJECT_LENGTH = 2_048;
+/** How serializers begin an object: binary formats, JSON and PHP. */
+const OBJECT = /^(?:[^ -~]|\{"|\["|[aO]:\d)/;
+/** Values of a flag that is off. */
+const OFF = /^(?:0|false|no|off|free|unlocked|released)$/i;
+
+export const casLock: Convention = {
+  id: "cas",
+  title: SET_NX_LOCK,
+  isPlain: true,
+  reads: (name): Reads => ({ entries: [{ key: name, as: "string" }] }),
+  recognise(name, [entry]) {
+    const value = wholeString(entry);
+    if (value === undefined || entry?.type !== "string") return undefined;
+    if (suggestsLock(name) && /^[\x21-\x7e]{8,200}$/.test(value) && !OFF.test(value))
+      return guess("Its name suggests a lock, and its value looks like an ID.");
+    const isShort =
+      value.length <= MAX_TEXT_LENGTH ||
+      (entry.ttl !== null && value.length <= MAX_OBJECT_LENGTH && OBJECT.test(value));
+    return isShort && !OFF.test(value) && isLockName(name)
+      ? guess("Its name suggests a lock, and it holds a short value.")
+      : undefined;
+  },
+  read(name, [entry], { now, decoded }): InterpretedLock {
+    const reading = readString(name, entry);
+    const [holder] = reading.state === "held" ? reading.holders : [];
+    if (reading.state !== "held" || !holder) return reading;
+    const content = decoded?.get(reading.token);
+    const since = parseStart(content ?? reading.token, now);
+    return {
+      ...reading,
+      holders: [
+        {
+          ...holder,
+          ...(content === undefined ? {} : { decoded: shownText(content) }),
+          parts: since === undefined ? [] : [{ part: "since", value: since }],
+        },
+      ],
+      isReusable: !UNIQUE.test(content ?? reading.token),
+    };
+  },
+};
+
+/** Part of a random token or a precise time. A value without one, such as `1` or a host name, recurs in later holds. */
+const UNIQUE = /[0-9a-f]{8}|(?=[A-Za-z+/]{0,15}\d)[A-Za-z0-9+/]{16}|\d\d:\d\d:\d\d/i;
+
+const TIME = String.raw`\d{13}|\d{10}(?:\.\d+)?|\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d)`;
+const ONLY_TIME = new RegExp(`^"?(${TIME})"?$`);
+const TIME_FIELD = new RegExp(
+  String.raw`"(?:(?:acquired|locked|started)(?:_?(?:at|time))?|since)"\s*:\s*"?(${TIME})["\s,}]`,
+  "i",
+);
+/** An older number is more likely an ID than a time. */
+const MAX_AGE_MS = 30 * 86_400_000;
+
+/**
+ * When the lock was taken, if its value is a past time or has a field such as `acquiredAt`. Some programs store the
+ * expiry instead, which is a lower bound as well once it has passed.
+ */
+function parseStart(content: string, now: number): number | undefined {
+  const bare = ONLY_TIME.exec(content)?.[1];
+  const written = bare ?? TIME_FIELD.exec(content)?.[1];
+  if (written === undefined) return undefined;
+  const number = Number(written);
+  const time = Number.isNaN(number) ? Date.parse(written) : Math.round(number < 1e11 ? number * 1_000 : number);
+  // A whole minute more likely names the period that a job works on.
+  if (bare !== undefined && time % 60_000 === 0) return undefined;
+  return time <= now && time > now - MAX_AGE_MS ? time : undefined;
+}

@@ -1,0 +1,135 @@
+import type { Missing } from "../../core/contract/lag";
+import type { DiscoverRequest, Discovery, DiscoveryCoverage, LockName, LockSource } from "../../core/contract/locks";
+import { isComplete } from "../../core/coverage";
+import { type Clock, systemClock } from "../../core/deadline";
+import { errorMessage, isFailure } from "../../core/failure";
+import { isGlob } from "../../core/lock-settings";
+import { text, verbatim } from "../../core/text";
+import { scanFilter } from "./scan-filter";
+import type { ScanCoverage } from "./snapshot";
+import { MAX_LOCKS, type Tracker } from "./tracker";
+
+/** Runs one call on the connection's lock source: opens the session where there is none, and keeps the deadline. */
+export type RunLocks = <T>(
+  signal: AbortSignal,
+  call: (source: LockSource, signal: AbortSignal) => Promise<T>,
+) => Promise<T>;
+
+/** How much of a keyspace is scanned for locks. */
+export interface Budget {
+  /** names that are asked for in one call, at each server */
+  readonly slice: number;
+  /** calls with each refresh, enough for 20,000 names; a larger keyspace is continued with the next refresh */
+  readonly slices: number;
+  /** max calls for a full scan: "Refresh Now" and the exports */
+  readonly maxSlices: number;
+  /** milliseconds after which no further call is made, for a refresh and for a full scan */
+  readonly ms: number;
+  readonly maxMs: number;
+}
+
+const BUDGET: Budget = { slice: 5_000, slices: 5, maxSlices: 40, ms: 500, maxMs: 3_000 };
+
+/**
+ * Searches a keyspace for locks, round after round: a small one as a whole with every refresh, a large one slice by slice.
+ * Names that turned out to be no locks are not asked about in the next round (see `PassedNames`).
+ */
+export class LockSearch {
+  private readonly budget: Budget;
+  private readonly clock: Clock;
+  private cursor?: string;
+  private seen?: DiscoveryCoverage;
+  private completeAt?: number;
+  private whole = false;
+
+  constructor(
+    private readonly run: RunLocks,
+    { budget, clock = systemClock }: { readonly budget?: Partial<Budget>; readonly clock?: Clock },
+  ) {
+    this.budget = { ...BUDGET, ...budget };
+    this.clock = clock;
+  }
+
+  /** What the present round has seen so far, and when the last one was complete; undefined before the first step. */
+  get coverage(): ScanCoverage | undefined {
+    const { seen, completeAt } = this;
+    return seen && { ...seen, ...(completeAt === undefined ? {} : { completeAt }) };
+  }
+
+  /** Whether the next step begins a new round and goes as far as it may. */
+  get isWhole(): boolean {
+    return this.whole;
+  }
+
+  again(): void {
+    this.whole = true;
+  }
+
+  /** Runs one step, and follows the names that it finds. A failure is added to `missing`. */
+  async step(tracker: Tracker, signal: AbortSignal, missing: Missing[]): Promise<void> {
+    const { whole, budget } = this;
+    const [slices, ms] = whole ? [budget.maxSlices, budget.maxMs] : [budget.slices, budget.ms];
+    const end = this.clock.now() + ms;
+    this.whole = false;
+    if (whole) this.cursor = undefined;
+    let denied: readonly Missing[] = [];
+    try {
+      for (let slice = 0; slice < slices && (slice === 0 || this.clock.now() < end); slice++) {
+        const begunAt = this.clock.now();
+        const found = await this.slice(tracker, signal);
+        for (const name of found.names) tracker.add(name);
+        this.cursor = found.cursor;
+        this.seen = found.coverage;
+        denied = found.missing;
+        if (found.cursor !== undefined) continue;
+        if (isComplete(found.coverage)) this.completeAt = begunAt;
+        tracker.passed.age();
+        break;
+      }
+      missing.push(...denied);
+    } catch (error) {
+      this.whole ||= whole;
+      if (signal.aborted) throw error;
+      const why = isFailure(error) ? error.what : verbatim(errorMessage(error));
+      missing.push({ what: text("Locks that have not been found yet"), why });
+    }
+  }
+
+  private slice(tracker: Tracker, signal: AbortSignal): Promise<Discovery> {
+    return this.run(signal, (source, inner) => {
+      const { patterns, conventions } = source.settings;
+      const globs = [...patterns, ...conventions.map(({ pattern }) => pattern)];
+      return source.discover(this.request([], scanFilter(globs, tracker), this.cursor), inner);
+    });
+  }
+
+  /** Finds what matches one of these patterns, as far as the budget goes. Returns the last step, if one was needed. */
+  async matching(
+    patterns: readonly string[],
+    signal: AbortSignal,
+    found: (lock: LockName) => void,
+  ): Promise<Discovery | undefined> {
+    let last: Discovery | undefined;
+    let names = 0;
+    for (let slice = 0; patterns.length && slice < this.budget.maxSlices && names < MAX_LOCKS; slice++) {
+      const { cursor } = last ?? {};
+      last = await this.run(signal, async (source, inner) => {
+        // A name without wildcards is read directly, and has to be searched for only in other databases.
+        const globs = source.database === undefined ? patterns.filter(isGlob) : patterns;
+        return globs.length ? source.discover(this.request(globs, scanFilter(globs), cursor), inner) : undefined;
+      });
+      for (const lock of last?.names ?? []) found(lock);
+      names += last?.names.length ?? 0;
+      if (last?.cursor === undefined) break;
+    }
+    return last;
+  }
+
+  private request(
+    patterns: readonly string[],
+    filter: DiscoverRequest["filter"],
+    cursor: string | undefined,
+  ): DiscoverRequest {
+    return { patterns, filter, budget: this.budget.slice, ...(cursor === undefined ? {} : { cursor }) };
+  }
+}

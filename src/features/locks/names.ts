@@ -1,0 +1,31 @@
+/** What the name of a key or znode suggests. Names are binary text. */
+
+/** The header of a string that Java has serialized, as Spring writes keys by default. */
+const JAVA_STRING = /^\xac\xed..t../s;
+
+/** The words of a name in lower case: `app:orderLock-7` has app, order and lock. */
+const splitWords = (name: string): readonly string[] =>
+  name
+    .replace(JAVA_STRING, "")
+    .replace(/([a-z])([A-Z])/g, "$1 $2")
+    .toLowerCase()
+    .split(/[^a-z]+/);
+
+const hasWord = (name: string, words: RegExp): boolean => splitWords(name).some((word) => words.test(word));
+
+const LOCK = /^(?:locks?|mutex(?:es)?|redlock)$/;
+const LEASE = /^(?:lease|leader)$/;
+const ELECTION = /^(?:leaders?|leadership|elect|elections?|master|primary|singleton)$/;
+/** Keys with these words are about locks, but are none: `stats:lock:acquired`, `lock:timeout`. */
+const ABOUT_LOCKS =
+  /^(?:count|counter|stats|total|metrics?|attempts|failures|retries|timeout|ttl|config|settings?|enabled|version|seq|sequence|fence|fencing|epoch)$/;
+
+/** Whether a name has a word for a lock or a lease. `block`, `clock` and `locked` are none. */
+export const suggestsLock = (name: string): boolean => hasWord(name, LOCK) || hasWord(name, LEASE);
+
+/** Whether the name alone makes a string a lock, whatever its value is. */
+export const isLockName = (name: string): boolean =>
+  /lock|mutex/i.test(name) && hasWord(name, LOCK) && !hasWord(name, ABOUT_LOCKS);
+
+/** Whether the holder is meant to keep the lock for as long as it runs. */
+export const suggestsElection = (name: string): boolean => hasWord(name, ELECTION);
