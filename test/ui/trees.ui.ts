@@ -87,7 +87,7 @@ describe("the trees in the workbench", () => {
     const topic = "ages.trees-ui";
     const view = await workbench.view("Kafka", { alone: true });
     try {
-      await view.collapse("local", "Topics");
+      await view.expand("local", "Topics");
       await tools.createTopics({ topic, numPartitions: 1 });
       const old = { key: "old", value: "a", timestamp: `${Date.now() - 7_200_000}` };
       await tools.produce(topic, [old, { key: "new", value: "b" }]);
