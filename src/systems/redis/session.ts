@@ -1,4 +1,4 @@
-import { root, toParentAddress } from "../../core/address";
+import { type Address, root, toParentAddress } from "../../core/address";
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
 import { count, text } from "../../core/text";
 import { readPiece } from "../kit/document-part";
@@ -38,6 +38,10 @@ export async function openSession(connection: Connection, context: SessionContex
   const decoder = context.decoder?.();
   const locks = new RedisLocks(connection, context, decoder);
   const { access } = connection.profile;
+  const entries = new RedisEntries(opened, reads, access, decoder);
+  /** A read from a replica leaves the primary's idle time as it is. */
+  const beforeOpening = (address: Address, signal: AbortSignal) =>
+    reads instanceof ReplicaReads ? undefined : locks.beforeOpening(opened, address, signal);
   const documents = new KeyDocuments(opened, reads, access, decoder);
 
   const session = {
@@ -46,7 +50,12 @@ export async function openSession(connection: Connection, context: SessionContex
     lag,
     locks,
     edits: redisEdits(tree, decoder),
-    entries: new RedisEntries(opened, reads, access, decoder),
+    entries: {
+      async read(address, request, signal) {
+        await beforeOpening(address, signal);
+        return entries.read(address, request, signal);
+      },
+    },
     usage: new RedisUsage(opened, reads, () => tree.delimiter()),
     children: (...request) => tree.children(...request),
     find(address, signal) {
@@ -61,7 +70,10 @@ export async function openSession(connection: Connection, context: SessionContex
     describe: (...request) => tree.describe(...request),
     suggest: (...request) => tree.suggest(...request),
     check: (signal) => tree.check(signal),
-    read: (address, range, signal) => documents.read(address, range, signal),
+    async read(address, range, signal) {
+      await beforeOpening(address, signal);
+      return documents.read(address, range, signal);
+    },
     rights: (signal) => tryCommands(opened.node, opened.home, signal),
     servers: async (signal) => clusterServers(connection.values, await opened.deployment.nodes(signal)),
     async close() {

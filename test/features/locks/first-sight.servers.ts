@@ -123,6 +123,18 @@ describe("locks in a window that was opened after the trouble began", () => {
     assertHeldFor(kept?.heldForMs, 19 * MINUTE);
   });
 
+  it("keep their hold time if the user has opened the key first, but not for the next holder", async () => {
+    for (const name of ["lock:opened", "lock:replaced"]) await leave(2, name, randomUUID(), HOUR, 19 * MINUTE);
+    const { read } = await open();
+    for (const name of ["lock:opened", "lock:replaced", "lock:opened"])
+      await observers[0]?.read(child(TOP, "2", name), { offset: 0, length: 1_000 }, NEVER);
+    await client.set("lock:replaced", randomUUID(), "PX", 2 * HOUR);
+    const [opened, replaced] = (await read()).locks;
+    assert.equal(opened?.name, "lock:opened");
+    assertHeldFor(opened?.heldForMs, 19 * MINUTE);
+    assertHeldFor(replaced?.heldForMs, 0);
+  });
+
   it("get their warning after the configured time, or never", async () => {
     await leave(0, "lock:a", randomUUID(), HOUR, 2 * MINUTE);
     let seconds = 300;

@@ -3,7 +3,7 @@ import { isFailure } from "../../../core/failure";
 import { aboutKey, type Command, fullName } from "../allowed";
 import type { Outcome } from "../client/client";
 import type { KeyCommand } from "../client/deployment";
-import { isRefusal, type Permissions } from "../client/refusals";
+import { isRefusal, Permissions } from "../client/refusals";
 import { numberIn, type Reply } from "../client/replies";
 
 /** Sends commands about keys together, and returns an outcome for each. Rejects if the server cannot be reached. */
@@ -11,8 +11,10 @@ export type Batch = (commands: readonly KeyCommand[]) => Promise<readonly Outcom
 
 /** The server counts idle time in whole seconds, so it can report up to this much more than has passed. */
 const RESOLUTION_MS = 1_000;
-/** How long an idle time waits for the sample that follows its scan. */
+/** How long the idle time of a key without a known expiry waits for its sample. Others wait until the key expires. */
 const MAX_AGE_MS = 60_000;
+/** Idle times that wait for a sample, in one database. It is the max number of locks that are followed. */
+const MAX_KEYS = 20_000;
 /** Two expiry times that differ by more than this belong to different writes. Slow responses explain less. */
 const MAX_DRIFT_MS = 2_000;
 /** The values for which Redis before 8 has one object that all keys share, and with it one idle time. */
@@ -34,27 +36,34 @@ interface IdleTime {
 export class IdleTimes {
   /** by key, one character for each byte */
   private readonly times = new Map<string, IdleTime>();
-
-  /** @param isReported false if the server counts uses (LFU) and has no idle times */
-  constructor(
-    private readonly isReported: boolean,
-    private readonly permissions: Permissions,
-  ) {}
+  private readonly permissions = new Permissions();
+  /** false while the server counts uses (LFU) and has no idle times */
+  isReported = true;
 
   /** Reads the idle times of those keys that have none yet. */
   async read(keys: readonly { readonly name: Buffer; readonly ttl?: number | null }[], batch: Batch): Promise<void> {
     if (!this.isReported) return;
-    const unread = keys.filter(({ name }) => !this.find(name));
+    const unread = keys.filter(({ name, ttl }) => {
+      const known = this.find(name);
+      return !known || (ttl !== undefined && !hasExpiry(known, ttl));
+    });
     const readAt = Date.now();
     const seconds = await this.ask(["OBJECT", "IDLETIME"], unread, batch);
     // The response bounds the moment of the reading from above, which keeps the idle time a lower bound.
     const now = Date.now();
     for (const [index, { name, ttl }] of unread.entries()) {
       const idle = seconds[index];
-      if (idle === undefined) continue;
+      if (idle === undefined || this.times.size >= MAX_KEYS) continue;
       const since = now - Math.max(0, idle * 1_000 - RESOLUTION_MS);
       this.times.set(name.toString("latin1"), { since, readAt, end: typeof ttl === "number" ? readAt + ttl : ttl });
     }
+  }
+
+  /** Reads the idle time of a key that the user is about to open, if it expires. Only then can a later sample rely on it. */
+  async readBeforeOpening(name: Buffer, batch: Batch): Promise<void> {
+    if (!this.isReported) return;
+    const [ttl = -1] = await this.ask(["PTTL"], [{ name }], batch);
+    if (ttl >= 0) await this.read([{ name, ttl }], batch);
   }
 
   forget(name: Buffer): void {
@@ -69,9 +78,9 @@ export class IdleTimes {
     const found = sampled.flatMap(({ name, entry }) => {
       const time = this.find(name);
       this.forget(name);
-      return time && isSameWrite(time, entry) ? [{ name, entry, since: time.since }] : [];
+      return time && "length" in entry && hasExpiry(time, entry.ttl) ? [{ name, entry, since: time.since }] : [];
     });
-    for (const [name, { readAt }] of this.times) if (Date.now() - readAt > MAX_AGE_MS) this.times.delete(name);
+    for (const [name, time] of this.times) if (isOutdated(time)) this.times.delete(name);
     const ages = new Map(found.map(({ entry, since }): [Entry, EntryAge] => [entry, { since, by: "idle" }]));
     const integers = found.filter(({ entry }) => mayBeShared(entry));
     const references = await this.ask(["OBJECT", "REFCOUNT"], integers, batch);
@@ -85,7 +94,7 @@ export class IdleTimes {
 
   private find(name: Buffer): IdleTime | undefined {
     const time = this.times.get(name.toString("latin1"));
-    return time && Date.now() - time.readAt <= MAX_AGE_MS ? time : undefined;
+    return time && !isOutdated(time) ? time : undefined;
   }
 
   /** One number for each key; undefined if the key is gone or the command is refused. */
@@ -111,12 +120,12 @@ export class IdleTimes {
   }
 }
 
-function isSameWrite({ end }: IdleTime, entry: Entry): boolean {
-  if (!("length" in entry)) return false;
+const isOutdated = ({ readAt, end }: IdleTime): boolean => Date.now() > (end ?? readAt + MAX_AGE_MS);
+
+/** Whether a key with this time to live is still the one whose idle time was read. */
+function hasExpiry({ end }: IdleTime, ttl: number | null): boolean {
   if (end === undefined) return true;
-  return end === null || entry.ttl === null
-    ? end === entry.ttl
-    : Math.abs(Date.now() + entry.ttl - end) <= MAX_DRIFT_MS;
+  return end === null || ttl === null ? end === ttl : Math.abs(Date.now() + ttl - end) <= MAX_DRIFT_MS;
 }
 
 const mayBeShared = (entry: Entry): boolean =>

@@ -23,7 +23,8 @@ const MAX_REST_MS = 30_000;
 /** A connected master, with what is remembered about it. */
 interface Open extends OpenServers {
   /** by database */
-  readonly databases: Map<number, { readonly reader: EntryReader; readonly idleTimes: IdleTimes }>;
+  readonly readers: Map<number, EntryReader>;
+  readonly idleTimes: Map<number, IdleTimes>;
   readonly role: Role;
   /** by node: what was refused during a scan */
   readonly denied: Map<string, ScanRefusals>;
@@ -45,6 +46,8 @@ export class LockMaster {
   private readonly opening = new SharedTask<Open>();
   private resting: { readonly until: number; readonly failure: Failure } | undefined;
   private closed = false;
+  /** by database; they outlast a connection, since they cannot be read a second time */
+  private readonly idleTimes = new Map<number, IdleTimes>();
 
   /** @param id `host:port`, as shown to the user */
   constructor(
@@ -99,7 +102,7 @@ export class LockMaster {
       db,
       database: db === home ? undefined : `${db}`,
       size: sizes && (sizes.get(db)?.keys ?? 0),
-      idleTimes: openDatabase(open, db).idleTimes,
+      idleTimes: findIdleTimes(open, db),
       noTouch,
       denied,
     }));
@@ -125,6 +128,12 @@ export class LockMaster {
     }
   }
 
+  /** @param opened the connection that is about to read the key, which need not be this master's own */
+  keepIdleTime(opened: Opened, db: number, key: Buffer, signal: AbortSignal): Promise<void> {
+    const idleTimes = findIdleTimes({ opened, idleTimes: this.idleTimes }, db);
+    return idleTimes.readBeforeOpening(key, (commands) => opened.deployment.batch(db, commands, signal));
+  }
+
   close(): void {
     this.closed = true;
     this.forget();
@@ -141,7 +150,15 @@ export class LockMaster {
       if (role.replica) throw replicaFailure(this.id);
       const connected = await countClients(opened, signal);
       const permissions = new Permissions();
-      const open = { opened, role, databases: new Map(), permissions, denied: new Map(), connected };
+      const open = {
+        opened,
+        role,
+        readers: new Map(),
+        idleTimes: this.idleTimes,
+        permissions,
+        denied: new Map(),
+        connected,
+      };
       if (this.closed) opened.deployment.close();
       else this.open = open;
       return open;
@@ -208,11 +225,10 @@ async function readKeyspace(
   return info === undefined || isFailure(info) ? undefined : parseKeyspace(info);
 }
 
-function openDatabase({ opened, permissions, databases }: Open, db: number) {
-  return getOrCreate(databases, db, () => {
-    const idleTimes = new IdleTimes(!opened.countsUses, permissions);
-    return { idleTimes, reader: new EntryReader(opened.deployment.mode === "cluster", idleTimes) };
-  });
+function findIdleTimes({ opened, idleTimes }: Pick<Open, "opened" | "idleTimes">, db: number): IdleTimes {
+  const found = getOrCreate(idleTimes, db, () => new IdleTimes());
+  found.isReported = !opened.countsUses;
+  return found;
 }
 
 /** The entries in the order of `wants`, and the ages of those that were read for the first time. */
@@ -224,7 +240,8 @@ async function readEntries(
   const { deployment, home } = open.opened;
   const ages = new Map<Entry, EntryAge>();
   const read = async (db: number, some: readonly WantedEntry[]): Promise<readonly Entry[]> => {
-    const { reader, idleTimes } = openDatabase(open, db);
+    const idleTimes = findIdleTimes(open, db);
+    const reader = getOrCreate(open.readers, db, () => new EntryReader(deployment.mode === "cluster", idleTimes));
     const batch: Batch = (commands) => deployment.batch(db, commands, signal);
     const entries = await reader.read(some, batch);
     if (idleTimes.isEmpty) return entries;

@@ -17,6 +17,7 @@ import type { Access, Connection, SessionContext, Values } from "../../../core/c
 import { decodedLine } from "../../../core/decoded-json";
 import { Failure, hasCode, isFailure, isOutcomeUnknown, orFailure } from "../../../core/failure";
 import { readLockSettings } from "../../../core/lock-settings";
+import { globber } from "../../../core/matcher";
 import { count, text } from "../../../core/text";
 import { isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
@@ -24,6 +25,7 @@ import { allowLooking } from "../allowed";
 import { type Opened, openDeployment, withMaster } from "../client/connect";
 import { databaseIn, serverIn } from "../client/servers";
 import { allowLockChanges } from "../edits/permit";
+import { parseTarget } from "../tree/target";
 import { extendAt, type Result, releaseAt, SCRIPTS } from "./changes";
 import { discoverNames, MAX_DATABASES } from "./discovery";
 import { wantedEntry } from "./entry-reader";
@@ -106,6 +108,21 @@ export class RedisLocks implements LockSource {
   listen(lock: LockName, listener: (notice: Notice) => void, signal: AbortSignal): Promise<readonly Notice["what"][]> {
     const context = ownContext(this.context, () => {});
     return listenAt(this.targets, context, { lock, listener }, signal);
+  }
+
+  /**
+   * Keeps the idle time of a key that may be a lock and is about to be opened. Reading it would otherwise make a
+   * forgotten lock look new.
+   */
+  async beforeOpening(opened: Opened, address: Address, signal: AbortSignal): Promise<void> {
+    const target = parseTarget(address);
+    const own = this.lockMasters[this.masters.findIndex(({ isOwn }) => isOwn)];
+    if (opened.noTouch || !own || target?.kind !== "key") return;
+    const { db, key } = target;
+    const isListed = this.settings.patterns.some((pattern) => globber(Buffer.from(pattern))(key));
+    // The read that follows reports a failure.
+    if (isListed || /lock|mutex|lease/i.test(key.toString("latin1")))
+      await own.keepIdleTime(opened, db, key, signal).catch(orFailure(signal));
   }
 
   address(name: Uint8Array, database = this.database): Address {
