@@ -61,7 +61,7 @@ export const casLock: Convention = {
 };
 
 /** Part of a random token or a precise time. A value without one, such as `1` or a host name, recurs in later holds. */
-const UNIQUE = /[0-9a-f]{8}|(?=[A-Za-z+/]{0,15}\d)[A-Za-z0-9+/]{16}|\d\d:\d\d:\d\d/i;
+const UNIQUE = /[0-9a-fA-F]{8}|\d\d:\d\d:\d\d|^(?=.*[A-Z].*[A-Z])(?=.*[a-z].*[a-z])[\w+/=-]{10,64}$|[A-Za-z0-9]{20}/;
 
 const TIME = String.raw`\d{13}|\d{10}(?:\.\d+)?|\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d)`;
 const ONLY_TIME = new RegExp(`^"?(${TIME})"?$`);
