@@ -69,6 +69,8 @@ describe("searching in the workbench", () => {
     assert.match(said, /^Newest 200 results · Scanned \d+ of 900 offsets\s*Load More$/);
     assert.deepEqual(await headers(), ["Time", "Partition", "Offset", "Key", "Value"]);
     assert.equal((await view.find(["shop", "Topics", TOPIC])).expanded, false);
+    await workbench.page.keyboard.press("Control+c");
+    await workbench.clipboard(TOPIC);
     await workbench.picture("search");
   });
 

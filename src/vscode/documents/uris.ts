@@ -56,6 +56,8 @@ export async function openDocument(uri: Uri, options: TextDocumentShowOptions = 
 
 export const SHOW_ENTRIES = "clusterObserver.showEntries";
 export const SHOW_SEARCH = "clusterObserver.search";
+/** The second argument of a command that opens a panel without taking the focus. */
+export const PRESERVE_FOCUS = "preserveFocus";
 
 /** Opens what a click on a readable row opens. */
 export async function openRow({ address, opensEntries }: Pick<Node, "address" | "opensEntries">): Promise<void> {

@@ -17,7 +17,7 @@ import {
   type WatchWords,
 } from "../commands/command";
 import { askLocation } from "../commands/go-to";
-import { addressOfUri } from "../documents/uris";
+import { addressOfUri, PRESERVE_FOCUS } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone } from "../notifications";
@@ -64,10 +64,11 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
         ),
       { title: localize(pickTitle), none: localize(noConnection) },
     );
-  const open = (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target | Uri) => {
-    const address = givenAddress(target) ?? (await pick(system));
-    if (address) panels.show(address, wanted ? await wanted(address) : options.whole);
-  };
+  const open =
+    (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target | Uri, focus?: unknown) => {
+      const address = givenAddress(target) ?? (await pick(system));
+      if (address) panels.show(address, wanted ? await wanted(address) : options.whole, focus === PRESERVE_FOCUS);
+    };
   context.addCommands({ [show]: open(), [showRow]: open(options.wanted) });
   for (const { id: command, system } of listViewCommands(feature, systems)) {
     // The icon gets the selected row, which may be one that does not offer the feature.

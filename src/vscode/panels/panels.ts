@@ -36,7 +36,7 @@ export class Panels<S> implements Disposable {
   ) {}
 
   /** Opens the panel of a connection, or brings it to the front. */
-  show(connection: Address, wanted: InitialChoices = {}): void {
+  show(connection: Address, wanted: InitialChoices = {}, preserveFocus = false): void {
     const { perAddress, perProfile } = this.kind;
     const root = {
       profile: connection.profile,
@@ -45,15 +45,20 @@ export class Panels<S> implements Disposable {
     };
     const known = this.open.get(formatAddress(root));
     if (known) {
-      known.show(wanted);
+      known.show(wanted, preserveFocus);
       return;
     }
     const options = { enableScripts: true, localResourceRoots: resourceRoots(this.context.extension.extensionUri) };
     const title = this.title(root, wanted);
     const dormant = this.dormantTabs(this.subject(root));
-    const webview = window.createWebviewPanel(this.viewType, title, ViewColumn.Active, options);
+    const webview = window.createWebviewPanel(
+      this.viewType,
+      title,
+      { viewColumn: ViewColumn.Active, preserveFocus },
+      options,
+    );
     if (dormant.length === 1) void window.tabGroups.close(dormant, true);
-    this.take(webview, root).show(wanted);
+    this.take(webview, root).show(wanted, preserveFocus);
   }
 
   /** After a reload, VS Code restores a hidden tab only when it is clicked, and offers no other way to reveal it. */
@@ -204,8 +209,8 @@ class Panel<S> implements Disposable {
     return this.webviewPanel.active;
   }
 
-  show(wanted: InitialChoices): void {
-    this.webviewPanel.reveal();
+  show(wanted: InitialChoices, preserveFocus = false): void {
+    this.webviewPanel.reveal(undefined, preserveFocus);
     this.conversation.show(wanted);
   }
 

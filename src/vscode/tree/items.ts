@@ -6,7 +6,7 @@ import type { Fact, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, isFailure } from "../../core/failure";
 import { count, text } from "../../core/text";
 import type { Sessions } from "../../observer/sessions";
-import { SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
+import { PRESERVE_FOCUS, SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
 import { localize, localizeAll } from "../localize";
 import {
   addressOfRow,
@@ -111,7 +111,9 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
   if (node.opensSearch || (node.readable && !node.expandable)) {
     // Only for `vscode.open` does VS Code distinguish click, Space, Enter and double click; options would override that.
     const command = node.opensSearch ? SHOW_SEARCH : node.opensEntries ? SHOW_ENTRIES : "vscode.open";
-    item.command = { command, title: l10n.t("Open"), arguments: [toUri(node.address)] };
+    // The focus stays in the tree, so that keys such as Ctrl+C still apply to the clicked row.
+    const options = node.opensSearch ? [PRESERVE_FOCUS] : [];
+    item.command = { command, title: l10n.t("Open"), arguments: [toUri(node.address), ...options] };
   }
   const role = node.role ? localize(node.role) : "";
   item.accessibilityInformation = { label: [role, label, item.description].filter(Boolean).join(", ") };
