@@ -53,9 +53,9 @@ describe("Redis streams, reports and channels in the workbench", () => {
 
   it("opens Consumer Lag from the view's title without a question", async () => {
     await view.press("Consumer Lag");
-    await panel.has("0/capped/mailers", "DATA LOSS");
-    await panel.has("0/jobs/audit", "STOPPED");
-    await panel.open("0/jobs/mailers");
+    await panel.has("mailers (capped)", "DATA LOSS");
+    await panel.has("audit (jobs)", "STOPPED");
+    await panel.open("mailers (jobs)");
     await panel.details.getByText("worker-1").waitFor({ state: "attached" });
     assert.match((await panel.details.textContent()) ?? "", /Undelivered\s*160\s*Pending\s*40/);
     await workbench.picture("streams");
@@ -65,8 +65,8 @@ describe("Redis streams, reports and channels in the workbench", () => {
     await view.expand("mine", "db0");
     assert.ok(!(await view.entries("mine", "db0", "visitors")).includes("Consumer Lag"));
     await view.menu(["mine", "db0", "capped"], "Consumer Lag");
-    await panel.shows("one stream", (rows) => rows.map(({ group }) => group).join() === "0/capped/mailers");
-    await panel.open("0/capped/mailers");
+    await panel.shows("one stream", (rows) => rows.map(({ group }) => group).join() === "mailers (capped)");
+    await panel.open("mailers (capped)");
     await workbench.picture("streams");
   });
 
