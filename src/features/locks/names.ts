@@ -13,7 +13,8 @@ const splitWords = (name: string): readonly string[] =>
 
 const hasWord = (name: string, words: RegExp): boolean => splitWords(name).some((word) => words.test(word));
 
-const LOCK = /^(?:locks?|mutex(?:es)?|redlock)$/;
+/** Also compounds such as `tasklock`, but no other words that end alike. */
+const LOCK = /(?:(?<![bcfl]|un|dead|grid|wed|air|pad|war|hem|sher|inter)|^(?:job|db|sync))locks?$|mutex(?:es)?$/;
 const LEASE = /^(?:lease|leader)$/;
 const ELECTION = /^(?:leaders?|leadership|elect|elections?|master|primary|singleton)$/;
 /** Keys with these words are about locks, but are none: `stats:lock:acquired`, `lock:timeout`. */

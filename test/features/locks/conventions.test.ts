@@ -46,6 +46,7 @@ describe("the conventions", () => {
     ["a lock that is switched off", "door:lock", string("false", null)],
     ["a counter of locks", "stats:lock:acquired", string("41", null)],
     ["a word that contains lock", "block:7", string("1")],
+    ["a word that ends in lock", "db:deadlock", string("1")],
     ["a board of scores", "leaderboard", string("Ada", null)],
     ["a list", "lock:x", list("1")],
     ["members of a cluster", "/members", children([["m_0000000001", "10.0.0.5:80", "0x1a"]])],

@@ -177,6 +177,7 @@ describe("locks in a window that was opened after the trouble began", () => {
       ["lock:empty", "", ""],
       ["lock:json", '{"host": "web 1"}', '{"host": "web 1"}'],
       ["orderLock", "1", "1"],
+      ["tasklock", "b:1;", "b:1;"],
       [java("lock:spring"), java("web-1"), "web-1"],
     ] as const;
     for (const [name, value] of stored) await leave(1, name, value, HOUR);
