@@ -177,6 +177,8 @@ export const LIMITS = {
   maxStallTimeoutInCommits: 3,
   /** How long a partition may have no owner between two steps of a rebalance. */
   settle: 30 * SECOND,
+  /** How long after its start a group that has lost its members again counts as restarting, not as a leftover. */
+  restart: MINUTE,
   /**
    * How long a transaction may stay open before it counts as forgotten: `transaction.timeout.ms` of Java's producer.
    */

@@ -27,9 +27,10 @@ export const verdictRank = (state: VerdictState): number => RANKS.get(state) ?? 
 
 /**
  * The position of a group in a list, worst first. A running consumer that is stalled, or worse, comes before all groups
- * without members, which are often leftovers.
+ * without members, which are often leftovers. One that is between two restarts comes right after it.
  */
-export function groupRank({ verdict, sample }: Pick<GroupLag, "verdict" | "sample">): number {
+export function groupRank({ verdict, sample, isRestarting }: GroupLag): number {
+  if (isRestarting && verdict.state === "STOPPED") return verdictRank("STALLED") + 1;
   const rank = verdictRank(verdict.state);
   const isLive = !isMemberless(sample.phase) && sample.members?.length !== 0;
   return isLive && rank <= verdictRank("STALLED") ? rank : rank + VERDICTS.length;
@@ -274,6 +275,7 @@ class JudgedPartition implements PartitionLag {
 }
 
 class JudgedGroup implements GroupLag {
+  readonly isRestarting: boolean;
   private points?: readonly TrendPoint[];
 
   constructor(
@@ -285,7 +287,9 @@ class JudgedGroup implements GroupLag {
     readonly rates: Rates,
     readonly timeLag: TimeLag | undefined,
     readonly leftLag: bigint | undefined,
-  ) {}
+  ) {
+    this.isRestarting = facts.owners === "none" && facts.takenAt - history.assignedAt < facts.limits.restart;
+  }
 
   get sample(): GroupSample {
     return this.facts.sample;

@@ -65,6 +65,8 @@ export interface GroupLag {
   readonly verdict: Verdict;
   /** `total`: the sum over the partitions whose lag is known, absent where there are none; `complete`: it is known for all */
   readonly lag: { readonly total?: bigint; readonly complete: boolean };
+  /** true: it has no members now, but was seen to start within the last minute, as in a crash loop */
+  readonly isRestarting?: boolean;
   /** the part of the total in topics that the group has left; absent if there is none */
   readonly leftLag?: bigint;
   /** of the partition that is furthest behind in time; like the rates, without the topics that the group has left */

@@ -152,6 +152,30 @@ describe("a partition that was stuck before anybody looked", () => {
   });
 });
 
+describe("a consumer in a crash loop", () => {
+  it("stays above the leftovers between its restarts, until it gives up", async () => {
+    const others = [group([partition([0, 9_000], "logs")], { ...EMPTY, id: "leftover" })];
+    const down = group([partition(STUCK, "orders", 0), partition(DONE, "orders", 1)], EMPTY);
+    const at = (s: number) => (s % 15 === 0 || s > 90 ? down : owned({ [`a${Math.floor(s / 15)}`]: [STUCK, DONE] }));
+    const { clock, look, snapshot, begin } = simulate({ at, others });
+    await begin();
+    look();
+    await clock.pass(30 * SECOND);
+    const first: string[] = [];
+    for (const seconds of [5, 5, 5, 5, 100]) {
+      await clock.pass(seconds * SECOND);
+      first.push(`${snapshot()?.groups[0]?.sample.id} ${snapshot()?.groups[0]?.verdict.state}`);
+    }
+    assert.deepEqual(first, [
+      "billing STALLED",
+      "billing STALLED",
+      "billing STOPPED",
+      "billing STALLED",
+      "leftover STOPPED",
+    ]);
+  });
+});
+
 describe("a consumer with a backlog", () => {
   const oneByOne = (s: number) => owned({ a: [backlog(s, 0, 30), backlog(s, 3, 4_000), backlog(s, 403, 4_000)] });
 
