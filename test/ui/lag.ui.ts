@@ -185,6 +185,17 @@ describe("consumer lag in the workbench", () => {
     await eventually("the row to say nothing", description, (said) => !said.includes("watched"));
   });
 
+  it("offers to allow editing where a profile is read-only", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await openFromPalette("second");
+    await panel.open("lag-ui-archive");
+    const row = panel.details.getByRole("row").filter({ hasText: "1,200" });
+    await row.click({ button: "right" });
+    await panel.frame.getByRole("menuitem", { name: "Reset Offset…" }).click();
+    const toast = await workbench.notification("The profile “second” is read-only.");
+    await toast.getByRole("button", { name: "Allow Editing…" }).waitFor();
+  });
+
   it("loads without a panel: for an expanded list, and for a stored watch", async () => {
     const group = ["local", "Consumer Groups", "lag-ui-archive"];
     await workbench.runCommand("View: Close All Editors");

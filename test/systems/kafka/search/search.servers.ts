@@ -80,6 +80,12 @@ describe("one record in a real cluster", () => {
     await tools.produce(COMPACTED, hay(7, 9_000));
     await eventually(async () => assert.deepEqual((await find(COMPACTED, { text: "hay 650" })).hits, []));
     await bothWays(COMPACTED, { text: NEEDLE }, ["0/0"]);
+    // A group whose commit lies in the gap gets the first record after it. The cleaner may still be widening the gap.
+    await eventually(async () => {
+      const next = await session.lag?.partitions?.nextRecord({ topic: COMPACTED, partition: 0, offset: 1n }, NEVER);
+      const { hits } = await find(COMPACTED, { text: "hay" }, { limit: 5_000 });
+      assert.equal(`0/${next?.offset}`, hits.at(-1));
+    });
   });
 
   it("is found behind an aborted transaction, and says itself that it was aborted", async () => {
