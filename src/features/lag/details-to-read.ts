@@ -123,8 +123,9 @@ function selectDetails(context: GroupContext, row: number, partition: PartitionS
   if (isLive && isOutsideLog(partition)) wantMembers(context, true);
   else if (isLive && (problem?.kind === "deleted" || history.rewinds.has(row))) wantMembers(context, false);
   if (!lag || problem || end === undefined) return;
-  const gap = knownAt(history.gap, row);
   const waited = takenAt - at(history.waitingSince, row);
+  if (waited === 0 && !context.isVisible && group.phase !== "unknown") return;
+  const gap = knownAt(history.gap, row);
   const isSilent = waited >= SOON * quietFor(gap, limits);
   if (isLive && (isSilent || group.phase === "unknown")) wantMembers(context, waited >= stuckTimeoutFor(gap, limits));
   if ((!context.isVisible && !isSilent) || group.leftTopics?.includes(partition.topic)) return;

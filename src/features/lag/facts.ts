@@ -1,6 +1,7 @@
 import type { GroupPhase, GroupSample, MemberSample, PartitionSample, Retention } from "../../core/contract/lag";
 import { count, duration, type Figure, type Text, text } from "../../core/text";
 import {
+  at,
   endTime,
   type GroupHistory,
   type KnownRecord,
@@ -54,14 +55,8 @@ export interface PartitionHistory {
   /** the first sample in which records waited after the current commit, and the end offset in that sample */
   readonly waitingSince: number;
   readonly endThen: bigint;
-  /** the sample before `waitingSince`; absent if the records were already waiting at first sight */
-  readonly waitingAfter?: number;
-  /** the sample after the rebalance that gave the partition to its consumer, if one was noticed */
-  readonly assignedAt?: number;
-  /** when the next record was written: by its timestamp, unless it was seen to arrive later */
-  readonly arrivedAt?: number;
-  /** true: an earlier sample was judged stuck at the current commit */
-  readonly wasStuck: boolean;
+  /** absent if the wait began with this sample, as it does in every sample of a busy partition */
+  readonly standstill?: Standstill;
   /** true: an earlier sample of the current trend was judged as falling behind */
   readonly wasGrowing: boolean;
   /** the first sample with the current commit, and with the previous one; set if commits were seen to advance */
@@ -80,6 +75,18 @@ export interface PartitionHistory {
   readonly course?: LagTrend;
   readonly timeLag?: TimeLag;
   readonly loss?: Loss;
+}
+
+/** What is known about a commit that has not moved since an earlier sample. */
+export interface Standstill {
+  /** the sample before `waitingSince`; absent if the records were already waiting at first sight */
+  readonly waitingAfter?: number;
+  /** the sample after the rebalance that gave the partition to its consumer, if one was noticed */
+  readonly assignedAt?: number;
+  /** when the next record was written: by its timestamp, unless it was seen to arrive later */
+  readonly arrivedAt?: number;
+  /** true: an earlier sample was judged stuck at the current commit */
+  readonly wasStuck: boolean;
 }
 
 /** A prediction of when retention deletes records that the group has not read. */
@@ -114,7 +121,8 @@ const EXACT_SHARE = 0.1;
 
 /** Whether records may have waited for much longer than `waited`, because nobody looked when they began to. */
 export function isLowerBound(facts: Facts): boolean {
-  const { waitingSince = 0, waitingAfter } = facts.seen ?? {};
+  const { waitingSince = 0, standstill } = facts.seen ?? {};
+  const waitingAfter = standstill?.waitingAfter;
   if (waitingAfter === undefined) return true;
   return waitingSince - waitingAfter > Math.max(EXACT_WITHIN, waited(facts) * EXACT_SHARE);
 }
@@ -251,8 +259,7 @@ export function buildPartitionHistory(
   retention: Retention | undefined,
 ): PartitionHistory {
   const { takenAt, limits } = group;
-  const moment = (array: Float64Array) => knownAt(array, row);
-  const zeroAt = moment(history.zeroAt);
+  const zeroAt = knownAt(history.zeroAt, row);
   const rewind = history.rewinds.get(row);
   const start = history.starts.get(row);
   const record = knownRecord(history, row, sample);
@@ -263,28 +270,43 @@ export function buildPartitionHistory(
   const next = record ?? (sample.queue?.oldestAt === undefined ? undefined : { timestamp: sample.queue.oldestAt });
   const timeLag = computeTimeLag(next, passedAt, takenAt);
   const writtenAt = record?.timestamp ?? passedAt;
-  const loss = predictLoss({ sample, takenAt, limits, retention, writtenAt, start, in: course?.in, out: course?.out });
-  const waitingSince = moment(history.waitingSince) ?? takenAt;
+  const loss =
+    (retention || start) &&
+    predictLoss({ sample, takenAt, limits, retention, writtenAt, start, in: course?.in, out: course?.out });
+  const waitingSince = knownAt(history.waitingSince, row) ?? takenAt;
   return {
-    watchedSince: moment(history.watchedSince) ?? takenAt,
+    watchedSince: knownAt(history.watchedSince, row) ?? takenAt,
     waitingSince,
-    waitingAfter: moment(history.waitingAfter),
-    assignedAt: findAssignment(history, row, group),
-    arrivedAt: record?.timestamp === undefined ? undefined : Math.max(record.timestamp, passedAt ?? 0),
-    wasStuck: (moment(history.stuckAt) ?? 0) >= waitingSince,
-    wasGrowing: (moment(history.growingAt) ?? 0) > since,
+    standstill: waitingSince < takenAt ? describeStandstill(history, row, group, record, passedAt) : undefined,
+    wasGrowing: at(history.growingAt, row) > since,
     endThen: history.endThen[row] ?? 0n,
-    committedSince: moment(history.committedSince),
-    committedBefore: moment(history.committedBefore),
+    committedSince: knownAt(history.committedSince, row),
+    committedBefore: knownAt(history.committedBefore, row),
     zeroAt,
-    gap: moment(history.gap),
-    drift: moment(history.drift),
+    gap: knownAt(history.gap, row),
+    drift: knownAt(history.drift, row),
     rewind,
     open: history.open.get(row),
     record,
     course,
     timeLag,
     loss,
+  };
+}
+
+/** @param passedAt when the next offset was the end of the log, if that was observed */
+function describeStandstill(
+  history: GroupHistory,
+  row: number,
+  group: GroupFacts,
+  record: KnownRecord | undefined,
+  passedAt: number | undefined,
+): Standstill {
+  return {
+    waitingAfter: knownAt(history.waitingAfter, row),
+    assignedAt: findAssignment(history, row, group),
+    arrivedAt: record?.timestamp === undefined ? undefined : Math.max(record.timestamp, passedAt ?? 0),
+    wasStuck: at(history.stuckAt, row) >= at(history.waitingSince, row),
   };
 }
 

@@ -106,13 +106,14 @@ function judgePartition(
   retentions: ReadonlyMap<string, Retention>,
   progress: MemberProgress,
 ): JudgedPartition {
-  if (group.leftTopics.has(sample.topic)) return new JudgedPartition({ group, sample }, LEFT, rates, history, row);
+  if (group.sample.leftTopics && LEFT.holds({ group, sample }))
+    return new JudgedPartition({ group, sample }, LEFT, rates, history, row);
   if (isIdle(group.sample, sample)) return new JudgedPartition({ group, sample }, AT_END, rates, history, row);
   const seen =
     sample.lag === undefined || sample.problem
       ? undefined
       : buildPartitionHistory(history, row, sample, group, retentions.get(sample.topic));
-  const facts = { group, sample, seen, elsewhere: seen && progress.elsewhere(row, sample) };
+  const facts = { group, sample, seen, elsewhere: seen?.standstill && progress.elsewhere(row, sample) };
   const rule = ruleFor(facts);
   // These two verdicts are remembered, so that they do not flicker with the evidence of single samples.
   if (rule === STUCK) history.stuckAt[row] = group.takenAt;

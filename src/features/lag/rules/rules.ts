@@ -136,7 +136,8 @@ const RULES_OF_STREAMS: readonly Rule[] = [TRIMMED, PROBLEM, ...STREAM_RULES];
 export function ruleFor(facts: Facts): Rule {
   const { queue } = facts.sample;
   const rules = queue?.stream ? RULES_OF_STREAMS : queue ? RULES_OF_QUEUES : RULES;
-  return rules.find((rule) => rule.holds(facts)) ?? moving.NOT_FALLING;
+  for (const rule of rules) if (rule.holds(facts)) return rule;
+  return moving.NOT_FALLING;
 }
 
 /** The verdicts that get no warning of a loss, since the group has read nearly everything. */

@@ -140,11 +140,13 @@ export const STUCK: Rule = {
   holds: (facts) => {
     const { group, seen, elsewhere } = facts;
     const { takenAt, limits } = group;
-    if (seen?.wasStuck) return true;
-    if (!seen || !elsewhere?.caughtUp || elsewhere.isBusy || group.sample.phase !== "stable") return false;
-    if (takenAt - (seen.assignedAt ?? 0) < stuckTimeout(facts)) return false;
+    if (!seen?.standstill) return false;
+    const { wasStuck, assignedAt = 0, arrivedAt } = seen.standstill;
+    if (wasStuck) return true;
+    if (!elsewhere?.caughtUp || elsewhere.isBusy || group.sample.phase !== "stable") return false;
+    if (takenAt - assignedAt < stuckTimeout(facts)) return false;
     if (seen.record?.mayBeAborted || isBehindTransaction(facts)) return false;
-    return seen.arrivedAt !== undefined && takenAt - seen.arrivedAt > limits.stallTimeout;
+    return arrivedAt !== undefined && takenAt - arrivedAt > limits.stallTimeout;
   },
   rule: (facts) => {
     const figures = [duration(facts.group.limits.stallTimeout), duration(quiet(facts))] as const;
