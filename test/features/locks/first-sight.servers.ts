@@ -10,7 +10,7 @@ import { createObserver, type Observer } from "../../../src/observer/observer";
 import { apiLocks } from "../../../src/observer/operations/locks";
 import { redis } from "../../../src/systems/redis/system";
 import { testHost } from "../../observer/test-host";
-import { NEVER } from "../../support/session";
+import { NEVER, say } from "../../support/session";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 
 const MINUTE = 60_000;
@@ -253,5 +253,10 @@ describe("locks in a window that was opened after the trouble began", () => {
     assert.deepEqual(redis.goTo[0]?.parse("checkout:stats", TOP, { url }), address);
     const suggested = await observers[0]?.suggest(TOP, "goToKey", "checkout:s", NEVER);
     assert.deepEqual(suggested, [{ label: "checkout:stats", address }]);
+    const page = await observers[0]?.children(TOP, { limit: 10 }, NEVER);
+    assert.deepEqual(
+      page?.nodes.filter(({ displayDetail }) => displayDetail?.map(say).includes("default")).map(({ label }) => label),
+      ["db2"],
+    );
   });
 });

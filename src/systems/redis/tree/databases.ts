@@ -100,8 +100,9 @@ export function databaseNode(root: Address, db: number, home: number, keys: KeyC
     address: child(root, `${db}`),
     kind: "redis.database",
     label: `db${db}`,
+    detail: [countText(keys)],
     // Database 0 is what every client uses unless told otherwise, so it needs no mark.
-    detail: [countText(keys), ...(db === home && home > 0 ? [text("default")] : [])],
+    ...(db === home && home > 0 ? { displayDetail: [countText(keys), text("default")] } : {}),
     icon: "database",
     ...(keys.keys === 0 ? { tone: "muted" as const } : {}),
     expandable: true,
