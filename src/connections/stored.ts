@@ -38,7 +38,7 @@ export const EXPANDED_VIEWS_KEY = "expandedViews";
 /** In `globalState`: a `StoredHold[]`. It is a cache: without it, locks only show a shorter hold time. */
 export const LOCK_HOLDS_KEY = "lockHolds";
 
-/** The digest of a lock's connection, name and value; then since when it is held and when it expires, in milliseconds since 1970. */
+/** The digest of a lock's database, name and value; then since when it is held and when it expires, in milliseconds since 1970. */
 export type StoredHold = readonly [digest: string, since: number, end: number];
 
 /** In `globalState`: a `StoredFavorite[]`. */

@@ -75,7 +75,7 @@ describe("lists", () => {
     await view.action(["mine", LABEL, "app:", "user:"], "Refresh");
     const counts = async () =>
       Promise.all([["user:"], ["app:"], [LABEL]].map(async (path) => (await view.find(path)).description));
-    await eventually("the new numbers", counts, (said) => said.join() === "4 keys,5 keys,7 keys");
+    await eventually("the new numbers", counts, (said) => said.join() === "4 keys,5 keys,7 keys · default");
   });
 
   it("copy the value of a row: as text, or as Base64 where it is none", async () => {

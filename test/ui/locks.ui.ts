@@ -198,9 +198,7 @@ describe("locks in the workbench", () => {
     );
     // The watch must have seen the lock held. A longer time to live in the panel shows that a new sample has arrived.
     await holders.renewAtShop("shop:lock:newsletter");
-    await panel.shows("the new time to live", (rows) =>
-      rows.some(({ lock, cells }) => lock === "shop:lock:newsletter" && /^(2 h|1 h 5\d min)/.test(cells[3] ?? "")),
-    );
+    await panel.says(/expires in (2 h|1 h 5\d min)/);
     await holders.releaseAtShop("shop:lock:newsletter");
     await workbench.notification("shop:lock:newsletter is now free.");
     await workbench.dismiss("shop:lock:newsletter is now free.", "Stop Watching");

@@ -1,18 +1,23 @@
 /** One hold of a lock that expires. The same holder with the same expiry has neither released nor renewed it. */
 export interface ExpiringHold {
-  /** of the lock's row */
-  readonly id: string;
+  /** its database and name, which are the same through every connection to its server */
+  readonly key: string;
   readonly token: string;
   /** when it expires, in milliseconds since 1970 */
   readonly end: number;
 }
 
+export interface RememberedHold extends ExpiringHold {
+  /** since when it is known to be unchanged, in milliseconds since 1970 */
+  readonly since: number;
+}
+
 /**
  * Keeps the start of holds beyond the life of a monitor. Reading a lock resets its idle time, so a forgotten lock would
- * otherwise look new after a reload and in a second window.
+ * otherwise look new after a reload, in a second window and through a second profile.
  */
 export interface HoldMemory {
   /** Since when the hold is known to be unchanged, in milliseconds since 1970. */
   recall(hold: ExpiringHold): number | undefined;
-  remember(holds: readonly (ExpiringHold & { readonly since: number })[]): void;
+  remember(holds: readonly RememberedHold[]): void;
 }

@@ -38,7 +38,9 @@ export function explainStart({ by }: HoldStart, heldFor: number): Text {
     case "value":
       return text("The holder wrote its start time into the lock, by its own clock.");
     case "idle":
-      return text("The hold time counts from the last use of the key before it was first read here (OBJECT IDLETIME).");
+      return text(
+        "The hold time counts from the last use of the key before it was first read here (OBJECT IDLETIME). An attempt to acquire it is a use, so it may have been held longer.",
+      );
     case "created":
       return text(
         "The hold time counts from the creation of a znode in its queue, after which none has left the queue.",

@@ -5,7 +5,7 @@ import { type Text, text } from "../../core/text";
 import { binary, type Reads } from "./convention";
 import { bullmq } from "./conventions/job-locks";
 import { plainKey, unknownConvention } from "./conventions/string-locks";
-import type { HoldMemory } from "./hold-memory";
+import type { HoldMemory, RememberedHold } from "./hold-memory";
 import { type LockHistory, noted, withoutExpiry } from "./lock-history";
 import { masterStatus, observe } from "./observe";
 import { LIMITS, type Limits } from "./rules";
@@ -34,6 +34,8 @@ interface Taken {
   readonly tracker: Tracker;
   readonly asked: readonly LockToRead[];
   readonly sample: LockSample;
+  /** the source's own */
+  readonly database?: string;
   readonly missing: readonly Missing[];
   readonly coverage: LockSnapshot["coverage"];
   /** Reads these locks again, with the conventions that are known now. */
@@ -72,6 +74,7 @@ export class LockJudge {
     const histories = new Map<string, LockHistory>();
     const ids = new Map<string, readonly string[]>();
     const locks: LockStatus[] = [];
+    const lasting: RememberedHold[] = [];
     // A single sample proves nothing: the job may have ended or begun between two commands.
     const expected = new Set<string>();
     for (const one of sampled) {
@@ -91,12 +94,18 @@ export class LockJudge {
       const key = trackedKey(name, database);
       const isShown = known && (given !== undefined || by?.expects === undefined);
       const missed = expected.has(key) && before.has(key);
-      const { histories: earlier, decoded, memory } = this;
+      const { histories: earlier, decoded } = this;
+      const storedKey = () => trackedKey(name, database ?? taken.database);
+      const memory = this.memory && {
+        recall: (token: string, end: number) => this.memory?.recall({ key: storedKey(), token, end }),
+      };
       const context = { histories: earlier, clients, decoded, memory, expected: missed };
       const judged = isShown ? buildCases(one, context).map((lock) => judge(lock, limits)) : [];
       for (const { status, history } of judged) {
         histories.set(status.id, history);
         locks.push(status);
+        const hold = this.memory && findLastingHold(history);
+        if (hold) lasting.push({ ...hold, key: storedKey() });
       }
       ids.set(
         key,
@@ -109,7 +118,7 @@ export class LockJudge {
     }
     this.histories = histories;
     this.ids = ids;
-    this.memory?.remember(listLastingHolds(histories));
+    this.memory?.remember(lasting);
     const { masters } = sample;
     const away = masters.flatMap(({ id, problem }) =>
       problem ? [{ what: text("The locks on {0}", id), why: problem.why }] : [],
@@ -118,6 +127,7 @@ export class LockJudge {
       takenAt: sample.takenAt,
       masters: masters.map(masterStatus),
       locks: sorted(locks),
+      ...(taken.database === undefined ? {} : { database: taken.database }),
       ...(taken.coverage ? { coverage: taken.coverage } : {}),
       missing: [...away, ...sample.missing, ...taken.missing],
     };
@@ -193,15 +203,11 @@ function sorted(locks: readonly LockStatus[]): readonly LockStatus[] {
   return ranked.map(({ lock }) => lock);
 }
 
-/** The holds that expire, have lasted a while, and were never renewed. */
-function listLastingHolds(histories: ReadonlyMap<string, LockHistory>): Parameters<HoldMemory["remember"]>[0] {
-  const holds = [];
-  for (const [id, { at, hold }] of histories) {
-    if (!hold || hold.renewals > 0 || at - hold.observedSince < MIN_REMEMBERED_MS) continue;
-    const [end] = hold.ends.values();
-    if (end !== undefined) holds.push({ id, token: hold.token, end, since: hold.observedSince });
-  }
-  return holds;
+/** The hold, if it expires, has lasted a while, and was never renewed. */
+function findLastingHold({ at, hold }: LockHistory): Omit<RememberedHold, "key"> | undefined {
+  if (!hold || hold.renewals > 0 || at - hold.observedSince < MIN_REMEMBERED_MS) return undefined;
+  const [end] = hold.ends.values();
+  return end === undefined ? undefined : { token: hold.token, end, since: hold.observedSince };
 }
 
 interface CaseContext extends Pick<LockToJudge, "clients" | "memory" | "expected"> {

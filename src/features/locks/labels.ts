@@ -7,12 +7,16 @@ import { formatLockId } from "./tracker";
 export function shortLockName({ id, name, database }: Pick<LockStatus, "id" | "name" | "database">): string {
   const own = id.slice(formatLockId({ name, database }).length + 1);
   const label = name.length ? shown(name) : '""';
-  return own ? `${label} @ ${own}` : label;
+  return own ? `${label} @ ${masterName(own, { database })}` : label;
 }
 
 /** The name, after its database unless that is the connection's own. */
 export const lockName = (lock: Pick<LockStatus, "id" | "name" | "database">): string =>
   lock.database === undefined ? shortLockName(lock) : `db${lock.database} › ${shortLockName(lock)}`;
+
+/** A master's id ends with the database of its URL. For a lock of another database, this names that one instead. */
+export const masterName = (master: string, { database }: { readonly database?: string }): string =>
+  database === undefined ? master : `${master.replace(/\/\d+$/, "")}/${database}`;
 
 /** The holders. If nobody has a quorum, those that have acquired some of the masters. */
 export function listHolders(lock: LockStatus): readonly Holder[] {

@@ -132,11 +132,11 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     }
     const again = (locks: readonly LockToRead[]) => ask(locks, false);
     const decode = sampled?.decode?.bind(sampled);
-    const snapshot = await judge.take(
-      { tracker, asked, sample, missing, coverage: search.coverage, again, decode },
+    const { coverage } = search;
+    return judge.take(
+      { tracker, asked, sample, database: sampled?.database, missing, coverage, again, decode },
       signal,
     );
-    return sampled?.database === undefined ? snapshot : { ...snapshot, database: sampled.database };
   }
 
   private asked = (tracker: Tracker) => tracker.all.map((lock) => ({ lock, reads: tracker.reads(lock) }));

@@ -16,7 +16,9 @@ const hasWord = (name: string, words: RegExp): boolean => splitWords(name).some(
 /** Also compounds such as `tasklock`, but no other words that end alike. */
 const LOCK = /(?:(?<![bcfl]|un|dead|grid|wed|air|pad|war|hem|sher|inter)|^(?:job|db|sync))locks?$|mutex(?:es)?$/;
 const LEASE = /^(?:lease|leader)$/;
-const ELECTION = /^(?:leaders?|leadership|elect|elections?|master|primary|singleton)$/;
+const ELECTION = /^(?:leaders?|leadership|elect|elections?)$/;
+/** These name an elected role only as the last word: `scheduler:master`, but not `primary-address`. */
+const ROLE = /^(?:master|primary|singleton)$/;
 /** Keys with these words are about locks, but are none: `stats:lock:acquired`, `lock:timeout`. */
 const ABOUT_LOCKS =
   /^(?:count|counter|stats|total|metrics?|attempts|failures|retries|timeout|ttl|config|settings?|enabled|version|seq|sequence|fence|fencing|epoch)$/;
@@ -29,4 +31,7 @@ export const isLockName = (name: string): boolean =>
   /lock|mutex/i.test(name) && hasWord(name, LOCK) && !hasWord(name, ABOUT_LOCKS);
 
 /** Whether the holder is meant to keep the lock for as long as it runs. */
-export const suggestsElection = (name: string): boolean => hasWord(name, ELECTION);
+export function suggestsElection(name: string): boolean {
+  const words = splitWords(name).filter((word) => word && !LOCK.test(word));
+  return words.some((word) => ELECTION.test(word)) || ROLE.test(words.at(-1) ?? "");
+}

@@ -1,31 +1,37 @@
 import { clip, shown } from "../../core/bytes";
 import type { ActionResult, ExtendPlan, Guard, ReleasePlan, WakeSignal } from "../../core/contract/lock-actions";
 import { duration, type Text, text, verbatim } from "../../core/text";
+import { masterName } from "./labels";
 
 /** What releasing will do, one sentence for each step: on the masters, to related keys, for waiting clients. */
-export function releaseSteps({ at, remove, wake }: ReleasePlan): readonly Text[] {
+export function releaseSteps({ at, remove, wake, database }: ReleasePlan): readonly Text[] {
   return [
     ...at.map(({ master, guard }) =>
-      text("{0}: deletes {1} if it still holds exactly {2}.", master, keyText(guard), contentText(guard)),
+      text(
+        "{0}: deletes {1} if it still holds exactly {2}.",
+        masterName(master, { database }),
+        keyText(guard),
+        contentText(guard),
+      ),
     ),
     ...(remove.length ? [text("If the lock is deleted, these are deleted as well: {0}.", listNames(remove))] : []),
     ...wake.map(wakeStep),
   ];
 }
 
-export function extendSteps({ at, also }: ExtendPlan, ttl: number): readonly Text[] {
+export function extendSteps({ at, also, database }: ExtendPlan, ttl: number): readonly Text[] {
   return [
     ...at.map(({ master, guard }) =>
       text(
         "{0}: sets the time to live of {1} to {2} if it still holds exactly {3}.",
-        master,
+        masterName(master, { database }),
         keyText(guard),
         duration(ttl),
         contentText(guard),
       ),
     ),
     ...(also.length ? [text("If the lock is extended, these are extended as well: {0}.", listNames(also))] : []),
-    text("Masters on which it has more time left, or never expires, are unchanged."),
+    ...(at.length > 1 ? [text("Masters on which it has more time left, or never expires, are unchanged.")] : []),
   ];
 }
 

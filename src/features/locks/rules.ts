@@ -28,6 +28,8 @@ export interface HeldFacts {
   readonly endless: boolean;
   /** it ends with the session of its holder */
   readonly endsWithSession: boolean;
+  /** a new hold cannot be told from a renewal */
+  readonly isReusable: boolean;
   /** true if it is held long by design, or may be no lock at all. Only called for a long hold. */
   mayBeHeldLong(): boolean;
   readonly history: LockHistory;
@@ -109,7 +111,9 @@ export function ruleHeld(facts: HeldFacts, { stuckAfter }: Limits): StateWithRul
   if (hold?.renewedAt !== undefined && at - hold.renewedAt <= largest) {
     return {
       state: "renewing",
-      rule: text("Renewed {0} ago; expires in {1}.", duration(at - hold.renewedAt), duration(ttl)),
+      rule: facts.isReusable
+        ? text("Renewed or acquired again; expires in {0}.", duration(ttl))
+        : text("Its holder keeps renewing it; expires in {0}.", duration(ttl)),
     };
   }
   return { state: "held", rule: text("Held; expires in {0}.", duration(ttl)) };

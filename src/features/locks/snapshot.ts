@@ -36,9 +36,9 @@ export const LOCK_STATES = [
 
 export type LockState = (typeof LOCK_STATES)[number];
 
-/** The position of a lock in the order from worst to best. A warning ranks like "stuck", its counterpart with renewals. */
+/** The position of a lock in the order from worst to best. A warning comes before "stuck", whose holder is alive. */
 export const rankLock = ({ state, warning }: Pick<LockStatus, "state" | "warning">): number =>
-  LOCK_STATES.indexOf(warning ? "stuck" : state);
+  warning ? LOCK_STATES.indexOf("stuck") - 0.5 : LOCK_STATES.indexOf(state);
 
 /**
  * How a convention was recognised. pattern: by the profile · shape: nothing else looks like it · guess: other values
@@ -96,6 +96,8 @@ export interface LockStatus {
   readonly rule: Text;
   /** set if it has been held long without a renewal; its state does not change */
   readonly warning?: Text;
+  /** true if a long hold gets no warning: it is an election, or may be no lock at all */
+  readonly mayBeHeldLong?: boolean;
   /** how it was recognised, how its hold time is known, and what its library implies */
   readonly reasons: readonly Text[];
   /** what a person can check with the system's own tool: the rule first, then how it was recognised, then each fact */

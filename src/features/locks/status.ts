@@ -3,7 +3,6 @@ import type { HeldLock } from "./convention";
 import { plainKey } from "./conventions/string-locks";
 import { earlier, findCommonAge, findWrittenStart } from "./hold-start";
 import { type LockHistory, type Moment, nextHistory } from "./lock-history";
-import { suggestsElection, suggestsLock } from "./names";
 import { heldIn, type Observation, toVote } from "./observe";
 import {
   type Count,
@@ -17,7 +16,7 @@ import {
   worse,
 } from "./rules";
 import type { LockStatus, Quorum } from "./snapshot";
-import { type LockToJudge, Verdict } from "./verdict";
+import { findExemption, type LockToJudge, Verdict } from "./verdict";
 
 interface Judged {
   readonly status: LockStatus;
@@ -46,7 +45,7 @@ function findWinners(observations: readonly Observation[], count: Count | undefi
 }
 
 function buildMoment(one: LockToJudge, winners: readonly Observation[], count: Count | undefined): Moment {
-  const { observations, history, memory, id } = one;
+  const { observations, history, memory } = one;
   const [winner] = winners;
   const held = winner && heldIn(winner);
   const unsure = count
@@ -58,8 +57,7 @@ function buildMoment(one: LockToJudge, winners: readonly Observation[], count: C
   });
   const age = findCommonAge(winners);
   const end = told[0]?.end;
-  const since =
-    held && !history?.hold && end !== undefined ? memory?.recall({ id, token: held.token, end }) : undefined;
+  const since = held && !history?.hold && end !== undefined ? memory?.recall(held.token, end) : undefined;
   return {
     at: winner?.at ?? Math.max(...observations.map(({ at }) => at)),
     spread: Math.max(...observations.map(({ spread }) => spread)),
@@ -108,18 +106,13 @@ function judgeState(
     endless: held.endless ?? false,
     endsWithSession: held.endsWithSession ?? false,
     history,
-    mayBeHeldLong: () => mayBeHeldLong(one, held),
+    isReusable: held.isReusable ?? false,
+    mayBeHeldLong: () => findExemption(one, held) !== undefined,
   };
   const entries = held.entries && ruleQuorum(entriesQuorum(held.entries), 1 + Math.min(1, held.entries.others));
   const ruled = worse(ruleHeld(facts, limits), byCount ?? entries);
   const warning = warnOfLongHold(ruled.state, facts, limits);
   return warning ? { ...ruled, warning } : ruled;
-}
-
-/** A guess without a lock's name may be a session or an idempotency key, which also holds a random value for long. */
-function mayBeHeldLong({ by, name, confidence, isWatched }: LockToJudge, held: HeldLock): boolean {
-  if (by.isHeldLong || held.isHeldLong || suggestsElection(name)) return true;
-  return confidence === "guess" && !isWatched && !suggestsLock(name);
 }
 
 function ruleFree(observations: readonly Observation[], expected: boolean): StateWithRule {

@@ -3,9 +3,11 @@ import type { LockClient } from "../../core/contract/locks";
 import { duration, type Text, text } from "../../core/text";
 import { bytesOfBinary, type Convention, type HeldLock, shownToken } from "./convention";
 import { SET_NX_LOCK } from "./conventions/plain-lock";
-import type { HoldMemory } from "./hold-memory";
+import { unknownConvention } from "./conventions/string-locks";
 import { explainStart } from "./hold-start";
+import { masterName } from "./labels";
 import { type LockHistory, oldestStart } from "./lock-history";
+import { suggestsElection, suggestsLock } from "./names";
 import { atMaster, heldIn, type Observation, withClient } from "./observe";
 import { type Limits, measureHold, type StateWithRule } from "./rules";
 import type { Confidence, Holder, LockAtMaster, LockStatus, Quorum } from "./snapshot";
@@ -58,8 +60,8 @@ export class Verdict implements LockStatus {
     if (one.database !== undefined) this.database = one.database;
     this.convention = { id: one.by.id, title: held?.title ?? one.by.title };
     this.confidence = one.confidence;
-    this.isGuess =
-      one.confidence === "guess" || (one.isLibraryGuess && !one.by.isPlain && this.convention.title !== SET_NX_LOCK);
+    const namesLibrary = !one.by.isPlain && this.convention.title !== SET_NX_LOCK;
+    this.isGuess = one.by !== unknownConvention && (one.confidence === "guess" || (one.isLibraryGuess && namesLibrary));
     this.recognised = one.recognised;
     this.asked = one.asked;
     this.state = state;
@@ -90,12 +92,18 @@ export class Verdict implements LockStatus {
     this.#limits = limits;
   }
 
+  get mayBeHeldLong(): boolean {
+    return this.#held !== undefined && findExemption(this.#one, this.#held) !== undefined;
+  }
+
   get reasons(): readonly Text[] {
+    const exemption = this.#held && findExemption(this.#one, this.#held);
     const { hold } = this.#history;
     const start = this.#held && hold && oldestStart(hold);
     return [
       this.recognised,
       ...(start ? [explainStart(start, this.heldForMs ?? 0)] : []),
+      ...(exemption ? [exemption] : []),
       ...explainLimit(this, this.#held, this.#limits),
       ...(this.#held?.facts ?? []),
     ];
@@ -119,6 +127,16 @@ export class Verdict implements LockStatus {
   get extend(): ExtendPlan | undefined {
     return planLockActions(this.#one, this.#winners, this.#history).extend;
   }
+}
+
+/** Why a long hold of this lock is no reason for a warning; undefined if it is one. */
+export function findExemption({ by, name, confidence, isWatched }: LockToJudge, held: HeldLock): Text | undefined {
+  if (by.isHeldLong || held.isHeldLong)
+    return text("Locks of this kind are meant to be held long, so it gets no warning.");
+  if (suggestsElection(name))
+    return text("Its name suggests a leader election, so it gets no warning for a long hold.");
+  if (confidence !== "guess" || isWatched || suggestsLock(name)) return undefined;
+  return text("It may be a session or a token, so it gets no warning for a long hold unless you watch it.");
 }
 
 function explainLimit({ state, warning }: LockStatus, held: HeldLock | undefined, limits: Limits): readonly Text[] {
@@ -184,13 +202,14 @@ function planLockActions(
 
 /** What was read of a lock, as sentences that a person can check with the system's own tool. */
 function listReadings(
-  { name: bytes, observations }: LockToJudge,
+  { name: bytes, database, observations }: LockToJudge,
   held: HeldLock | undefined,
   quorum: Quorum | undefined,
 ): readonly Text[] {
   const name = shownToken(bytes);
   const facts: Text[] = [];
-  for (const { master, reading } of observations) {
+  for (const { master: id, reading } of observations) {
+    const master = masterName(id, { database });
     if (reading.state === "held") {
       const who = reading.holders.map(({ id, decoded }) => decoded ?? id).join(", ");
       facts.push(
@@ -240,6 +259,7 @@ export interface LockToJudge {
   /** true: the lock spans a quorum of masters; false: the observations are of one master */
   readonly quorum: boolean;
   readonly history: LockHistory | undefined;
-  readonly memory: HoldMemory | undefined;
+  /** the `HoldMemory` of this lock */
+  readonly memory: { recall(token: string, end: number): number | undefined } | undefined;
   readonly clients: ReadonlyMap<string, readonly LockClient[]>;
 }

@@ -7,7 +7,7 @@ import { knownLoss, NO_LOSS } from "../../core/edit-plan";
 import { Failure, isFailure } from "../../core/failure";
 import { DAY_MS } from "../../core/input/time";
 import { count, duration, type Text, text, verbatim } from "../../core/text";
-import { holderText, listHolders, lockName } from "../../features/locks/labels";
+import { holderText, listHolders, lockName, masterName } from "../../features/locks/labels";
 import { explainResult, extendSteps, releaseSteps } from "../../features/locks/plan-steps";
 import type { LockStatus } from "../../features/locks/snapshot";
 import { type EditDraft, type EditKind, editSource, required, unusable } from "../../systems/kit/edits";
@@ -135,12 +135,17 @@ async function prepareChange(
     const at = Date.now();
     onChange({ what, at });
     try {
-      const results = await send(actions, signal);
+      const results = (await send(actions, signal)).map((result) => ({
+        ...result,
+        master: masterName(result.master, lock),
+      }));
       onChange({ what, at, results });
       return buildOutcome(what, lock, results, source.address(lock.name, lock.database));
     } catch (error) {
       const why = isFailure(error) ? error.what : undefined;
-      const results = lock[what]?.at.map(({ master }): ActionResult => ({ master, result: "unconfirmed", why }));
+      const results = lock[what]?.at.map(
+        ({ master }): ActionResult => ({ master: masterName(master, lock), result: "unconfirmed", why }),
+      );
       onChange({ what, at, results });
       throw error;
     }

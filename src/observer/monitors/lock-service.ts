@@ -35,8 +35,8 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
     super({
       feature: "locks",
       pool,
-      monitor(parts, connection) {
-        const memory = host.lockHolds && new StoredHolds(host.lockHolds, connectionKey(connection), report);
+      monitor(parts) {
+        const memory = host.lockHolds && new StoredHolds(host.lockHolds, report);
         return new LockMonitor({ ...parts, limits, memory });
       },
       unsupported: (name) => text("{0} has no locks to show.", name),

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { StoredHold } from "../../connections/stored";
-import type { ExpiringHold, HoldMemory } from "../../features/locks/hold-memory";
+import type { ExpiringHold, HoldMemory, RememberedHold } from "../../features/locks/hold-memory";
 import type { HoldStore } from "../host";
 
 /** The oldest holds are kept, since they are the ones that get a warning. */
@@ -8,16 +8,14 @@ const MAX_HOLDS = 1_000;
 /** Two expiry times that differ by more than this belong to different holds. Slow responses explain less. */
 const MAX_DRIFT_MS = 2_000;
 
-/** The starts of one connection's holds in the host's storage. Names and values are stored only as a digest. */
+/** The starts of holds in the host's storage. Names and values are stored only as a digest. */
 export class StoredHolds implements HoldMemory {
   private loaded: { readonly raw: unknown; readonly holds: ReadonlyMap<string, StoredHold> } | undefined;
-  /** the holds of the last call of `remember`, by id, so that only new ones cause work */
+  /** the holds of the last call of `remember`, by key, so that only new ones cause work */
   private offered: ReadonlyMap<string, ExpiringHold> = new Map();
 
-  /** @param scope identifies the connection */
   constructor(
     private readonly store: HoldStore,
-    private readonly scope: string,
     private readonly report: (error: unknown) => void,
   ) {}
 
@@ -27,9 +25,9 @@ export class StoredHolds implements HoldMemory {
     return end !== undefined && Math.abs(end - hold.end) <= MAX_DRIFT_MS ? since : undefined;
   }
 
-  remember(holds: Parameters<HoldMemory["remember"]>[0]): void {
-    const added = holds.filter((hold) => !isSameHold(hold, this.offered.get(hold.id)));
-    this.offered = new Map(holds.map((hold) => [hold.id, hold]));
+  remember(holds: readonly RememberedHold[]): void {
+    const added = holds.filter((hold) => !isSameHold(hold, this.offered.get(hold.key)));
+    this.offered = new Map(holds.map((hold) => [hold.key, hold]));
     if (added.length === 0) return;
     const all = new Map(this.load());
     for (const hold of added.sort((one, other) => one.since - other.since).slice(0, MAX_HOLDS)) {
@@ -50,9 +48,9 @@ export class StoredHolds implements HoldMemory {
     return this.loaded.holds;
   }
 
-  private digest({ id, token }: ExpiringHold): string {
+  private digest({ key, token }: ExpiringHold): string {
     return createHash("sha256")
-      .update(JSON.stringify([this.scope, id, token]))
+      .update(JSON.stringify([key, token]))
       .digest("base64")
       .slice(0, 22);
   }

@@ -10,6 +10,7 @@ import { createObserver, type Observer } from "../../../src/observer/observer";
 import { apiLocks } from "../../../src/observer/operations/locks";
 import { redis } from "../../../src/systems/redis/system";
 import { testHost } from "../../observer/test-host";
+import { planned } from "../../support/editor";
 import { NEVER, say } from "../../support/session";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 
@@ -104,7 +105,7 @@ describe("locks in a window that was opened after the trouble began", () => {
     }
   });
 
-  it("keep their hold time in the next window, although reading them has reset their idle time", async () => {
+  it("keep their hold time in the next window and through another URL, although reading them has reset their idle time", async () => {
     let stored: unknown;
     const lockHolds = {
       load: () => stored,
@@ -118,7 +119,7 @@ describe("locks in a window that was opened after the trouble began", () => {
     await (await open({}, { lockHolds })).read();
     assert.doesNotMatch(JSON.stringify(stored), new RegExp(`lock:|${token}`));
     await client.pexpire("lock:renewed", 2 * HOUR);
-    const [kept, renewed] = (await (await open({}, { lockHolds })).read()).locks;
+    const [kept, renewed] = (await (await open({ url: `${server.url}/2` }, { lockHolds })).read()).locks;
     assert.deepEqual([kept?.name, kept?.warning !== undefined, renewed?.warning], ["lock:kept", true, undefined]);
     assertHeldFor(kept?.heldForMs, 19 * MINUTE);
   });
@@ -202,11 +203,13 @@ describe("locks in a window that was opened after the trouble began", () => {
     const token = randomUUID();
     await leave(2, "lock:a", token, HOUR, 19 * MINUTE);
     await leave(0, "lock:a", token, HOUR);
-    const { service, read } = await open();
+    const { service, read } = await open({ url: `${server.url}/5` });
     const change = async (id: "extend" | "release") => {
       const [lock = assert.fail()] = (await service.readOnce(child(TOP, "2"), [], NEVER)).locks;
       const { source } = new LockChanges(service).createEdit(id, TOP, lock);
-      return (await (await source.plan(id, [TOP], { ttl: "5h" }, NEVER)).apply(() => {}, NEVER)).changed;
+      const plan = await source.plan(id, [TOP], { ttl: "5h" }, NEVER);
+      assert.match(planned(plan), new RegExp(`db2 › lock:a.*:${server.port}/2: `));
+      return (await plan.apply(() => {}, NEVER)).changed;
     };
     await change("extend");
     const [extended, other] = (await read()).locks;

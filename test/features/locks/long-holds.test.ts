@@ -78,7 +78,7 @@ describe("the warning for a long hold", () => {
     assert.ok((await new Story().step(0, lk(old, 40 * MINUTE))).warning);
   });
 
-  for (const name of ["app:leader", "jobs/election", "schedulerLeader", "redbeat::lock"]) {
+  for (const name of ["app:leader", "jobs/election", "schedulerLeader", "cron:master:lock", "redbeat::lock"]) {
     it(`is not given for the election ${name}, which is never stuck either`, async () => {
       const story = new Story(name);
       await story.step(0, { [name]: string(A, HOUR) });
@@ -87,7 +87,7 @@ describe("the warning for a long hold", () => {
     });
   }
 
-  for (const name of ["lock:leaderboard", "lock:selection"]) {
+  for (const name of ["lock:leaderboard", "lock:selection", "lock:primary-address:5"]) {
     it(`is given for ${name}`, async () => {
       const story = new Story(name);
       await story.step(0, { [name]: string(A, HOUR) });

@@ -46,7 +46,8 @@ describe("what a release will do", () => {
 describe("what an extension will do", () => {
   it("says for how long, and what stays as it is", () => {
     const guard = { as: "string", key, value: encodeUtf8("id") } as const;
-    const words = said(extendSteps({ name: key, at: [{ master: "m1", guard }], also: [], ttl: 1 }, 30_000));
+    const at = ["m1", "m2"].map((master) => ({ master, guard }));
+    const words = said(extendSteps({ name: key, at, also: [], ttl: 1 }, 30_000));
     assert.equal(words[0], "m1: sets the time to live of lk to 30 s if it still holds exactly id.");
     assert.match(words.at(-1) ?? "", /are unchanged/);
   });

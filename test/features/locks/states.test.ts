@@ -42,7 +42,7 @@ describe("the state of a lock on one server", () => {
     assert.match(said(renewed.timeline.at(-1)?.text ?? { verbatim: "" }), /^Renewed, 29 s left \(seen once\)\.$/);
     const later = await story.step(5_000, lk(A, 24_000));
     assert.equal(later.state, "renewing");
-    assert.match(said(later.rule), /^Renewed 5 s ago; expires in 24 s\.$/);
+    assert.match(said(later.rule), /^Its holder keeps renewing it; expires in 24 s\.$/);
     await story.step(10_000, lk(A, 29_000));
     assert.equal(events(await story.step(10_000, lk(A, 29_000))), "found renewed");
   });

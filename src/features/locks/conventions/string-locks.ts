@@ -210,10 +210,11 @@ const redisPyLock = stringLock({
 
 export const redisPy: Convention = {
   ...redisPyLock,
+  // Any program can write a random UUID; one of version 1 is redis-py's.
+  title: SET_NX_LOCK,
   read(name, entries, around): InterpretedLock {
     const reading = redisPyLock.read(name, entries, around);
-    // Any program can write a random UUID.
-    return reading.state === "held" && !isUuid1(reading.token) ? { ...reading, title: SET_NX_LOCK } : reading;
+    return reading.state === "held" && isUuid1(reading.token) ? { ...reading, title: redisPyLock.title } : reading;
   },
 };
 

@@ -1,6 +1,6 @@
 import type { ActionResult } from "../../../core/contract/lock-actions";
 import { count, duration, type LocaleContext, type Text, text, time, verbatim } from "../../../core/text";
-import { listHolders, lockName } from "../../../features/locks/labels";
+import { listHolders, lockName, shortLockName } from "../../../features/locks/labels";
 import { clockDifference } from "../../../features/locks/observe";
 import { explainResult } from "../../../features/locks/plan-steps";
 import type { LockSnapshot, LockStatus, TimelineEntry } from "../../../features/locks/snapshot";
@@ -8,7 +8,7 @@ import type { LockChange } from "../../../observer/edits/lock-edits";
 import type { Section, Tone } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { type StateWord, TableWriter } from "../table-writer";
-import { quorumText, stateWord, typeText, verdictText, waitersText } from "./lock-rows";
+import { databaseName, quorumText, stateWord, typeText, verdictText, waitersText } from "./lock-rows";
 import { clientTable, holderTable, listHolderFacts, masterTable, queueTable } from "./lock-tables";
 
 export interface LockExtras {
@@ -56,19 +56,21 @@ export function lockDetails(
           ...timelineSection(lock, write, listening),
           write.why(lock.reasons),
         ];
-  return { title: lockName(lock), sections, actions };
+  const database = databaseName(lock, snapshot);
+  const title = database === undefined || database === "db0" ? lockName(lock) : `${database} › ${shortLockName(lock)}`;
+  return { title, sections, actions };
 }
 
 function listFacts(
   lock: LockStatus,
   snapshot: LockSnapshot,
 ): readonly (readonly [label: Text, value: Text | undefined])[] {
-  const { quorum, acquiredCount, fencing, heldForMs, waiters, holders } = lock;
+  const { quorum, acquiredCount, fencing, heldForMs = 0, waiters, holders } = lock;
   const isInVerdict = lock.warning !== undefined || lock.state === "stuck";
   const isCounted =
     acquiredCount !== undefined && acquiredCount > 1 && holders.every((holder) => holder.count === undefined);
   return [
-    [text("Held for"), heldForMs === undefined || isInVerdict ? undefined : text("at least {0}", duration(heldForMs))],
+    [text("Held for"), heldForMs < 1_000 || isInVerdict ? undefined : text("at least {0}", duration(heldForMs))],
     [text("Type"), typeText(lock)],
     [text("Times acquired"), isCounted ? count(acquiredCount) : undefined],
     [text("Fencing token"), fencing === undefined ? undefined : verbatim(fencing)],

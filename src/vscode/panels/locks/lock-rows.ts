@@ -22,13 +22,29 @@ export async function lockTable(snapshot: LockSnapshot, reader: LocaleContext): 
   const write = new TableWriter(reader);
   const trouble = locks.filter(inTrouble).length;
   return {
-    rows: await writeRows(locks, (lock) => lockRow(lock, snapshot, reader)),
+    rows: await writeRows(withSuspectsFirst(locks), (lock) => lockRow(lock, snapshot, reader)),
     facets: lockFacets(snapshot, write),
     takenAt,
     summary: write.say(text("Locks: {0}, unhealthy: {1}", count(locks.length), count(trouble))),
     ...(coverage ? { scan: describeScan(coverage, write) } : {}),
     missing: write.missing(missing),
   };
+}
+
+/** Milliseconds after which a lock that is not renewed is listed before the other healthy ones. */
+const SUSPECT_AFTER_MS = 15_000;
+
+/**
+ * Moves locks that are held without a renewal up, oldest first. A forgotten lock that other clients keep trying to
+ * acquire has no known age, so it has no warning yet.
+ */
+function withSuspectsFirst(locks: readonly LockStatus[]): readonly LockStatus[] {
+  const isSuspect = (lock: LockStatus) =>
+    lock.state === "held" && !lock.warning && (lock.heldForMs ?? 0) >= SUSPECT_AFTER_MS && !lock.mayBeHeldLong;
+  const suspects = locks.filter(isSuspect).sort((one, other) => (one.heldSince ?? 0) - (other.heldSince ?? 0));
+  const others = locks.filter((lock) => !isSuspect(lock));
+  const isUrgent = (lock: LockStatus) => rankLock(lock) <= LOCK_STATES.indexOf("unknown");
+  return [...others.filter(isUrgent), ...suspects, ...others.filter((lock) => !isUrgent(lock))];
 }
 
 function describeScan({ text: message, completeAt }: ScanCoverage, write: TableWriter): Scan {
@@ -155,11 +171,13 @@ export function databaseName(
   return database === undefined ? undefined : `db${database}`;
 }
 
-export function lockFrame(reader: LocaleContext): FrameParts {
+export function lockFrame(reader: LocaleContext, snapshot?: LockSnapshot): FrameParts {
+  // Rows of several databases may have the same name.
+  const essential = snapshot?.locks.some(({ database }) => database !== undefined);
   const write = new TableWriter(reader);
   return {
     columns: [
-      write.column("lock", text("Lock"), { grow: 4, minWidth: 150 }),
+      write.column("lock", text("Lock"), { grow: 4, minWidth: 150, essential }),
       write.column("state", text("State"), {
         help: text("The status of the lock. Open a row for the evidence."),
         grow: 2,
@@ -172,7 +190,7 @@ export function lockFrame(reader: LocaleContext): FrameParts {
         text("A lower bound for how long its holder has held it. Open a row to see how it is known."),
       ),
       write.figures("ttl", text("Time to Live"), 100, text("Counts down between two samples.")),
-      write.column("database", text("Database"), { minWidth: 80, optional: true }),
+      write.column("database", text("Database"), { minWidth: 80, optional: true, essential }),
       write.column("holder", text("Holder"), {
         help: text("The holder, as identified by the lock's library."),
         grow: 4,
@@ -250,7 +268,7 @@ export function ttlText(ttl: number | null | undefined): Text {
 /** A lock with a warning is shown under a word of its own. */
 type ShownState = LockState | "heldLong";
 
-const SHOWN_STATES = LOCK_STATES.flatMap((state): ShownState[] => (state === "stuck" ? [state, "heldLong"] : [state]));
+const SHOWN_STATES = LOCK_STATES.flatMap((state): ShownState[] => (state === "stuck" ? ["heldLong", state] : [state]));
 
 const shownState = ({ state, warning }: LockStatus): ShownState => (warning ? "heldLong" : state);
 

@@ -1,6 +1,6 @@
 import { shown } from "../../../core/bytes";
 import { count, duration, type Text, text, time, verbatim } from "../../../core/text";
-import { holderText } from "../../../features/locks/labels";
+import { holderText, masterName } from "../../../features/locks/labels";
 import type {
   Holder,
   HolderPart,
@@ -43,7 +43,9 @@ export function masterTable(lock: LockStatus, { masters, takenAt }: LockSnapshot
       ),
       ...(troubled ? [problem] : []),
     ],
-    lock.masters.map((at) => masterRow(at, statuses.get(at.master), takenAt, write)),
+    lock.masters.map((at) =>
+      masterRow({ ...at, master: masterName(at.master, lock) }, statuses.get(at.master), takenAt, write),
+    ),
   );
   return [table];
 }

@@ -113,7 +113,7 @@ function lockPanel(parts: PanelParts): PanelKind<LockSnapshot> {
     id: feature.id,
     title: text("Lock Status"),
     gone: text("This lock no longer exists."),
-    frame: lockFrame,
+    frame: (reader, _connection, snapshot) => lockFrame(reader, snapshot),
     subscribe: (connection, options) => service.subscribe(connection, options),
     table: (snapshot, { reader }) => lockTable(snapshot, reader),
     visibleRow: (snapshot, id, { reader, connection }) => {

@@ -100,6 +100,17 @@ describe("the table of locks", () => {
     assert.equal(table.scan?.text, "Scanned 12,000 of about 1,000,000 keys.");
   });
 
+  it("lists locks that nobody renews before the other healthy ones, oldest first", async () => {
+    const aged = (name: string, heldForMs: number, more = {}) =>
+      held(name, "x", 1, { heldForMs, heldSince: TAKEN_AT - heldForMs, ...more });
+    const locks = [held("leaked", "x", null), aged("renewed", 90_000, { state: "renewing" }), aged("a", 20_000)];
+    locks.push(aged("b", 40_000), aged("leader", 90_000, { mayBeHeldLong: true }), aged("new", 0));
+    assert.deepEqual(
+      (await lockTable(snapshot(...locks), reader)).rows.map(({ id }) => id),
+      ["leaked", "b", "a", "renewed", "leader", "new"],
+    );
+  });
+
   it("can be narrowed by state, type and holder, with the number of each", async () => {
     const { facets } = await lockTable(snapshot(split("s"), held("l", "x", null), held("a", "x", 1)), reader);
     const counts = facets.map(({ id, options }) => [id, options.map(({ value, count }) => `${value} ${count}`).join()]);
