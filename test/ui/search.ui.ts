@@ -82,6 +82,19 @@ describe("searching in the workbench", () => {
     assert.deepEqual(await panel.frame.locator("main .list mark").allInnerTexts(), [NEEDLE]);
   });
 
+  it("reads again after another click on the topic, which leaves the focus in the tree", async () => {
+    await panel.frame.locator("main .list tbody td").first().click();
+    await panel.frame.locator("section.details").waitFor();
+    await panel.search("late");
+    await panel.frame.getByText("No results found.").waitFor();
+    await panel.frame.locator("section.details").waitFor({ state: "detached" });
+    await tools.produce(TOPIC, [{ key: "late", value: "{}" }]);
+    const view = await workbench.view("Kafka", { alone: true });
+    await (await view.row("shop", "Topics", TOPIC)).locator(".monaco-icon-label").click();
+    await panel.has("the new record", (rows) => rows.length === 1 && rows[0]?.[3] === "late");
+    assert.equal(await workbench.page.locator(".sidebar .monaco-list:focus-within").count(), 1);
+  });
+
   it("takes conditions on fields, and shows a field as a column", async () => {
     await panel.search("");
     await panel.button("Add Condition").click();
@@ -172,6 +185,9 @@ describe("searching in the workbench", () => {
     );
     await tab("Find Everywhere: shop").waitFor();
     await workbench.picture("find-everywhere");
+    await panel.frame.locator("main .list tbody td", { hasText: "hdfs ›" }).click();
+    await panel.frame.locator("section.details").getByText("hdfs › data/shop/export/orders").waitFor();
+    await workbench.picture("find-everywhere-details");
     await panel.button("Searched 4 locations").click();
     await panel.frame
       .getByRole("listitem")
@@ -189,6 +205,8 @@ describe("searching in the workbench", () => {
       return (await panel.rows()).filter((row) => row[3] === "tailed").length;
     };
     await eventually("records that arrive later", arrives, (rows) => rows > 3);
+    await panel.frame.getByText(/offsets, and \d+ written since/).waitFor();
+    await panel.frame.locator("search input:focus").waitFor();
   });
 
   it("reports a match of a hidden tail, and marks invalid JSON in its row, details and document", async () => {

@@ -48,6 +48,12 @@ describe("the Keys panel", () => {
     await workbench.runCommand("View: Close Editor");
   });
 
+  it("names the database that the analysis of a connection covers", async () => {
+    await workbench.runCommand("Redis: Analyze Keys and Memory…");
+    await workbench.page.getByRole("tab", { name: `Keys: mine › db${DB}` }).waitFor();
+    await workbench.runCommand("View: Close Editor");
+  });
+
   it("lists the biggest keys first, of all that there are", async () => {
     const view = await workbench.view("Redis", { alone: true });
     await view.menu(["mine", `db${DB}`], "Analyze Keys…");

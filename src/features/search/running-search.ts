@@ -3,7 +3,7 @@ import type { SearchedRange, SearchHit, SearchRequest, SearchStep } from "../../
 import { type Clock, systemClock, TimeSlice } from "../../core/deadline";
 import { type Failure, isFailure, unexpected } from "../../core/failure";
 import { same } from "../../core/same";
-import { type Text, text } from "../../core/text";
+import { count, type Text, text } from "../../core/text";
 
 /** The parts of a request that stay the same from step to step. */
 export interface SearchPlan extends Omit<SearchRequest, "cursor" | "limit" | "follow"> {
@@ -76,6 +76,8 @@ export class RunningSearch {
   private bytes = 0;
   private dropped = 0;
   private arrived = 0;
+  /** offsets that were read by following, whether they match or not */
+  private followed = 0n;
   private read = { records: 0, bytes: 0, spent: 0 };
   private past: Partial<SearchStep> = {};
   /** the state of following new records; undefined if they are not followed, or cannot be */
@@ -129,7 +131,11 @@ export class RunningSearch {
   get snapshot(): SearchSnapshot {
     const { past, failure, dropped, read, state, rate } = this;
     const live = this.follow !== undefined && !this.paused;
-    const { searched = [], progress } = past;
+    const { searched = [] } = past;
+    const progress =
+      past.progress && this.followed
+        ? text("{0}, and {1} written since", past.progress, count(this.followed))
+        : past.progress;
     const liveWhy = this.follow?.why && text("Live: {0}", this.follow.why);
     const why = past.why && liveWhy ? text("{0} {1}", past.why, liveWhy) : (past.why ?? liveWhy);
     return {
@@ -227,7 +233,10 @@ export class RunningSearch {
       this.follow = step.cursor === undefined ? undefined : { cursor: step.cursor, why: step.why };
       this.wanted = Math.min(MAX_HITS, this.wanted + step.hits.length);
       this.arrived += step.hits.length;
-      if (step.hits.length || hasNewGap) this.parts.changed();
+      const followed = step.searched.reduce((sum, { from, to }) => sum + to - from, 0n);
+      const hasRead = followed !== this.followed;
+      this.followed = followed;
+      if (step.hits.length || hasNewGap || hasRead) this.parts.changed();
     }
     if (!this.follow) return;
     this.came = [...this.came.slice(1 - RATED), { at: this.clock.now(), records: this.read.records - before }];

@@ -42,7 +42,7 @@ interface PanelOptions<S> {
   /** what it shows first when it is opened for a whole connection; absent: the user's last choices */
   readonly whole?: InitialChoices;
   /** what it shows for a `Shortcut` that is live */
-  readonly live?: InitialChoices;
+  live?(address: Address): InitialChoices;
 }
 
 /** milliseconds between two updates of a panel that shows the progress of a scan instead of polling */
@@ -85,7 +85,7 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
     };
     const run = async (target?: Target) => {
       const address = await locate(target);
-      if (address) panels.show(address, isLive ? options.live : undefined);
+      if (address) panels.show(address, isLive ? options.live?.(address) : undefined);
     };
     context.addCommands({ [command]: run });
   }

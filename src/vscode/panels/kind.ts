@@ -26,12 +26,14 @@ export interface PanelKind<S> {
   readonly title: Text;
   /** A more specific title for what one panel shows; undefined: `title`. */
   titleAt?(address: Address, choices: InitialChoices): Text | undefined;
+  /** The address that the title names, if a snapshot covers less than the panel's address. */
+  scopeOf?(snapshot: S, address: Address): Address | undefined;
   /** true: there is a panel for each address, not for each connection */
   readonly perAddress?: boolean;
   /** true: there is a panel for each profile, whose address has no connection */
   readonly perProfile?: boolean;
-  /** the message in the details if the open row is no longer in the snapshot */
-  readonly gone: Text;
+  /** the message in the details if the open row is no longer in the snapshot; absent: the details close */
+  readonly gone?: Text;
   /** Columns, actions and the message for an empty table. @param snapshot absent until there is one */
   frame(reader: LocaleContext, connection: Address, snapshot?: S): FrameParts;
   subscribe(connection: Address, options: SubscribeOptions<S>): PanelSubscription<S>;

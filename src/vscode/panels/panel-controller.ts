@@ -4,14 +4,15 @@ import { type LocaleContext, render } from "../../core/text";
 import type { MonitorState } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protocol";
+import { EVERYTHING } from "../../webview/panel/search/choices";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
 import { hasContent } from "./table-writer";
 
 interface PanelHost {
   readonly title: string;
-  /** Called after the choices have changed, since the title may depend on them. */
-  updateTitle?(choices: Choices): void;
+  /** Called after the choices or the snapshot have changed. @param scope see `PanelKind.scopeOf` */
+  updateTitle?(choices: Choices, scope: Address | undefined): void;
   readonly intervalMs: number;
   post(message: ToPanel): void;
   /** See `Sessions.allowRetry`. */
@@ -34,6 +35,8 @@ export class PanelController<S> {
   private choices: Choices;
   /** choices that were requested while there was no webview */
   private wanted: InitialChoices = {};
+  /** true if the search that the next webview restores must read again */
+  private isReopened = false;
   private timeZone: string | undefined;
   private ready = false;
   private visibleRows: readonly string[] = [];
@@ -68,8 +71,12 @@ export class PanelController<S> {
     this.subscription?.set({ paused: true, isHidden: true });
   }
 
-  /** Opens a row, or narrows the table. */
-  show(wanted: InitialChoices): void {
+  /** Opens a row, or narrows the table. A search reads again, unless it is following new records. */
+  show(requested: InitialChoices): void {
+    const { search: current = EVERYTHING, paused } = this.choices;
+    const { search = current } = requested;
+    const readsAgain = this.frame?.searches === true && (!search.live || paused || !same(search, current));
+    const wanted = readsAgain ? { ...requested, search } : requested;
     const choices = narrowed(this.choices, wanted);
     if (this.ready) {
       this.host.post({ type: "show", ...wanted });
@@ -77,7 +84,8 @@ export class PanelController<S> {
     } else {
       this.choices = choices;
       this.wanted = { ...this.wanted, ...wanted };
-      this.host.updateTitle?.(choices);
+      this.isReopened ||= readsAgain;
+      this.updateTitle();
     }
   }
 
@@ -111,7 +119,11 @@ export class PanelController<S> {
         this.refresh();
         break;
       case "search":
-        this.subscription?.search?.({ ...message.query, timeZone: this.view().reader.timeZone }, message.isRestored);
+        this.subscription?.search?.(
+          { ...message.query, timeZone: this.view().reader.timeZone },
+          message.isRestored && !this.isReopened,
+        );
+        this.isReopened = false;
         break;
       case "more":
         this.subscription?.more?.(message.location);
@@ -147,8 +159,9 @@ export class PanelController<S> {
     this.ready = true;
     this.timeZone = timeZone;
     this.choices = { ...narrowed(kept ?? this.choices, this.wanted), panel: formatAddress(this.connection) };
+    if (this.isReopened) this.choices = { ...this.choices, paused: false };
     this.wanted = {};
-    this.host.updateTitle?.(this.choices);
+    this.updateTitle();
     this.frame = this.currentFrame();
     this.host.post({ type: "frame", frame: this.frame, choices: this.choices });
     const { intervalMs, paused } = this.choices;
@@ -174,7 +187,7 @@ export class PanelController<S> {
   private choose(choices: Choices): void {
     const before = this.choices;
     this.choices = { ...choices, panel: before.panel };
-    this.host.updateTitle?.(this.choices);
+    this.updateTitle();
     if (!this.ready) return;
     if (choices.intervalMs !== before.intervalMs || choices.paused !== before.paused) {
       this.subscription?.set({ intervalMs: choices.intervalMs, paused: choices.paused });
@@ -239,7 +252,14 @@ export class PanelController<S> {
     return [...new Set([...this.visibleRows, ...(open === undefined ? [] : [open])])];
   }
 
+  private updateTitle(): void {
+    const { snapshot } = this.state;
+    const scope = snapshot === undefined ? undefined : this.kind.scopeOf?.(snapshot, this.connection);
+    this.host.updateTitle?.(this.choices, scope);
+  }
+
   private stateChanged(): void {
+    if (this.kind.scopeOf) this.updateTitle();
     if (!this.ready) return;
     const { snapshot } = this.state;
     if (snapshot !== undefined && snapshot !== this.shown?.snapshot) this.sendTable();
@@ -299,8 +319,13 @@ export class PanelController<S> {
     const { open } = this.choices;
     if (!this.ready || snapshot === undefined || open === undefined) return;
     const view = this.view();
-    const details = this.kind.details(snapshot, open, view) ?? goneDetails(open, render(this.kind.gone, view.reader));
-    const message: ToPanel = { type: "details", row: open, ...details, sections: details.sections.filter(hasContent) };
+    const { gone } = this.kind;
+    const details = this.kind.details(snapshot, open, view) ?? (gone && goneDetails(open, render(gone, view.reader)));
+    // A running search may still find the row.
+    if (!details && this.state.status === "searching") return;
+    const message: ToPanel = details
+      ? { type: "details", row: open, ...details, sections: details.sections.filter(hasContent) }
+      : { type: "closeDetails", row: open };
     if (same(message, this.details)) return;
     this.details = message;
     this.host.post(message);

@@ -85,6 +85,11 @@ export class Panels<S> implements Disposable {
     return true;
   }
 
+  /** The choices of the open panel at an address. */
+  chosenAt(address: Address): Choices | undefined {
+    return this.open.get(formatAddress(address))?.conversation.chosen;
+  }
+
   get active(): PanelController<S> | undefined {
     return [...this.open.values()].find((panel) => panel.active)?.conversation;
   }
@@ -105,7 +110,7 @@ export class Panels<S> implements Disposable {
   private take(webview: WebviewPanel, connection: Address, kept?: ReturnType<typeof keptChoices>): Panel<S> {
     const key = formatAddress(connection);
     const options = {
-      getTitle: (choices: InitialChoices) => this.title(connection, choices),
+      getTitle: (choices: InitialChoices, scope = connection) => this.title(scope, choices),
       intervalMs: this.intervalMs(),
       kept,
     };
@@ -149,7 +154,7 @@ export class Panels<S> implements Disposable {
 }
 
 interface PanelOptions {
-  getTitle(choices: InitialChoices): string;
+  getTitle(choices: InitialChoices, scope?: Address): string;
   readonly intervalMs: number;
   readonly kept?: Choices;
 }
@@ -179,8 +184,8 @@ class Panel<S> implements Disposable {
         get title() {
           return title;
         },
-        updateTitle: (choices) => {
-          title = getTitle(choices);
+        updateTitle: (choices, scope) => {
+          title = getTitle(choices, scope);
           webviewPanel.title = title;
         },
         intervalMs,

@@ -90,6 +90,9 @@ export class PanelModel {
       case "details":
         if (message.row === this.state.choices.open) this.set({ details: message });
         break;
+      case "closeDetails":
+        if (message.row === this.state.choices.open) this.choose({ open: undefined });
+        break;
       case "status":
         this.set({ status: message.status });
         break;

@@ -407,6 +407,8 @@ export type ToPanel =
       readonly actions: readonly string[];
     }
   | { readonly type: "status"; readonly status: Status }
+  /** The open row no longer exists. */
+  | { readonly type: "closeDetails"; readonly row: string }
   /** opens a row, or filters the table, after the panel was opened from the tree */
   | {
       readonly type: "show";

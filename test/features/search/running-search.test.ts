@@ -12,6 +12,7 @@ import {
   type SearchSnapshot,
 } from "../../../src/features/search/running-search";
 import { ManualClock } from "../../support/manual-clock";
+import { say } from "../../support/session";
 import { itemOf } from "./items";
 
 const hit = (offset: number): SearchHit => ({
@@ -38,7 +39,7 @@ class Log {
     const next = request.follow ? this.end : at - offsets.length;
     return {
       hits: offsets.map(hit),
-      searched: [],
+      searched: request.follow ? [{ what: "orders/0", address: hit(0).address, from: 1_000n, to: BigInt(next) }] : [],
       progress: text("…"),
       ...searchStatus(coverageOf(0, request.follow || next === 0 ? undefined : IN_PROGRESS), `${next}`, request.follow),
       read: { records: offsets.length, bytes: 0 },
@@ -90,6 +91,14 @@ describe("a search that somebody watches", () => {
       inOrder(hits, "oldest").map(({ sequence }) => sequence),
       [1n, 2n, 3n],
     );
+  });
+
+  it("counts in its progress what it has read by following", async () => {
+    await begin({ live: true });
+    assert.equal(say(last?.progress), "…");
+    log.end += 3;
+    await clock.pass(1_000);
+    assert.equal(say(last?.progress), "…, and 3 written since");
   });
 
   it("follows what is written, and misses nothing that came while it began", async () => {

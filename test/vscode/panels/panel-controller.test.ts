@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
-import { root } from "../../../src/core/address";
+import { type Address, child, root } from "../../../src/core/address";
 import { Failure } from "../../../src/core/failure";
 import { english, verbatim } from "../../../src/core/text";
 import type { MonitorState } from "../../../src/features/subscription";
 import type { ExportedRows } from "../../../src/observer/exports/exported-rows";
 import type { PanelKind } from "../../../src/vscode/panels/kind";
 import { PanelController } from "../../../src/vscode/panels/panel-controller";
+import { PanelModel } from "../../../src/webview/panel/model";
 import type { Choices, ToPanel } from "../../../src/webview/panel/protocol";
+import { EVERYTHING } from "../../../src/webview/panel/search/choices";
 
 /** One who looks, as a monitor would see it. */
 class Stage {
@@ -19,6 +21,11 @@ class Stage {
   looks = 0;
   reads = 0;
   refreshes = 0;
+  /** the text of each search that reads, instead of being restored */
+  readonly searches: string[] = [];
+  scope: Address | undefined;
+  /** the model of the webview, if a test has loaded one */
+  private page: PanelModel | undefined;
   tell: (state: MonitorState<readonly string[]>) => void = () => {};
   private changed = () => {};
   private readonly kind: PanelKind<readonly string[]> = {
@@ -44,6 +51,9 @@ class Stage {
         },
         refresh: () => {
           this.refreshes++;
+        },
+        search: ({ text }, isRestored) => {
+          if (!isRestored) this.searches.push(text);
         },
         setVisibleRows: (rows) => {
           this.inSight = rows;
@@ -72,14 +82,20 @@ class Stage {
   };
   readonly conversation: PanelController<readonly string[]>;
 
-  constructor(kept?: Choices) {
+  constructor(kept?: Choices, kind: Partial<PanelKind<readonly string[]>> = {}) {
     this.conversation = new PanelController(
-      this.kind,
+      { ...this.kind, ...kind },
       root("local", "kafka"),
       {
         title: "Stage: local",
         intervalMs: 5_000,
-        post: (message) => this.sent.push(message),
+        updateTitle: (_, scope) => {
+          this.scope = scope;
+        },
+        post: (message) => {
+          this.sent.push(message);
+          queueMicrotask(() => this.page?.receive(message));
+        },
         allowRetry: () => {},
         reader: (timeZone) => ({ ...english(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => this.attempts.push(work()),
@@ -93,6 +109,16 @@ class Stage {
 
   ready(choices?: Choices): void {
     this.conversation.receive({ type: "ready", timeZone: "Asia/Shanghai", choices });
+  }
+
+  /** Loads the webview with the choices that it has saved. */
+  async load(): Promise<PanelModel> {
+    const page = new PanelModel({ post: (message) => this.conversation.receive(message), keep: () => {} });
+    const saved = this.page?.state.choices;
+    this.page = page;
+    this.ready(saved);
+    await this.settled();
+    return page;
   }
 
   async live(...snapshot: string[]): Promise<void> {
@@ -252,5 +278,62 @@ describe("the conversation with a panel", () => {
     stage.change();
     await stage.live("b");
     assert.deepEqual(stage.sent, []);
+  });
+});
+
+describe("the title of a panel", () => {
+  it("names what the snapshot covers", async () => {
+    const stage = new Stage(undefined, { scopeOf: ([name = ""], address) => child(address, name) });
+    stage.ready();
+    await stage.live("3");
+    assert.deepEqual(stage.scope?.path, ["3"]);
+  });
+});
+
+describe("a panel that searches", () => {
+  const search = { ...EVERYTHING, text: "Ada", conditions: ["amount > 1"], fields: ["value.amount"] };
+  const searching = (kept: Partial<Choices>) =>
+    new Stage(
+      { ...choices, ...kept },
+      { gone: undefined, frame: () => ({ columns: [], actions: [], noRows: "nothing", searches: true }) },
+    );
+
+  it("reads again when it is reopened, visible or hidden, but not when its tab is selected", async () => {
+    const stage = searching({ search });
+    await stage.load();
+    stage.conversation.show({});
+    await stage.settled();
+    assert.deepEqual(stage.searches, ["Ada"]);
+    stage.conversation.visible(false);
+    stage.conversation.show({});
+    await stage.load();
+    assert.deepEqual(stage.searches, ["Ada", "Ada"]);
+    stage.conversation.visible(false);
+    const page = await stage.load();
+    assert.deepEqual([stage.searches.length, page.state.choices.search], [2, search]);
+  });
+
+  it("leaves a running tail alone when it is reopened, and resumes a paused one", async () => {
+    const stage = searching({ search: { ...search, live: true } });
+    const page = await stage.load();
+    stage.conversation.show({});
+    await stage.settled();
+    assert.deepEqual(stage.searches, []);
+    page.choose({ paused: true });
+    stage.conversation.visible(false);
+    stage.conversation.show({});
+    assert.equal((await stage.load()).state.choices.paused, false);
+    assert.deepEqual(stage.searches, ["Ada"]);
+  });
+
+  it("closes the details of a row once the search has ended without it", async () => {
+    const stage = searching({ search, open: "b" });
+    const page = await stage.load();
+    stage.tell({ status: "searching", snapshot: ["a"] });
+    await stage.settled();
+    assert.deepEqual([page.state.choices.open, page.state.details], ["b", undefined]);
+    stage.tell({ status: "done", snapshot: ["a"] });
+    await stage.settled();
+    assert.equal(page.state.choices.open, undefined);
   });
 });

@@ -86,6 +86,8 @@ describe("the search of a panel", () => {
       "search",
       ({ query }) => JSON.stringify(query.from) === JSON.stringify({ at: "2026-12-23T10:00:00" }),
     );
+    await panel.receive({ type: "status", status: { state: "failed", problem: { what: "It is not a time." } } });
+    await panel.page.getByRole("group", { name: "Range" }).getByText("It is not a time.").waitFor();
     await press("Escape");
     assert.equal(await panel.page.locator(".facet-box").count(), 0);
   });

@@ -91,6 +91,8 @@ export class Walk {
   private hits: SearchHit[] = [];
   private reads: Pass = "names";
   private names = 0;
+  /** the names of rows that only hold keys, such as databases, which the progress does not count */
+  private keyFolders = 0;
   /** the number and size of the readable contents, and how much of them was read */
   private readonly readable = { count: 0, bytes: 0, read: 0, readBytes: 0 };
   /** the number of contents that need no reading because their name matches, and of those that were read with gaps */
@@ -250,6 +252,7 @@ export class Walk {
         continue;
       }
       this.names++;
+      if (this.options.keys && !node.readable) this.keyFolders++;
       this.hasFiles ||= node.tabular === true && node.readable;
       if (found !== undefined && node.readable && !this.options.repeats?.(node)) this.matchedByName++;
       if (found !== undefined) this.hits.push(hitAt(node, found, namedItem(name, NO_CONTENT, signal)));
@@ -379,7 +382,8 @@ export class Walk {
   }
 
   private progress(): Text {
-    const { scanning, names, readable, reads } = this;
+    const { scanning, readable, reads } = this;
+    const names = this.names - this.keyFolders;
     if (scanning) return scanning;
     if (reads === "names") return names === 1 ? text("Searched 1 name") : text("Searched {0} names", count(names));
     const searched = formatSearched(

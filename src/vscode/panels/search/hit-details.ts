@@ -1,3 +1,4 @@
+import type { Address } from "../../../core/address";
 import type { SearchHit } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson, decodedLine } from "../../../core/decoded-json";
@@ -7,7 +8,7 @@ import type { Section } from "../../../webview/panel/protocol";
 import { compileHighlight } from "../../../webview/panel/search/highlight";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
-import { listActions, matchedLine } from "./hit-rows";
+import { formatHitLocation, listActions, matchedLine } from "./hit-rows";
 import type { LocationsSnapshot } from "./panel-search";
 
 const formatValue = (value: Decoded): string => (typeof value === "string" ? value : decodedJson(value));
@@ -24,7 +25,12 @@ function aroundMatch(content: string, wanted: LocationsSnapshot["wanted"]): stri
   return [...(from > 0 ? ["…"] : []), ...lines.slice(from, to), ...(to < lines.length - 1 ? ["…"] : [])].join("\n");
 }
 
-export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: LocationsSnapshot["wanted"]): Details {
+export function hitDetails(
+  hit: SearchHit,
+  reader: LocaleContext,
+  formatPath: (address: Address) => string,
+  wanted?: LocationsSnapshot["wanted"],
+): Details {
   const write = new TableWriter(reader);
   const { item, time: at, outcome, file } = hit;
   const { key = null, value = null, headers = [], jsonError } = getParts(hit) ?? {};
@@ -42,6 +48,8 @@ export function hitDetails(hit: SearchHit, reader: LocaleContext, wanted?: Locat
         ? [{ kind: "sentences", id: "json", lines: [{ text: write.say(jsonError), tone: "warning" }] } as const]
         : []),
       write.facts("facts", [
+        // The title of a record or a message has its topic or channel.
+        [text("Location"), item.facts.size ? undefined : verbatim(formatHitLocation(hit, formatPath))],
         [text("Time"), at === undefined ? undefined : timestamp(at)],
         [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
         [text("Found"), isRecord || !hit.found ? undefined : verbatim(matchedLine(hit, wanted))],

@@ -29,7 +29,7 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
   const write = new TableWriter(reader);
   const send = { id: "send", label: write.say(text("Send Again…")), icon: "export" };
   const hasSeveralLocations = (snapshot?.locations.length ?? 0) > 1;
-  const position = { grow: 0, align: "end", optional: true, essential: true } as const;
+  const position = { grow: 0, align: "end", optional: true, essential: !hasSeveralLocations } as const;
   return {
     searches: true,
     readsOnce: true,
@@ -37,14 +37,19 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
       write.column("time", text("Time"), { grow: 0, minWidth: 190, optional: true }),
       write.column("place", text("Location"), {
         grow: 3,
-        minWidth: 110,
+        minWidth: hasSeveralLocations ? 170 : 110,
         optional: true,
         essential: hasSeveralLocations,
       }),
       write.column("partition", text("Partition"), { ...position, minWidth: 80 }),
       write.column("offset", text("Offset"), { ...position, minWidth: 64 }),
-      write.column("key", text("Key"), { grow: 2, minWidth: 100, essential: true, showsMatches: true }),
-      write.column("value", text("Value"), { grow: 8, minWidth: 200, essential: true, showsMatches: true }),
+      write.column("key", text("Key"), { grow: 2, minWidth: keyWidth(snapshot), essential: true, showsMatches: true }),
+      write.column("value", text("Value"), {
+        grow: 8,
+        minWidth: hasSeveralLocations ? 160 : 200,
+        essential: true,
+        showsMatches: true,
+      }),
     ],
     actions: [
       { id: "open", label: write.say(text("Open Document")), icon: "go-to-file", isDefault: true },
@@ -55,17 +60,49 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
       { id: "copyAddress", label: write.say(text("Copy Address")), icon: "link" },
     ],
     ...(mayEdit ? { allActions: [{ ...send, label: write.say(text("Send All Again…")) }] } : {}),
-    noRows: write.say(explainNoRows(snapshot?.locations ?? [])),
+    noRows: write.say(explainNoRows(snapshot)),
   };
 }
 
-function explainNoRows(locations: LocationsSnapshot["locations"]): Text {
+/** Characters up to which the Key column grows to show a match, and those that stay before a match beyond them. */
+const KEY_LENGTH = 28;
+const KEY_LEAD = 8;
+
+/** The min width of the Key column in pixels, at which the matches in it are not cut off. */
+function keyWidth(snapshot: LocationsSnapshot | undefined): number {
+  const highlight = compileHighlight(snapshot?.wanted);
+  let length = 0;
+  for (const { item } of snapshot?.hits ?? []) {
+    const match = highlight?.exec(item.text("key") ?? "");
+    if (match) length = Math.max(length, match.index + match[0].length);
+  }
+  // 8 for each character and for an ellipsis, and the padding.
+  return Math.max(100, (Math.min(length, KEY_LENGTH) + 1) * 8 + 16);
+}
+
+function explainNoRows(snapshot: LocationsSnapshot | undefined): Text {
+  const { locations = [], wanted } = snapshot ?? {};
   if (locations.some(({ state, canContinue }) => canContinue || state === "searching")) return text("No match so far.");
   const live = locations.filter((location) => location.live);
-  if (!live.length) return text("No results found.");
+  if (!live.length) {
+    if (!locations.length || !locations.every(hasNoRecords)) return text("No results found.");
+    const hasRange = wanted?.from || wanted?.to || wanted?.partitions;
+    return hasRange ? text("There are no records in this range.") : text("There are no records.");
+  }
   // A subscription has no stored range.
   return live.some(({ searched }) => searched.length) ? text("Waiting for records…") : text("Waiting for messages…");
 }
+
+const hasNoRecords = ({ state, why, searched }: LocationsSnapshot["locations"][number]): boolean =>
+  state === "complete" && !why && searched.length > 0 && searched.every(({ of, problem }) => of === 0n && !problem);
+
+/** The topic of a record, the folder of everything else. */
+const locationName = ({ address, item }: SearchHit, formatPath: (address: Address) => string): string =>
+  String(item.facts.get("topic") ?? (formatPath({ ...address, path: address.path.slice(0, -1) }) || "/"));
+
+/** `hdfs › data/orders` */
+export const formatHitLocation = (hit: SearchHit, formatPath: (address: Address) => string): string =>
+  `${hit.address.connection} › ${locationName(hit, formatPath)}`;
 
 /** @param formatPath writes the path of a location for the user */
 export async function searchTable(
@@ -76,10 +113,7 @@ export async function searchTable(
   const write = new TableWriter(reader);
   const { hits, takenAt, locations, wanted } = snapshot;
   const { fields = [] } = choices.search ?? {};
-  /** The topic of a record, the folder of everything else. */
-  const locationName = ({ address, item }: SearchHit) =>
-    String(item.facts.get("topic") ?? (formatPath({ ...address, path: address.path.slice(0, -1) }) || "/"));
-  const formatLocation = (hit: SearchHit) => `${hit.address.connection} › ${locationName(hit)}`;
+  const formatLocation = (hit: SearchHit) => formatHitLocation(hit, formatPath);
   const isOwnLocation = locations.every(({ address }) => formatAddress(address) === formatAddress(connection));
   const highlight = compileHighlight(wanted);
   const rows: Row[] = [];
@@ -107,7 +141,11 @@ export async function searchTable(
   async function buildRow(hit: SearchHit, write: TableWriter, fields: readonly string[]): Promise<Row> {
     const { item, time: at, outcome } = hit;
     const { key, value, jsonError } = await readParts(item);
-    const where = !isOwnLocation ? formatLocation(hit) : isNamedInTitle(connection, hit) ? "" : locationName(hit);
+    const where = !isOwnLocation
+      ? formatLocation(hit)
+      : isNamedInTitle(connection, hit)
+        ? ""
+        : locationName(hit, formatPath);
     const shownValue = item.value ? formatCell(item.text("value") ?? value) : undefined;
     const warning = jsonError ? write.say(jsonError) : undefined;
     const offset = String(item.facts.get("offset") ?? "");
@@ -116,7 +154,7 @@ export async function searchTable(
       place: where,
       partition: String(item.facts.get("partition") ?? ""),
       offset,
-      key: item.key ? formatCell(item.text("key") ?? key) : write.muted(),
+      key: item.key ? buildKeyCell(formatCell(item.text("key") ?? key), highlight) : write.muted(),
       value:
         shownValue === undefined
           ? write.muted(item.facts.size ? text("null") : undefined)
@@ -140,6 +178,13 @@ export async function searchTable(
       ...(locations.length > 1 ? { facets: { place: [formatLocation(hit)] } } : {}),
     };
   }
+}
+
+/** A key that begins shortly before its match, if the column would cut that off. */
+function buildKeyCell(key: string, highlight: RegExp | undefined): Cell {
+  const match = highlight?.exec(key);
+  if (!match || match.index <= KEY_LEAD || match.index + match[0].length <= KEY_LENGTH) return key;
+  return { text: `…${key.slice(match.index - KEY_LEAD).replace(/^\p{Cs}/u, "")}`, title: key, sort: key };
 }
 
 /** Characters that a value's column shows at its usual width, and those that stay before a match beyond them. */

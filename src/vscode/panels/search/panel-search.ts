@@ -21,7 +21,7 @@ export interface LocationsSnapshot {
   /** of all places, newest or oldest first */
   readonly hits: readonly SearchHit[];
   readonly order?: Query["order"];
-  readonly wanted?: Pick<Query, "text" | "matchCase">;
+  readonly wanted?: Pick<Query, "text" | "matchCase"> & Partial<Pick<Query, "from" | "to" | "partitions">>;
   readonly locations: readonly (SearchSnapshot & { readonly address: Address; readonly origin?: ReadSource })[];
   /** records that match, but that the rules in the settings hide */
   readonly hidden: number;

@@ -9,6 +9,7 @@ import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/running-search";
 import { exportedHits } from "../../../observer/exports/hit-export";
 import { findSystem, labelPath, offering } from "../../../systems/index";
+import type { SearchChoices } from "../../../webview/panel/protocol";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Command, pickProfile, type Target } from "../../commands/command";
 import { copyValueAt } from "../../commands/copy-value";
@@ -20,6 +21,7 @@ import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { FrameParts, InitialChoices, PanelKind } from "../kind";
 import { keptSearch } from "../messages";
+import type { Panels } from "../panels";
 import { compare } from "./compare";
 import { hitDetails } from "./hit-details";
 import { searchFrame, searchTable } from "./hit-rows";
@@ -36,13 +38,28 @@ export type OpenSearch = (address: Address, wanted?: string) => void;
 export function activateSearch(context: FeatureContext) {
   const { services } = context;
   const noConnection = text("No profile has a connection that can be searched yet.");
-  const panels = addPanel(context, feature, {
+  const panels: Panels<LocationsSnapshot> = addPanel(context, feature, {
     kind: searchPanel(context, (address, failure) => void notify(address, failure).catch(context.report)),
     noConnection,
     wanted: initialChoices,
-    live: { search: { ...EVERYTHING, live: true } },
+    live: (address) => ({ search: { ...keptConditions(address), live: true } }),
   });
   const open: OpenSearch = (address, wanted) => panels.show(address, initialChoices(address, wanted));
+
+  /** The conditions and columns of the open panel at an address, without its range and locations. */
+  function keptConditions(address: Address): SearchChoices {
+    const { text, matchCase, conditions, key, fields } = panels.chosenAt(address)?.search ?? EVERYTHING;
+    return { ...EVERYTHING, text, matchCase, conditions, key, fields };
+  }
+
+  function initialChoices(address: Address, wanted?: string): InitialChoices {
+    const kept = keptConditions(address);
+    if (wanted) return { search: { ...EVERYTHING, text: wanted, fields: kept.fields } };
+    const [kind, group] = address.path;
+    if (kind !== "groups" || !group) return {};
+    // Of a group, one looks for what it has not read yet.
+    return { search: { ...kept, from: { kind: "group", group }, order: "oldest" } };
+  }
 
   async function notify(address: Address, failure?: Failure): Promise<void> {
     const subject = panels.subject(address);
@@ -96,26 +113,19 @@ export function activateSearch(context: FeatureContext) {
   return { open, active, restore };
 }
 
-function initialChoices({ path: [kind, group] }: Address, wanted?: string): InitialChoices {
-  if (wanted) return { search: { ...EVERYTHING, text: wanted } };
-  if (kind !== "groups" || !group) return {};
-  // Of a group, one looks for what it has not read yet.
-  return { search: { ...EVERYTHING, from: { kind: "group", group }, order: "oldest" } };
-}
-
 function searchPanel(
   context: FeatureContext,
   notify: (address: Address, failure?: Failure) => void,
 ): PanelKind<LocationsSnapshot> {
   const { services, reveal } = context;
   const mayEdit = () => services.observer.connections().some(({ profile }) => profile.access === "edit");
+  const formatPath = (address: Address) => shownPath(labelPath(services.observer.connection(address), address.path));
   const find = ({ hits }: LocationsSnapshot, id: string) => hits.find((hit) => hitId(hit) === id);
   return {
     id: feature.id,
     title: text("Search"),
     titleAt,
     perAddress: true,
-    gone: text("This item is not in the search results."),
     frame: (reader, address, snapshot) => ({
       ...searchFrame(reader, mayEdit(), snapshot),
       ...controlsFor(snapshot?.locations.map((location) => location.address) ?? [address]),
@@ -125,13 +135,10 @@ function searchPanel(
         ...options,
         notify: (failure) => notify(address, failure),
       }),
-    table: (snapshot, view) =>
-      searchTable(snapshot, view, (address) =>
-        shownPath(labelPath(services.observer.connection(address), address.path)),
-      ),
+    table: (snapshot, view) => searchTable(snapshot, view, formatPath),
     details: (snapshot, id, { reader }) => {
       const hit = find(snapshot, id);
-      return hit && hitDetails(hit, reader, snapshot.wanted);
+      return hit && hitDetails(hit, reader, formatPath, snapshot.wanted);
     },
     exported: (snapshot, ids) => ({
       ...exportedHits(chosenBy(ids, snapshot.hits, hitId)),

@@ -45,6 +45,8 @@ function usagePanel(
   return {
     id: feature.id,
     title: text("Keys"),
+    // The analysis of a Redis connection covers one database.
+    scopeOf: ({ top }, { path }) => (path.length ? undefined : top),
     perAddress: true,
     gone: text("This key is no longer in the list."),
     frame: (reader, address) => usageFrame(reader, editsAt(address)),

@@ -3,7 +3,7 @@ import { fill } from "../../shared/text";
 import { spell } from "../format";
 import { usePanel } from "../hooks";
 import { Popover } from "../popover";
-import type { Bound, SearchChoices } from "../protocol";
+import type { Bound, SearchChoices, Status } from "../protocol";
 import type { Words } from "../words";
 
 interface RangeProps {
@@ -11,11 +11,16 @@ interface RangeProps {
   readonly onChange: (change: Partial<SearchChoices>) => void;
 }
 
+interface RangeMenuProps extends RangeProps {
+  /** repeated in the menu, which covers the panel's own message */
+  readonly problem: Status["problem"];
+}
+
 const MINUTE = 60_000;
 const AGO = [MINUTE, 10 * MINUTE, 60 * MINUTE, 24 * 60 * MINUTE];
 
 /** Where the search begins and ends, in which partitions, and in which order. */
-export function RangeMenu({ search, onChange }: RangeProps) {
+export function RangeMenu({ search, problem, onChange }: RangeMenuProps) {
   const { words } = usePanel();
   const { from, to, partitions, order } = search;
   const isChosen = from.kind !== "open" || to.kind !== "open" || partitions !== "";
@@ -54,6 +59,11 @@ export function RangeMenu({ search, onChange }: RangeProps) {
               <option value="oldest">{words.oldest}</option>
             </select>
           </label>
+          {problem ? (
+            <p class="form-problem">
+              {problem.what} {problem.fix}
+            </p>
+          ) : null}
         </fieldset>
       )}
     </Popover>

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { Icon, IconButton, onEnter, TextBox } from "../../shared/controls";
 import { fill } from "../../shared/text";
 import { usePanel } from "../hooks";
@@ -22,6 +22,16 @@ export function SearchBar({ model, state: { choices, taken, status, frame }, chi
   const { search = EVERYTHING } = choices;
   const [typed, setTyped] = useState(search.text);
   useEffect(() => setTyped(search.text), [search.text]);
+  const bar = useRef<HTMLElement>(null);
+  // The box gets the focus only when the page has it: after a click in a tree, the focus stays there.
+  useEffect(() => {
+    const focusBox = () => {
+      if (document.hasFocus() && document.activeElement === document.body) bar.current?.querySelector("input")?.focus();
+    };
+    focusBox();
+    window.addEventListener("focus", focusBox);
+    return () => window.removeEventListener("focus", focusBox);
+  }, []);
   const change = (to: Partial<SearchChoices>) => model.search({ ...search, ...to });
   const begin = () => change({ text: typed });
   const { conditions, key, matchCase, live } = search;
@@ -29,7 +39,7 @@ export function SearchBar({ model, state: { choices, taken, status, frame }, chi
   const hasRange = !frame?.withoutRange || search.from.kind !== "open" || search.to.kind !== "open";
   const isSearching = status.state === "searching";
   return (
-    <search>
+    <search ref={bar}>
       <div class="tools">
         <TextBox icon="search" label={words.searchText} value={typed} onInput={setTyped} onKeyDown={onEnter(begin)}>
           <button
@@ -55,7 +65,7 @@ export function SearchBar({ model, state: { choices, taken, status, frame }, chi
         <button type="button" class="text-button" onClick={() => model.post({ type: "places" })}>
           {words.places}
         </button>
-        {hasRange ? <RangeMenu search={search} onChange={change} /> : null}
+        {hasRange ? <RangeMenu search={search} problem={status.problem} onChange={change} /> : null}
         <ConditionMenu fields={fields} onAdd={change} search={search} />
         <ColumnMenu fields={fields} search={search} onChange={change} />
         {frame?.withoutLive && !live ? null : (

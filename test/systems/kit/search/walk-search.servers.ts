@@ -77,6 +77,11 @@ describe("a search through names and contents", () => {
     assert.deepEqual((await findAll(redis, database(0), { key: "other" })).names, ["other"]);
   });
 
+  it("does not count a database as the name of a key", async () => {
+    const { progress } = await findAll(redis, { ...database(0), path: [] }, { key: "other" });
+    assert.equal(progress, "Searched 3,004 names");
+  });
+
   it("finds directories, lines of large files, and rows of tables by their columns", async () => {
     const { names, state, hits } = await findAll(files, at(TOP), { text: NEEDLE });
     assert.deepEqual(names, ["log.txt", `of ${NEEDLE}`, "orders.csv"]);

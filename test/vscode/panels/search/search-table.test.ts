@@ -5,8 +5,10 @@ import type { Decoded } from "../../../../src/core/decoded";
 import { english } from "../../../../src/core/text";
 import type { SearchSnapshot } from "../../../../src/features/search/running-search";
 import { namedItem, textContent } from "../../../../src/systems/kit/search/items";
+import { hitDetails } from "../../../../src/vscode/panels/search/hit-details";
 import { searchFrame, searchTable } from "../../../../src/vscode/panels/search/hit-rows";
 import type { LocationsSnapshot } from "../../../../src/vscode/panels/search/panel-search";
+import { columnsThatFit } from "../../../../src/webview/panel/column-widths";
 import { cellText } from "../../../../src/webview/panel/lines";
 import { NEVER } from "../../../support/session";
 import { choices } from "../../../webview/panel/example";
@@ -32,6 +34,12 @@ function snapshot(
   const location = { address: TOPIC, hits, searched: [], state: "complete", canContinue: false, live: false } as const;
   return { takenAt: 0, hits, hidden: 0, locations: [{ ...location, ...read, ...more }] };
 }
+
+const file = (name: string): SearchHit => ({
+  address: at("tmp", "parcels", name),
+  found: name,
+  item: namedItem(Buffer.from(name), textContent("x"), NEVER),
+});
 
 const table = (shown: LocationsSnapshot, connection = TOPIC) =>
   searchTable(shown, { reader: english(), connection, choices }, ({ path }) => path.join("/"));
@@ -70,6 +78,38 @@ describe("the table of a search", () => {
     assert.deepEqual(
       rows.map(({ cells }) => cellText(cells.value)),
       [`…${"x".repeat(20)}needle`, "a needle"],
+    );
+  });
+
+  it("makes room for the match in a name, and for the location beside the details", async () => {
+    const wanted = { text: "PX-7007", matchCase: false };
+    const one = { ...snapshot(["parcel:PX-7007", `${"x".repeat(40)}PX-7007`].map(file)), wanted };
+    assert.deepEqual(
+      (await table(one)).rows.map(({ cells }) => cellText(cells.key)),
+      ["parcel:PX-7007", "…xxxxxxxxPX-7007"],
+    );
+    const { columns } = searchFrame(english(), false, { ...one, locations: [...one.locations, ...one.locations] });
+    assert.deepEqual(
+      columnsThatFit(columns, 580).map(({ id, minWidth }) => `${id} ${minWidth}`),
+      ["place 170", "key 248", "value 160"],
+    );
+  });
+
+  it("has the folder of a file in its details", () => {
+    const [facts] = hitDetails(file("day-3.log"), english(), ({ path }) => path.join("/")).sections;
+    assert.ok(facts?.kind === "facts");
+    assert.deepEqual(facts.facts[0], { label: "Location", value: "kafka › tmp/parcels" });
+  });
+
+  it("tells an empty topic or range from a search without a match", () => {
+    const noRows = (of: bigint, from?: { time: number }) => {
+      const searched = [{ what: "orders/2", address: TOPIC, from: 0n, to: of, of }];
+      const wanted = { text: "", matchCase: false, from };
+      return searchFrame(english(), false, { ...snapshot([], { searched }), wanted }).noRows;
+    };
+    assert.deepEqual(
+      [noRows(0n), noRows(0n, { time: 1 }), noRows(5n)],
+      ["There are no records.", "There are no records in this range.", "No results found."],
     );
   });
 
