@@ -22,6 +22,17 @@ export interface Facts {
   readonly seen?: PartitionHistory;
   /** present only if the partition has an owner and its records have waited for a while */
   readonly elsewhere?: Elsewhere;
+  /** present only if the verdict rests on it */
+  readonly decline?: Decline;
+}
+
+/** The falling total lag of a partition's owner. */
+export interface Decline {
+  /** the time in which the lag changed by `change` records, which is negative */
+  readonly span: number;
+  readonly change: number;
+  /** the time until the owner's lag is 0 */
+  readonly eta: number;
 }
 
 /** What the owner of a partition does on its other partitions. If it has no others, what the rest of the group does. */
@@ -38,6 +49,8 @@ export interface GroupFacts {
   readonly takenAt: number;
   /** time of the first of the consecutive samples with the current phase */
   readonly phaseSince: number;
+  /** see `GroupHistory` */
+  readonly editedUntil: number;
   readonly limits: Limits;
   /**
    * "none": the group has no members · "known": each partition's owner is known · "unknown": not reported, or not

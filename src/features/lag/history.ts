@@ -90,6 +90,10 @@ export class GroupHistory {
   phaseSince = Number.NaN;
   /** time of the first sample after the last rebalance that was noticed */
   assignedAt = Number.NaN;
+  /** time of the last sample in which a partition waited while its consumer worked through others */
+  tookTurnsAt = Number.NaN;
+  /** commits that are first seen until this time come from the user's edit, not from a consumer */
+  editedUntil = 0;
   /** the ids of the members when they were last read, if the group has been stable since */
   memberIds?: ReadonlySet<string>;
 
@@ -137,10 +141,10 @@ export class GroupHistory {
    */
   moved(partitions: readonly PartitionSample[], slots: number): GroupHistory {
     const moved = new GroupHistory(partitions, slots);
-    const { takenAt, phase, phaseSince, assignedAt, memberIds } = this;
+    const { takenAt, phase, phaseSince, assignedAt, tookTurnsAt, editedUntil, memberIds } = this;
     moved.kept = Math.min(this.kept, slots);
     moved.head = moved.kept - 1;
-    Object.assign(moved, { takenAt, phase, phaseSince, assignedAt, memberIds });
+    Object.assign(moved, { takenAt, phase, phaseSince, assignedAt, tookTurnsAt, editedUntil, memberIds });
     moved.ends.fill(Number.NaN);
     moved.lags.fill(Number.NaN);
     const old = this.rowsByKey();
@@ -300,10 +304,13 @@ export function trendSince(history: GroupHistory, row: number, since: number): L
 const NO_RATES: Rates = {};
 const STILL: Rates = { in: 0, out: 0 };
 
+/** Min milliseconds for a rate: a little less than one refresh of the panel. */
+const MIN_RATE_SPAN = 4_000;
+
 /** Records per second since the oldest sample that still counts. */
 export function computeRates(history: GroupHistory, row: number, oldestSlot: number): Rates {
-  if (oldestSlot === history.head) return NO_RATES;
   const { head } = history;
+  if (at(history.times, head) - at(history.times, oldestSlot) < MIN_RATE_SPAN) return NO_RATES;
   const same =
     at(history.ends, history.cell(row, head)) === at(history.ends, history.cell(row, oldestSlot)) &&
     at(history.lags, history.cell(row, head)) === at(history.lags, history.cell(row, oldestSlot));

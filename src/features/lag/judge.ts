@@ -2,9 +2,10 @@ import type { GroupSample, MemberSample, PartitionSample, Retention } from "../.
 import { MemberProgress } from "./elsewhere";
 import { buildPartitionHistory, type Facts, type GroupFacts, isMemberless, type Limits, type Rule } from "./facts";
 import { at, computeRates, type GroupHistory, oldestSlotSince } from "./history";
-import { GROWING } from "./rules/moving-rules";
-import { AT_END, groupVerdict, LEFT, PartitionVerdict, ruleFor } from "./rules/rules";
-import { STUCK } from "./rules/standing-rules";
+import { OwnerTrends } from "./owner-trends";
+import { CATCHING_UP, GROWING, INCOMPLETE, OWNER_CATCHING_UP, SILENT } from "./rules/moving-rules";
+import { AT_END, catchingUpInTurns, groupVerdict, LEFT, PartitionVerdict, ruleFor } from "./rules/rules";
+import { isBusyElsewhere, STUCK } from "./rules/standing-rules";
 import {
   type GroupLag,
   type PartitionLag,
@@ -47,7 +48,17 @@ export function buildGroupFacts(
   const members = new Map((sample.members ?? []).map((member) => [member.id, member]));
   const phaseSince = history?.phase === sample.phase ? history.phaseSince : takenAt;
   const leftTopics = sample.leftTopics ? new Set(sample.leftTopics) : NO_TOPICS;
-  return { sample, takenAt, phaseSince, limits, members, leftTopics, owners: classifyOwners(sample, members) };
+  const editedUntil = history?.editedUntil ?? 0;
+  return {
+    sample,
+    takenAt,
+    phaseSince,
+    editedUntil,
+    limits,
+    members,
+    leftTopics,
+    owners: classifyOwners(sample, members),
+  };
 }
 
 function classifyOwners(
@@ -70,20 +81,41 @@ export function* judgeGroup(
   const partitions: JudgedPartition[] = [];
   const summary = new Summary(history.rows);
   const progress = new MemberProgress(group, history);
+  const trends = new OwnerTrends(group, history);
   let row = 0;
   for (const sample of group.sample.partitions) {
     const rates = partitionRates(sample, history, row, oldest);
-    const judged = judgePartition(group, history, row, sample, rates, retentions, progress);
+    const judged = judgePartition(group, history, row, sample, rates, retentions, progress, trends);
     partitions.push(judged);
     summary.add(judged, row);
     row++;
     if (row % STEP === 0) yield;
   }
   summary.markHot(partitions);
-  const verdict = groupVerdict(group) ?? partitions[summary.worst]?.verdict ?? NOTHING;
-  const { total } = summary;
+  const { total, leftLag = 0n } = summary;
+  const eta = takesTurns(group, history) ? estimateTurns(partitions, trends) : undefined;
+  const inTurns = eta === undefined ? undefined : catchingUpInTurns(group, (total ?? 0n) - leftLag, eta);
+  const verdict = groupVerdict(group) ?? inTurns ?? partitions[summary.worst]?.verdict ?? NOTHING;
   const lag = { ...(total === undefined ? {} : { total }), complete: summary.complete && partitions.length > 0 };
   return new JudgedGroup(group, history, verdict, partitions, lag, summary.rates(), summary.timeLag, summary.leftLag);
+}
+
+const takesTurns = ({ takenAt, limits }: GroupFacts, history: GroupHistory): boolean =>
+  takenAt - history.tookTurnsAt <= limits.judged;
+
+const waitsForTurn = (rule: Rule | undefined, facts: Facts): boolean => rule === SILENT && isBusyElsewhere(facts);
+
+/** Milliseconds until the last consumer has caught up; undefined if none is behind, or a partition has another problem. */
+function estimateTurns(partitions: readonly JudgedPartition[], trends: OwnerTrends): number | undefined {
+  let longest: number | undefined;
+  for (const { decided, facts } of partitions) {
+    if (!decided || verdictRank(decided.state) > verdictRank("CATCHING_UP")) continue;
+    if (decided.state !== "CATCHING_UP" && decided !== INCOMPLETE && !waitsForTurn(decided, facts)) return undefined;
+    const eta = trends.decline(facts.sample)?.eta ?? decided.eta?.(facts);
+    if (eta === undefined) return undefined;
+    longest = Math.max(longest ?? 0, eta);
+  }
+  return longest;
 }
 
 function partitionRates({ queue, lag }: PartitionSample, history: GroupHistory, row: number, oldest: number): Rates {
@@ -105,6 +137,7 @@ function judgePartition(
   rates: Rates,
   retentions: ReadonlyMap<string, Retention>,
   progress: MemberProgress,
+  trends: OwnerTrends,
 ): JudgedPartition {
   if (group.sample.leftTopics && LEFT.holds({ group, sample }))
     return new JudgedPartition({ group, sample }, LEFT, rates, history, row);
@@ -115,10 +148,20 @@ function judgePartition(
       : buildPartitionHistory(history, row, sample, group, retentions.get(sample.topic));
   const facts = { group, sample, seen, elsewhere: seen?.standstill && progress.elsewhere(row, sample) };
   const rule = ruleFor(facts);
+  if (waitsForTurn(rule, facts)) history.tookTurnsAt = group.takenAt;
+  const decline = mayBeMisled(rule, facts, history) ? trends.decline(sample) : undefined;
+  if (decline) return new JudgedPartition({ ...facts, decline }, OWNER_CATCHING_UP, rates, history, row);
   // These two verdicts are remembered, so that they do not flicker with the evidence of single samples.
   if (rule === STUCK) history.stuckAt[row] = group.takenAt;
   else if (rule === GROWING) history.growingAt[row] = group.takenAt;
   return new JudgedPartition(facts, rule, rates, history, row);
+}
+
+/** Whether a verdict rests on a trend that may include the time in which the partition waited for its turn. */
+function mayBeMisled(rule: Rule, { group, sample, seen }: Facts, history: GroupHistory): boolean {
+  if (sample.queue || seen?.committedSince === undefined) return false;
+  if (rule.state === "FALLING_BEHIND") return true;
+  return (rule === CATCHING_UP || rule === INCOMPLETE) && takesTurns(group, history);
 }
 
 /** Fast path for the most common case: everything was read, and no rule would find a problem. */

@@ -22,6 +22,9 @@ interface LagMonitorParts extends Omit<MonitorParts<LagSnapshot>, "read"> {
 /** Timeout in milliseconds for reading details. Lag and verdicts must not wait long for the times of records. */
 const CLOSER_LOOK = 5_000;
 
+/** Milliseconds after an edit within which the next read has seen its commit. */
+const EDIT_SEEN_WITHIN = 10_000;
+
 const MAX_INCLUDED = 1_000;
 
 /** Watches the groups of one connection. Keep it for as long as the connection lives: it holds the history. */
@@ -50,6 +53,16 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     this.topics.add(topic);
     const [oldest] = this.topics;
     if (oldest !== undefined && this.topics.size > MAX_INCLUDED) this.topics.delete(oldest);
+  }
+
+  /** Runs an edit of a stopped group's offsets, whose commit must not be taken for that of a consumer. */
+  async whileEditing(group: string, edit: () => Promise<void>): Promise<void> {
+    this.judge.noteEdit(group, Number.POSITIVE_INFINITY);
+    try {
+      await edit();
+    } finally {
+      this.judge.noteEdit(group, (this.source.clock?.now() ?? Date.now()) + EDIT_SEEN_WITHIN);
+    }
   }
 
   /** Runs one read that begins after this call. @param groups their details are read as well */
@@ -134,6 +147,12 @@ export class LagJudge {
     this.resize(sample);
     await inSlices(this.observeAll(sample), signal);
     return inSlices(detailsToRead(sample, this.histories, inSight, this.limits), signal);
+  }
+
+  /** @param until see `GroupHistory.editedUntil` */
+  noteEdit(group: string, until: number): void {
+    const history = this.histories.get(group);
+    if (history) history.editedUntil = until;
   }
 
   learnRetention(retentions: ReadonlyMap<string, Retention>): void {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import fc from "fast-check";
 import type { GroupSample, PartitionSample, Position, RecordTime } from "../../../src/core/contract/lag";
 import type { LagSnapshot, VerdictState } from "../../../src/features/lag/snapshot";
 import { NEVER, say } from "../../support/session";
@@ -204,12 +205,110 @@ describe("a consumer with a backlog", () => {
   });
 });
 
+describe("a consumer that takes its partitions in turns", () => {
+  const ALARMS: readonly (VerdictState | undefined)[] = ["STOPPED", "STALLED", "FALLING_BEHIND"];
+
+  /** It reads 10 records per second, and moves on after a turn or at the end. @param written per second, in all */
+  function inTurns(turns: readonly number[], written: number, commitsEvery: number): Case {
+    const positions = [3, 3, 3];
+    const end = (second: number) => 5_000 + Math.floor((second * written) / 3);
+    const commits = [[...positions]];
+    let [current, turn, read] = [0, 0, 0];
+    for (let tick = 1; tick <= 20_000; tick++) {
+      if (read >= (turns[turn % turns.length] ?? 0) || positions[current] === end(tick / 10)) {
+        [current, turn, read] = [(current + 1) % 3, turn + 1, 0];
+      }
+      positions[current] = Math.min((positions[current] ?? 0) + 1, end(tick / 10));
+      read++;
+      commits.push(tick % commitsEvery ? (commits.at(-1) ?? []) : [...positions]);
+    }
+    return { at: (s) => owned({ a: (commits[Math.floor(s * 10)] ?? []).map((offset): Point => [offset, end(s)]) }) };
+  }
+
+  async function* poll(given: Case, every: number, seconds: number) {
+    const { clock, monitor, begin } = simulate(given);
+    await begin();
+    for (let ms = 0; ms <= seconds * SECOND; ms += every) {
+      const judged = billing(await monitor.once(NEVER));
+      assert.ok(judged);
+      yield { second: ms / SECOND, lag: judged.lag, verdict: judged.verdict };
+      await clock.pass(every);
+    }
+  }
+
+  it("raises no alarm, whenever it switches and however often it is read", () =>
+    fc.assert(
+      fc.asyncProperty(
+        fc.array(fc.integer({ min: 20, max: 6_000 }), { minLength: 1, maxLength: 5 }),
+        fc.constantFrom(0, 0, 1, 4),
+        fc.constantFrom(1, 50, 100),
+        fc.integer({ min: 5 * SECOND, max: 90 * SECOND }),
+        async (turns, written, commitsEvery, every) => {
+          for await (const { second, verdict } of poll(inTurns(turns, written, commitsEvery), every, 1_450)) {
+            assert.ok(!ALARMS.includes(verdict.state), `${second} s: ${say(verdict.text)}`);
+          }
+        },
+      ),
+      { seed: 1, numRuns: 150 },
+    ));
+
+  it("is CATCHING UP throughout, with an estimate for the whole group", async () => {
+    for await (const { second, verdict, lag } of poll(inTurns([3_000], 0, 1), 10 * SECOND, 1_450)) {
+      if (second <= 30) continue;
+      assert.deepEqual([verdict.state, verdict.partition], ["CATCHING_UP", undefined], `${second} s`);
+      assert.ok(Math.abs((verdict.eta ?? 0) / (Number(lag.total) * 100) - 1) < 0.01, `${second} s: ${verdict.eta}`);
+    }
+  });
+
+  it("is FALLING BEHIND, and never CATCHING UP, if more is written than it reads", async () => {
+    const states = await watch(inTurns([300], 15, 1), 600);
+    assert.deepEqual([states.includes("FALLING_BEHIND"), states.includes("CATCHING_UP")], [true, false]);
+  });
+
+  it("does not hide another member that is silent or too slow", async () => {
+    const beside = async (point: (s: number) => Point) =>
+      (await watch({ at: (s) => owned({ a: [backlog(s, 0, 9_000), STUCK], b: [point(s)] }) }, 100)).at(-1);
+    assert.equal(await beside(() => STUCK), "SILENT");
+    assert.equal(await beside((s) => [s, 500 + 2 * s]), "FALLING_BEHIND");
+  });
+
+  it("does not hide a growing lag behind a backlog that it has finished", async () => {
+    const at = (s: number) => owned({ a: [backlog(s, 0, 1_000), [s, 500 + 2 * s]] });
+    assert.equal((await watch({ at }, 140)).at(-1), "FALLING_BEHIND");
+  });
+});
+
+describe("two reads in quick succession", () => {
+  it("give no rates", async () => {
+    const { snapshot } = await readTwice({ at: () => owned({ a: [STUCK] }) }, 388);
+    assert.deepEqual(billing(snapshot)?.rates, {});
+  });
+});
+
 describe("a group whose offset is set while it has no members", () => {
   const stopped = (s: number) => group([partition([s < 50 ? 108 : 109, 149], "orders", 0)], EMPTY);
 
   it("stays STOPPED if it had members before", async () => {
     const states = await watch({ at: (s) => (s < 40 ? owned({ a: [STUCK] }) : stopped(s)) }, 100);
     assert.deepEqual(new Set(states.slice(8)), new Set(["STOPPED"]));
+  });
+
+  it("stays STOPPED after the user's own edits, until a consumer commits", async () => {
+    let committed = 108;
+    const { clock, look, monitor, snapshot } = build(() => [group([partition([committed, 149])], EMPTY)]);
+    const commit = async () => {
+      committed++;
+      await clock.pass(15 * SECOND);
+    };
+    look();
+    await clock.pass(MINUTE);
+    for (const _ of [1, 2]) {
+      await monitor.whileEditing("billing", commit);
+      assert.equal(billing(snapshot())?.verdict.state, "STOPPED");
+      await clock.pass(15 * SECOND);
+    }
+    await commit();
+    assert.notEqual(billing(snapshot())?.verdict.state, "STOPPED");
   });
 
   it("is STOPPED again after 30 s otherwise, when no second commit has followed", async () => {

@@ -168,6 +168,16 @@ function estimateCatchUp({ sample, seen }: Facts): number | undefined {
   return change < 0 ? Math.round((Number(sample.lag ?? 0n) * span) / -change) : undefined;
 }
 
+/** Replaces a verdict from the partition's own trend; see `judgePartition`. */
+export const OWNER_CATCHING_UP: Rule = {
+  state: "CATCHING_UP",
+  holds: ({ decline }) => decline !== undefined,
+  rule: () => text("The total lag of its consumer is falling. A consumer may take its partitions in turns."),
+  inputs: ({ decline }) => ({ spanMs: decline?.span ?? null, lagChange: decline?.change ?? null }),
+  text: (facts) => text("Catching up in about {0}; {1}.", duration(facts.decline?.eta ?? 0), formatBacklog(facts)),
+  eta: ({ decline }) => decline?.eta,
+};
+
 export const KEEPS_PACE: Rule = {
   state: "OK",
   holds: (facts) => {

@@ -1,5 +1,15 @@
 import { count, duration, type Text, text } from "../../../core/text";
-import { type Facts, type GroupFacts, type Inputs, isLowerBound, iso, type Loss, offset, type Rule } from "../facts";
+import {
+  type Facts,
+  formatBacklog,
+  type GroupFacts,
+  type Inputs,
+  isLowerBound,
+  iso,
+  type Loss,
+  offset,
+  type Rule,
+} from "../facts";
 import type { Verdict, VerdictState } from "../snapshot";
 import * as moving from "./moving-rules";
 import { QUEUE_RULES } from "./queue-rules";
@@ -239,6 +249,19 @@ function sampleInputs({ group, sample }: Facts): Inputs {
     lag: offset(sample.lag),
     phase: group.sample.phase,
     owner: sample.member ?? null,
+  };
+}
+
+/** The verdict on a group whose consumers work through their partitions in turns. @param eta that of the slowest one */
+export function catchingUpInTurns({ sample, takenAt }: GroupFacts, lag: bigint, eta: number): Verdict {
+  const summary = text("Catching up in about {0}; {1}.", duration(eta), formatBacklog({ sample: { lag } }));
+  return {
+    state: "CATCHING_UP",
+    rule: text("Partitions wait only while their consumer works through others, and its total lag is falling."),
+    inputs: { group: sample.id, takenAt: iso(takenAt), phase: sample.phase, lag: offset(lag) },
+    text: summary,
+    summary,
+    eta,
   };
 }
 

@@ -77,10 +77,11 @@ export const REWOUND: Rule = {
  * somebody has set, and is one for certain if the group had members before.
  */
 function commitsWithoutJoining(facts: Facts): boolean {
-  const { phaseSince } = facts.group;
+  const { phaseSince, editedUntil } = facts.group;
+  const since = Math.max(phaseSince, editedUntil);
   const { committedSince = 0, committedBefore = 0, watchedSince = 0 } = facts.seen ?? {};
-  if (committedBefore > phaseSince) return waited(facts) < stallTimeout(facts);
-  return committedSince > phaseSince && phaseSince <= watchedSince && waited(facts) < quiet(facts);
+  if (committedBefore > since) return waited(facts) < stallTimeout(facts);
+  return committedSince > since && phaseSince <= watchedSince && waited(facts) < quiet(facts);
 }
 
 export const NO_MEMBERS: Rule = {
@@ -149,7 +150,7 @@ export const STUCK: Rule = {
     return arrivedAt !== undefined && takenAt - arrivedAt > limits.stallTimeout;
   },
   rule: (facts) => {
-    const figures = [duration(facts.group.limits.stallTimeout), duration(quiet(facts))] as const;
+    const figures = [duration(facts.group.limits.stallTimeout), duration(stuckTimeout(facts))] as const;
     return facts.elsewhere?.of === "group"
       ? text(
           "The next record is older than {0} and was not committed in {1}, although other members have caught up. The consumer fails on it, hangs, or has paused the partition.",

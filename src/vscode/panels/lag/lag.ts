@@ -203,7 +203,10 @@ async function actOnPartition(panel: PanelState, action: string, row: string): P
   if (action === PARTITION_ACTIONS.open.id) await openNextRecord(panel, target, signal);
   const partition = edit && (await service.partitionAddress(connection, target, signal));
   if (!edit || !partition) return;
-  await context.editor.run(edit, [await service.groupAddress(connection, target.group, signal), partition]);
+  const targets = [await service.groupAddress(connection, target.group, signal), partition];
+  const run = () => context.editor.run(edit, targets);
+  const isStopped = panel.snapshot && groupsById(panel.snapshot).get(target.group)?.verdict.state === "STOPPED";
+  await (isStopped ? service.monitor(connection).whileEditing(target.group, run) : run());
   service.refresh(connection);
 }
 

@@ -43,6 +43,15 @@ const describeMove = ({ now, then }: Move): Text =>
     ? text("Offset {0} is committed. Other partitions are not changed.", count(then))
     : text("The committed offset moves from {0} to {1}. Other partitions are not changed.", count(now), count(then));
 
+/** Offsets are shown as they must be typed, without separators. */
+function describePosition(target: GroupPartition, { now, start, end }: PartitionOffsets): Text {
+  const figure = (offset: bigint | undefined) => offset?.toString() ?? "?";
+  const range = [formatName(target), figure(start), figure(end)] as const;
+  return now === undefined
+    ? text("{0} has no committed offset. Valid offsets: {1} to {2}.", ...range)
+    : text("{0} is at offset {3}. Valid offsets: {1} to {2}.", ...range, figure(now));
+}
+
 const OVERWRITES = text("The committed offset is overwritten, with its metadata.");
 
 const confirmMove = (target: GroupPartition, { then }: Move): Text =>
@@ -50,8 +59,12 @@ const confirmMove = (target: GroupPartition, { then }: Move): Text =>
 
 export const partitionReset: KafkaEditKind = {
   async form(context, addresses) {
-    await idleGroup(context, parseTargets(addresses).group, "invalid");
-    return resetInputs("one");
+    const target = parseTargets(addresses);
+    const position = describePosition(target, await readOffsets(context, target, { to: "latest" }));
+    return resetInputs("one").map((input) => ({
+      ...input,
+      help: input.help ? text("{0} {1}", position, input.help) : position,
+    }));
   },
 
   async draft(context, addresses, answers) {

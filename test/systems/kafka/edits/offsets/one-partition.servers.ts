@@ -108,6 +108,8 @@ describe("the offset of one partition", () => {
 
   it("is reset alone, and the plan says what is skipped or read again", async () => {
     await commit(3, 1);
+    const box = (await editor.form("resetOffset", ...targets())).find(({ name }) => name === "offset");
+    assert.match(say(box?.help ?? { verbatim: "" }), /\/0 is at offset 3\. Valid offsets: 0 to \d+\.$/);
     assert.match(planned(await plan("resetOffset", { to: "earliest" })), /from 3 to 0\..* read again: up to 3\./);
     const reset = await plan("resetOffset", { to: "offset", offset: "99" }, 1);
     assert.match(planned(reset), /to skip: up to 2\..* from 1 to 3\..* the nearest one/);
