@@ -115,11 +115,25 @@ describe("“Add Connection…” in the workbench", () => {
     await quickInput.cancel();
   });
 
+  it("asks for the system on Enter if the port names none, and then tests and saves", async () => {
+    const { quickInput, page } = workbench;
+    await paste(`127.0.0.1:${servers().redis.port}`);
+    await quickInput.says("Which system is this?");
+    await quickInput.accept();
+    await page.getByPlaceholder("Which system is this?").waitFor();
+    await quickInput.answer("Redis");
+    await quickInput.pick("New Profile…");
+    await quickInput.asks("Add Profile");
+    await quickInput.answer("bare");
+    await new TreeView(page, "Redis").find(["bare"]);
+    await quickInput.closed();
+  });
+
   it("asks which system an ambiguous address is, and explains other text", async () => {
     const { quickInput } = workbench;
     await paste("https://127.0.0.1:1");
     await quickInput.says("Which system is this?");
-    assert.deepEqual((await quickInput.choices()).slice(1), ["HDFS", "RabbitMQ"]);
+    assert.deepEqual((await quickInput.choices()).slice(1, -1), ["HDFS", "RabbitMQ"]);
     await workbench.picture("paste-ambiguous");
     await quickInput.type("postgres://localhost/shop");
     await quickInput.says("No server address was recognized");

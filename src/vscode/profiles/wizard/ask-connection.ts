@@ -1,4 +1,4 @@
-import { l10n } from "vscode";
+import { l10n, type QuickPickItem } from "vscode";
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import type { System } from "../../../core/contract/system";
 import { parseConnectionString } from "../../../systems/connection-strings";
@@ -17,12 +17,21 @@ export interface ConnectionChoice {
   readonly connectsNow?: boolean;
 }
 
-type Item = Suggested<ConnectionChoice>;
+/** An address that fits several systems. */
+interface Ambiguous extends Pick<ConnectionChoice, "connectsNow"> {
+  readonly candidates: readonly Candidate[];
+}
+
+type Candidate = QuickPickItem & { readonly value: ConnectionChoice };
+type Item = Suggested<ConnectionChoice | Ambiguous>;
 
 /** The first question about a new connection: one box for a connection string, above the list of systems. */
-export function askConnection(ask: Ask, title: string): Promise<ConnectionChoice> {
+export async function askConnection(ask: Ask, title: string): Promise<ConnectionChoice> {
   const placeholder = l10n.t("Paste a URL, hosts, a command line or Kafka properties, or select a system");
-  return ask.suggest(title, placeholder, (typed) => itemsFor(typed.trim()));
+  const chosen = await ask.suggest(title, placeholder, (typed) => itemsFor(typed.trim()));
+  if (!("candidates" in chosen)) return chosen;
+  const { value } = await ask.pick(title, l10n.t("Which system is this?"), chosen.candidates);
+  return { ...value, connectsNow: chosen.connectsNow };
 }
 
 function itemsFor(typed: string): readonly Item[] {
@@ -35,24 +44,31 @@ function itemsFor(typed: string): readonly Item[] {
     return [{ label: `$(warning) ${l10n.t("This variable is not set where the extension runs")}` }, ...all];
   const readings = parseConnectionString(variable ? `${variable}=${input}` : input);
   const items = readings.flatMap((found) => buildItem(found, variable && typed) ?? []);
-  // The question is the active item, so that Enter does not choose a system by accident.
-  if (items.length > 1) return [{ label: `$(question) ${l10n.t("Which system is this?")}` }, ...items];
+  const options = {
+    label: `$(settings) ${l10n.t("Set Options First…")}`,
+    description: l10n.t("SSH host, proxy, certificates, names"),
+  };
+  const connecting = items.map((item) => ({ ...item, value: { ...item.value, connectsNow: true } }));
+  if (items.length > 1) {
+    // The question is the active item, so that Enter does not choose a system by accident.
+    const label = `$(question) ${l10n.t("Which system is this?")}`;
+    const question = { label, value: { candidates: items, connectsNow: true } };
+    return [question, ...connecting, { ...options, value: { candidates: items } }];
+  }
   const [only] = items;
-  if (only?.value) {
-    const options = {
-      label: `$(settings) ${l10n.t("Set Options First…")}`,
-      description: l10n.t("SSH host, proxy, certificates, names"),
-      value: only.value,
-    };
+  if (only) {
     const label = `$(plug) ${l10n.t("Connect to {0}", only.label)}`;
-    return [{ ...only, label, value: { ...only.value, connectsNow: true } }, options];
+    return [
+      { ...only, label, value: { ...only.value, connectsNow: true } },
+      { ...options, value: only.value },
+    ];
   }
   const detail = l10n.t("Select a system to enter its fields, or use “Import Connections…” for a file.");
   return [{ label: `$(warning) ${l10n.t("No server address was recognized")}`, detail }, ...all];
 }
 
 /** @param reference the `${env:…}` to save in place of what it holds */
-function buildItem(parsed: FoundConnection, reference: string | undefined): Item | undefined {
+function buildItem(parsed: FoundConnection, reference: string | undefined): Candidate | undefined {
   const system = findSystem(parsed.system);
   const address = system?.fields.find(({ required }) => required);
   if (!system || !address) return undefined;
