@@ -135,6 +135,7 @@ describe("edits in the workbench", () => {
 
   it("deletes to the trash", async () => {
     await view.menu(["shop", TOP, "orders-2025.csv"], "Delete…");
+    await workbench.quickInput.asks(`Delete: /${TOP}/orders-2025.csv`);
     await workbench.quickInput.pick("To the trash");
     const box = workbench.page.locator(".monaco-dialog-box");
     await box.waitFor();

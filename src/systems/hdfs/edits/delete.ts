@@ -1,7 +1,8 @@
 import { Failure } from "../../../core/failure";
-import { count, duration, type Text, text } from "../../../core/text";
+import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import { invalid, reviewList } from "../../kit/edits";
 import { type Path, showPath } from "../client/path";
+import { parseTarget } from "../tree/target";
 import {
   changeEach,
   type EachWords,
@@ -18,13 +19,14 @@ import { findTrashPath, moveToTrash, readTrashSettings, type Trash } from "./tra
 
 /** Deletes to the trash or permanently. Both are always offered: if the server's interval is 0, that of a client applies. */
 export const deletion: HdfsEditKind = {
-  async form(context) {
+  async form(context, addresses) {
+    const [only, other] = addresses.map(parseTarget);
     const trash = await readTrashSettings(context);
     return [
       {
         name: "how",
         type: "choice",
-        label: text("Delete"),
+        label: only && !other ? verbatim(showPath(only)) : text("{0} entries", count(addresses.length)),
         ...(trash.state === "on" ? { fallback: "trash" } : {}),
         options: [
           { value: "trash", label: text("To the trash"), detail: keptWords(trash) },

@@ -45,7 +45,7 @@ export const topicDeletion: KafkaEditKind = {
       destroys:
         maxRecords === undefined
           ? unknownLoss(ALL_DELETED, text("The offsets of some partitions could not be read."))
-          : knownLoss(text("Partitions: {0}. Records: up to {1}.", count(partitions), count(maxRecords)), ALL_DELETED),
+          : knownLoss(sizeText(partitions, maxRecords), ALL_DELETED),
       sideEffects: [],
       writes: [],
       detail: [groupsText(groups, commits.partial), ...activeText(active)],
@@ -59,6 +59,11 @@ export const topicDeletion: KafkaEditKind = {
 const ALL_DELETED = text(
   "Deletes all records, including those written from now on, the settings and the committed offsets. They cannot be recovered.",
 );
+
+const sizeText = (partitions: number, maxRecords: bigint): Text =>
+  maxRecords === 0n
+    ? text("Partitions: {0}. Records: none.", count(partitions))
+    : text("Partitions: {0}. Records: up to {1}.", count(partitions), count(maxRecords));
 
 function groupsText(groups: readonly string[], partial: boolean): Text {
   const names = groups.slice(0, MAX_NAMES).join(", ");

@@ -134,6 +134,7 @@ describe("changing a real Kafka", () => {
     await assert.rejects(plan("createTopic", at("topics"), { ...answers, name: "a b" }), { code: "invalid" });
     await assert.rejects(plan("createTopic", at("topics"), { ...answers, name: "x", config: "no.such=1" }), /no\.such/);
 
+    assert.match(planned(await plan("deleteTopic", at("topics", OTHER))), /\nPartitions: 2\. Records: none\./);
     await tools.produce(OTHER, [{ value: "1" }, { value: "2" }]);
     const deletion = await plan("deleteTopic", at("topics", OTHER));
     assert.match(planned(deletion), /Delete the topic edits\.servers-new\?\nPartitions: 2\. Records: up to 2\./);

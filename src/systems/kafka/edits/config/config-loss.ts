@@ -117,7 +117,7 @@ async function byCompaction(context: KafkaEditContext, topic: Topic): Promise<Ef
   return {
     what: [
       text("Compaction will delete all but the newest record of each key, and all records without a key."),
-      ...(maxRecords === undefined ? [] : [text("Records in the topic: up to {0}.", count(maxRecords))]),
+      ...(maxRecords ? [text("Records in the topic: up to {0}.", count(maxRecords))] : []),
     ],
     unknown: DEPENDS_ON_KEYS,
   };
