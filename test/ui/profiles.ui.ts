@@ -102,7 +102,7 @@ describe("profiles in the workbench", () => {
     await eventually(
       "the reason",
       async () => (await view.find(["dead", "HDFS"])).description,
-      (said) => said === `${dead} · connection refused`,
+      (said) => said === `connection refused · ${dead}`,
     );
     assert.match(await view.hover("dead", "HDFS"), new RegExp(`${dead}\\srefused`));
     await workbench.picture("failed");

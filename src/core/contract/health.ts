@@ -24,6 +24,8 @@ export interface HealthSample {
   readonly findings: readonly Finding[];
   readonly balance: readonly Balance[];
   readonly missing: readonly MissingHealth[];
+  /** true: the smallest setup of a system that needs several processes, such as one NameNode and one DataNode */
+  readonly hasOneNodePerRole?: boolean;
 }
 
 export interface NodeSample {

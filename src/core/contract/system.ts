@@ -247,6 +247,8 @@ export interface Page {
   readonly nodes: readonly Node[];
   /** the parent row, read at the same moment, if it shows the number of its children: then both agree */
   readonly parent?: Node;
+  /** for `withParent`: rows above the parent whose counts include its children, if they are known without a request */
+  readonly ancestors?: readonly Node[];
   /** the cursor of the next page; absent on the last one */
   readonly next?: string;
   /** number of rows that follow, if known */
@@ -310,6 +312,8 @@ export interface Fact {
   readonly value: Text;
   /** true: the value says what it is ("3 keys"), so a tooltip omits the label */
   readonly isSelfExplanatory?: boolean;
+  /** a short line that a tooltip shows while the fact itself is folded */
+  readonly brief?: Text;
   /** the beginning of the content, shown below the other facts */
   readonly content?: string;
   /** true: the fact could not be read, and `value` says why. A value whose text begins with "unknown" needs no mark. */

@@ -20,6 +20,7 @@ export function healthAfter(failure: Failure, takenAt: number): Health {
     summary,
     headline: summary,
     isSingleNode: false,
+    isUnread: true,
     nodes: [],
     quorums: [],
     findings: [{ rule, severity: isUnavailable ? "error" : "warning", text: reason, fix }],

@@ -1,5 +1,6 @@
 import type { Finding, HealthSample, Impact } from "../../core/contract/health";
 import { inSlices } from "../../core/deadline";
+import { text } from "../../core/text";
 import { judgeBalance } from "./balance";
 import { commonFindings } from "./findings";
 import type { Health, HealthState } from "./snapshot";
@@ -20,17 +21,21 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
   const nodes = sample.nodes.map((node) => ({ ...node, stops: pickSubjects(tolerance.stops.get(node.id)) }));
   const critical = nodes.filter(({ stops }) => stops.total > 0).map(({ id }) => id);
   const hasUnnamed = tolerance.stops.size > critical.length;
-  const isSingleNode = nodes.length === 1 && !hasUnnamed && !sample.missing.some(({ hides }) => hides);
+  const areAllKnown = !hasUnnamed && !sample.missing.some(({ hides }) => hides);
+  const isSingleNode = nodes.length === 1 && areAllKnown;
+  const hasOneNodePerRole = sample.hasOneNodePerRole === true && areAllKnown;
+  const setup = isSingleNode ? text("single node") : hasOneNodePerRole ? text("one node per role") : undefined;
   return {
     takenAt: sample.takenAt,
     state,
     level: judgeLevel(state, findings, sample),
     tolerates,
     critical,
-    isCriticalComplete: !hasUnnamed && !tolerance.hasUncertainRisk && !sample.missing.some(({ hides }) => hides),
+    isCriticalComplete: areAllKnown && !tolerance.hasUncertainRisk,
     summary: summarize({ state, tolerates, findings }, tolerance, sample),
-    headline: summarize({ state, tolerates, findings }, tolerance, sample, isSingleNode),
+    headline: summarize({ state, tolerates, findings }, tolerance, sample, setup),
     isSingleNode,
+    hasOneNodePerRole,
     nodes,
     quorums: sample.quorums,
     findings,

@@ -26,6 +26,10 @@ export interface Health extends Pick<HealthSample, "takenAt" | "quorums" | "miss
   readonly headline: Text;
   /** true: the whole system is known to be one node, so its failure tolerance says nothing */
   readonly isSingleNode: boolean;
+  /** true: the system is known to have one node for each role, so every node is critical by design */
+  readonly hasOneNodePerRole?: boolean;
+  /** true: no sample could be read; `headline` and the only finding both give the cause */
+  readonly isUnread?: boolean;
   readonly nodes: readonly NodeHealth[];
   /** the most severe first */
   readonly findings: readonly Finding[];

@@ -12,14 +12,17 @@ export function pickSubjects(all: ReadonlySet<Text> = new Set()): Subjects {
   return { first, total: all.size };
 }
 
-/** The one line about a connection. */
+/**
+ * The one line about a connection.
+ * @param setup replaces the failure tolerance of a system that has no redundancy by design
+ */
 export function summarize(
   { state, tolerates, findings }: Pick<Health, "state" | "tolerates" | "findings">,
   tolerance: Tolerance,
   sample: HealthSample,
-  saysSingleNode = false,
+  setup?: Text,
 ): Text {
-  const redundancy = saysSingleNode ? text("single node") : toleranceText(tolerates);
+  const redundancy = setup ?? toleranceText(tolerates);
   switch (state) {
     case "unavailable": {
       const unmet = firstSubject(tolerance.unmet);
@@ -28,7 +31,7 @@ export function summarize(
     }
     case "degraded": {
       const cause = describeCause(findings, state) ?? "";
-      const atRisk = tolerates === 0 && !saysSingleNode && firstSubject(tolerance.atRisk);
+      const atRisk = tolerates === 0 && !setup && firstSubject(tolerance.atRisk);
       if (atRisk) return text("Degraded: {0}; the next failure stops {1}", cause, atRisk);
       return text("Degraded: {0}; {1}", cause, redundancy);
     }

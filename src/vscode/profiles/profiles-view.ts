@@ -141,9 +141,10 @@ function connectionItem(
   const status = verdict.line ?? stateWords(state);
   item.id = `${id}/${name}`;
   const endpoint = system?.endpoint(values) ?? "";
-  // The icon says whether it is connected.
-  const isPending = !verdict.line && (state.state === "failed" || state.state === "connecting");
-  item.description = [verdict.trouble, endpoint, verdict.notes, isPending && status].filter(Boolean).join(" · ");
+  // The icon says whether it is connected. A problem precedes the address, since a narrow view cuts off the end.
+  const problem = state.state === "failed" ? status : verdict.trouble;
+  const isConnecting = !verdict.line && state.state === "connecting";
+  item.description = [problem, endpoint, verdict.notes, isConnecting && status].filter(Boolean).join(" · ");
   item.iconPath = verdict.icon ?? stateIcon(state.state) ?? connectionIcon({ state, color, production });
   item.contextValue = `profileConnection ${state.state} ${connection.system}`;
   item.tooltip = status;

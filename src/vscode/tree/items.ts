@@ -57,9 +57,17 @@ function connectionItem(look: ConnectionLook, mark: string, extra: Extra = {}): 
   const item = new TreeItem(look.label, look.isExpanded ? Expanded : Collapsed);
   const verdict = connectionVerdict(look.state, extra);
   item.iconPath = verdict.icon ?? connectionIcon(look);
-  // Only states that need attention are shown.
-  const status = look.state.state === "failed" || look.state.state === "connecting" ? stateWords(look.state) : "";
-  const parts = [verdict.trouble, look.endpoint, look.production ? l10n.t("production") : "", verdict.notes, status];
+  // Only states that need attention are shown. A problem precedes the address, since a narrow view cuts off the end.
+  const failure = look.state.state === "failed" && stateWords(look.state);
+  const progress = look.state.state === "connecting" && stateWords(look.state);
+  const parts = [
+    verdict.trouble,
+    failure,
+    look.endpoint,
+    look.production && l10n.t("production"),
+    verdict.notes,
+    progress,
+  ];
   item.description = parts.filter(Boolean).join(" · ");
   item.contextValue = `connection.${look.state.state}${mark} ${extra.marks ?? ""}`.trimEnd();
   item.accessibilityInformation = { label: l10n.t("connection {0}, {1}", look.label, item.description) };
@@ -285,6 +293,7 @@ function factsTooltip(title: string, facts: readonly Fact[], open: number): Mark
   for (const fact of facts.slice(0, open)) appendFact(markdown, fact);
   const rest = facts.slice(open);
   if (rest.length === 0) return markdown;
+  for (const { brief } of rest) if (brief) markdown.appendMarkdown(`\n\n${escaped(localize(brief))}`);
   markdown.appendMarkdown(`\n\n<details><summary>${escaped(l10n.t("Details"))}</summary>\n`);
   for (const fact of rest) appendFact(markdown, fact);
   // VS Code lets the pointer enter a tooltip only if it contains a link, so an empty one is added.

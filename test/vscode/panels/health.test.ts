@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { child, root } from "../../../src/core/address";
 import type { HealthSample } from "../../../src/core/contract/health";
+import { Failure } from "../../../src/core/failure";
 import { english, verbatim } from "../../../src/core/text";
+import { healthAfter } from "../../../src/features/health/failed";
 import { judgeHealth } from "../../../src/features/health/judge";
 import { exportedHealth } from "../../../src/observer/exports/health-export";
 import { healthDetails } from "../../../src/vscode/panels/health/health-details";
@@ -43,6 +45,30 @@ describe("the Cluster Health panel", () => {
     assert.equal(say((await rowOf(single())).health.summary), "Available, tolerates 0 failures");
     const missing = [{ what: verbatim("Nodes"), why: verbatim("denied"), hides: "tolerance" } as const];
     assert.equal(await summaryOf(single({ missing })), "Available, tolerates 0 failures");
+  });
+
+  it("says one node per role as calmly, unless nodes may be hidden", async () => {
+    const pair = { nodes: [node("1"), node("2")], requirements: [requirement("all", ["1", "2"], 2)] };
+    const calm = sample({ ...pair, hasOneNodePerRole: true });
+    assert.equal(await summaryOf(calm), "Available, one node per role");
+    const row = await rowOf(calm);
+    assert.deepEqual([say(row.health.summary), row.health.critical], ["Available, tolerates 0 failures", ["1", "2"]]);
+    assert.doesNotMatch(JSON.stringify(healthDetails(row, english(), [])), /Critical nodes/);
+    const missing = [{ what: verbatim("Nodes"), why: verbatim("denied"), hides: "tolerance" } as const];
+    for (const given of [sample(pair), { ...calm, missing }])
+      assert.equal(await summaryOf(given), "Available, tolerates 0 failures");
+  });
+
+  it("gives the cause of a failed read once in the table and once in the details", async () => {
+    const { connection, health: recovered } = await rowOf(sample());
+    const failed = healthAfter(new Failure({ code: "refused", what: verbatim("Nothing listens.") }), 0);
+    const events = [{ at: 0, text: failed.headline, severity: "info" } as const];
+    const row = { connection, health: { ...failed, connection: recovered.connection, events } };
+    const mentions = (shown: unknown) => JSON.stringify(shown).split("Nothing listens.").length - 1;
+    const table = healthTable({ takenAt: 0, connections: [row] }, english(), () => []);
+    assert.deepEqual([table.summary, mentions(table.rows) > 0], ["Unknown", true]);
+    assert.equal(mentions(healthDetails(row, english(), [])), 1);
+    assert.equal(mentions(healthDetails({ connection, health: { ...recovered, events } }, english(), [])), 1);
   });
 
   it("draws no node of an unavailable system green", async () => {

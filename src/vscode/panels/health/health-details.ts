@@ -9,7 +9,7 @@ import type { Row, Section, Sentence } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
 import { healthDiagram } from "./health-diagram";
-import { criticalNodes, STATES } from "./health-rows";
+import { criticalNodes, STATES, shortHeadline } from "./health-rows";
 
 const MAX_FINDINGS = 100;
 
@@ -32,7 +32,7 @@ function buildSections(health: HealthSnapshot, write: TableWriter): Section[] {
     ...(critical && { note: write.say(text("Critical nodes: {0}", critical)) }),
   };
   return [
-    { kind: "sentences", id: "verdict", lines: [verdict] },
+    ...(health.isUnread ? [] : [{ kind: "sentences", id: "verdict", lines: [verdict] } satisfies Section]),
     ...(findings.length ? [write.sentences("findings", text("Findings"), findingLines(findings, write))] : []),
     // Without nodes, the only finding already says why nothing was read.
     ...(missing.length && nodes.length ? [write.sentences("missing", text("Not Read"), write.missing(missing))] : []),
@@ -113,14 +113,19 @@ function balanceTable(
   return write.table(id, title, columns, rows);
 }
 
-const timeline = ({ events }: HealthSnapshot, write: TableWriter): Section => ({
+const timeline = (health: HealthSnapshot, write: TableWriter): Section => ({
   kind: "timeline",
   id: "timeline",
   title: write.say(text("Timeline")),
   note: write.say(
-    events.length
+    health.events.length
       ? text("Changes of leaders, nodes and state, with the time of the refresh that noticed them.")
       : text("No change of leaders, nodes or state has been noticed yet."),
   ),
-  events: events.map(({ at, text: message, severity }) => ({ at, text: write.say(message), tone: severity })),
+  events: health.events.map(({ at, text: message, severity }) => ({
+    at,
+    // The event gets its cause back when the finding is gone.
+    text: write.say(same(message, health.headline) ? shortHeadline(health) : message),
+    tone: severity,
+  })),
 });

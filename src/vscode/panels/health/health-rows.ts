@@ -64,9 +64,13 @@ function summarizeProfile(connections: readonly ConnectionHealth[]): Text {
   if (!worst) return text("Cluster Health");
   if (other && connections.every(({ health }) => health?.level === "available"))
     return text("All {0} available", count(connections.length));
-  const summary = worst.health?.headline ?? text("Loading…");
+  const summary = worst.health ? shortHeadline(worst.health) : text("Loading…");
   return other ? text("{0} · {1}", connectionLabel(worst.connection), summary) : summary;
 }
+
+/** The headline without the cause of a failed read, which the row and the finding already give. */
+export const shortHeadline = ({ isUnread, headline, state }: Health): Text =>
+  isUnread ? STATES[state].word : headline;
 
 function tableRow({ connection, health }: ConnectionHealth, write: TableWriter): Row {
   const label = connectionLabel(connection);
@@ -105,9 +109,9 @@ export function listText(first: readonly Text[], total = first.length): Text | u
   return total > shown.length ? text("{0} (and {1} more)", list, count(total - shown.length)) : list;
 }
 
-/** No node is marked as critical where something has stopped already, or where it is the only one. */
-export const isCritical = ({ stops }: NodeHealth, { state, isSingleNode }: Health): boolean =>
-  stops.total > 0 && state !== "unavailable" && !isSingleNode;
+/** No node is marked as critical where something has stopped already, or where each is the only one of its role. */
+export const isCritical = ({ stops }: NodeHealth, { state, isSingleNode, hasOneNodePerRole }: Health): boolean =>
+  stops.total > 0 && state !== "unavailable" && !isSingleNode && !hasOneNodePerRole;
 
 export const criticalNodes = (health: Health): Text | undefined =>
   listText(health.nodes.filter((node) => isCritical(node, health)).map(({ name }) => name));

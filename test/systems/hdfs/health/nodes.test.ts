@@ -1,9 +1,16 @@
 import assert from "node:assert/strict";
+import { root } from "../../../../src/core/address";
 import { Failure } from "../../../../src/core/failure";
 import { verbatim } from "../../../../src/core/text";
 import { JournalContacts } from "../../../../src/systems/hdfs/health/read/journal-contacts";
 import { matchMembers } from "../../../../src/systems/hdfs/health/read/members";
-import type { JournalNode } from "../../../../src/systems/hdfs/health/readings";
+import {
+  type DataNode,
+  DEFAULT_SETTINGS,
+  type JournalNode,
+  type NameNodeReading,
+} from "../../../../src/systems/hdfs/health/readings";
+import { buildHealthSample } from "../../../../src/systems/hdfs/health/rules/sample";
 import { blocks, holding, judged, judgedData, nameNode } from "./cluster";
 import { alarmsOf, memberOf, rulesOf } from "./verdicts";
 
@@ -33,6 +40,18 @@ describe("the health of NameNodes", () => {
     assert.deepEqual(
       [health.summary, health.critical],
       ["Available, failure tolerance unknown; NameNode nn1:9870 is unreachable from here", []],
+    );
+  });
+
+  it("has one node per role only with one NameNode and one DataNode", () => {
+    const isSmallest = (dataNodes: readonly DataNode[], ...others: NameNodeReading[]) => {
+      const nameNodes = [nameNode(0, "active", { dataNodes }), ...others];
+      const readings = { nameNodes, strays: [], settings: DEFAULT_SETTINGS, contacts: new Map() };
+      return buildHealthSample(readings, root("p", "hdfs"), 0).hasOneNodePerRole;
+    };
+    assert.deepEqual(
+      [isSmallest(holding(10)), isSmallest(holding(10, 10)), isSmallest(holding(10), nameNode(1, "standby"))],
+      [true, false, false],
     );
   });
 

@@ -14,11 +14,12 @@ export function buildHealthSample(readings: Readings, root: Address, takenAt: nu
   const settings = isFailure(readings.settings) ? DEFAULT_SETTINGS : readings.settings;
   const [active, info] = [activeInfo(readings.nameNodes), bestInfo(readings.nameNodes)];
   const dataNodes = groupDataNodes(info?.dataNodes ?? [], settings);
-  const parts: Part[] = [
+  const roles: readonly Part[] = [
     nameNodesPart(readings, settings),
     journalNodesPart(info?.journalNodes ?? [], readings),
     dataNodesPart(dataNodes),
   ];
+  const parts = [...roles];
   if (active) {
     const { blocks, safeMode } = active;
     parts.push({ findings: blockFindings(blocks, dataNodes, root) }, writesPart(dataNodes, settings));
@@ -33,5 +34,6 @@ export function buildHealthSample(readings: Readings, root: Address, takenAt: nu
     findings: parts.flatMap((part) => part.findings ?? []),
     balance: parts.flatMap((part) => part.balance ?? []),
     missing: parts.flatMap((part) => part.missing ?? []),
+    hasOneNodePerRole: roles.every(({ nodes = [] }) => nodes.length <= 1),
   };
 }
