@@ -1,10 +1,11 @@
-import type { Node, PageRequest } from "../../core/contract/system";
+import { formatAddress } from "../../core/address";
+import type { Node, Page, PageRequest } from "../../core/contract/system";
 import { isFailure, unexpected } from "../../core/failure";
 import { same } from "../../core/same";
 import type { Sessions } from "../../observer/sessions";
 import { settings } from "../settings";
 import { Level } from "./level";
-import { addressOfRow, type ParentRow, type Row } from "./rows";
+import { addressOfRow, type ParentRow, type Row, rowId } from "./rows";
 
 interface BranchContext {
   readonly sessions: Sessions;
@@ -143,10 +144,7 @@ export class Branch {
       if (overtaken()) return;
       if (request.cursor === undefined) this.level.replace(page, filter);
       else this.level.append(page, filter);
-      if (page.parent && this.row.type === "node" && !same(this.row.node, page.parent)) {
-        this.row.node = page.parent;
-        this.context.changed(this.row);
-      }
+      this.updateCounts(page);
     } catch (error) {
       if (overtaken()) return;
       if (controller.signal.aborted) {
@@ -158,6 +156,19 @@ export class Branch {
     this.takenAt = Date.now();
     if (this.row.type === "node") this.loadedFor = this.row.node;
     this.scanning = this.level.scanning;
+  }
+
+  /** Applies the counts of a page to this row and those above it. Repainting the topmost includes the others. */
+  private updateCounts({ parent, ancestors = [] }: Page): void {
+    let topmost: ParentRow | undefined;
+    for (let row = this.row; row.type === "node"; row = row.parent) {
+      const id = rowId(row);
+      const node = row === this.row ? parent : ancestors.find(({ address }) => formatAddress(address) === id);
+      if (!node || same(row.node, node)) continue;
+      row.node = node;
+      topmost = row;
+    }
+    if (topmost) this.context.changed(topmost);
   }
 
   /** Continues a scan while the row is visible. */

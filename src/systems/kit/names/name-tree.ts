@@ -104,6 +104,7 @@ export class NameTree {
       ...(prefix.length
         ? { parent: this.namespaceNode(prefix, { keys: countBelow(view.names, prefix), isLowerBound }) }
         : {}),
+      ...(request.withParent && prefix.length && !isLowerBound ? { ancestors: this.countAncestors(parent, view) } : {}),
       nodes: [
         ...namespaces.map((found) =>
           this.namespaceNode(found.prefix, { keys: found.keys, isLowerBound }, prefix.length),
@@ -180,6 +181,15 @@ export class NameTree {
       return whole.map((name) => ({ label: shown(name), address: child(this.options.top, name) }));
     }
   }
+  /** The namespaces above an address, with their counts in a complete view. */
+  private countAncestors(address: Address, { names }: NameView): readonly Node[] {
+    return this.ancestors(address).flatMap((above) => {
+      const target = this.targetAt(above);
+      if (target?.kind !== "namespace") return [];
+      return [this.namespaceNode(target.prefix, { keys: countBelow(names, target.prefix) })];
+    });
+  }
+
   private targetAt({ path }: Address): NameTarget | undefined {
     return parseNameTarget(path.slice(this.options.top.path.length));
   }

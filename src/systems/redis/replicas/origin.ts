@@ -33,7 +33,12 @@ export function labelRow(node: Node, origin: ReadSource | undefined): Node {
 export function labelPage(page: Page, origin: ReadSource | undefined): Page {
   if (!origin) return page;
   const nodes = page.nodes.map((node) => labelRow(node, origin));
-  return { ...page, nodes, ...(page.parent && { parent: labelRow(page.parent, origin) }) };
+  return {
+    ...page,
+    nodes,
+    ...(page.parent && { parent: labelRow(page.parent, origin) }),
+    ...(page.ancestors && { ancestors: page.ancestors.map((node) => labelRow(node, origin)) }),
+  };
 }
 
 export const labelFacts = (facts: readonly Fact[], origin: ReadSource | undefined): readonly Fact[] =>

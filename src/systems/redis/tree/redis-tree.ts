@@ -62,9 +62,13 @@ export class RedisTree {
     if (request.refresh) this.summaries.forgetRefusals();
     if (target.kind !== "root") {
       const page = await this.names(target.db).children(parent, request, signal);
-      const keys = target.kind === "database" ? this.keyspaces.countKeys(target.db) : undefined;
-      const counted =
-        keys === undefined ? page : { ...page, parent: databaseNode(this.root, target.db, this.opened.home, { keys }) };
+      const keys = this.keyspaces.countKeys(target.db);
+      const database = keys === undefined ? undefined : databaseNode(this.root, target.db, this.opened.home, { keys });
+      const counted = {
+        ...page,
+        ...(database && target.kind === "database" && { parent: database }),
+        ...(database && page.ancestors && { ancestors: [database, ...page.ancestors] }),
+      };
       return labelPage(counted, this.scanRoute(target.db).origin);
     }
     if (request.refresh) this.forget();
@@ -204,13 +208,14 @@ export class RedisTree {
 const fact = (label: Text, value: Text): Fact => ({ label, value });
 
 /** Says why a tooltip lacks some facts. */
-const notShown = (reasons: readonly Text[]): readonly Fact[] =>
+const notShown = (reasons: readonly Text[], brief?: Text): readonly Fact[] =>
   reasons.length
     ? [
         {
           label: text("Missing details"),
           value: reasons.reduce((all, next) => text("{0}; {1}", all, next)),
           isMissing: true,
+          ...(brief && { brief }),
         },
       ]
     : [];
@@ -249,6 +254,7 @@ async function describeKey(
   }
   const length =
     type === undefined ? undefined : await lengthFact({ ...opened, deployment: route }, target, type, signal);
+  const unreadLength = type === undefined || opened.noTouch ? undefined : LENGTHS[type];
   const stream = streamKey(db, key);
   // XINFO resets the idle time, which changes nothing while that is 0.
   const mayRead = opened.noTouch || idle === 0;
@@ -280,8 +286,9 @@ async function describeKey(
         : [
             ...[...failures].map(([property, failure]) => whyUnknown(property, failure)),
             ...(isReplica ? [NO_IDLE_TIME] : []),
-            ...(type !== undefined && LENGTHS[type] && !opened.noTouch ? [NO_LENGTH] : []),
+            ...(unreadLength ? [NO_LENGTH] : []),
           ],
+      unreadLength && text("{0}: not read, as that would count as an access", unreadLength),
     ),
   ];
 }
