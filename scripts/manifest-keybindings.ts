@@ -21,7 +21,8 @@ export function keybindings(): Entry[] {
         command: `${ID}.${id}`,
         ...keys,
         // The find box is an input inside the tree. A sticky row has a focus of its own.
-        when: `focusedView == ${view} && listFocus && !inputFocus && !treestickyScrollFocused`,
+        // VS Code still passes the last focused row after Escape has unmarked it.
+        when: `focusedView == ${view} && listFocus && listHasSelectionOrFocus && !inputFocus && !treestickyScrollFocused`,
         // VS Code replaces the object by the focused row, as it does for the buttons in a view's title.
         args: [system, { $treeViewId: view, $focusedTreeItem: true }],
       })),

@@ -78,6 +78,25 @@ describe("lists", () => {
     await eventually("the new numbers", counts, (said) => said.join() === "4 keys,5 keys,7 keys · default");
   });
 
+  it("count the same above a prefix that finds a new key when it is expanded", async () => {
+    await client.set("app:cart:2", "milk");
+    const counts = async () =>
+      Promise.all([["cart:"], ["app:"], [LABEL]].map(async (path) => (await view.find(path)).description));
+    // Names are scanned again only after some seconds.
+    const reopen = async () => {
+      await view.collapse("cart:");
+      await view.expand("cart:");
+      return (await view.find(["cart:"])).description;
+    };
+    await eventually("the new key", reopen, (said) => said === "2 keys");
+    await eventually("the new numbers", counts, (said) => said.join() === "2 keys,6 keys,8 keys · default");
+    await view.collapse("cart:");
+  });
+
+  it("show a key's length in its tooltip, or why it is missing, without unfolding", async () => {
+    assert.match(await view.hover("mine", LABEL, "binary"), /Length: (4 B|not read).*Details/s);
+  });
+
   it("copy the value of a row: as text, or as Base64 where it is none", async () => {
     await view.menu(["mine", LABEL, "app:", "user:", "1"], "Copy Value");
     await workbench.clipboard("Ada");
@@ -121,6 +140,19 @@ describe("lists", () => {
     await find.press("Escape");
   });
 
+  it("ignore the keys after Escape has unmarked the row", async () => {
+    const { keyboard } = workbench.page;
+    await focusSecondUser(view);
+    await workbench.page.evaluate('navigator.clipboard.writeText("untouched")');
+    await keyboard.press("Escape");
+    await view.pane.locator(".monaco-list-row.focused").waitFor({ state: "hidden" });
+    await keyboard.press("ControlOrMeta+C");
+    // Opening a document takes longer than a copy would.
+    await workbench.openDocument(view, ["mine", LABEL, "hash"]);
+    await workbench.editorText("Lovelace");
+    await workbench.clipboard("untouched");
+  });
+
   it("offer to allow editing on F2, and then rename the focused row", async () => {
     await focusSecondUser(view);
     await workbench.page.keyboard.press("F2");
@@ -151,6 +183,8 @@ describe("lists", () => {
       (count) => count === 0,
     );
     assert.equal(await client.get("app:user:1"), "Ada");
+    const focused = () => tree.pane.locator(".monaco-list-row.focused .label-name").allTextContents();
+    await eventually("the focus on the next row", focused, (labels) => labels.join() === "3");
   });
 
   it("open Find Everywhere with its shortcut", async () => {

@@ -1,11 +1,11 @@
 import { l10n } from "vscode";
 import type { Edit } from "../../core/contract/edit";
 import type { EditRunner } from "../edits/edit-runner";
-import { findKeyEdit, selectTargets } from "../edits/targets";
+import { findKeyEdit, selectKeyRows, selectTargets } from "../edits/targets";
 import { confirmDone, copy } from "../notifications";
 import { settings } from "../settings";
 import type { ClusterView } from "../tree/cluster-view";
-import { connectionOf, isRow, type Row } from "../tree/rows";
+import { connectionOf, isRow, nameOfRow, type Row } from "../tree/rows";
 import type { Command } from "./command";
 import { copyName } from "./view-commands";
 
@@ -16,49 +16,35 @@ import { copyName } from "./view-commands";
  */
 type KeyArgument = readonly [system: string, focused: { readonly type?: string } | null | undefined];
 
-interface KeyTarget {
-  readonly view: ClusterView;
-  readonly row: Row;
-}
-
 /** The commands behind Delete, F2 and Ctrl+C in the trees. */
 export function keyCommands(views: readonly ClusterView[], editor: EditRunner): Record<string, Command> {
   const runEdit = (key: NonNullable<Edit["key"]>, unavailable: string) => async (argument?: KeyArgument) => {
-    const target = findTarget(views, argument);
-    const edit = target && findKeyEdit(target.view.system.edits ?? [], key, target.row);
-    if (edit) await editor.run(edit, selectTargets(edit, target.row, target.view.selected));
-    else confirmDone(unavailable);
+    const rows = findRows(views, argument);
+    const [first] = rows;
+    const view = first && views.find(({ system }) => system.id === connectionOf(first).system);
+    const edit = view && findKeyEdit(view.system.edits ?? [], key, rows);
+    if (!edit) return confirmDone(unavailable);
+    const run = () => editor.run(edit, selectTargets(edit, undefined, rows));
+    await (key === "delete" ? view.keepFocusNear(first, run) : run());
   };
   return {
     deleteRow: runEdit("delete", l10n.t("This row cannot be deleted.")),
     renameRow: runEdit("rename", l10n.t("This row cannot be renamed.")),
     copyRowName: async (argument?: KeyArgument) => {
-      const target = findTarget(views, argument);
-      if (!target) return;
-      const { selected } = target.view;
-      const names = (selected.includes(target.row) ? selected : [target.row]).flatMap(listName);
+      const names = findRows(views, argument).flatMap((row) => nameOfRow(row) ?? []);
       if (names.length > 1) await copy(names.join("\n"), l10n.t("Copied {0} names.", names.length));
       else if (names[0] !== undefined) await copyName(names[0]);
     },
   };
 }
 
-function findTarget(views: readonly ClusterView[], [system, focused]: KeyArgument = ["", {}]): KeyTarget | undefined {
-  const findRow = (): Row | undefined => {
-    if (!focused) return undefined;
-    if (hasType(focused)) return isRow(focused) ? focused : undefined;
-    // Without a system, the key was pressed in the single tree.
-    const candidates = views.filter((view) => (system ? view.system.id === system : settings.singleTree()));
-    return candidates.flatMap(({ selected }) => selected)[0];
-  };
-  const row = findRow();
-  const view = row && views.find((one) => one.system.id === connectionOf(row).system);
-  return view && { view, row };
+function findRows(views: readonly ClusterView[], [system, focused]: KeyArgument = ["", {}]): readonly Row[] {
+  // Without a system, the key was pressed in the single tree.
+  const shown = views.filter((view) => (system ? view.system.id === system : settings.singleTree()));
+  const selected = shown.flatMap((view) => view.selected);
+  if (focused && !hasType(focused)) return selected;
+  const previous = shown.flatMap((view) => view.previousSelection);
+  return selectKeyRows(focused && isRow(focused) ? focused : undefined, selected, previous);
 }
 
 const hasType = (row: { readonly type?: string }): row is { readonly type: string } => row.type !== undefined;
-
-function listName(row: Row): readonly string[] {
-  if (row.type === "note") return [];
-  return [row.type === "node" ? (row.node.name ?? row.node.label) : row.connection.name];
-}

@@ -1,8 +1,9 @@
-import { type Address, formatAddress } from "../../core/address";
+import type { Address } from "../../core/address";
+import { shown } from "../../core/bytes";
 import type { Edit } from "../../core/contract/edit";
 import { Failure } from "../../core/failure";
 import { text, verbatim } from "../../core/text";
-import { addressOfRow, type Row } from "../tree/rows";
+import { addressOfRow, nameOfRow, type Row } from "../tree/rows";
 
 /** The kind of row that edits refer to; undefined for notes. */
 function rowKind(row: Row): string | undefined {
@@ -12,9 +13,39 @@ function rowKind(row: Row): string | undefined {
 
 export const fits = (edit: Edit, row: Row): boolean => edit.on.includes(rowKind(row) ?? "");
 
-/** The edit that a key starts on a row. Never one of a whole connection, where Delete could mean removing it. */
-export const findKeyEdit = (edits: readonly Edit[], key: NonNullable<Edit["key"]>, row: Row): Edit | undefined =>
-  row.type === "node" ? edits.find((edit) => edit.key === key && fits(edit, row)) : undefined;
+/**
+ * The rows that a key acts on: a selection of several rows, otherwise the focused row. Ctrl+click leaves the focus on
+ * the row that it deselects, so the rest of the selection also wins if it is a single row.
+ * @param previous the selection before its last change
+ */
+export function selectKeyRows(
+  focused: Row | undefined,
+  selected: readonly Row[],
+  previous: readonly Row[],
+): readonly Row[] {
+  if (selected.length > 1) return selected;
+  if (!focused) return [];
+  const [only] = selected;
+  return only && previous.includes(only) && previous.includes(focused) ? selected : [focused];
+}
+
+/**
+ * The edit that a key starts on these rows, in whatever order they were selected. Never one of a whole connection,
+ * where Delete could mean removing it.
+ * @throws a failure "invalid" if there are several rows, and the edit takes only one
+ */
+export function findKeyEdit(
+  edits: readonly Edit[],
+  key: NonNullable<Edit["key"]>,
+  rows: readonly Row[],
+): Edit | undefined {
+  const fitting = edits.filter(
+    (edit) => edit.key === key && rows.some((row) => row.type === "node" && fits(edit, row)),
+  );
+  const edit = fitting.find(({ many }) => many) ?? fitting[0];
+  if (edit && !edit.many && rows.length > 1) throw onlyOne(edit);
+  return edit;
+}
 
 /**
  * The targets of an edit: the clicked row, with the other selected rows if it is one of them; without a clicked row,
@@ -41,14 +72,23 @@ export function selectTargets(edit: Edit, clicked: Row | undefined, selected: re
 const sameConnection = (one: Address, other: Address): boolean =>
   one.profile === other.profile && one.connection === other.connection;
 
-const onlyPart = (row: Row): Failure =>
+function onlyPart(row: Row): Failure {
+  const name = nameOfRow(row);
+  return new Failure({
+    code: "invalid",
+    what:
+      name === undefined
+        ? text("This action is not available for one of the selected rows.")
+        : text("This action is not available for “{0}”, which is also selected.", verbatim(shown(name))),
+    fix: text("Select only rows that support it."),
+  });
+}
+
+const onlyOne = ({ title }: Edit): Failure =>
   new Failure({
     code: "invalid",
-    what: text(
-      "This action is not available for {0}, which is also selected.",
-      verbatim(formatAddress(addressOfRow(row))),
-    ),
-    fix: text("Select only rows that support it."),
+    what: text("“{0}” is not available for several rows.", title),
+    fix: text("Select a single row."),
   });
 
 const twoConnections = (one: Address, other: Address): Failure =>

@@ -21,6 +21,7 @@ export class ClusterView implements Disposable {
   /** its own view and the single tree; a setting decides which of them is shown */
   private readonly hosts: Host[] = [];
   private readonly subscriptions: Disposable[];
+  private selections: { readonly previous: readonly Row[]; readonly last: readonly Row[] } = { previous: [], last: [] };
 
   constructor(
     readonly system: System,
@@ -54,7 +55,8 @@ export class ClusterView implements Disposable {
       host.onDidCollapseElement(({ element }) => this.owns(element) && this.tree.collapsed(element)),
       host.onDidChangeSelection(({ selection }) => {
         this.tree.selectionChanged();
-        this.readAgain(selection.filter(this.owns));
+        this.selections = { previous: this.selections.last, last: selection.filter(this.owns) };
+        this.readAgain(this.selections.last);
       }),
     ];
   }
@@ -67,6 +69,27 @@ export class ClusterView implements Disposable {
 
   get selected(): readonly Row[] {
     return this.host.selection.filter(this.owns);
+  }
+
+  /** the selection before its last change */
+  get previousSelection(): readonly Row[] {
+    return this.selections.previous;
+  }
+
+  /** Runs an edit, and focuses the nearest sibling if it has removed the row. VS Code would start again at the top. */
+  async keepFocusNear(row: Row, edit: () => Promise<void>): Promise<void> {
+    if (row.type !== "node") return edit();
+    const branch = this.tree.branch(row.parent);
+    const before = branch.level.rows();
+    await edit();
+    const left = new Set(await branch.rows());
+    if (left.has(row)) return;
+    const at = before.indexOf(row);
+    const nearest = [...before.slice(at + 1), ...before.slice(0, at).reverse()];
+    const neighbor = nearest.find((one) => one.type === "node" && left.has(one));
+    if (!neighbor) return;
+    // A failure to move the focus is not a failure of the edit.
+    await this.tree.withoutRepaint(() => this.host.reveal(neighbor, { select: false, focus: true })).catch(() => {});
   }
 
   /** Reloads rows and open documents at the user's request, which also repeats a rejected or canceled login to a route. */

@@ -56,6 +56,12 @@ export function addressOfRow(row: Row): Address {
   return row.type === "node" ? row.node.address : addressOfRow(row.parent);
 }
 
+/** The full name of what a row shows; undefined for a note. */
+export function nameOfRow(row: Row): string | undefined {
+  if (row.type === "note") return undefined;
+  return row.type === "node" ? (row.node.name ?? row.node.label) : row.connection.name;
+}
+
 /** Unique in a view and the same after a reload. */
 export function rowId(row: Row): string {
   const id = formatAddress(addressOfRow(row));

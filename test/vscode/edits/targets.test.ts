@@ -3,7 +3,7 @@ import { child, root } from "../../../src/core/address";
 import type { Edit } from "../../../src/core/contract/edit";
 import { hasCode } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
-import { selectTargets } from "../../../src/vscode/edits/targets";
+import { findKeyEdit, selectKeyRows, selectTargets } from "../../../src/vscode/edits/targets";
 import type { ConnectionRow, NodeRow, Row } from "../../../src/vscode/tree/rows";
 
 const one: Edit = { id: "rename", title: text("Rename…"), on: ["hdfs.file", "connection"], group: "change" };
@@ -64,5 +64,40 @@ describe("what an edit is about", () => {
       () => selectTargets(many, a, [a, row("c", "hdfs.file", connection("other"))]),
       (error) => hasCode(error, "invalid") && /other/.test(String(error)),
     );
+  });
+});
+
+describe("what a key acts on", () => {
+  const [a, b, c, folder] = [row("a"), row("b"), row("c"), row("folder", "hdfs.directory")];
+  const edits: Edit[] = [
+    { ...one, id: "deletePattern", title: text("Delete by Pattern…"), on: ["hdfs.directory"], key: "delete" },
+    { ...many, key: "delete" },
+  ];
+
+  it("is the focused row if the arrow keys have left a single selected row", () => {
+    assert.deepEqual(selectKeyRows(b, [a], [b]), [b]);
+    assert.deepEqual(selectKeyRows(b, [], [a, b]), [b]);
+    assert.deepEqual(selectKeyRows(undefined, [a], []), []);
+  });
+
+  it("is the rest of the selection after a row was deselected", () => {
+    assert.deepEqual(selectKeyRows(c, [a, b], [a, b, c]), [a, b]);
+    assert.deepEqual(selectKeyRows(b, [a], [a, b]), [a]);
+  });
+
+  it("is refused with the row's name for a mixed selection, in either order", () => {
+    for (const rows of [
+      [a, folder],
+      [folder, a],
+    ]) {
+      const edit = findKeyEdit(edits, "delete", rows);
+      assert.ok(edit);
+      assert.throws(() => selectTargets(edit, undefined, rows), /not available for “folder”, which is also selected/);
+    }
+  });
+
+  it("is refused for several rows if the edit takes only one", () => {
+    assert.equal(findKeyEdit(edits, "delete", [folder])?.id, "deletePattern");
+    assert.throws(() => findKeyEdit(edits, "delete", [folder, row("other", "hdfs.directory")]), /several rows/);
   });
 });
