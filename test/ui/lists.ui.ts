@@ -93,10 +93,6 @@ describe("lists", () => {
     await view.collapse("cart:");
   });
 
-  it("show a key's length in its tooltip, or why it is missing, without unfolding", async () => {
-    assert.match(await view.hover("mine", LABEL, "binary"), /Length: (4 B|not read).*Details/s);
-  });
-
   it("copy the value of a row: as text, or as Base64 where it is none", async () => {
     await view.menu(["mine", LABEL, "app:", "user:", "1"], "Copy Value");
     await workbench.clipboard("Ada");

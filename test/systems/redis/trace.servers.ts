@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import type { Node, Session } from "../../../src/core/contract/system";
 import { assertAllowed } from "../../../src/systems/redis/allowed";
-import { facts, NEVER } from "../../support/session";
+import { facts, NEVER, say } from "../../support/session";
 import { monitored } from "./monitored";
 import { allRows, keyAt, opened, ROOT } from "./opened";
 import { type OwnServer, ownServer, writer } from "./own-server";
@@ -83,12 +83,17 @@ describe("looking at a real Redis", () => {
     const session = await opened({ url: server.url });
     await allRows(session, { ...ROOT, path: ["0", "a:", ""] });
     await session.find(keyAt(0, "a:string"), NEVER);
-    const said = facts(await session.describe(keyAt(0, "a:string"), NEVER));
+    const described = await session.describe(keyAt(0, "a:string"), NEVER);
+    const said = facts(described);
     assert.ok((await idle()) >= 2);
     assert.equal(said.Encoding, "raw");
     assert.equal(said.Expires, "no TTL");
     assert.match(said["Idle for"] ?? "", /^\d+ s$/);
     assert.match(said.Length ?? said["Missing details"] ?? "", /^4\.9 KB$|^the length is not read, .* NO-TOUCH$/);
+    assert.deepEqual(
+      described.flatMap(({ brief }) => (brief ? [say(brief)] : [])),
+      said.Length ? [] : ["Length: not read, as that would count as an access"],
+    );
     await session.close();
     client.disconnect();
   });
