@@ -137,6 +137,7 @@ export function decimal(entry: Entry | undefined): string | undefined {
 
 /** The bytes as one line; what is not UTF-8 is shown in hexadecimal digits. */
 export function shownToken(value: string): string {
+  if (/^[ -~]{0,200}$/.test(value)) return value;
   const bytes = Buffer.from(value, "latin1");
   const decoded = bytes.toString("utf8");
   const clean = !/[\p{Cc}\ufffd\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/u.test(decoded);

@@ -2,7 +2,7 @@ import type { Missing } from "../../core/contract/lag";
 import type { LockSample, LockSource, Notice } from "../../core/contract/locks";
 import { TimeSlice } from "../../core/deadline";
 import { type Text, text } from "../../core/text";
-import { binary, type Reads } from "./convention";
+import type { Reads } from "./convention";
 import { bullmq } from "./conventions/job-locks";
 import { plainKey, unknownConvention } from "./conventions/string-locks";
 import type { HoldMemory, RememberedHold } from "./hold-memory";
@@ -22,7 +22,7 @@ import {
 } from "./sampled-lock";
 import { type LockSnapshot, type LockStatus, rankLock, type TimelineEntry } from "./snapshot";
 import { judge } from "./status";
-import { type Tracked, type Tracker, trackedKey } from "./tracker";
+import { formatLockId, type Tracked, type Tracker, trackedKey } from "./tracker";
 import type { LockToJudge } from "./verdict";
 
 export interface LockToRead {
@@ -52,8 +52,6 @@ const MIN_REMEMBERED_MS = 15_000;
 /** Turns samples into snapshots, and remembers what is needed to compare them. */
 export class LockJudge {
   private histories: ReadonlyMap<string, LockHistory> = new Map();
-  /** the ids of a name's statuses */
-  private ids: ReadonlyMap<string, readonly string[]> = new Map();
   /** the locks that should have been held by the last sample */
   private expected: ReadonlySet<string> = new Set();
   /** the decoded values of the plain locks of the last sample, by the value in binary text */
@@ -72,7 +70,6 @@ export class LockJudge {
     const limits = { ...LIMITS, ...this.limits };
     const clients = new Map(sample.masters.map(({ id, clients = [] }) => [id, clients]));
     const histories = new Map<string, LockHistory>();
-    const ids = new Map<string, readonly string[]>();
     const locks: LockStatus[] = [];
     const lasting: RememberedHold[] = [];
     // A single sample proves nothing: the job may have ended or begun between two commands.
@@ -85,6 +82,14 @@ export class LockJudge {
     }
     const before = this.expected;
     this.expected = expected;
+    const storedKey = ({ name, database }: Pick<Tracked, "name" | "database">) =>
+      trackedKey(name, database ?? taken.database);
+    const context: CaseContext = {
+      histories: this.histories,
+      decoded: this.decoded,
+      clients,
+      recall: (lock, token, end) => this.memory?.recall({ key: storedKey(lock), token, end }),
+    };
     const slice = new TimeSlice();
     for (const one of sampled) {
       if (slice.isOver) await slice.next(signal);
@@ -94,30 +99,19 @@ export class LockJudge {
       const key = trackedKey(name, database);
       const isShown = known && (given !== undefined || by?.expects === undefined);
       const missed = expected.has(key) && before.has(key);
-      const { histories: earlier, decoded } = this;
-      const storedKey = () => trackedKey(name, database ?? taken.database);
-      const memory = this.memory && {
-        recall: (token: string, end: number) => this.memory?.recall({ key: storedKey(), token, end }),
-      };
-      const context = { histories: earlier, clients, decoded, memory, expected: missed };
-      const judged = isShown ? buildCases(one, context).map((lock) => judge(lock, limits)) : [];
+      const judged = isShown ? buildCases(one, context, missed).map((lock) => judge(lock, limits)) : [];
       for (const { status, history } of judged) {
         histories.set(status.id, history);
         locks.push(status);
         const hold = this.memory && findLastingHold(history);
-        if (hold) lasting.push({ ...hold, key: storedKey() });
+        if (hold) lasting.push({ ...hold, key: storedKey(one.lock) });
       }
-      ids.set(
-        key,
-        judged.map(({ status }) => status.id),
-      );
       const free = judged.every(({ status }) => status.state === "free");
       if (one.found.some((found) => found !== undefined)) {
         tracker.settle(one.lock, { free, known, there: isThere(one), now: sample.takenAt });
       }
     }
     this.histories = histories;
-    this.ids = ids;
     this.memory?.remember(lasting);
     const { masters } = sample;
     const away = masters.flatMap(({ id, problem }) =>
@@ -160,7 +154,8 @@ export class LockJudge {
 
   notice({ name, database, at, what, master }: Notice): void {
     const histories = new Map(this.histories);
-    for (const id of this.ids.get(trackedKey(binary(name), database)) ?? []) {
+    const whole = formatLockId({ name, database });
+    for (const id of [whole, `${whole}@${master}`]) {
       const history = histories.get(id);
       if (!history) continue;
       const entry = {
@@ -210,7 +205,7 @@ function findLastingHold({ at, hold }: LockHistory): Omit<RememberedHold, "key">
   return end === undefined ? undefined : { token: hold.token, end, since: hold.observedSince };
 }
 
-interface CaseContext extends Pick<LockToJudge, "clients" | "memory" | "expected"> {
+interface CaseContext extends Pick<LockToJudge, "clients" | "recall"> {
   readonly histories: ReadonlyMap<string, LockHistory>;
   readonly decoded: ReadonlyMap<string, string | undefined>;
 }
@@ -221,14 +216,14 @@ interface CaseContext extends Pick<LockToJudge, "clients" | "memory" | "expected
  */
 function buildCases(
   { lock, masters, found }: SampledLock,
-  { histories, decoded, ...context }: CaseContext,
+  { histories, decoded, clients, recall }: CaseContext,
+  expected: boolean,
 ): readonly LockToJudge[] {
   const by = lock.by ?? (lock.asked === "key" ? plainKey : unknownConvention);
   const observations = masters.map((master, index) => observe(by, lock.name, master, found[index], decoded));
   const { id, name, bytes, database, confidence, recognised, asked, isLibraryGuess = false } = lock;
-  const { clients, memory, expected } = context;
-  const origin = { asked: asked !== undefined, isWatched: asked === "watch" };
-  const common = {
+  const whole: LockToJudge = {
+    id,
     name,
     bytes,
     database,
@@ -237,13 +232,10 @@ function buildCases(
     recognised,
     isLibraryGuess,
     clients,
-    memory,
+    recall,
     expected,
-    ...origin,
-  };
-  const whole: LockToJudge = {
-    ...common,
-    id,
+    asked: asked !== undefined,
+    isWatched: asked === "watch",
     observations,
     quorum: by.quorum === true && masters.length > 1,
     history: histories.get(id),
@@ -251,7 +243,7 @@ function buildCases(
   if (by.quorum || masters.length === 1) return [whole];
   const own = observations
     .map((observation) => ({
-      ...common,
+      ...whole,
       id: `${id}@${observation.master}`,
       observations: [observation],
       quorum: false,

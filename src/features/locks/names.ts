@@ -24,7 +24,9 @@ const ABOUT_LOCKS =
   /^(?:count|counter|stats|total|metrics?|attempts|failures|retries|timeout|ttl|config|settings?|enabled|version|seq|sequence|fence|fencing|epoch)$/;
 
 /** Whether a name has a word for a lock or a lease. `block`, `clock` and `locked` are none. */
-export const suggestsLock = (name: string): boolean => hasWord(name, LOCK) || hasWord(name, LEASE);
+export const suggestsLock = (name: string): boolean =>
+  // The first test is a fast path for the usual names, which are checked with every sample.
+  /(?:^|[^A-Za-z])lock(?![a-z])/.test(name) || hasWord(name, LOCK) || hasWord(name, LEASE);
 
 /** Whether the name alone makes a string a lock, whatever its value is. */
 export const isLockName = (name: string): boolean =>
@@ -32,6 +34,7 @@ export const isLockName = (name: string): boolean =>
 
 /** Whether the holder is meant to keep the lock for as long as it runs. */
 export function suggestsElection(name: string): boolean {
+  if (!/leader|elect|master|primary|singleton/i.test(name)) return false;
   const words = splitWords(name).filter((word) => word && !LOCK.test(word));
   return words.some((word) => ELECTION.test(word)) || ROLE.test(words.at(-1) ?? "");
 }

@@ -45,6 +45,7 @@ export function scanFilter(patterns: readonly string[], seen?: SeenNames): ScanF
       // A read-write lock of which only a reader's timeout was scanned is found by its own name.
       if (SIDE_ENTRY.test(name)) return "no";
       if (globs.some((matches) => matches(bytes))) return "lock";
+      if (seen?.follows(name, database)) return "no";
       const { lock, by } = identifyLock(name, seen?.conventions ?? CONVENTIONS);
       if (seen?.follows(lock, database)) return "no";
       if (by.some(({ id }) => SURE.has(id))) return "lock";

@@ -45,7 +45,7 @@ function findWinners(observations: readonly Observation[], count: Count | undefi
 }
 
 function buildMoment(one: LockToJudge, winners: readonly Observation[], count: Count | undefined): Moment {
-  const { observations, history, memory } = one;
+  const { observations, history } = one;
   const [winner] = winners;
   const held = winner && heldIn(winner);
   const unsure = count
@@ -57,7 +57,7 @@ function buildMoment(one: LockToJudge, winners: readonly Observation[], count: C
   });
   const age = findCommonAge(winners);
   const end = told[0]?.end;
-  const since = held && !history?.hold && end !== undefined ? memory?.recall(held.token, end) : undefined;
+  const since = held && !history?.hold && end !== undefined ? one.recall(one, held.token, end) : undefined;
   return {
     at: winner?.at ?? Math.max(...observations.map(({ at }) => at)),
     spread: Math.max(...observations.map(({ spread }) => spread)),

@@ -209,8 +209,9 @@ export class Tracker {
 const isDeclared = ({ given, asked }: Pick<Tracked, "given" | "asked">): boolean =>
   given !== undefined && (asked === undefined || asked === "lock");
 
-/** Identifies a name in binary text within its connection. */
-export const trackedKey = (name: string, database?: string): string => `${database ?? ""}/${name}`;
+/** Identifies a name in binary text within its connection. The separator is no character of binary text. */
+export const trackedKey = (name: string, database?: string): string =>
+  database === undefined ? name : `${database}›${name}`;
 
 /** The id of a lock's row. It is unique, since a segment has no slash. */
 export const formatLockId = ({ name, database }: LockName): string =>

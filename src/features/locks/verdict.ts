@@ -259,7 +259,7 @@ export interface LockToJudge {
   /** true: the lock spans a quorum of masters; false: the observations are of one master */
   readonly quorum: boolean;
   readonly history: LockHistory | undefined;
-  /** the `HoldMemory` of this lock */
-  readonly memory: { recall(token: string, end: number): number | undefined } | undefined;
+  /** asks the `HoldMemory` */
+  recall(lock: Pick<LockToJudge, "name" | "database">, token: string, end: number): number | undefined;
   readonly clients: ReadonlyMap<string, readonly LockClient[]>;
 }

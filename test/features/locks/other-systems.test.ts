@@ -26,7 +26,7 @@ function status(by: Convention, name: string, entry: Entry) {
     isLibraryGuess: false,
     asked: false,
     isWatched: false,
-    memory: undefined,
+    recall: () => undefined,
     expected: false,
     observations: [observe(by, name, server, { entries, subscribers: [] })],
     quorum: false,

@@ -46,17 +46,12 @@ export const casLock: Convention = {
     if (reading.state !== "held" || !holder) return reading;
     const content = decoded?.get(reading.token);
     const since = parseStart(content ?? reading.token, now);
-    return {
-      ...reading,
-      holders: [
-        {
-          ...holder,
-          ...(content === undefined ? {} : { decoded: shownText(content) }),
-          parts: since === undefined ? [] : [{ part: "since", value: since }],
-        },
-      ],
-      isReusable: !UNIQUE.test(content ?? reading.token),
-    };
+    const isReusable = !UNIQUE.test(content ?? reading.token);
+    // A copy would compute `act`, which few of ten thousand locks need.
+    if (content === undefined && since === undefined) return Object.assign(reading, { isReusable });
+    const parts = since === undefined ? [] : [{ part: "since", value: since } as const];
+    const named = { ...holder, ...(content === undefined ? {} : { decoded: shownText(content) }), parts };
+    return Object.assign(reading, { isReusable, holders: [named] });
   },
 };
 
