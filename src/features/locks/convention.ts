@@ -213,11 +213,20 @@ function heldString(name: string, entry: Entry | undefined, parts: readonly Hold
     ttl: entry.ttl,
     waiters: "unknown",
     facts: NO_FACTS,
-    // Computed on access: that is rare, and there may be ten thousand locks on five masters.
-    get act() {
-      return complete ? { guard: stringGuard(name, value) } : undefined;
-    },
+    act: complete ? new StringAct(name, value) : undefined,
   };
+}
+
+/** Builds its guard on access: that is rare, and there may be ten thousand locks on five masters. */
+class StringAct {
+  constructor(
+    private readonly name: string,
+    private readonly value: string,
+  ) {}
+
+  get guard(): Guard {
+    return stringGuard(this.name, this.value);
+  }
 }
 
 const NO_FACTS: readonly Text[] = [];

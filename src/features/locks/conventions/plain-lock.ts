@@ -47,11 +47,10 @@ export const casLock: Convention = {
     const content = decoded?.get(reading.token);
     const since = parseStart(content ?? reading.token, now);
     const isReusable = !UNIQUE.test(content ?? reading.token);
-    // A copy would compute `act`, which few of ten thousand locks need.
-    if (content === undefined && since === undefined) return Object.assign(reading, { isReusable });
+    if (content === undefined && since === undefined) return { ...reading, isReusable };
     const parts = since === undefined ? [] : [{ part: "since", value: since } as const];
     const named = { ...holder, ...(content === undefined ? {} : { decoded: shownText(content) }), parts };
-    return Object.assign(reading, { isReusable, holders: [named] });
+    return { ...reading, isReusable, holders: [named] };
   },
 };
 

@@ -149,7 +149,9 @@ function withQueue(
       ...(late ? [text("Waiters past their deadline, to be skipped: {0}.", late)] : []),
     ],
     // Each waiter listens to its own channel; only the first in the queue is notified.
-    ...(held.act && first !== undefined ? { act: { ...held.act, wake: [wakeBy(`${channel}:${first}`, "0")] } } : {}),
+    ...(held.act && first !== undefined
+      ? { act: { guard: held.act.guard, wake: [wakeBy(`${channel}:${first}`, "0")] } }
+      : {}),
   };
 }
 

@@ -166,7 +166,7 @@ export const spring: Convention = {
     return {
       ...reading,
       facts: [text("If Spring wrote it, the UUID identifies a JVM, not the thread that holds the lock.")],
-      ...(reading.act ? { act: { ...reading.act, wake: listWakeChannels(name) } } : {}),
+      ...(reading.act ? { act: { guard: reading.act.guard, wake: listWakeChannels(name) } } : {}),
     };
   },
 };
@@ -265,7 +265,7 @@ export const pythonRedisLock: Convention = {
       facts: [
         text("Waiters block in BLPOP on {0}; CLIENT LIST shows them, but not on which list.", shownToken(signal)),
       ],
-      ...(reading.act ? { act: { ...reading.act, wake: [wake] } } : {}),
+      ...(reading.act ? { act: { guard: reading.act.guard, wake: [wake] } } : {}),
     };
   },
 };
