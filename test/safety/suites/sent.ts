@@ -55,8 +55,13 @@ export function sentSuite(system: System, fixture: () => Fixture, visit: () => V
   check(
     "has the server, outcome and size of each call",
     (calls) => {
-      const isComplete = ({ to, outcome, sent }: SentCall) =>
-        /:\d+$/.test(to) && outcome !== "unanswered" && sent !== 0;
+      // A server may close an idle HTTP connection at any moment. The request is then sent again, and both are logged.
+      const wasSentAgain = ({ number, to, operation, received }: SentCall) => {
+        const next = calls.find((call) => call.number > number && call.to === to && call.operation === operation);
+        return received === 0 && next?.outcome === "answered";
+      };
+      const isComplete = (call: SentCall) =>
+        /:\d+$/.test(call.to) && (call.outcome !== "unanswered" || wasSentAgain(call)) && call.sent !== 0;
       assert.deepEqual(
         calls.filter((call) => !isComplete(call)),
         [],
