@@ -1,3 +1,4 @@
+import { DAY_MS } from "../../../core/input/time";
 import { type Text, text } from "../../../core/text";
 import {
   type Convention,
@@ -64,7 +65,7 @@ const TIME_FIELD = new RegExp(
   "i",
 );
 /** An older number is more likely an ID than a time. */
-const MAX_AGE_MS = 30 * 86_400_000;
+const MAX_AGE_MS = 30 * DAY_MS;
 
 /**
  * When the lock was taken, if its value is a past time or has a field such as `acquiredAt`. Some programs store the

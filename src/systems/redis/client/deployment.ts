@@ -1,5 +1,5 @@
 import { withDeadline } from "../../../core/deadline";
-import { hasCode, isFailure, isUnanswered } from "../../../core/failure";
+import { type Failure, hasCode, isFailure, isUnanswered } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { HostPort } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
@@ -8,7 +8,7 @@ import type { Client, Outcome } from "./client";
 import type { HangUps } from "./hang-ups";
 import type { KeyPipeline } from "./key-pipeline";
 import { cannotList, isRefusal } from "./refusals";
-import type { Reply, Scanned } from "./replies";
+import { type Reply, type Scanned, textIn } from "./replies";
 
 /** Opens a connection to a server with this database selected. */
 export type Open = (db: number, signal: AbortSignal) => Promise<Client>;
@@ -197,6 +197,17 @@ export async function ask(
   signal: AbortSignal,
 ): Promise<Reply> {
   return requireReply((await deployment.batch(db, [{ key, command }], signal))[0]);
+}
+
+/** The type of each key on one server, "none" if it does not exist. TYPE does not count as a use of a key. */
+export async function readKeyTypes(
+  node: ServerNode,
+  db: number,
+  keys: readonly Buffer[],
+  signal: AbortSignal,
+): Promise<readonly (string | Failure)[]> {
+  const commands = keys.map((key): Command => ["TYPE", key]);
+  return (await node.batch(db, commands, signal)).map((outcome) => (isFailure(outcome) ? outcome : textIn(outcome)));
 }
 
 export function requireReply(outcome: Outcome | undefined): Reply {

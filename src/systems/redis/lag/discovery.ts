@@ -3,9 +3,9 @@ import { type Failure, isFailure, orFailure } from "../../../core/failure";
 import { count, size, type Text, text } from "../../../core/text";
 import { LONG_NAME } from "../../kit/names/name-tree";
 import type { Opened } from "../client/connect";
-import type { ServerNode } from "../client/deployment";
+import { readKeyTypes, type ServerNode } from "../client/deployment";
 import { isRefusal, refusalText } from "../client/refusals";
-import { serverMessage, textIn } from "../client/replies";
+import { serverMessage } from "../client/replies";
 import { readDatabases } from "../tree/databases";
 import { Scan } from "../tree/scanner";
 import { type StreamKey, streamKey } from "./names";
@@ -124,15 +124,11 @@ export class StreamDiscovery {
 }
 
 async function streamsAmong(node: ServerNode, db: number, keys: readonly Buffer[], signal: AbortSignal) {
-  const types = await node.batch(
-    db,
-    keys.map((key) => ["TYPE", key]),
-    signal,
-  );
+  const types = await readKeyTypes(node, db, keys, signal);
   return keys.filter((_, index) => {
     const type = types[index];
     if (isFailure(type)) throw type;
-    return textIn(type) === "stream";
+    return type === "stream";
   });
 }
 

@@ -6,8 +6,9 @@ import { isRecord } from "../../../core/is-record";
 import { isGlob } from "../../../core/lock-settings";
 import { globber } from "../../../core/matcher";
 import { count, joinSentences, type Text, text, verbatim } from "../../../core/text";
+import { readKeyTypes } from "../client/deployment";
 import { isRefusal } from "../client/refusals";
-import { numberIn, serverMessage, textIn } from "../client/replies";
+import { numberIn, serverMessage } from "../client/replies";
 import { Scan } from "../tree/scanner";
 import { deniedAt, lookAt, type Scanned } from "./candidates";
 
@@ -181,17 +182,13 @@ async function scanPart(
   }
 }
 
-/** The names that exist in a database. TYPE does not count as a use of a key. */
+/** The names that exist in a database. */
 async function findExisting({ node, db }: Scanned, names: readonly string[], signal: AbortSignal): Promise<Buffer[]> {
   const keys = names.map((name) => Buffer.from(name));
-  const types = await node.batch(
-    db,
-    keys.map((key) => ["TYPE", key]),
-    signal,
-  );
+  const types = await readKeyTypes(node, db, keys, signal);
   return keys.filter((_, index) => {
     const type = types[index];
-    return !isFailure(type) && textIn(type) !== "none";
+    return !isFailure(type) && type !== "none";
   });
 }
 
