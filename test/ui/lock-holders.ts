@@ -1,5 +1,5 @@
 import type { Redis } from "ioredis";
-import { casLock, type Held, type NodeHolder, redlock4, redlock5 } from "../../dev/servers/locks/node";
+import { casLock, type NodeHolder, redlock4, redlock5 } from "../../dev/servers/locks/node";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 
 const MASTERS = 5;
@@ -101,21 +101,14 @@ export class LockHolders {
   private async holdQuorums(): Promise<void> {
     const [five, four, other] = [redlock5(this.masters), redlock4(this.masters), redlock5(this.masters)];
     this.holders.push(five, four, other);
-    const orders = await five.acquire("locks:orders:42", 10_000);
-    this.every(2_000, () => orders.extend(10_000));
+    await this.keepAlive(five, "locks:orders:42", 10_000, 2_000);
     await four.acquire("locks:reports", 60 * MINUTE);
-    let short: Held | undefined;
-    // On a busy machine the lock may expire between two extensions.
-    this.every(250, async () => {
-      const held = short;
-      short = undefined;
-      await held?.extend(900);
-      short = held ?? (await five.acquire("locks:heartbeat", 900));
-    });
+    await this.keepAlive(five, "locks:heartbeat", 900, 250);
     let turn = 0;
     let held = await five.acquire("locks:leader", 30_000);
     this.every(900, async () => {
-      await held.release();
+      // Releasing fails if the lock has expired during a stall.
+      await held.release().catch(() => {});
       held = (await [five, other][++turn % 2 ? 1 : 0]?.acquire("locks:leader", 30_000)) ?? held;
     });
     await five.acquire("locks:payments:7", 60 * MINUTE);
@@ -133,6 +126,15 @@ export class LockHolders {
     await first?.set(COOLING, shedlock(Date.now() - MINUTE, "batch-1"), "PX", 20 * MINUTE);
     await first?.set(STUCK, shedlock(Date.now() - 25 * MINUTE, "batch-2"), "PX", MINUTE);
     this.every(2_000, async () => void (await first?.pexpire(STUCK, MINUTE)));
+  }
+
+  /** Renews a lock on every master. Redlock's own `extend` would never restore a copy that expired during a stall. */
+  private async keepAlive(holder: NodeHolder, name: string, ttlMs: number, intervalMs: number): Promise<void> {
+    await holder.acquire(name, 60 * MINUTE);
+    const values = await Promise.all(this.clients.map((client) => client.get(name)));
+    const value = values.find(Boolean) ?? "";
+    const renew = async (client: Redis) => (await client.pexpire(name, ttlMs)) || client.set(name, value, "PX", ttlMs);
+    this.every(intervalMs, () => Promise.all(this.clients.map(renew)));
   }
 
   private async holdAtShop(): Promise<void> {
