@@ -59,7 +59,7 @@ describe("what was sent", () => {
 
   it("to Redis tells an error's code, and nothing of the rest of it", async () => {
     const sent = new SentLog();
-    await assert.rejects(open(redis, { url: own.url, user: "observer" }, sent, { password: "wrong" }));
+    await assert.rejects(open(redis, { url: own.url, user: "observer" }, sent, { password: "bad-71c" }));
     const [auth] = sent.after(0).filter(({ operation }) => operation === "AUTH");
     assert.deepEqual([auth?.outcome, auth?.code], ["refused", "WRONGPASS"]);
   });

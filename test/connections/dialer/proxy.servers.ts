@@ -77,7 +77,7 @@ for (const protocol of ["http", "socks5"] as const)
 
     if (protocol === "http")
       it("is named if it rejects the editor's login for a forwarded request", async () => {
-        const { dial } = dialerFor("", undefined, { url: proxy.url.replace("@", ":wrong@") });
+        const { dial } = dialerFor("", undefined, { url: proxy.url.replace("@", ":bad-71c@") });
         const request = { destination: far, method: "GET", target: "/", operation: "GET" };
         await assert.rejects(
           new HttpTransport({ dial }).send(request, NEVER, async () => {}),

@@ -187,7 +187,7 @@ describe("SSH routes", () => {
   });
 
   it("repeats a canceled or rejected login only at the user's request", async () => {
-    const user = answering(undefined, "wrong", SSH_PASSWORD);
+    const user = answering(undefined, "bad-71c", SSH_PASSWORD);
     const { call, pool } = connect("password", sshd.configWith("NumberOfPasswordPrompts 1"), user);
     for (const [index, message] of [/was canceled/, /Permission denied/].entries()) {
       for (let poll = 0; poll < 3; poll++) await assert.rejects(call(), { code: "authentication", message });

@@ -354,7 +354,7 @@ describe("a real Cassandra", () => {
     const tls = { tls: true, ca: authority.file("ca.crt") };
     await using(open(tls), (secured) => secured.check(NEVER));
     await assert.rejects(open({ tls: true }), { name: "Failure", code: "tls" });
-    await assert.rejects(open({}, { secrets: { password: "wrong" } }), { name: "Failure", code: "authentication" });
+    await assert.rejects(open({}, { secrets: { password: "bad-71c" } }), { name: "Failure", code: "authentication" });
     await assert.rejects(open({ user: undefined }), { name: "Failure", code: "authentication" });
     await tell(async (client) => {
       await client.execute("CREATE ROLE guest WITH PASSWORD = 'guest' AND LOGIN = true");

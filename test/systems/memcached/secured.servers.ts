@@ -60,7 +60,7 @@ describe("a Memcached with TLS and a login", () => {
 
   it("says which field is wrong", async () => {
     await assert.rejects(open(both, secure()), { code: "authentication", message: /requires authentication.*“user”/ });
-    await assert.rejects(open(both, { ...secure(), user: "observer" }, "wrong"), {
+    await assert.rejects(open(both, { ...secure(), user: "observer" }, "bad-71c"), {
       code: "authentication",
       message: /rejected the username or password/,
     });

@@ -92,7 +92,7 @@ describeMongodb("a MongoDB with users and TLS", () => {
         const values = { url: `${url}shop?authMechanism=${mechanism}`, user };
         const password = mechanism === "SCRAM-SHA-256" ? `${PASSWORD}\u00ad` : PASSWORD;
         assert.equal((await rights(values, { secrets: { password } })).User, `${user} (shop)`);
-        await assert.rejects(open(values, { secrets: { password: "wrong" } }), /refused the login/);
+        await assert.rejects(open(values, { secrets: { password: "bad-71c" } }), /refused the login/);
       }
     });
 
@@ -209,7 +209,7 @@ describeMongodb("a MongoDB with users and TLS", () => {
 
   it("explains what is missing or wrong", async () => {
     await assert.rejects(open({ url }), { code: "authentication", message: /requires a login/ });
-    await assert.rejects(open({ url, user: "ann" }, { secrets: { password: "wrong" } }), { code: "authentication" });
+    await assert.rejects(open({ url, user: "ann" }, { secrets: { password: "bad-71c" } }), { code: "authentication" });
     const otherSource = open({ url, user: "ann", authSource: "shop" }, ann);
     await assert.rejects(otherSource, { code: "authentication", message: /authSource/ });
     await assert.rejects(open({ url: `${url}?authMechanism=GSSAPI`, user: "ann" }, ann), { code: "unsupported" });

@@ -89,7 +89,7 @@ describe("a ZooKeeper with TLS and logins", () => {
   it("shows what an ACL protects to its user only, and says so to others", async () => {
     assert.equal(await read({ user: "observer" }, "digest"), "one");
     await assert.rejects(read({}, "digest"), { code: "denied" });
-    await assert.rejects(read({ user: "observer" }, "digest", "wrong"), { code: "denied" });
+    await assert.rejects(read({ user: "observer" }, "digest", "bad-71c"), { code: "denied" });
     await using(open({}), async (session) => {
       const { nodes } = await session.children(ROOT, { limit: 9 }, NEVER);
       assert.deepEqual([nodes[0]?.label, renderAll(nodes[0]?.detail, english())], ["digest", "access denied"]);
@@ -137,7 +137,7 @@ describe("a ZooKeeper with TLS and logins", () => {
     await using(open(login), async (session) => {
       assert.match(facts((await session.rights?.(NEVER)) ?? [])["Logged in as"] ?? "", /sasl:observer/);
     });
-    await assert.rejects(open(login, "wrong"), { code: "authentication" });
+    await assert.rejects(open(login, "bad-71c"), { code: "authentication" });
   });
 
   it("has no health after a refused login, so that polling does not repeat it", async () => {

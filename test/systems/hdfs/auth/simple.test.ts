@@ -54,7 +54,7 @@ describe("an HDFS login", () => {
 
   it("tries a wrong password once", async () => {
     const { url, state } = await gateway();
-    await assert.rejects(open({ url }, { password: "wrong" }), { code: "authentication", field: "password" });
+    await assert.rejects(open({ url }, { password: "bad-71c" }), { code: "authentication", field: "password" });
     assert.equal(state.logins, 1);
   });
 
