@@ -8,8 +8,6 @@ export interface Result {
   readonly skipped: readonly string[];
   /** An entry for each test or hook that failed: its title and the start of the message. */
   readonly failures: readonly string[];
-  /** The failures of the first run, if the file was retried. */
-  readonly retried?: readonly string[];
   /** How long the file ran, with its hooks. */
   readonly seconds?: number;
 }
@@ -44,13 +42,12 @@ export function summarizeCosts(results: Results, entries: readonly TallyEntry[])
 
 /** Names all that did not simply pass. The last line is `N passed, N failed`. */
 export function summarize(results: Results): string {
-  const linesOf = (kind: "skipped" | "retried" | "failures") =>
-    Object.entries(results).flatMap(([name, result]) => (result[kind] ?? []).map((line) => `  ${name}: ${line}`));
+  const linesOf = (kind: "skipped" | "failures") =>
+    Object.entries(results).flatMap(([name, result]) => result[kind].map((line) => `  ${name}: ${line}`));
   const [skips, failures] = [linesOf("skipped"), linesOf("failures")];
   const passed = Object.values(results).reduce((count, result) => count + result.passed, 0);
   return [
     ...section("Skipped:", skips),
-    ...section("Retried once, after:", linesOf("retried")),
     ...section("Failed:", failures),
     `${passed} passed, ${failures.length} failed${skips.length ? `, ${skips.length} skipped` : ""}`,
   ].join("\n");

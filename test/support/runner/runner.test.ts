@@ -115,31 +115,16 @@ describe("the test runner", () => {
     );
   });
 
-  it("retries only workbench files, once, and names them", async () => {
-    const files = [file("safety", "nothing"), file("flaky", "nothing", "ui"), file("broken", "nothing", "ui")];
-    const runs: string[] = [];
-    const results = await runBatches(planBatches(files), 1, async ({ paths: [path = ""] }) => {
-      const passes = runs.includes(path) && path !== "broken";
-      runs.push(path);
-      return { [path]: passes ? PASSED : failed("no") };
-    });
-    assert.deepEqual(runs, ["flaky", "broken", "safety", "flaky", "broken"]);
-    assert.equal(
-      summarize(results),
-      "Retried once, after:\n  flaky: no\n  broken: no\n\nFailed:\n  broken: no\n  safety: no\n\n1 passed, 2 failed",
-    );
-  });
-
-  it("runs the files of a window in one process, and retries only those that failed", async () => {
+  it("runs the files of a window in one process, and does not retry a failure", async () => {
     const needs = { a: "redis @window:main", b: "redis", c: "kafka @window:main", d: "redis @window:other" };
     const files = Object.entries(needs).map(([path, words]) => file(path, words, "ui"));
     const runs: string[] = [];
     const results = await runBatches(planBatches(files), 1, async ({ paths, locks }) => {
       runs.push(`${paths}: ${locks}`);
-      return Object.fromEntries(paths.map((path) => [path, path === "c" && paths.length > 1 ? failed("no") : PASSED]));
+      return Object.fromEntries(paths.map((path) => [path, path === "c" ? failed("no") : PASSED]));
     });
-    assert.deepEqual(runs.sort(), ["a,c: redis,kafka", "b: redis", "c: redis,kafka", "d: redis"]);
-    assert.equal(summarize(results), "Retried once, after:\n  c: no\n\n4 passed, 0 failed");
+    assert.deepEqual(runs.sort(), ["a,c: redis,kafka", "b: redis", "d: redis"]);
+    assert.equal(summarize(results), "Failed:\n  c: no\n\n3 passed, 1 failed");
   });
 
   it("lists the slowest files first, counts starts, and names repeated actions", () => {
