@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { onPath } from "../../scripts/programs.mjs";
 import { readJarEntry } from "./jar";
 import { fetchLibrary } from "./maven";
-import { isListening, launch, running, stop, waitUntil } from "./process";
+import { isListening, launch, running, signalGroup, stop, waitUntil } from "./process";
 import type { RedisServer } from "./shared";
 
 /** Contains Redis 6.2 for each platform, for machines without Redis. */
@@ -117,4 +117,12 @@ function answer(port: number, request: string): Promise<string> {
     socket.once("timeout", () => socket.destroy(new Error("no answer")));
     socket.once("error", reject);
   });
+}
+
+/** Stops a server from responding, without closing its connections. Returns the function that resumes it. */
+export function freezeRedis({ dir }: RedisServer): () => void {
+  const found = running("redis", dir);
+  if (!found) throw new Error(`No Redis is running in ${dir}.`);
+  signalGroup(found.pid, "SIGSTOP");
+  return () => signalGroup(found.pid, "SIGCONT");
 }

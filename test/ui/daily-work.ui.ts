@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freezeRedis } from "../../dev/servers/redis";
 import { servers } from "../../dev/servers/shared";
 import { dfsOf } from "../../dev/servers/toolbox/toolbox";
 import { eventually } from "../support/eventually";
@@ -148,13 +149,12 @@ describe("everyday jobs in the workbench", () => {
     await client.set("slow", "first");
     await view.press("Refresh");
     await view.find(at("slow"));
-    const pid = Number(/process_id:(\d+)/.exec(await client.info("server"))?.[1]);
-    process.kill(pid, "SIGSTOP");
+    const resume = freezeRedis(redis);
     try {
       await workbench.openDocument(view, at("slow"));
       await press("Follow");
     } finally {
-      process.kill(pid, "SIGCONT");
+      resume();
     }
     await workbench.editorText("first");
     await client.set("slow", "second");

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
+import { freezeRedis } from "../../dev/servers/redis";
 import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
@@ -219,8 +220,7 @@ describe("saving and deleting in the workbench", () => {
     await workbench.openDocument(view, ["shop", `db${DB}`, "selected"]);
     await workbench.editorText("2");
     const row = await view.row("shop", `db${DB}`, "clicked");
-    const pid = Number(/process_id:(\d+)/.exec(await client.info("server"))?.[1]);
-    process.kill(pid, "SIGSTOP");
+    const resume = freezeRedis(redis);
     try {
       await view.press("Refresh");
       await view.pane.locator(".codicon-tree-item-loading").first().waitFor();
@@ -229,7 +229,7 @@ describe("saving and deleting in the workbench", () => {
       await workbench.notification("The view was reloading");
       await workbench.picture("saving-reloading");
     } finally {
-      process.kill(pid, "SIGCONT");
+      resume();
     }
     assert.doesNotMatch(`${await workbench.statusBar()}`, /Selected for comparison/);
   });

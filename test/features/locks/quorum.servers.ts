@@ -2,22 +2,13 @@
 
 import assert from "node:assert/strict";
 import { redlock4, redlock5 } from "../../../dev/servers/locks/node";
-import { signalGroup } from "../../../dev/servers/process";
+import { freezeRedis } from "../../../dev/servers/redis";
 import { eventually } from "../../support/eventually";
 import { NEVER } from "../../support/session";
 import { locksOf, masters, stopAll } from "../../systems/redis/locks/masters";
 import { type OwnServer, writer } from "../../systems/redis/own-server";
 import { said } from "./entries";
 import { events, evidenceOf, holdersOf, Watching } from "./watching";
-
-/** Stops answering, without closing a connection; the caller lets it go on. */
-async function freeze(server: OwnServer): Promise<() => void> {
-  const client = writer(server);
-  const pid = Number(/process_id:(\d+)/.exec(await client.info("server"))?.[1]);
-  client.disconnect();
-  signalGroup(pid, "SIGSTOP");
-  return () => signalGroup(pid, "SIGCONT");
-}
 
 describe("the quorum of locks on five real masters", () => {
   let five: readonly OwnServer[];
@@ -74,7 +65,7 @@ describe("the quorum of locks on five real masters", () => {
     const redlock = redlock5(five);
     const { value } = await redlock.acquire("q", 600_000);
     await watching.see("q");
-    const thaw = await Promise.all(at(0, 2).map(freeze));
+    const thaw = at(0, 2).map(freezeRedis);
     try {
       timeout = 2_000;
       const status = await watching.see("q");

@@ -2,20 +2,13 @@
 
 import assert from "node:assert/strict";
 import { redlock4, redlock5 } from "../../../../dev/servers/locks/node";
-import { signalGroup } from "../../../../dev/servers/process";
+import { freezeRedis } from "../../../../dev/servers/redis";
 import type { Session } from "../../../../src/core/contract/system";
 import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";
 import { opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { brief, entriesAt, lockNamed, locksOf, masters, openedOn, sampled, stopAll, ttlOf } from "./masters";
-
-const pidOf = async (server: OwnServer): Promise<number> => {
-  const client = writer(server);
-  const pid = Number(/process_id:(\d+)/.exec(await client.info("server"))?.[1]);
-  client.disconnect();
-  return pid;
-};
 
 describe("the five masters of a Redlock", () => {
   let five: readonly OwnServer[];
@@ -114,8 +107,7 @@ describe("the five masters of a Redlock", () => {
     const options = { timeout: () => timeout, log: (line: string) => void log.push(line) };
     session = await opened({ url: at(0).url, "locks.masters": urls }, options);
     await sampled(session, ["m:hang"]);
-    const pid = await pidOf(at(4));
-    signalGroup(pid, "SIGSTOP");
+    const resume = freezeRedis(at(4));
     try {
       timeout = 2_000;
       assert.deepEqual(await seen("m:hang"), ["none", "none", "none", "none", "unreachable"]);
@@ -127,7 +119,7 @@ describe("the five masters of a Redlock", () => {
       // It is left alone meanwhile: another attempt would begin with a new connection, and hold up each look.
       assert.deepEqual(log, []);
     } finally {
-      signalGroup(pid, "SIGCONT");
+      resume();
     }
     await eventually("it is asked again", async () => (await seen("m:hang")).every((one) => one === "none"));
   });
