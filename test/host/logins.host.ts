@@ -19,7 +19,7 @@ import { newTopics } from "../../dev/servers/new-topics";
 import { freePort } from "../../dev/servers/process";
 import { useRealm } from "../kerberos/realm";
 import { eventually } from "../support/eventually";
-import { waitForCoordinators } from "../systems/kafka/coordinators";
+import { Tools } from "../systems/kafka/tools";
 import { connectionReport } from "./connection-report";
 import { api, setProfiles, textOf, useProfile } from "./profiles";
 
@@ -99,9 +99,8 @@ describe("company logins in the extension host", () => {
       const admin = writer.admin();
       await admin.connect();
       await newTopics(admin, { topic: "orders", numPartitions: 1 });
-      await waitForCoordinators(admin, ["billing"]);
-      await admin.setOffsets({ groupId: "billing", topic: "orders", partitions: [{ partition: 0, offset: "0" }] });
       await admin.disconnect();
+      await new Tools(server).commit("billing", "orders", [0]);
       const oauth = { tokenUrl: `${tokens.issuer}/token`, clientId: CLIENT_ID, clientSecret: SECRET_REFERENCE };
       connection = { system: "kafka", brokers: [`${BROKER_HOST}:${oauthPort}`], sasl: "oauthbearer", oauth };
     });

@@ -14,7 +14,6 @@ import { GROUPS_TOPIC } from "../../../src/systems/kafka/client/metadata";
 import { withCount } from "../../support/count";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
-import { waitForCoordinators } from "./coordinators";
 import { at, detail, opened, rows } from "./opened";
 import { searchAll } from "./search/search-all";
 import { Tools } from "./tools";
@@ -45,12 +44,7 @@ describe("a cluster whose broker goes away", () => {
     await tools.produce("split", [{ value: "on one" }], 0);
     await tools.produce("split", [{ value: "on two" }], 1);
     await tools.produce("copied", [{ value: "on both" }], 0);
-    const admin = tools.client.admin();
-    await admin.connect();
-    const partitions = [{ partition: 0, offset: "1" }];
-    await waitForCoordinators(admin, GROUPS);
-    await Promise.all(GROUPS.map((groupId) => admin.setOffsets({ groupId, topic: "split", partitions })));
-    await admin.disconnect();
+    await Promise.all(GROUPS.map((groupId) => tools.commit(groupId, "split", [1])));
     session = await opened({ brokers: [tools.server.brokers[0] ?? ""] }, { timeout: 5_000 });
   });
 

@@ -13,7 +13,6 @@ import type { Values } from "../../../src/core/contract/system";
 import { planned, told } from "../../support/editor";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
-import { waitForCoordinators } from "./coordinators";
 import { apply, Editor } from "./edits/editor";
 import { at, document, opened, rows, withSession } from "./opened";
 import { Tools } from "./tools";
@@ -79,13 +78,7 @@ describe("a secured cluster", () => {
   });
 
   async function commit(groupId: string, ...topics: readonly string[]): Promise<void> {
-    const admin = tools.client.admin();
-    await admin.connect();
-    await waitForCoordinators(admin, [groupId]);
-    for (const topic of topics) {
-      await admin.setOffsets({ groupId, topic, partitions: [{ partition: 0, offset: "0" }] });
-    }
-    await admin.disconnect();
+    for (const topic of topics) await tools.commit(groupId, topic, [0]);
   }
 
   async function allow(

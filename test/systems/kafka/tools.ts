@@ -6,6 +6,7 @@ import { kafkaClient } from "../../../dev/servers/kafka-client";
 import { newTopics } from "../../../dev/servers/new-topics";
 import type { KafkaServer } from "../../../dev/servers/shared";
 import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
+import { eventually } from "../../support/eventually";
 
 /** Writes into a real cluster for a test, and asks Kafka's own tools. */
 export class Tools {
@@ -75,6 +76,8 @@ export class Tools {
     const admin = this.client.admin();
     try {
       await admin.connect();
+      // A new cluster creates the topic for groups on first use, which can outlast the five retries of `setOffsets`.
+      await eventually(async () => void (await admin.describeGroups([groupId])));
       await admin.setOffsets({
         groupId,
         topic,

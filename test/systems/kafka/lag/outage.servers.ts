@@ -10,7 +10,6 @@ import type { GroupSample, LagSample, LagSource } from "../../../../src/core/con
 import type { Session } from "../../../../src/core/contract/system";
 import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";
-import { waitForCoordinators } from "../coordinators";
 import { at, detail, opened } from "../opened";
 import { Tools } from "../tools";
 import { type Counting, counting } from "./counting";
@@ -46,16 +45,11 @@ describe("the lag of groups while brokers go away", () => {
     );
     for (const partition of [0, 1, 2]) await tools.produce("split", [{ value: "a" }, { value: "b" }], partition);
     await tools.produce(GONE, [{ value: "a" }]);
-    const admin = tools.client.admin();
-    await admin.connect();
-    const partitions = [0, 1, 2].map((partition) => ({ partition, offset: "1" }));
     const commit = async (groupId: string) => {
-      await waitForCoordinators(admin, [groupId]);
-      await admin.setOffsets({ groupId, topic: "split", partitions });
-      await admin.setOffsets({ groupId, topic: GONE, partitions: [{ partition: 0, offset: "1" }] });
+      await tools.commit(groupId, "split", [1, 1, 1]);
+      await tools.commit(groupId, GONE, [1]);
     };
     await Promise.all(GROUPS.map(commit));
-    await admin.disconnect();
     counted = await counting(tools.server.brokers);
     session = await opened({ brokers: [...tools.server.brokers], hostMap: counted.hostMap }, { timeout: 6_000 });
     assert.ok(session.lag);
