@@ -47,7 +47,10 @@ export async function python({ folder, packages } = CLIENTS): Promise<Python> {
     });
   }
   const path = [join(target, "packages"), process.env.PYTHONPATH].filter(Boolean).join(delimiter);
-  return { command: system, env: { ...process.env, PYTHONPATH: path, PYTHONIOENCODING: "utf-8", PYTHONUTF8: "1" } };
+  const encoding = { PYTHONIOENCODING: "utf-8", PYTHONUTF8: "1" };
+  // Containers often turn bytecode files off, and each program would then compile the clients again.
+  const bytecode = { PYTHONDONTWRITEBYTECODE: "", PYTHONPYCACHEPREFIX: join(LOCAL, "python-bytecode") };
+  return { command: system, env: { ...process.env, PYTHONPATH: path, ...encoding, ...bytecode } };
 }
 
 /** A venv only lends its pip to a Python without one: packages that lie in a plain folder survive that the folder is moved. */
