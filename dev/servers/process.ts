@@ -3,6 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, 
 import { connect as tcp } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { pollIntervalMs } from "./polling";
 import { ownedPorts } from "./port-blocks";
 
 /** A server that this project started in its own process group. Its pid file and log are in `dir`. */
@@ -135,7 +136,7 @@ const START_TIMEOUT_MS = 600_000;
  * Polls `ready` until it returns true. Rejects with the last lines of the log if the server ends or the time is over.
  */
 export async function waitUntil(daemon: Daemon, ready: () => Promise<boolean>): Promise<void> {
-  for (const end = Date.now() + START_TIMEOUT_MS; Date.now() < end; await sleep(100)) {
+  for (const start = Date.now(); Date.now() - start < START_TIMEOUT_MS; await sleep(pollIntervalMs(start))) {
     if (!isAlive(daemon.pid)) throw new Error(`${daemon.name} ended while starting:\n${lastLines(daemon)}`);
     if (await ready().catch(() => false)) return;
   }

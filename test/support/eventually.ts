@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
+import { pollIntervalMs } from "../../dev/servers/polling";
 
 /** How long a test waits for a state. It only ends what hangs: a busy machine is many times slower than an idle one. */
 export const TIMEOUT_MS = 120_000;
-const INTERVAL_MS = 100;
 
 /** Runs `assertions` until they pass. Rejects with their last error. */
 export function eventually(assertions: () => Promise<void>): Promise<void>;
@@ -19,9 +19,9 @@ export async function eventually<T>(
   const hasAssertions = typeof what === "function";
   const attempt = async () => (await (hasAssertions ? what() : read?.())) as T;
   const isAccepted = hasAssertions ? () => true : (accept ?? Boolean);
-  for (const end = Date.now() + TIMEOUT_MS; ; await sleep(INTERVAL_MS)) {
+  for (const start = Date.now(); ; await sleep(pollIntervalMs(start))) {
     const [last] = await Promise.allSettled([attempt()]);
-    const isLate = Date.now() > end;
+    const isLate = Date.now() - start > TIMEOUT_MS;
     if (last.status === "fulfilled" && isAccepted(last.value)) return last.value;
     if (last.status === "rejected" && (hasAssertions ? isLate : !accept)) throw last.reason;
     if (isLate) {
