@@ -64,7 +64,8 @@ export class BatchSearch {
   private readonly fields: JsonFields | undefined;
   private readonly special = new SpecialBytes();
   private readonly slice = new TimeSlice();
-  private readonly limits = { unpacked: LARGEST_BATCH, memory: new Uint8Array(MEMORY) };
+  /** allocated for the first compressed batch */
+  private memory: Uint8Array | undefined;
   /** the offset of the last record that was read from the current batch */
   private lastRead = -1n;
 
@@ -92,7 +93,8 @@ export class BatchSearch {
     const { filter, sink, from, to } = this.wanted;
     const counted = sink && findProgress(sink, range);
     this.lastRead = batch.firstOffset - 1n;
-    const bytes = await decompressedRecords(batch, this.limits);
+    if (batch.codec !== "none") this.memory ??= new Uint8Array(MEMORY);
+    const bytes = await decompressedRecords(batch, { unpacked: LARGEST_BATCH, memory: this.memory });
     const isDecoded = (part: "key" | "value" | "headers") =>
       this.reader.isDecoded(range.topic, part === "headers" ? "header" : part);
     const candidates = new Candidates(bytes, batch.count, filter.literal, isDecoded, this.projection, this.special);
