@@ -48,8 +48,13 @@ const query: fc.Arbitrary<SearchQuery> = fc.oneof(
     .map(([field, sign, wanted]) => ({ expression: `partition < 5 and ${field} ${sign} ${JSON.stringify(wanted)}` })),
 );
 
-function candidatesOf(unpacked: Uint8Array, count: number, wanted: SearchQuery, special?: SpecialBytes): number[] {
-  const candidates = new Candidates(unpacked, count, compileFilter(wanted).literal, () => false, undefined, special);
+function candidatesOf(
+  unpacked: Uint8Array,
+  count: number,
+  filter: ReturnType<typeof compileFilter>,
+  special?: SpecialBytes,
+): number[] {
+  const candidates = new Candidates(unpacked, count, filter.literal, () => false, undefined, special);
   const found: number[] = [];
   while (!candidates.isDone) if (candidates.next()) found.push(candidates.walked - 1);
   return found;
@@ -64,10 +69,11 @@ describe("the records that a search stops at", () => {
       const [batch] = readBatches(batchOf(list.map((one, index) => ({ ...one, offset: BigInt(index) }))));
       assert.ok(batch);
       const unpacked = await decompressedRecords(batch, {});
-      const found = candidatesOf(unpacked, list.length, wanted, special);
-      assert.deepEqual(found, candidatesOf(unpacked, list.length, wanted));
+      const filter = compileFilter(wanted);
+      const found = candidatesOf(unpacked, list.length, filter, special);
+      assert.deepEqual(found, candidatesOf(unpacked, list.length, filter));
       for (const [index, each] of (await readRecords(batch)).entries()) {
-        const matches = await compileFilter(wanted).matches(reader.createItem({ topic: "t", partition: 0 }, each));
+        const matches = await filter.matches(reader.createItem({ topic: "t", partition: 0 }, each));
         if (typeof matches === "string") assert.ok(found.includes(index), `${index}: ${matches}`);
       }
     });
@@ -78,7 +84,10 @@ describe("the records that a search stops at", () => {
     }));
     const [batch] = readBatches(batchOf(plain));
     assert.ok(batch);
-    assert.deepEqual(candidatesOf(await decompressedRecords(batch, {}), plain.length, { text: "4321" }), [4_321]);
+    assert.deepEqual(
+      candidatesOf(await decompressedRecords(batch, {}), plain.length, compileFilter({ text: "4321" })),
+      [4_321],
+    );
   });
 
   it("are checked from their first control character, backslash or byte beyond ASCII on", () => {
@@ -94,9 +103,10 @@ describe("the records that a search stops at", () => {
   });
 
   it("end in one way for any bytes", () => {
+    const filter = compileFilter({ text: "é" });
     const property = fc.property(fc.uint8Array({ maxLength: 60 }), fc.integer({ min: 1, max: 9 }), (some, count) => {
       try {
-        candidatesOf(some, count, { text: "é" }, new SpecialBytes());
+        candidatesOf(some, count, filter, new SpecialBytes());
       } catch (error) {
         assert.ok(error instanceof MalformedError, String(error));
       }
