@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { classPathOptions } from "../../dev/servers/class-archive";
 import { REPOSITORY } from "../../dev/servers/folders";
 import { kafkaToolCommand } from "../../dev/servers/kafka";
 import type { KafkaServer } from "../../dev/servers/shared";
@@ -41,7 +42,11 @@ export function toKafkaTool(server: KafkaServer, name: string, args: readonly st
   const mainClass = `org.apache.kafka.tools.${name}`;
   const { command, env } = kafkaToolCommand(server, mainClass, args);
   const bootstrap = ["--bootstrap-server", server.brokers.join(",")];
-  return { command, env, args: [...TOOL_OPTIONS, "-cp", server.classPath, mainClass, ...bootstrap, ...args] };
+  return {
+    command,
+    env,
+    args: [...TOOL_OPTIONS, ...classPathOptions(server.classPath), mainClass, ...bootstrap, ...args],
+  };
 }
 
 let built: Promise<unknown> | undefined;

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import { QUICK_JVM } from "../../dev/servers/maven";
 
 // The benchmarks work, whatever their figures are: those are read by people, from a quiet machine.
 describe("npm run bench", function () {
@@ -29,7 +30,10 @@ describe("npm run bench", function () {
   // In one process, which loads the sources once and lets benchmarks share a broker.
   before(async () => {
     const args = ["scripts/bench.mjs", ...names, "--smoke"];
-    const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 16 * 1024 * 1024 });
+    // The peers are tuned for long runs, and choose their own collector.
+    const JAVA_TOOL_OPTIONS = QUICK_JVM.filter((option) => !option.endsWith("GC")).join(" ");
+    const env = { ...process.env, JAVA_TOOL_OPTIONS };
+    const { stdout } = await promisify(execFile)(process.execPath, args, { env, maxBuffer: 16 * 1024 * 1024 });
     result = JSON.parse(stdout.slice(stdout.indexOf("{")));
   });
 

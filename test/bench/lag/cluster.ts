@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { classPathOptions } from "../../../dev/servers/class-archive";
 import { LIBS, LOCAL } from "../../../dev/servers/folders";
 import { compileJava, countedJava } from "../../../dev/servers/java";
 import { startKafka, stopKafka } from "../../../dev/servers/kafka";
@@ -50,7 +51,7 @@ export async function openCluster(shape: Shape): Promise<LagCluster> {
   const classes = await compileJava(LIBS, { name: "lag-bench", folder: __dirname, jars: [dirname(server.classPath)] });
   const program = (name: string, ...args: readonly unknown[]): Command => ({
     command: countedJava(),
-    args: [...OPTIONS, "-cp", [classes, server.classPath].join(delimiter), name, ...args.map(String)],
+    args: [...OPTIONS, ...classPathOptions([server.classPath, classes].join(delimiter)), name, ...args.map(String)],
   });
   const { topics, partitions, groups, topicsPerGroup } = shape;
   const numbers = [topics, partitions, groups, topicsPerGroup];

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { classPathOptions } from "../../../dev/servers/class-archive";
 import { kafkaToolCommand } from "../../../dev/servers/kafka";
 import type { KafkaServer } from "../../../dev/servers/shared";
 import { processorTime } from "./processor";
@@ -35,7 +36,7 @@ export function describeAllGroups(server: KafkaServer, dir: string): Promise<Des
   ];
   const mainClass = "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand";
   const { command, env } = kafkaToolCommand(server, mainClass, args);
-  const java = [...TOOL_OPTIONS, "-cp", server.classPath, mainClass, ...args];
+  const java = [...TOOL_OPTIONS, ...classPathOptions(server.classPath), mainClass, ...args];
   // It writes each line by itself: reading them from a pipe would cost it more than writing them into a file.
   const file = join(dir, "tool.txt");
   const output = openSync(file, "w");
