@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { encodeUtf8 } from "../../../../src/core/bytes";
-import type { SearchQuery } from "../../../../src/core/contract/search";
+import type { SearchFilter, SearchQuery } from "../../../../src/core/contract/search";
 import { createDecoder } from "../../../../src/decoders/decode";
 import { compileFilter } from "../../../../src/features/search/filter";
 import { MalformedError } from "../../../../src/systems/kafka/client/protocol/schema";
@@ -48,12 +48,7 @@ const query: fc.Arbitrary<SearchQuery> = fc.oneof(
     .map(([field, sign, wanted]) => ({ expression: `partition < 5 and ${field} ${sign} ${JSON.stringify(wanted)}` })),
 );
 
-function candidatesOf(
-  unpacked: Uint8Array,
-  count: number,
-  filter: ReturnType<typeof compileFilter>,
-  special?: SpecialBytes,
-): number[] {
+function candidatesOf(unpacked: Uint8Array, count: number, filter: SearchFilter, special?: SpecialBytes): number[] {
   const candidates = new Candidates(unpacked, count, filter.literal, () => false, undefined, special);
   const found: number[] = [];
   while (!candidates.isDone) if (candidates.next()) found.push(candidates.walked - 1);
