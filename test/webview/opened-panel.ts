@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
 import { makeScratch, removeScratch } from "../../dev/workbench/cleanup";
 import type { FromPanel, ToPanel } from "../../src/webview/panel/protocol";
@@ -82,7 +83,7 @@ const themeArguments = (theme: Theme): string => JSON.stringify([themes[theme], 
 
 /** Runs in the page: what VS Code puts into a webview, and what the tests ask. */
 const IN_PAGE = `
-  Object.assign(globalThis, { sent: [], kept: undefined, violations: [], acquireVsCodeApi, applyKept, applyTheme, receive });
+  Object.assign(globalThis, { sent: [], kept: undefined, violations: [], acquireVsCodeApi, applyKept, applyTheme, decompress, receive });
   function acquireVsCodeApi() {
     return { postMessage: (message) => { globalThis.sent.push(message); globalThis.toHost?.(message); }, getState: () => globalThis.kept, setState: (state) => { globalThis.kept = state; } };
   }
@@ -98,6 +99,10 @@ const IN_PAGE = `
     if (document.body) apply(); else document.addEventListener("DOMContentLoaded", apply);
   }
   document.addEventListener("securitypolicyviolation", ({ violatedDirective, blockedURI }) => globalThis.violations.push(violatedDirective + " " + blockedURI));
+  function decompress(base64) {
+    const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+    return new Response(new Response(bytes).body.pipeThrough(new DecompressionStream("gzip"))).json();
+  }
   async function receive(message) {
     const begin = performance.now();
     window.dispatchEvent(new MessageEvent("message", { data: message }));
@@ -121,7 +126,9 @@ export class OpenedPanel {
 
   /** Has the webview receive a message as from the host. Returns the milliseconds of script until it is drawn. */
   receive(message: ToPanel): Promise<number> {
-    return this.page.evaluate<number>(`receive(${JSON.stringify(message)})`);
+    // As source code, 100,000 rows would take the DevTools protocol and the compiler many seconds.
+    const compressed = gzipSync(JSON.stringify(message), { level: 1 }).toString("base64");
+    return this.page.evaluate<number>(`decompress("${compressed}").then(receive)`);
   }
 
   async theme(theme: Theme): Promise<void> {
@@ -159,7 +166,8 @@ export class OpenedPanel {
 
   /** What axe finds against it, one line for each rule and element. */
   async accessibility(): Promise<string[]> {
-    await this.page.evaluate(readFileSync(join(REPOSITORY, "node_modules/axe-core/axe.min.js"), "utf8"));
+    if (!(await this.page.evaluate("'axe' in globalThis")))
+      await this.page.evaluate(readFileSync(join(REPOSITORY, "node_modules/axe-core/axe.min.js"), "utf8"));
     return this.page.evaluate<string[]>(`axe.run(document, { resultTypes: ["violations"] }).then(({ violations }) =>
       violations.flatMap(({ id, nodes }) => nodes.map(({ target, failureSummary }) => id + " " + target + ": " + failureSummary)))`);
   }

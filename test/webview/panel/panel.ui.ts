@@ -6,7 +6,7 @@ import { eventually } from "../../support/eventually";
 import { type OpenedPanel, type PanelOptions, Panels } from "../opened-panel";
 import { choices, detailsMessage, frame, groupRow, groupRows, partitionSection, rowsMessage, words } from "./example";
 
-// The built panel in a browser of its own, with the host's messages put in: what it draws, costs and says.
+// The built panel in a browser of its own, with the host's messages put in: what it draws and says.
 describe("a panel", () => {
   const panels = new Panels();
   let panel: OpenedPanel;
@@ -46,24 +46,18 @@ describe("a panel", () => {
     );
   };
 
-  it("draws only the rows in sight of 2,000, and says what a refresh costs", async () => {
+  it("draws only the rows in sight of 2,000, also after a refresh", async () => {
     await open({ rows: 2000 });
     await says(".list footer", /Rows: 2,000/);
     assert.ok((await find(".list tbody tr").count()) < 100);
     assert.equal(await table().getAttribute("aria-rowcount"), "2001");
-    const costs: number[] = [];
-    for (let round = 1; round <= 20; round++) costs.push(await panel.receive(rowsMessage(groupRows(2000, round))));
+    await panel.receive(rowsMessage(groupRows(2000, 20)));
     const lag = groupRow(0, 20).cells.lag;
     assert.ok(typeof lag === "object" && "text" in lag);
     assert.equal(await text(".list tbody tr:first-child td:nth-child(3)"), lag.text);
-    costs.sort((one, other) => one - other);
-    console.log(
-      `      a refresh of 2,000 rows: median ${costs[10]?.toFixed(1)} ms of script, longest ${costs[19]?.toFixed(1)} ms`,
-    );
     await find(".list th button").first().click();
     await find(".filter input").fill("topic-1*");
-    const narrowed = await panel.receive(rowsMessage(groupRows(2000, 30)));
-    console.log(`      the same, sorted by name and filtered: ${narrowed.toFixed(1)} ms`);
+    await panel.receive(rowsMessage(groupRows(2000, 30)));
     await says(".list footer", /Rows: 1,111 of 2,000/);
   });
 
