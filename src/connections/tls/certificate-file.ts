@@ -106,7 +106,7 @@ const cannotRead = ({ field }: CertificateFile, why: Text): Failure =>
   );
 
 function unsupportedEncryption({ field }: CertificateFile, scheme: string): Failure {
-  const providers = /PBKDF2|scrypt|camellia/i.test(scheme) ? "" : " -provider legacy -provider default";
+  const providers = /PBKDF2|scrypt|camellia|aria/i.test(scheme) ? "" : " -provider legacy -provider default";
   return invalid(
     field,
     text("The key in the field “{0}” is encrypted with {1}, which is not supported here.", field, scheme),
@@ -114,11 +114,11 @@ function unsupportedEncryption({ field }: CertificateFile, scheme: string): Fail
   );
 }
 
-const unsupportedKeyType = ({ field }: CertificateFile, type = "RSA-PSS, Ed448"): Failure =>
+const unsupportedKeyType = ({ field }: CertificateFile, type = "RSA-PSS, Ed448, Brainpool, secp256k1"): Failure =>
   invalid(
     field,
     text("The key in the field “{0}” is of a type that desktop VS Code does not support ({1}).", field, type),
-    text("Ask for a client certificate with an RSA, EC or Ed25519 key."),
+    text("Ask for a client certificate with an RSA, P-256, P-384 or Ed25519 key."),
   );
 
 const wrongPassword = ({ field }: CertificateFile, passwordField: string, password: string | undefined): Failure =>

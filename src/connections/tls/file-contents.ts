@@ -10,8 +10,8 @@ export interface FileProblem {
   readonly detail?: string;
 }
 
-/** BoringSSL's reason for a type of key that it lacks. */
-export const UNSUPPORTED_KEY_TYPE = /UNSUPPORTED_ALGORITHM/;
+/** BoringSSL's reasons for a type of key or a curve that it lacks. */
+export const UNSUPPORTED_KEY_TYPE = /UNSUPPORTED_ALGORITHM|UNKNOWN_GROUP/;
 
 export type ParseResult = FileContents | FileProblem;
 

@@ -9,6 +9,8 @@ const UNSUPPORTED_ENCRYPTION =
 const ALGORITHMS = [
   ["06092a864886f70d01010a", "RSA-PSS"],
   ["06032b6571", "Ed448"],
+  ["06092b24030302080101", "Brainpool"],
+  ["06052b8104000a", "secp256k1"],
   ["06092a864886f70d010503", "PBE-MD5-DES"],
   ["06092a864886f70d01050a", "PBE-SHA1-DES"],
   ["060a2a864886f70d010c010[12]", "PBE-SHA1-RC4"],
@@ -18,6 +20,7 @@ const ALGORITHMS = [
   ["06082a864886f70d020b", "PBKDF2-SHA512"],
   ["06092b06010401da47040b", "scrypt"],
   ["060b2a83088c9a4b3d010101", "Camellia"],
+  ["06092a831a8c9a6e0101", "ARIA"],
 ] as const;
 
 /** The algorithms of a PKCS8 key are named within this many bytes. */

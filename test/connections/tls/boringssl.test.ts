@@ -52,6 +52,14 @@ describe("an error of BoringSSL", () => {
     ],
     ["ERR_OSSL_UNKNOWN_ALGORITHM", "MIGwMBsGCSqGSIb3DQEFAzAO", "keyEncryption", "PBE-MD5-DES"],
     ["ERR_OSSL_EVP_UNSUPPORTED_ALGORITHM", "MIIEuwIBADALBgkqhkiG9w0BAQoE", "keyType", "RSA-PSS"],
+    ["ERR_OSSL_EC_UNKNOWN_GROUP", "MIGIAgEAMBQGByqGSM49AgEGCSskAwMCCAEBBwRt", "keyType", "Brainpool"],
+    ["ERR_OSSL_EC_UNKNOWN_GROUP", "MIHsMFcGCSqGSIb3DQEFDTBK", "keyType", undefined],
+    [
+      "ERR_OSSL_UNSUPPORTED_CIPHER",
+      "MIIFLTBXBgkqhkiG9w0BBQ0wSjApBgkqhkiG9w0BBQwwHAQIl5QxRnDNU/ACAggAMAwGCCqGSIb3DQIJBQAwHQYJKoMajJpuAQEM",
+      "keyEncryption",
+      "ARIA",
+    ],
     [
       "ERR_OSSL_BAD_DECRYPT",
       "MIHsMFcGCSqGSIb3DQEFDTBKMCkGCSqGSIb3DQEFDDAcBAiEyLF5WjidUQICCAAwDAYIKoZIhvcNAgkFADAdBglg",
@@ -59,7 +67,7 @@ describe("an error of BoringSSL", () => {
       undefined,
     ],
   ] as const)
-    it(`${code} is the problem ${problem} of a key`, () => {
+    it(`${code} is the problem ${problem} of a key${detail ? ` with ${detail}` : ""}`, () => {
       const found = diagnoseKey(error(code), Buffer.from(start, "base64"));
       assert.deepEqual([found.problem, found.detail], [problem, detail]);
     });
