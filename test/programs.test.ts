@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { javaVersion, PROGRAMS } from "../scripts/programs.mjs";
 import { writeLaunchers } from "../scripts/setup/commands.mjs";
+import { IS_WINDOWS } from "./support/platform";
 
 describe("the programs that are needed", () => {
   let empty: string;
@@ -31,7 +32,10 @@ describe("the programs that are needed", () => {
   it("are named in one message by npm start, before anything else is done", () => {
     const { status, stdout, stderr } = runBare("scripts/start.mjs");
     assert.deepEqual([status, stdout], [1, ""]);
-    assert.match(stderr, /^Missing: Java 17 or newer.*default-jre-headless.*\nMissing: Maven.*\n$/);
+    assert.match(
+      stderr,
+      IS_WINDOWS ? /WSL/ : /^Missing: Java 17 or newer.*default-jre-headless.*\nMissing: Maven.*\n$/,
+    );
   });
 
   it("are each reported with their packages if they cannot be fetched", () => {
