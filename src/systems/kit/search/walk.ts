@@ -106,7 +106,7 @@ export class Walk {
   private hits: SearchHit[] = [];
   private reads: Pass = "names";
   private names = 0;
-  /** the names of rows that only hold keys, such as databases, which the progress does not count */
+  /** the names of rows that only hold keys, such as databases, which progress and coverage do not count */
   private keyFolders = 0;
   /** the number and size of the readable contents, and how much of them was read */
   private readonly readable = { count: 0, bytes: 0, read: 0, readBytes: 0 };
@@ -175,7 +175,7 @@ export class Walk {
     const isOver = this.isOver && !this.hits.length;
     const { unsearched } = this.options;
     const rest: Gap | undefined = why ? { why, state: "resume" } : isOver ? unsearched && gap(unsearched) : IN_PROGRESS;
-    const covered = this.sink ? this.readable.read - this.readWithGaps : this.names;
+    const covered = this.sink ? this.readable.read - this.readWithGaps : this.names - this.keyFolders;
     return {
       hits,
       searched: this.searched(),

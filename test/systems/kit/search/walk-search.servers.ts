@@ -11,7 +11,7 @@ import { compileFilter } from "../../../../src/features/search/filter";
 import { NEVER, say } from "../../../support/session";
 import { Files } from "../../hdfs/files";
 import { at, opened as openedHdfs } from "../../hdfs/opened";
-import { below, database, opened as openedRedis } from "../../redis/opened";
+import { below, database, opened as openedRedis, ROOT } from "../../redis/opened";
 import { type OwnServer, ownServer, writer } from "../../redis/own-server";
 
 const TOP = "walk-search.servers";
@@ -28,7 +28,14 @@ async function findAll(session: Session, address: Address, query: SearchQuery) {
     hits.push(...(step?.hits ?? []));
   } while (step?.cursor !== undefined);
   const names = hits.map((hit) => decodeURIComponent(hit.address.path.at(-1) ?? "")).sort();
-  return { names, hits, state: step?.state, progress: say(step?.progress), searched: step?.searched };
+  return {
+    names,
+    hits,
+    state: step?.state,
+    progress: say(step?.progress),
+    searched: step?.searched,
+    read: step?.coverage.read,
+  };
 }
 
 describe("a search through names and contents", () => {
@@ -71,6 +78,10 @@ describe("a search through names and contents", () => {
     const { names, progress } = await findAll(redis, below(0, "hay:"), { text: "straw 2999" });
     assert.deepEqual(names, ["hay:2999"]);
     assert.equal(progress, "Searched 3,000 keys");
+  });
+
+  it("counts the keys of a connection as read, and not its databases", async () => {
+    assert.equal((await findAll(redis, ROOT, { key: "hash" })).read, await client.dbsize());
   });
 
   it("takes an exact key from the names alone", async () => {
