@@ -1,4 +1,4 @@
-import { spawnProgram } from "../connections/spawn-program";
+import { BATCH_LINE_BREAK, spawnProgram } from "../connections/spawn-program";
 import type { Io } from "./io";
 
 export interface ProgramEnd {
@@ -13,6 +13,7 @@ const START_PROBLEMS: Readonly<Record<string, string>> = {
   ENOENT: `was not found. No shell is used: for a command line, write -- ${SHELL} "…"`,
   EACCES: "is not executable",
   EFTYPE: "is not executable",
+  [BATCH_LINE_BREAK]: "is a batch file, and cannot receive a line break. Remove it from the arguments",
 };
 
 /**

@@ -3,6 +3,9 @@ import { existsSync } from "node:fs";
 import { win32 } from "node:path";
 import type { Environment } from "./profile";
 
+/** The error code for an argument that cannot be passed to a batch file. */
+export const BATCH_LINE_BREAK = "ERR_BATCH_LINE_BREAK";
+
 /** Like `spawn` without a shell, but on Windows it also starts batch files, such as `npm` and `az`. */
 export function spawnProgram(
   program: string,
@@ -54,7 +57,7 @@ export function findBatchFile(
  */
 export function formatBatchArguments(file: string, args: readonly string[]): readonly string[] {
   if (args.some((arg) => /[\r\n]/.test(arg)))
-    throw Object.assign(new Error("An argument of a batch file has a line break."), { code: "EINVAL" });
+    throw Object.assign(new Error("An argument of a batch file has a line break."), { code: BATCH_LINE_BREAK });
   const quote = (arg: string) =>
     /^[\w#$*+./:?@\\-]+$/.test(arg)
       ? arg

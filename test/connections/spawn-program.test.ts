@@ -27,6 +27,6 @@ describe("a program on Windows", () => {
       formatBatchArguments("c:\\a b\\npm.cmd", ["test", "", "a&b", 'say "x"', "%PATH%", "a b\\"]).at(-1),
       '""c:\\a b\\npm.cmd" test "" "a&b" "say ""x""" "%%cd:~,%PATH%%cd:~,%" "a b\\\\""',
     );
-    assert.throws(() => formatBatchArguments("a.cmd", ["a\nb"]), { code: "EINVAL" });
+    assert.throws(() => formatBatchArguments("a.cmd", ["a\nb"]), { code: "ERR_BATCH_LINE_BREAK" });
   });
 });

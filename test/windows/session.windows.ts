@@ -159,6 +159,12 @@ describe("a session on Windows", () => {
     }
   });
 
+  it("explains why a .cmd program cannot get an argument with a line break", async () => {
+    const command = [installProgram("lines", ""), "a\nb"];
+    for (const { stderr } of [await readWithPassword(command), await run("changes", `${url}/2`, "--", ...command)])
+      assert.match(stderr, /cannot receive a line break\.\s+Remove it/);
+  });
+
   it("serves an agent through a window's named pipe, until the window closes", async () => {
     const observer = createPlainObserver({ profiles: [{ ...createProfiles()[0], agents: true }], timeoutMs: 300_000 });
     const windowsFolder = join(home, "windows");

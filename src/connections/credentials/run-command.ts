@@ -4,7 +4,7 @@ import { Failure } from "../../core/failure";
 import { size, type Text, text } from "../../core/text";
 import { errorCode, serverWords } from "../../systems/kit/network-failure";
 import { expandHome } from "../expand-home";
-import { killWindowsTree, spawnProgram } from "../spawn-program";
+import { BATCH_LINE_BREAK, killWindowsTree, spawnProgram } from "../spawn-program";
 
 const MAX_OUTPUT_BYTES = 64 * 1024;
 /** A program may leave an agent running, which keeps the output open. */
@@ -35,10 +35,12 @@ export function runCommand(field: string, command: readonly string[], signal: Ab
       field,
     });
   const notStarted = (error: unknown) =>
-    failure(
-      START_PROBLEMS[errorCode(error)] ?? serverWords(errorCode(error)),
-      text("Give the full path of an executable program, and each argument as a separate entry. No shell is used."),
-    );
+    errorCode(error) === BATCH_LINE_BREAK
+      ? failure(text("A batch file cannot receive a line break."), text("Remove it from the arguments."))
+      : failure(
+          START_PROBLEMS[errorCode(error)] ?? serverWords(errorCode(error)),
+          text("Give the full path of an executable program, and each argument as a separate entry. No shell is used."),
+        );
   return new Promise((resolve, reject) => {
     const timedOut = () =>
       failure(
