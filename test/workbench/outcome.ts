@@ -10,7 +10,7 @@ export const INTERRUPTED = 130;
 
 /** Messages that the workbench prints in every run. */
 const CHATTER =
-  /^(Resolv(ing|ed) connection token|Creating a socket|Creation of workbench contribution|(Ignoring fetching|Updating) additional|Timed out waiting for authentication|No search provider registered|No extension gallery service|Canceled: Canceled|\[(reconnection-grace-time|Service Worker|AgentHost:|AccountPolicyGate))/;
+  /^(Resolv(ing|ed) connection token|Creating a socket|Creation of workbench contribution|(Ignoring fetching|Updating) additional|Timed out waiting for authentication|No search provider registered|No extension gallery service|(Unable to read file .*\()?Canceled: Canceled|\[(reconnection-grace-time|Service Worker|AgentHost:|AccountPolicyGate))/;
 
 export interface Expectation {
   /** the page that loads the workbench with the suite */
