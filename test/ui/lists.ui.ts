@@ -164,6 +164,8 @@ describe("lists", () => {
       () => client.get("app:user:20"),
       (value) => value === "Bo",
     );
+    await view.pane.locator(".monaco-list-row.selected .label-name").getByText("20", { exact: true }).waitFor();
+    await view.idle();
   });
 
   it("delete the focused row with Delete after a confirmation, also in the single tree", async () => {

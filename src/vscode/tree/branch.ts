@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { formatAddress } from "../../core/address";
 import type { Node, Page, PageRequest } from "../../core/contract/system";
 import { isFailure, unexpected } from "../../core/failure";
@@ -5,7 +6,7 @@ import { same } from "../../core/same";
 import type { Sessions } from "../../observer/sessions";
 import { settings } from "../settings";
 import { Level } from "./level";
-import { addressOfRow, type ParentRow, type Row, rowId } from "./rows";
+import { addressOfRow, type ParentRow, type Row, rowId, toNode } from "./rows";
 
 interface BranchContext {
   readonly sessions: Sessions;
@@ -30,6 +31,8 @@ export class Branch {
   private loading: Loading | undefined;
   /** milliseconds since 1970 of the last answer; 0: reload before showing */
   private takenAt = 0;
+  /** false while the view has no rows of this branch, and so will request them without a repaint */
+  private wasRequested = false;
   private refresh = false;
   private open = false;
   /** whether a scan continues by itself while the row is visible */
@@ -53,15 +56,27 @@ export class Branch {
   async rows(): Promise<Row[]> {
     this.open = true;
     if (this.isOutdated()) this.expire(false);
+    this.wasRequested = true;
     if (this.takenAt === 0) await (this.running()?.done ?? this.load(this.whole()));
     return this.level.rows();
   }
 
   expanded(): void {
     this.open = true;
-    if (this.running()) return;
+    if (!this.wasRequested || this.running()) return;
     if (this.scanning) this.continueScan();
-    else if (Date.now() - this.takenAt > FRESH) void this.load(this.whole()).then(() => this.context.changed(this.row));
+    else if (Date.now() - this.takenAt > FRESH) void this.revalidate();
+  }
+
+  /**
+   * Reloads the rows, and repaints them only if they differ. The user is about to act on one of them, and during a
+   * repaint VS Code can lose a click or collapse a row that was just expanded.
+   */
+  private async revalidate(): Promise<void> {
+    const contents = () => this.level.rows().map((row) => (row.type === "note" ? row.note : toNode(row)));
+    const before = contents();
+    await this.load(this.whole());
+    if (!isDeepStrictEqual(before, contents())) this.context.changed(this.row);
   }
 
   collapsed(): void {
@@ -71,15 +86,19 @@ export class Branch {
 
   setVisible(visible: boolean): void {
     if (!visible) this.stop();
-    else if (!this.open) return;
+    else if (!this.open || !this.wasRequested) return;
     else if (this.takenAt === 0) this.context.changed(this.row);
     else if (this.scanning) this.continueScan();
   }
 
-  /** Reloads before the next showing. @param refresh whether the session also clears its cache */
+  /**
+   * Reloads at the next request, which the caller causes by repainting this row or one above it.
+   * @param refresh whether the session also clears its cache
+   */
   expire(refresh: boolean): void {
     this.stop();
     this.takenAt = 0;
+    this.wasRequested = false;
     this.scanning = false;
     this.refresh = refresh;
   }

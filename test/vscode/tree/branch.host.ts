@@ -28,6 +28,7 @@ class Stage {
     coverage: coverageOf(0),
   });
   visible = true;
+  repaints = 0;
   readonly branch: Branch;
 
   constructor(row: ParentRow = { type: "connection", connection }) {
@@ -67,7 +68,7 @@ class Stage {
       sessions: new Sessions(pool),
       filter,
       visible: () => this.visible,
-      changed: () => {},
+      changed: () => this.repaints++,
     });
   }
 }
@@ -87,6 +88,41 @@ describe("a branch of the tree", () => {
     stage.answer = async () => ({ nodes: [], coverage: coverageOf(0) });
     stage.branch.expanded();
     await eventually("the second question", () => stage.requests.length === 2);
+    await eventually("the repaint", () => stage.repaints === 1);
+  });
+
+  it("does not repaint rows that the view is about to request", async () => {
+    const stage = new Stage();
+    for (const show of [() => stage.branch.expanded(), () => stage.branch.setVisible(true)]) {
+      show();
+      await stage.branch.rows();
+      await pause();
+      stage.branch.expire(false);
+    }
+    assert.deepEqual([stage.requests.length, stage.repaints], [2, 0]);
+  });
+
+  it("repaints after a later expansion only if the rows have changed", async () => {
+    const stage = new Stage();
+    await stage.branch.rows();
+    const expandLater = async () => {
+      const requests = stage.requests.length;
+      const { now } = Date;
+      stage.branch.collapsed();
+      Date.now = () => now() + 60_000;
+      try {
+        stage.branch.expanded();
+      } finally {
+        Date.now = now;
+      }
+      await eventually("the request", () => stage.requests.length > requests);
+      await pause();
+    };
+    await expandLater();
+    assert.equal(stage.repaints, 0);
+    stage.answer = () => Promise.reject(new Error("gone"));
+    await expandLater();
+    await eventually("the repaint", () => stage.repaints === 1);
   });
 
   it("goes on with a scan by itself, but only while somebody looks", async () => {
