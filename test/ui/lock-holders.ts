@@ -134,7 +134,9 @@ export class LockHolders {
     const values = await Promise.all(this.clients.map((client) => client.get(name)));
     const value = values.find(Boolean) ?? "";
     const renew = async (client: Redis) => (await client.pexpire(name, ttlMs)) || client.set(name, value, "PX", ttlMs);
-    this.every(intervalMs, () => Promise.all(this.clients.map(renew)));
+    const renewAll = () => Promise.all(this.clients.map(renew));
+    await renewAll();
+    this.every(intervalMs, renewAll);
   }
 
   private async holdAtShop(): Promise<void> {
