@@ -51,7 +51,11 @@ describe("the trees in the workbench", () => {
     await workbench.openDocument(view, ["local", "db0", "key"]);
     assert.equal(await workbench.editorText("value"), "value");
     await view.expand("local", "db0", "shop:", "session:");
-    const [session] = (await view.rows()).filter((row) => /^TTL .* · hash$/.test(row.description));
+    const session = await eventually(
+      "a session",
+      async () => (await view.rows()).find((row) => /^TTL .* · hash$/.test(row.description)),
+      Boolean,
+    );
     assert.ok(session, "a session with a time to live");
     await workbench.openDocument(
       view,
@@ -66,8 +70,11 @@ describe("the trees in the workbench", () => {
   it("Kafka: topic, partition, record; groups and brokers", async () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("local", "Topics", "test_topic");
-    const rows = await view.rows();
-    const partition = rows.find((row) => row.level === 4);
+    const partition = await eventually(
+      "the partition",
+      async () => (await view.rows()).find((row) => row.level === 4),
+      Boolean,
+    );
     assert.ok(partition);
     await view.expand("local", "Topics", "test_topic", partition.label);
     const record = await eventually(
