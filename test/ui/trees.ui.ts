@@ -51,11 +51,7 @@ describe("the trees in the workbench", () => {
     await workbench.openDocument(view, ["local", "db0", "key"]);
     assert.equal(await workbench.editorText("value"), "value");
     await view.expand("local", "db0", "shop:", "session:");
-    const session = await eventually(
-      "a session",
-      async () => (await view.rows()).find((row) => /^TTL .* · hash$/.test(row.description)),
-      Boolean,
-    );
+    const [session] = (await view.rows()).filter((row) => /^TTL .* · hash$/.test(row.description));
     assert.ok(session, "a session with a time to live");
     await workbench.openDocument(
       view,
@@ -70,11 +66,8 @@ describe("the trees in the workbench", () => {
   it("Kafka: topic, partition, record; groups and brokers", async () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("local", "Topics", "test_topic");
-    const partition = await eventually(
-      "the partition",
-      async () => (await view.rows()).find((row) => row.level === 4),
-      Boolean,
-    );
+    const rows = await view.rows();
+    const partition = rows.find((row) => row.level === 4);
     assert.ok(partition);
     await view.expand("local", "Topics", "test_topic", partition.label);
     const record = await eventually(

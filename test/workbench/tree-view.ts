@@ -91,7 +91,21 @@ export class TreeView {
     const click = async () => (await this.row(...path)).locator(".monaco-tl-twistie").click();
     const what = `${open ? "expanding" : "collapsing"} ${path.join(" › ")}`;
     if (before !== open) await repeatUntil(what, click, async () => (await state()) === open);
+    // The progress bar starts some time after the click, so its absence does not mean that the children are there.
+    if (open) await eventually(`the children of ${path.join(" › ")}`, () => this.showsChildren(path));
     await this.idle();
+  }
+
+  /** Whether the row's first child is painted, or would be below the visible part. */
+  private async showsChildren(path: readonly string[]): Promise<boolean> {
+    const parent = await this.find(path);
+    return this.list.evaluate((list, { index, level }) => {
+      const [row, next] = [index, index + 1].map((at) =>
+        list.querySelector(`.monaco-list-rows > [data-index="${at}"]`),
+      );
+      if (next) return Number(next.getAttribute("aria-level")) > level;
+      return !!row && row.getBoundingClientRect().bottom >= list.getBoundingClientRect().bottom - 1;
+    }, parent);
   }
 
   /** Waits until neither the view nor a row shows that it is loading. */
