@@ -39,7 +39,7 @@ describe("“Add Connection…” in the workbench", () => {
   async function pasteIntoBox(input: string): Promise<void> {
     await workbench.quickInput.asks("Add Connection");
     await workbench.page.evaluate(`navigator.clipboard.writeText(${JSON.stringify(input)})`);
-    await workbench.page.keyboard.press("ControlOrMeta+V");
+    await workbench.quickInput.paste();
   }
 
   it("is offered where there is no connection, saves a pasted URL with one Enter, and continues the command", async () => {

@@ -157,7 +157,7 @@ describe("the trees in the workbench", () => {
     await workbench.clipboard("cluster://local/redis/0/key");
     await workbench.runCommand("Cluster Observer: Go to Address…");
     await workbench.quickInput.asks("Go to Address");
-    await workbench.page.keyboard.press("Control+V");
+    await workbench.quickInput.paste();
     await eventually(
       "the address to be pasted",
       () => workbench.quickInput.text(),

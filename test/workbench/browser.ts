@@ -22,6 +22,8 @@ export const TEST_SETTINGS: Settings = {
   "clusterObserver.timeout": 60,
   // No tooltips: a late one would cover the next target of a click.
   "workbench.hover.delay": 600_000,
+  // A tree that refreshes or a panel that loads can take the focus, which would close the palette.
+  "workbench.quickOpen.closeOnFocusLost": false,
   // Without a graphics card, each frame costs processor time.
   "editor.cursorBlinking": "solid",
   "editor.minimap.enabled": false,

@@ -76,12 +76,13 @@ export class WorkbenchPage {
   }
 
   private async fold(pane: Locator, open: boolean): Promise<void> {
-    const header = pane.locator(".pane-header").first();
-    const isOpen = async () => (await header.getAttribute("aria-expanded")) === "true";
-    // Clicks at the left end: there may be buttons in the middle.
-    const click = () => header.click({ position: { x: 30, y: 8 } });
-    const isDone = async () => (await isOpen()) === open;
-    if (!(await isDone())) await repeatUntil(`${open ? "expanding" : "collapsing"} a view`, click, isDone);
+    // Looking and clicking are one step in the page, because the extension also expands views.
+    await pane
+      .locator(".pane-header")
+      .first()
+      .evaluate((header, wanted) => {
+        if (header.getAttribute("aria-expanded") !== wanted) header.click();
+      }, `${open}`);
   }
 
   /**
@@ -90,8 +91,8 @@ export class WorkbenchPage {
    */
   async runCommand(title: string, choice?: string): Promise<void> {
     const { page, quickInput } = this;
-    // The palette closes if something else takes the focus, and does not list commands that are registered after it
-    // opened. Then it is opened again, which is safe: `tryPick` reports whether it has run the command.
+    // A panel that is loading drops keys, and the palette does not list commands that are registered after it opened.
+    // Then it is opened again, which is safe: `tryPick` reports whether it has run the command.
     let attempts = 0;
     const open = async () => {
       if (attempts++ > 0) await page.keyboard.press("Escape");

@@ -56,11 +56,16 @@ export class QuickInput {
 
   /** Replaces the text in the box. */
   async type(text: string): Promise<void> {
+    await this.focus();
     await this.input.fill(text);
   }
 
+  paste(): Promise<void> {
+    return this.pressKey("ControlOrMeta+V");
+  }
+
   async accept(): Promise<void> {
-    await this.input.press("Enter");
+    await this.pressKey("Enter");
   }
 
   /** Types a text and accepts it. */
@@ -102,11 +107,30 @@ export class QuickInput {
   }
 
   async cancel(): Promise<void> {
-    await this.input.press("Escape");
+    await this.pressKey("Escape");
     await this.closed();
   }
 
   async closed(): Promise<void> {
     await this.widget.waitFor({ state: "hidden" });
+  }
+
+  private async pressKey(key: string): Promise<void> {
+    await this.focus();
+    await this.input.press(key);
+  }
+
+  /**
+   * Focuses the box, and waits until a tree can no longer take the focus back. A tree learns from a timer that it has
+   * lost the focus, and focuses itself if a refresh ends before that (`doRefresh` in VS Code's treeView.ts).
+   */
+  private async focus(): Promise<void> {
+    await eventually("the focus in the quick input", () =>
+      this.input.evaluate(async (input) => {
+        input.focus();
+        await new Promise((resolve) => setTimeout(resolve));
+        return input.ownerDocument.activeElement === input;
+      }),
+    );
   }
 }
