@@ -45,6 +45,10 @@ export interface Hold {
   readonly observedSince: number;
   /** milliseconds; 0 where it never expires */
   readonly largestTtl: number;
+  /** like `largestTtl`, but reset when the holder changes to renewals for a shorter time */
+  readonly lease: number;
+  /** whether the time to live was shortened since the last renewal */
+  readonly isShortened: boolean;
   /** by master: when the hold ends, by the local clock */
   readonly ends: ReadonlyMap<string, number>;
   readonly endsWithSession: boolean;
@@ -102,6 +106,8 @@ const begun = (now: Moment): Hold => ({
   starts: now.holders.map((_, index) => findStart(now, index)),
   observedSince: Math.min(now.at, now.age?.since ?? now.at),
   largestTtl: largestIn(now),
+  lease: largestIn(now),
+  isShortened: false,
   ends: mergeEnds(now),
   endsWithSession: now.endsWithSession ?? false,
   renewals: 0,
@@ -155,6 +161,8 @@ function kept(base: LockHistory, before: Hold, now: Moment, history: LockHistory
     starts: continueStarts(before, now),
     ends,
     largestTtl: Math.max(before.largestTtl, largestIn(now)),
+    lease: Math.max(change > 0 && before.isShortened ? 0 : before.lease, largestIn(now)),
+    isShortened: change === 0 ? before.isShortened : change < 0,
   };
   if (change > 0) {
     const { cooledAt: _, ...warm } = hold;

@@ -95,8 +95,8 @@ export function ruleHeld(facts: HeldFacts, { stuckAfter }: Limits): StateWithRul
       ),
     };
   }
-  const largest = Math.max(hold?.largestTtl ?? ttl, ttl);
-  if (ttl < 1000 || ttl < largest / 5) {
+  const lease = Math.max(hold?.lease ?? ttl, ttl);
+  if (ttl < 1000 || ttl < lease / 5) {
     return {
       state: "expiring",
       rule: text("Expires in {0} unless it is renewed.", duration(ttl)),
@@ -108,7 +108,7 @@ export function ruleHeld(facts: HeldFacts, { stuckAfter }: Limits): StateWithRul
       rule: text("Taken over by a new holder; expires in {0}.", duration(ttl)),
     };
   }
-  if (hold?.renewedAt !== undefined && at - hold.renewedAt <= largest) {
+  if (hold?.renewedAt !== undefined && at - hold.renewedAt <= lease) {
     return {
       state: "renewing",
       rule: facts.isReusable

@@ -33,6 +33,16 @@ describe("the state of a lock on one server", () => {
     assert.equal((await new Story().step(0, lk(A, 999))).state, "expiring");
   });
 
+  it("is judged by the shorter lease after its holder has changed to one", async () => {
+    const story = new Story();
+    await story.step(0, lk(A, 3_600_000));
+    assert.equal((await story.step(2_000, lk(A, 10_000))).state, "expiring");
+    assert.equal((await story.step(2_000, lk(A, 8_000))).state, "expiring");
+    const renewed = await story.step(2_000, lk(A, 10_000));
+    assert.deepEqual([renewed.state, renewed.largestTtlMs], ["renewing", 3_600_000]);
+    assert.equal((await story.step(8_100, lk(A, 1_900))).state, "expiring");
+  });
+
   it("is renewing once its time to live rose for the same value", async () => {
     const story = new Story();
     await story.step(0, lk(A, 30_000));
