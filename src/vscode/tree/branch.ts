@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { formatAddress } from "../../core/address";
 import type { Node, Page, PageRequest } from "../../core/contract/system";
+import { type Clock, systemClock } from "../../core/deadline";
 import { isFailure, unexpected } from "../../core/failure";
 import { same } from "../../core/same";
 import type { Sessions } from "../../observer/sessions";
@@ -43,6 +44,7 @@ export class Branch {
   constructor(
     private readonly row: ParentRow,
     private readonly context: BranchContext,
+    private readonly clock: Pick<Clock, "now"> = systemClock,
   ) {
     this.level = new Level(row);
   }
@@ -65,7 +67,7 @@ export class Branch {
     this.open = true;
     if (!this.wasRequested || this.running()) return;
     if (this.scanning) this.continueScan();
-    else if (Date.now() - this.takenAt > FRESH) void this.revalidate();
+    else if (this.clock.now() - this.takenAt > FRESH) void this.revalidate();
   }
 
   /**
@@ -172,7 +174,7 @@ export class Branch {
       }
       this.level.fail(isFailure(error) ? error : unexpected(error));
     }
-    this.takenAt = Date.now();
+    this.takenAt = this.clock.now();
     if (this.row.type === "node") this.loadedFor = this.row.node;
     this.scanning = this.level.scanning;
   }

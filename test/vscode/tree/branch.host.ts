@@ -10,6 +10,7 @@ import { Sessions } from "../../../src/observer/sessions";
 import { Branch } from "../../../src/vscode/tree/branch";
 import type { ParentRow } from "../../../src/vscode/tree/rows";
 import { eventually } from "../../support/eventually";
+import { ManualClock } from "../../support/manual-clock";
 
 // A session that can be held still in the middle of an answer: no real server can.
 const connection: Connection = {
@@ -29,6 +30,7 @@ class Stage {
   });
   visible = true;
   repaints = 0;
+  readonly clock = new ManualClock();
   readonly branch: Branch;
 
   constructor(row: ParentRow = { type: "connection", connection }) {
@@ -64,12 +66,16 @@ class Stage {
     pool.configure([connection]);
     assert.ok(pool.connection(root("p", "slow")));
     const filter = () => undefined;
-    this.branch = new Branch(row, {
-      sessions: new Sessions(pool),
-      filter,
-      visible: () => this.visible,
-      changed: () => this.repaints++,
-    });
+    this.branch = new Branch(
+      row,
+      {
+        sessions: new Sessions(pool),
+        filter,
+        visible: () => this.visible,
+        changed: () => this.repaints++,
+      },
+      this.clock,
+    );
   }
 }
 
@@ -107,14 +113,9 @@ describe("a branch of the tree", () => {
     await stage.branch.rows();
     const expandLater = async () => {
       const requests = stage.requests.length;
-      const { now } = Date;
       stage.branch.collapsed();
-      Date.now = () => now() + 60_000;
-      try {
-        stage.branch.expanded();
-      } finally {
-        Date.now = now;
-      }
+      await stage.clock.pass(60_000);
+      stage.branch.expanded();
       await eventually("the request", () => stage.requests.length > requests);
       await pause();
     };
