@@ -13,6 +13,7 @@ import type { Redis } from "ioredis";
 import { REPOSITORY } from "../../dev/servers/folders";
 import { servers } from "../../dev/servers/shared";
 import { openObserver } from "../../src/standalone";
+import { itExceptOnWindows } from "../support/platform";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { runMain as runInProcess } from "./run-main";
 
@@ -20,7 +21,6 @@ const PASSWORD = "s3cret-of-the-reader";
 /** more than two pages */
 const KEYS = Array.from({ length: 4_500 }, (_, index) => `item${index}`);
 const BLOB = randomBytes(9_000_000);
-const isPosix = process.platform !== "win32";
 
 /** Raises the timeout, since the first request to a system also waits for its source to be compiled. */
 const runMain: typeof runInProcess = (args, io) =>
@@ -231,11 +231,14 @@ describe("the command line", () => {
   });
 
   // Windows cannot send Ctrl-C to one process.
-  (isPosix ? it : it.skip)("passes Ctrl-C on to the command, and ends quietly after it", async () => {
-    const script =
-      'process.on("SIGINT", () => { console.error("cleaned up"); process.exit() }); console.log("ready"); setInterval(() => {}, 1e3)';
-    const { child, closed } = start("changes", `${url}/3`, "--", process.execPath, "-e", script);
-    child.stdout.once("data", () => child.kill("SIGINT"));
-    assert.deepEqual([await text(child.stderr), await closed], ["cleaned up\n", [null, "SIGINT"]]);
-  });
+  itExceptOnWindows("Windows has no signals")(
+    "passes Ctrl-C on to the command, and ends quietly after it",
+    async () => {
+      const script =
+        'process.on("SIGINT", () => { console.error("cleaned up"); process.exit() }); console.log("ready"); setInterval(() => {}, 1e3)';
+      const { child, closed } = start("changes", `${url}/3`, "--", process.execPath, "-e", script);
+      child.stdout.once("data", () => child.kill("SIGINT"));
+      assert.deepEqual([await text(child.stderr), await closed], ["cleaned up\n", [null, "SIGINT"]]);
+    },
+  );
 });

@@ -8,7 +8,7 @@ export const IS_WINDOWS = process.platform === "win32";
 type Define = (title: string, test: () => unknown) => void;
 
 /** `it`, but skipped if there is a reason. */
-const itUnless =
+export const itUnless =
   (reason: string | false): Define =>
   (title, test) =>
     void (reason ? it.skip(`${title} (${reason})`, test) : it(title, test));

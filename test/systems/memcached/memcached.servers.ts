@@ -24,6 +24,7 @@ import { CACHE_SAMPLES, hasPage } from "../../decoders/frameworks/cache-samples"
 import { listChanges, withApi } from "../../support/change-lines";
 import { keepsTheContract } from "../../support/contract";
 import { listGroups, withCount } from "../../support/count";
+import { itUnless } from "../../support/platform";
 import { facts, NEVER, openSystem, say } from "../../support/session";
 import { searchAll } from "../kit/search/search-all";
 
@@ -197,8 +198,7 @@ describe("a real Memcached", () => {
     assert.deepEqual(suggested, [{ label: "ttl", address: child(ROOT, "ttl") }]);
   });
 
-  // Other packages of Memcached do not have its tool.
-  (existsSync(TOOL) ? it : it.skip)("equals memcached-tool", async () => {
+  itUnless(!existsSync(TOOL) && "this package of Memcached lacks it")("equals memcached-tool", async () => {
     const tool = (mode: string) =>
       execFileSync(TOOL, [`127.0.0.1:${server.port}`, mode], { encoding: "latin1", stdio: "pipe" });
     const classes = tool("display")
