@@ -44,8 +44,8 @@ export interface ClusterObserverApi<Link = Uri> {
 
   /**
    * The lag and the verdict of consumer groups and queues, from a new sample and the history that the Consumer Lag panel
-   * has collected. `uri` is that of a connection, a Kafka group or a Redis stream. It joins no group, and commits and
-   * creates nothing.
+   * has collected. `uri` is that of a connection, a Kafka group or topic, or a Redis stream. It joins no group, and
+   * commits and creates nothing.
    */
   lag(uri: Link, options?: LagOptions): Promise<ApiLag>;
 

@@ -87,6 +87,15 @@ describe("consumer lag", () => {
     assert.ok(Math.abs(Date.now() - takenAt) < 600_000);
   });
 
+  it("returns only the groups of a topic, and reports a topic that does not exist", async () => {
+    const ofTopic = (topic: string) => observer.lag(Uri.parse(`cluster://local/kafka/topics/${topic}`, true));
+    const { groups } = await ofTopic(TOPIC);
+    assert.deepEqual(groups.map(({ group }) => group).sort(), Object.keys(GROUPS).sort());
+    const mistyped = await ofTopic("lag-host-typo");
+    assert.deepEqual([mistyped.groups, mistyped.complete], [[], false]);
+    assert.match(mistyped.why ?? "", /lag-host-typo/);
+  });
+
   it("tells of the groups that are asked for, by name or by address", async () => {
     const { groups } = await observer.lag(connection, { groups: ["lag-host-behind"] });
     assert.deepEqual(

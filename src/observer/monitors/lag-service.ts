@@ -1,6 +1,6 @@
 import type { SessionPool } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
-import type { Missing, NextRecord, Position } from "../../core/contract/lag";
+import type { GroupSample, Missing, NextRecord, Position } from "../../core/contract/lag";
 import { isFailure, orFailure } from "../../core/failure";
 import { text } from "../../core/text";
 import { LagMonitor } from "../../features/lag/monitor";
@@ -48,34 +48,40 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
 
   /**
    * A new snapshot of the groups at an address, judged with the existing history.
-   * @param groups ids of the groups to return; absent: the group at the address, or else all
+   * @param groups ids of the groups to return; absent: the group at the address, those of its topic, or else all
    */
   async readOnce(address: Address, groups: readonly string[] | undefined, signal: AbortSignal): Promise<LagSnapshot> {
-    const { group } = this.target(address);
+    const { group, topic } = this.target(address);
     const ids = groups ?? (group === undefined ? undefined : [group]);
     const stream = this.includeStream(address);
     const monitor = this.monitor(address);
     const snapshot = await (ids ? monitor.once(signal, ids) : readAllGroups(monitor, signal));
     const wanted = ids && new Set(ids);
+    const scope = stream ?? (ids ? undefined : topic);
     const chosen = snapshot.groups.filter(
-      ({ sample }) =>
-        (!wanted || wanted.has(sample.id)) && (stream === undefined || sample.partitions[0]?.topic === stream),
+      ({ sample }) => (!wanted || wanted.has(sample.id)) && (scope === undefined || mayRead(sample, scope)),
     );
-    const absent = stream === undefined || chosen.length ? [] : await this.explainNoStream(address, stream, signal);
+    const absent = scope === undefined || chosen.length ? [] : await this.explainNoTopic(address, scope, signal);
     return { ...snapshot, groups: chosen, missing: [...absent, ...snapshot.missing] };
   }
 
-  /** Says so if there is no stream at an address, so that a mistyped key does not look like a stream without groups. */
-  private async explainNoStream(address: Address, stream: string, signal: AbortSignal): Promise<readonly Missing[]> {
+  /** Says so if there is no topic or stream at an address, so that a mistyped name does not look like one without groups. */
+  private async explainNoTopic(address: Address, name: string, signal: AbortSignal): Promise<readonly Missing[]> {
     const node = await this.parts.pool
       .run(address, signal, (session, inner) => session.find(address, inner))
       .catch(orFailure(signal));
-    const what = text("The stream {0}", stream);
+    const isStream = this.offer(address)?.areStreams;
+    const what = isStream ? text("The stream {0}", name) : text("The topic {0}", name);
     if (isFailure(node)) return [{ what, why: node.what }];
+    if (!isStream) return node ? [] : [{ what, why: text("There is no such topic or partition.") }];
     if (!node) return [{ what, why: text("There is no such key.") }];
     return node.offers?.includes("lag") ? [] : [{ what, why: text("The key is not known to be a stream.") }];
   }
 }
+
+/** Whether a group reads a topic. One whose offsets could not be read may do so. */
+const mayRead = ({ partitions, problem }: GroupSample, topic: string): boolean =>
+  partitions.length ? partitions.some((partition) => partition.topic === topic) : problem !== undefined;
 
 /** Reads a second time if the first snapshot has new groups, and they are few enough to be read in detail. */
 async function readAllGroups(monitor: LagMonitor, signal: AbortSignal): Promise<LagSnapshot> {
