@@ -39,7 +39,9 @@ describe("consumer lag in the workbench", () => {
   const openFromPalette = (profile: string) => workbench.runCommand("Cluster Observer: Consumer Lag", profile);
 
   it("opens from the palette, worst first, with verdicts", async () => {
-    await openFromPalette("local");
+    await workbench.runCommand("Cluster Observer: Consumer Lag");
+    await workbench.page.getByPlaceholder("Select an environment").waitFor();
+    await workbench.quickInput.pick("local", "kafka");
     await panel.has("lag-ui-audit", "DATA LOSS");
     await panel.has("lag-ui-archive", "STOPPED");
     await panel.has("lag-ui-import", "NO COMMIT");

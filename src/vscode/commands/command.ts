@@ -49,7 +49,7 @@ export async function pickOne<T extends QuickPickItem>(
   { none, ...options }: QuickPickOptions & { readonly none?: string },
 ): Promise<T | undefined> {
   // An open panel takes the focus back a moment after the palette has closed, which would close this list.
-  if (items.length) return window.showQuickPick(items, { ignoreFocusOut: true, ...options });
+  if (items.length) return window.showQuickPick(items, { ignoreFocusOut: true, matchOnDescription: true, ...options });
   if (none) await inform(none);
   return undefined;
 }
@@ -96,7 +96,7 @@ export async function pickEnvironment<T extends QuickPickItem>(
   title: string | undefined,
 ): Promise<T | undefined> {
   if (items.length < 2) return items[0];
-  return window.showQuickPick(items, { title, placeHolder: l10n.t("Select an environment"), ignoreFocusOut: true });
+  return pickOne(items, { title, placeHolder: l10n.t("Select an environment") });
 }
 
 export const connectionItem = (connection: Connection) => ({

@@ -50,7 +50,7 @@ export function favoriteCommands(host: FavoriteHost): Record<string, Command> {
         favorite,
       }));
       const none = l10n.t("There are no favorites yet. Use “Add to Favorites” on a row or a search.");
-      const picked = await pickOne(items, { none, title: l10n.t("Go to Favorite"), matchOnDescription: true });
+      const picked = await pickOne(items, { none, title: l10n.t("Go to Favorite") });
       if (picked) await open(host, picked.favorite);
     },
   };
