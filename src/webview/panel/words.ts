@@ -61,7 +61,7 @@ export const WORDS = {
   searchOn: translate("Continue"),
   loadMore: translate("Load More"),
   searchedAll: translate("Searched {0} locations"),
-  searchedSome: translate("Searched {0} of {1} locations"),
+  searchedSome: translate("Fully searched {0} of {1} locations"),
   notify: translate("Notify on Match"),
   notifyHelp: translate("Keep reading while this panel is hidden, and show a notification for the first new match."),
   asCondition: translate("This text is also a valid condition."),

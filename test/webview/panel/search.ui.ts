@@ -114,7 +114,7 @@ describe("the search of a panel", () => {
     const listed = () => panel.page.locator(".search-progress strong").allInnerTexts();
     assert.deepEqual(await listed(), ["kafka › topics/orders"]);
     assert.equal(await panel.page.locator("footer").count(), 0);
-    await button("Searched 0 of 2 locations").click();
+    await button("Fully searched 0 of 2 locations").click();
     await panel.page.getByText("Searched 119 names").waitFor();
     assert.deepEqual(await listed(), ["kafka › topics/orders", "redis › db0"]);
   });
