@@ -230,8 +230,7 @@ describe("the command line", () => {
     assert.deepEqual([await text(child.stderr), await closed], ["", [141, null]]);
   });
 
-  // Windows cannot send Ctrl-C to one process.
-  itExceptOnWindows("Windows has no signals")(
+  itExceptOnWindows("Windows cannot send Ctrl-C to one process")(
     "passes Ctrl-C on to the command, and ends quietly after it",
     async () => {
       const script =
