@@ -100,7 +100,7 @@ describe("opening rows", () => {
     await client.del("e");
     await (await row("e")).click();
     // VS Code requests size and content together, and the first failure is shown.
-    await workbench.notification(/The key e no longer exists\.|Nothing was found at \S+\/e\./);
+    await workbench.notification(/The key e does not exist\.|Nothing was found at \S+\/e\./);
     await shows("list", "d", "a", "z binary");
     await workbench.picture("opening-gone");
   });

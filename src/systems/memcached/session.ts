@@ -6,13 +6,14 @@ import { count, text, verbatim } from "../../core/text";
 import { secretSource } from "../kit/connection/secret-source";
 import { readPart } from "../kit/document-part";
 import { fieldText } from "../kit/fields";
+import { keyNotFound } from "../kit/keys/not-found";
 import { NameTree } from "../kit/names/name-tree";
 import { describeIdleReset } from "../kit/search/trace";
 import { WalkSearch } from "../kit/search/walk-search";
 import { MemcachedChanges } from "./changes/source";
 import { Client } from "./client/client";
 import { ItemTable } from "./client/item-table";
-import { gone, Items, type ItemValue, isPlain, itemSource, UNASKABLE } from "./client/items";
+import { Items, type ItemValue, isPlain, itemSource, UNASKABLE } from "./client/items";
 import { createServerClock, readStats, serverFacts, versionIn } from "./client/stats";
 import { memcachedEdits } from "./edits/source";
 import { server } from "./fields";
@@ -104,7 +105,7 @@ export async function openSession(connection: Connection, context: SessionContex
       if (target.kind === "slabs" || target.kind === "top") return session.check(signal);
       if (target.kind === "namespace") return tree.describeNamespace(target.prefix, signal);
       const [item = {}] = await items.lookAt([target.name], signal);
-      if (item === "gone") throw gone(target.name);
+      if (item === "gone") throw keyNotFound(target.name);
       return keyFacts(target.name, item);
     },
 

@@ -1,7 +1,6 @@
-import { shown } from "../../../core/bytes";
 import type { ValueSource } from "../../../core/contract/decoding";
-import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { keyNotFound } from "../../kit/keys/not-found";
 import { keyValue } from "../../kit/names/name-address";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Request } from "../allowed";
@@ -95,11 +94,11 @@ export class Items {
 
   /** Reads a part of a value. Rejects "notFound" if the key does not exist. */
   async read(key: Uint8Array, offset: number, length: number, signal: AbortSignal): Promise<ItemValue> {
-    if (!this.isAskable(key)) throw gone(key);
+    if (!this.isAskable(key)) throw keyNotFound(key);
     const value = await this.client.ask([this.toRead(key)], signal, (responses) =>
       this.valueIn(responses, offset, length),
     );
-    if (!value) throw gone(key);
+    if (!value) throw keyNotFound(key);
     this.flags.set(latin1(key), value);
     return value;
   }
@@ -152,13 +151,6 @@ async function classicHead(responses: ResponseReader): Promise<Head | undefined>
   const found = await responses.match(/^VALUE [^ ]+ (\d{1,10}) (\d{1,10}) (\d{1,20})$/, "END");
   return found && { flags: Number(found[0]), total: Number(found[1]), cas: BigInt(found[2] ?? 0) };
 }
-
-export const gone = (key: Uint8Array): Failure =>
-  new Failure({
-    code: "notFound",
-    what: text("The key {0} no longer exists.", shown(key)),
-    fix: text("Refresh to see the current keys."),
-  });
 
 const latin1 = (key: Uint8Array): string => Buffer.from(key).toString("latin1");
 

@@ -1,9 +1,9 @@
-import { shown } from "../../../core/bytes";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Range } from "../../../core/contract/system";
 import { Failure, orNothing } from "../../../core/failure";
 import { size, text } from "../../../core/text";
 import { type Piece, readPart, readPiece } from "../../kit/document-part";
+import { keyNotFound } from "../../kit/keys/not-found";
 import type { Command } from "../allowed";
 import { withFallback } from "../client/refusals";
 import { arrayIn, bytesIn, numberIn, textIn } from "../client/replies";
@@ -40,13 +40,6 @@ export async function readKey(
 
 export const readType = (reader: KeyReader): Promise<string> =>
   withFallback(reader.ask("TYPE").then(textIn), () => inferType(reader));
-
-export const keyNotFound = (key: Uint8Array): Failure =>
-  new Failure({
-    code: "notFound",
-    what: text("The key {0} no longer exists.", shown(key)),
-    fix: text("Refresh to see the current keys."),
-  });
 
 /** Finds the type without TYPE: the length commands of all other types fail with WRONGTYPE. */
 async function inferType(reader: KeyReader): Promise<string | undefined> {

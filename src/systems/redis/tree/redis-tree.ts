@@ -11,9 +11,10 @@ import type {
   Suggestion,
 } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
-import { Failure, isFailure, orNothing } from "../../../core/failure";
+import { isFailure, orNothing } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
 import { count, duration, size, type Text, text, time, verbatim } from "../../../core/text";
+import { keyNotFound } from "../../kit/keys/not-found";
 import { ttlText } from "../../kit/keys/ttl";
 import { Keyspace, type KeyspaceOptions, Keyspaces } from "../../kit/names/keyspace";
 import { keyValue } from "../../kit/names/name-address";
@@ -251,10 +252,7 @@ async function describeKey(
   const { type, ttl, encoding, memory, denied, failures = [] } = summary ?? {};
   const isReplica = route.origin?.isReplica;
   const { idle, frequency } = (isReplica ? undefined : summary) ?? {};
-  if (type === "none") {
-    const fix = text("Refresh to see the current keys.");
-    throw new Failure({ code: "notFound", what: text("The key {0} no longer exists.", shown(key)), fix });
-  }
+  if (type === "none") throw keyNotFound(key);
   const length =
     type === undefined ? undefined : await lengthFact({ ...opened, deployment: route }, target, type, signal);
   const countsExpiring = type === "hash" && opened.noTouch && knowsFieldTtls(opened.identity);

@@ -80,7 +80,7 @@ describe("a Redis user with an ACL", () => {
   it("tells an empty string from a missing key without TYPE", () =>
     asUser("~* +@all -type", async (session) => {
       assert.equal(await documentOf(session, "empty", 3), "");
-      await assert.rejects(documentOf(session, "absent", 3), /no longer exists/);
+      await assert.rejects(documentOf(session, "absent", 3), /The key absent does not exist/);
     }));
 
   it("pages through a list without LLEN", () =>

@@ -1,0 +1,11 @@
+import { shown } from "../../../core/bytes";
+import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
+
+/** The failure of reading a missing key. An address can be typed, so the key may never have existed. */
+export const keyNotFound = (key: Uint8Array): Failure =>
+  new Failure({
+    code: "notFound",
+    what: text("The key {0} does not exist.", shown(key)),
+    fix: text("Refresh to see the current keys."),
+  });
