@@ -63,10 +63,14 @@ function readString(content: string, quotes: string): Pick<Token, "text" | "alte
 
 export const EXPECTED_OPERATOR = text("expected one of {0}", "=, !=, <, <=, >, >=, contains, and, or");
 
-export const syntaxError = (input: string, at: number, why: Text): Failure =>
-  new Failure({
+export function syntaxError(input: string, at: number, why: Text): Failure {
+  const rest = input.slice(at).trim().slice(0, 40);
+  return new Failure({
     code: "invalid",
-    what: text("The expression has a syntax error at: {0}", input.slice(at, at + 40).trim() || "…"),
+    what: rest
+      ? text("The expression has a syntax error at: {0}", rest)
+      : text("The expression has a syntax error after “{0}”.", input.trim().slice(-40)),
     why: text("Position {0}: {1}.", at + 1, why),
     fix: text("Example: {0}.", 'value.amount > 100 and not key = "test"'),
   });
+}

@@ -130,15 +130,15 @@ describe("expressions", () => {
 
   it("say where they cannot be read", () => {
     for (const [expression, place] of [
-      ["a = ", "…"],
-      ["a = 1 b = 2", "b = 2"],
-      ['a = "open', '"open'],
-      ["(a", "…"],
-      ["a; process.exit()", "process.exit()"],
+      ["a = ", "after “a =”"],
+      ["a = 1 b = 2", "at: b = 2"],
+      ['a = "open', 'at: "open'],
+      ["(a", "after “(a”"],
+      ["a; process.exit()", "at: process.exit()"],
     ] as const) {
       assert.throws(() => compileFilter({ expression }), {
         code: "invalid",
-        message: new RegExp(`error at: ${place.replace(/[()]/g, "\\$&")}`),
+        message: new RegExp(`error ${place.replace(/[()]/g, "\\$&")}`),
       });
     }
     assert.throws(() => compileFilter({ expression: "(".repeat(5_000) }), { code: "invalid" });

@@ -21,6 +21,6 @@ describe("records that rules hide", () => {
   });
 
   it("need rules that can be read", () => {
-    assert.throws(() => hiding(compileFilter({}), ["value ="]), /syntax error/);
+    assert.throws(() => hiding(compileFilter({}), ["value ="]), /syntax error after “value =”/);
   });
 });
