@@ -190,7 +190,7 @@ describe("the observer without the editor", () => {
       try {
         const { hits, complete, why, cursor } = await api.search(DATABASE, { text: "needle" });
         assert.deepEqual({ hits, complete, cursor }, { hits: [], complete: false, cursor: undefined });
-        assert.match(why ?? "", /resets their idle time on this server\. Set “allowTrace”/);
+        assert.match(why ?? "", /resets its idle time on this server\. Set “allowTrace”/);
         assert.ok(await isUntouched());
 
         const allowed = await api.search(DATABASE, { text: "needle", allowTrace: true });

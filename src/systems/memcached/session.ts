@@ -2,7 +2,7 @@ import { root } from "../../core/address";
 import type { Connection, Fact, Page, Session, SessionContext } from "../../core/contract/system";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, hasCode, isFailure, nothingAt } from "../../core/failure";
-import { count, text, verbatim } from "../../core/text";
+import { count, type Text, text, verbatim } from "../../core/text";
 import { secretSource } from "../kit/connection/secret-source";
 import { readPart } from "../kit/document-part";
 import { fieldText } from "../kit/fields";
@@ -145,13 +145,15 @@ export async function openSession(connection: Connection, context: SessionContex
   return { ...session, search };
 }
 
-const describeHits = (values: number, isCount: boolean) =>
-  isCount
-    ? text("Each value that is read counts as a hit in the server's statistics.")
+function describeHits(values: number, isCount: boolean): Text {
+  if (isCount) return text("Each value that is read counts as a hit in the server's statistics.");
+  return values === 1
+    ? text("Searched key names only. Searching 1 value counts as a hit in the server's statistics.")
     : text(
         "Searched key names only. Searching {0} values counts as one hit each in the server's statistics.",
         count(values),
       );
+}
 
 const STALE = text(
   "This value is marked as stale. The server asks only the first reader to recache it, and opening this document was that read.",
