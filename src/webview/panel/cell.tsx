@@ -1,6 +1,7 @@
+import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { Icon } from "../shared/controls";
-import { highlightText } from "../shared/marks";
+import { findMatches, markMatches } from "../shared/marks";
 import { fill, visibleText } from "../shared/text";
 import { sparkPath, spell } from "./format";
 import { usePanel } from "./hooks";
@@ -16,7 +17,7 @@ interface CellProps {
 /** The content of a cell. Text is never interpreted as HTML. */
 export function CellContent({ cell, shapes, highlight }: CellProps) {
   if (cell === undefined || cell === "") return null;
-  if (typeof cell === "string") return <span class="text">{highlightText(visibleText(cell), highlight)}</span>;
+  if (typeof cell === "string") return <span class="text">{markCell(visibleText(cell), highlight)}</span>;
   switch (cell.kind) {
     case "spark":
       return <Spark values={cell.values} title={cell.title} />;
@@ -38,11 +39,31 @@ export function CellContent({ cell, shapes, highlight }: CellProps) {
       return (
         <span class={`text tone-${tone} ${badge ? "badge" : ""}`}>
           {badge ? <Icon name={tone === "none" ? "muted" : tone} /> : null}
-          {highlightText(visibleText(text), tone === "muted" ? undefined : highlight)}
+          {markCell(visibleText(text), tone === "muted" ? undefined : highlight)}
         </span>
       );
     }
   }
+}
+
+/** Scripts that run from right to left. Separate boxes would put their words in the wrong order. */
+const RIGHT_TO_LEFT = /[\u0590-\u08ff]/;
+
+/** A highlighted text in three boxes, so that a narrow column cuts what is around the first match before the match. */
+function markCell(text: string, highlight: RegExp | undefined): ComponentChildren {
+  const matches = findMatches(text, highlight);
+  const [first] = matches;
+  if (!first || RIGHT_TO_LEFT.test(text)) return markMatches(text, matches);
+  const [from, to] = first;
+  return (
+    <>
+      <span class="before-match">
+        <bdi dir="ltr">{text.slice(0, from)}</bdi>
+      </span>
+      <mark>{text.slice(from, to)}</mark>
+      <span class="after-match">{markMatches(text.slice(to), matches, to)}</span>
+    </>
+  );
 }
 
 /** The tooltip of a cell: what its title says, otherwise the whole of its text. */

@@ -119,6 +119,34 @@ describe("the search of a panel", () => {
     assert.deepEqual(await listed(), ["kafka › topics/orders", "redis › db0"]);
   });
 
+  it("keeps a match in view in a narrow column, and cuts nothing that fits", async () => {
+    await open({ width: 320 });
+    const columns = [{ id: "value", label: "Value", showsMatches: true }];
+    await panel.receive({
+      type: "frame",
+      frame: { ...frame, columns, searches: true },
+      choices: { ...choices, search: { ...EVERYTHING, text: "O-1042" } },
+    });
+    const [before, after] = ['{"customer":"Wilhelmina Montgomery-Wood","order":"', '","city":"Ulm","total":12.5}'];
+    const values = [`${before}O-1042${after}`, `${"订单".repeat(20)}O-1042`, "a O-1042 b"];
+    await panel.receive(rowsMessage(values.map((value) => ({ id: value, cells: { value } }))));
+    const cells = await panel.page.locator(".list mark").evaluateAll((marks) =>
+      marks.map((mark) => {
+        const text = mark.parentElement ?? mark;
+        const isCut = ({ scrollWidth, clientWidth }: typeof mark) => scrollWidth > clientWidth;
+        return {
+          text: text.textContent,
+          cut: [text, ...text.children].filter(isCut).map(({ className }) => className),
+        };
+      }),
+    );
+    assert.deepEqual(cells, [
+      { text: values[0], cut: ["before-match", "after-match"] },
+      { text: values[1], cut: ["before-match"] },
+      { text: values[2], cut: [] },
+    ]);
+  });
+
   it("highlights the searched text in cells and across the tokens of JSON, as text", async () => {
     await open();
     const columns = [
