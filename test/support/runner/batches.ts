@@ -4,12 +4,16 @@ import { type Need, sharedServersOf } from "./declaration";
 import type { Job } from "./scheduler";
 import { type Stage, type TestFile, usesWorkbench } from "./selection";
 
+/** A set of shared servers. Windows have their own, so that server tests do not wait for them. */
+export type ClusterName = "windows" | "server tests";
+
 /** Files that run in one process, which saves loading the sources and starting Java tools for each of them. */
 export interface Batch extends Job {
   readonly stage: Stage | "check";
   /** Test files, or the name of a check. */
   readonly paths: readonly string[];
-  readonly locks: readonly SharedServer[];
+  readonly cluster: ClusterName;
+  readonly servers: readonly SharedServer[];
   readonly alone: boolean;
   /** The estimated duration. */
   readonly seconds: number;
@@ -78,21 +82,28 @@ function groupFiles(files: readonly TestFile[]): Batch[] {
     if (open) open.members.push(file);
     else groups.push({ key, stage: file.stage, members: [file] });
   }
-  return groups.map(({ stage, members }) => ({
+  return groups.map(({ stage, members }) => testBatch(stage, members));
+}
+
+function testBatch(stage: Stage, members: readonly TestFile[]): Batch {
+  const cluster = usesWorkbench(stage) ? "windows" : "server tests";
+  const servers = sharedServersOf(members);
+  return {
     stage,
     paths: members.map(({ path }) => path),
-    locks: sharedServersOf(members),
+    cluster,
+    servers,
+    locks: servers.map((name) => `${name} for ${cluster}`),
     // A window shows whole servers: the names of other tests would move its rows.
     exclusive: usesWorkbench(stage) || members.some(({ exclusive }) => exclusive),
     weight: stage === "servers" ? CORE_WEIGHT / 2 : CORE_WEIGHT,
     alone: members.some(({ alone }) => alone),
     seconds: estimateSeconds(members),
-  }));
+  };
 }
 
 function checkBatch(name: string): Batch {
-  const job = { locks: [], exclusive: false, weight: CORE_WEIGHT };
-  return { ...job, stage: "check", paths: [name], alone: false, seconds: CHECK_SECONDS };
+  return { ...testBatch("unit", []), stage: "check", paths: [name], seconds: CHECK_SECONDS };
 }
 
 function estimateSeconds(files: readonly TestFile[]): number {
@@ -111,7 +122,7 @@ function batchKey(file: TestFile): string {
   return [file.stage, file.alone, file.exclusive, ...sharedServersOf([file]), ...own].join(" ");
 }
 
-/** Exclusive batches form a queue, which is the longest path of a run. The others fill the time beside and after it. */
+/** Exclusive batches form queues, which are the longest paths of a run. The others fill the time beside and after them. */
 function rank({ stage, locks, exclusive }: Batch): number {
   if (!exclusive || locks.length === 0) return 2;
   return stage === "servers" ? 0 : 1;

@@ -56,13 +56,13 @@ async function runTests(args: readonly string[]): Promise<void> {
 
   // Downloads and starts overlap with checks and unit tests. The batch that needs one reports its failure.
   const workbench = batches.some(({ stage }) => usesBrowser(stage)) && installWorkbench({ signal, log: console.log });
-  void Promise.allSettled([workbench, servers.get(parallel.flatMap(({ locks }) => locks))]);
+  void Promise.allSettled([workbench, ...parallel.map((batch) => servers.get(batch))]);
   const run = async (batch: Batch): Promise<Results> => {
     signal.throwIfAborted();
     const [name = ""] = batch.paths;
     if (batch.stage === "check") return { [name]: await runScript(name, CHECKS[name] ?? [], signal) };
     if (usesBrowser(batch.stage)) await workbench;
-    return runBatch(batch, await servers.get(batch.locks), signal);
+    return runBatch(batch, await servers.get(batch), signal);
   };
 
   [results.build] = await Promise.all([runScript("build", ["scripts/build.mjs"], signal), compileSources(compiled)]);

@@ -62,7 +62,7 @@ describe("the test runner", () => {
   it("gives a batch only the shared servers that its files declare", () => {
     const batches = planBatches([file("a", "own:kafka"), file("b", "redis"), file("c", "redis python")]);
     assert.deepEqual(
-      batches.map(({ paths, locks }) => `${paths}: ${locks}`),
+      batches.map(({ paths, servers }) => `${paths}: ${servers}`),
       ["a: ", "b,c: redis"],
     );
   });
@@ -115,12 +115,25 @@ describe("the test runner", () => {
     );
   });
 
+  it("runs a window beside the server tests of the same system, but not beside another window", async () => {
+    const files = [file("whole", "kafka @exclusive"), file("first", "kafka", "ui"), file("second", "kafka", "host")];
+    const started: string[] = [];
+    const running = schedule(
+      planBatches(files),
+      9,
+      async ({ paths, cluster }) => void started.push(`${paths}: ${cluster}`),
+    );
+    assert.deepEqual(started, ["whole: server tests", "first: windows"]);
+    await running;
+    assert.equal(started[2], "second: windows");
+  });
+
   it("runs the files of a window in one process, and does not retry a failure", async () => {
     const needs = { a: "redis @window:main", b: "redis", c: "kafka @window:main", d: "redis @window:other" };
     const files = Object.entries(needs).map(([path, words]) => file(path, words, "ui"));
     const runs: string[] = [];
-    const results = await runBatches(planBatches(files), 1, async ({ paths, locks }) => {
-      runs.push(`${paths}: ${locks}`);
+    const results = await runBatches(planBatches(files), 1, async ({ paths, servers }) => {
+      runs.push(`${paths}: ${servers}`);
       return Object.fromEntries(paths.map((path) => [path, path === "c" ? failed("no") : PASSED]));
     });
     assert.deepEqual(runs.sort(), ["a,c: redis,kafka", "b: redis", "d: redis"]);

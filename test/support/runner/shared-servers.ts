@@ -10,6 +10,7 @@ import { startKafka } from "../../../dev/servers/kafka";
 import { freePort } from "../../../dev/servers/process";
 import { startRedis } from "../../../dev/servers/redis";
 import type { Servers, SharedServer } from "../../../dev/servers/shared";
+import type { Batch, ClusterName } from "./batches";
 
 const START: { readonly [Name in SharedServer]: (dir: string) => Promise<Servers[Name]> } = {
   redis: async (dir) => startRedis({ libs, dir, port: await freePort() }),
@@ -18,30 +19,39 @@ const START: { readonly [Name in SharedServer]: (dir: string) => Promise<Servers
   hdfs: async (dir) => startHdfs({ libs, dir, httpPort: await freePort(), rpcPort: await freePort() }),
 };
 
-/** The servers with example data. Each starts when it is first requested. */
+/** The clusters with example data. Each server starts when it is first requested. */
 export class SharedServers {
-  private readonly started = new Map<SharedServer, Promise<Partial<Servers>>>();
-  private dir: string | undefined;
+  private readonly started = new Map<`${ClusterName} ${SharedServer}`, Promise<Partial<Servers>>>();
+  private readonly lastStarts = new Map<SharedServer, Promise<unknown>>();
+  private readonly folders = new Map<ClusterName, string>();
 
-  async get(names: readonly SharedServer[]): Promise<Partial<Servers>> {
-    for (const name of names) if (!this.started.has(name)) this.started.set(name, this.start(name));
-    return Object.assign({}, ...(await Promise.all(names.map((name) => this.started.get(name)))));
+  async get({ cluster, servers }: Batch): Promise<Partial<Servers>> {
+    return Object.assign({}, ...(await Promise.all(servers.map((name) => this.startOnce(cluster, name)))));
   }
 
   /** Stops the servers and deletes their data. */
   async stop(): Promise<void> {
-    const { dir } = this;
-    if (!dir) return;
-    await stopCluster(dir);
-    rmSync(dir, { recursive: true, force: true });
-    this.started.clear();
-    this.dir = undefined;
+    const folders = [...this.folders.values()];
+    await Promise.all(folders.map((folder) => stopCluster(folder)));
+    for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+    for (const map of [this.started, this.lastStarts, this.folders]) map.clear();
   }
 
-  private async start(name: SharedServer): Promise<Partial<Servers>> {
-    this.dir ??= mkdtempSync(join(tmpdir(), "cluster-observer-"));
-    console.log(`Starting the shared ${name}`);
-    const server = await START[name](join(this.dir, name));
+  /** The second server of a system waits for the first, whose downloads and class archive it uses. */
+  private startOnce(cluster: ClusterName, name: SharedServer): Promise<Partial<Servers>> {
+    const known = this.started.get(`${cluster} ${name}`);
+    if (known) return known;
+    const starting = Promise.resolve(this.lastStarts.get(name)).then(() => this.start(cluster, name));
+    this.started.set(`${cluster} ${name}`, starting);
+    this.lastStarts.set(name, starting);
+    return starting;
+  }
+
+  private async start(cluster: ClusterName, name: SharedServer): Promise<Partial<Servers>> {
+    const folder = this.folders.get(cluster) ?? mkdtempSync(join(tmpdir(), "cluster-observer-"));
+    this.folders.set(cluster, folder);
+    console.log(`Starting the shared ${name} for ${cluster}`);
+    const server = await START[name](join(folder, name));
     const servers = { [name]: server };
     await fillExamples(servers, console.log);
     if ("classPath" in server) {
