@@ -27,8 +27,8 @@ export const REPOSITORY = join(__dirname, "..", "..");
 
 const RECIPE = join(__dirname, "code-server");
 const VSCODE = "node_modules/code-server/lib/vscode";
-/** Extensions that are not needed: 250 MB, and a chat in every window. */
-const UNWANTED = ["extensions/copilot", "node_modules/@github", "node_modules/@microsoft/mxc-sdk"];
+/** The chat, which would open in every window, and the large packages that only it needs. */
+const CHAT = { extension: "extensions/copilot", packages: ["@github/copilot-sdk", "@microsoft/mxc-sdk"] };
 const STUBS = { "@vscode/spdlog": "spdlog.js", "@vscode/native-watchdog": "native-watchdog.js" };
 
 /** Installs code-server from npm once, without a compiler and without running an install script. */
@@ -36,7 +36,7 @@ export async function installWorkbench(options: Install = {}): Promise<Installat
   const { dir = join(REPOSITORY, ".local", "workbench"), signal, log } = options;
   if (!isCurrent(dir)) {
     const started = Date.now();
-    log?.("Installing the VS Code workbench from npm, once: about 240 MB, half a minute to some minutes");
+    log?.("Installing the VS Code workbench from npm, once: half a minute to some minutes");
     removeAbandoned(dir);
     const partial = `${dir}.partial-${process.pid}`;
     try {
@@ -71,12 +71,12 @@ async function build(dir: string, signal?: AbortSignal, log?: (line: string) => 
   await npm(["ci", "--ignore-scripts"], dir, signal);
   log?.("  the modules of VS Code's server");
   const vscode = join(dir, VSCODE);
-  // `npm ci` fails, because the package's shrinkwrap lacks a dependency.
-  await npm(["install", "--omit=dev", "--ignore-scripts"], vscode, signal);
+  // This installs all other packages. `npm ci` would fail, because the shrinkwrap lacks a dependency.
+  await npm(["uninstall", ...CHAT.packages, "--omit=dev", "--ignore-scripts"], vscode, signal);
   for (const [name, stub] of Object.entries(STUBS)) {
     cpSync(join(dir, "stubs", stub), join(vscode, "node_modules", name, "index.js"));
   }
-  for (const name of UNWANTED) rmSync(join(vscode, name), { recursive: true, force: true });
+  rmSync(join(vscode, CHAT.extension), { recursive: true, force: true });
 }
 
 /** Moves a complete installation to its place. If another run was faster, its installation is kept. */
