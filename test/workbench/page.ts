@@ -91,7 +91,7 @@ export class WorkbenchPage {
    */
   async runCommand(title: string, choice?: string): Promise<void> {
     const { page, quickInput } = this;
-    // A panel that is loading drops keys, and the palette does not list commands that are registered after it opened.
+    // The palette does not list commands that are registered after it opened.
     // Then it is opened again, which is safe: `tryPick` reports whether it has run the command.
     let attempts = 0;
     const open = async () => {
