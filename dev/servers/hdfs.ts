@@ -146,7 +146,12 @@ export const javaOptions = (heap: string): string[] => [
 ];
 
 export async function daemon(name: string, dir: string, args: readonly string[]): Promise<Daemon> {
-  return running(name, dir) ?? (await launch({ name, dir, command: countedJava(), args, env, cwd: dir }));
+  // Jetty would leave a folder in the system's temporary directory each time the server is killed.
+  const temporary = `-Djava.io.tmpdir=${resolve(dir)}`;
+  return (
+    running(name, dir) ??
+    (await launch({ name, dir, command: countedJava(), args: [temporary, ...args], env, cwd: dir }))
+  );
 }
 
 /** The DataNode gets free ports, chosen once. A running NameNode keeps its ports. */
