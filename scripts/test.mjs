@@ -10,9 +10,10 @@ const CORE_PROGRAMS = [...JVM, "redis", "python", "openssl", "chromium"];
 await run(async () => {
   const args = process.argv.slice(2);
   assertTestsRun(args);
-  // Without conda, nothing can be fetched on macOS. The runner would say so only after the downloads.
-  if (process.platform === "darwin" && args.length === 0 && !findConda()) {
-    for (const problem of providePrograms(CORE_PROGRAMS).values()) console.error(`${problem} (its tests cannot run)`);
+  // Without conda, macOS can fetch nothing, and only root can get Java. The runner would say so after the downloads.
+  if (args.length === 0 && !findConda()) {
+    const programs = process.platform === "darwin" ? CORE_PROGRAMS : JVM;
+    for (const problem of providePrograms(programs).values()) console.error(`${problem} (its tests cannot run)`);
   }
   await install();
   process.exit(await runNode(["--import", "tsx", "test/support/runner/main.ts", ...args]));

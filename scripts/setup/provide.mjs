@@ -99,9 +99,11 @@ function attempt(title, step) {
 }
 
 /** @param {Program} program */
-function advice({ name, look, debian, brew }) {
+function advice({ name, look, debian, brew, conda }) {
   const problem = look();
-  const missing = `Missing: ${name}${problem && ` (${problem})`}.`;
+  const wouldFetch = conda && process.platform !== "win32" && !findConda();
+  const alternative = wouldFetch ? " It is fetched without root if micromamba or conda is on the PATH." : "";
+  const missing = `Missing: ${name}${problem && ` (${problem})`}.${alternative}`;
   if (onPath("apt-get")) return `${missing} Install with: ${IS_ROOT ? "" : "sudo "}apt-get install ${debian.join(" ")}`;
   if (onPath("brew")) return `${missing} Install with: brew install ${brew}`;
   return `${missing} Install it with your package manager (Debian: ${debian.join(" ")}).`;
