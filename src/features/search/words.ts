@@ -17,12 +17,21 @@ export function wordsFinder(wanted: string, matchCase: boolean): FindWords {
   const plain = fold(wanted);
   const compacted = PUNCTUATION.test(plain) ? compact(plain) : undefined;
   const find = (text: string, words: string): string | undefined => {
-    const at = fold(text).indexOf(words);
-    return at < 0 ? undefined : excerpt(text, at, words.length);
+    const folded = fold(text);
+    const at = folded.indexOf(words);
+    if (at < 0) return undefined;
+    return excerpt(text, folded.length === text.length ? at : toOriginalIndex(text, at), words.length);
   };
   const inText = (text: string) =>
     find(text, plain) ?? (compacted === undefined ? undefined : find(compact(text), compacted));
   return (text) => inText(text) ?? (text.includes("\\") ? findUnescaped(text, inText) : undefined);
+}
+
+/** Converts an index in the lower case of a text. Only İ changes its length there, to two code units. */
+function toOriginalIndex(text: string, lowerIndex: number): number {
+  let index = lowerIndex;
+  for (let at = text.indexOf("İ"); at >= 0 && at < index; at = text.indexOf("İ", at + 1)) index--;
+  return index;
 }
 
 /** Searches a text without its escapes. JSON inside a JSON string has two levels of them. */

@@ -35,6 +35,12 @@ describe("the conditions of a search", () => {
     assert.match(String(await compileFilter({ text: "café" }).matches(ORDER)), /"name":"café".*…$/);
   });
 
+  it("quote the match after letters that are longer in lower case", async () => {
+    const value = `${"İ".repeat(90)}needle${"İ".repeat(90)}`;
+    const found = await compileFilter({ text: "NEEDLE" }).matches(itemOf({ value }));
+    assert.equal(found, `…${"İ".repeat(40)}needle${"İ".repeat(40)}…`);
+  });
+
   it("compare fields by their path, with all digits", async () => {
     const equal = [
       ["value.customer.id", "C-2281"],
