@@ -557,7 +557,7 @@ export interface ApiHit<Link = Uri> {
   readonly uri: Link;
   /** milliseconds since 1970; absent if the item has no time */
   readonly time?: number;
-  /** the matching text, with a few words of context */
+  /** the matching text, with a few words of context; without the spaces around punctuation if only that matches */
   readonly found: string;
   /** set if `read_committed` consumers do not get the record, or not yet; `found` then begins with a mark */
   readonly transaction?: "aborted" | "open";

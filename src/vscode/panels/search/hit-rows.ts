@@ -216,17 +216,24 @@ function buildValueCell(value: string, highlight: RegExp | undefined, warning: s
 /** characters before a match in its line */
 const LEAD = 40;
 
-/** The line of a text that has the match. `found` also has parts of other lines, with escaped line breaks. */
+/**
+ * The line of a text that has the match. `found` is no substitute if it spans lines, has lost the spaces around
+ * punctuation, or ends inside a long match.
+ */
 export function matchedLine(hit: SearchHit, wanted: LocationsSnapshot["wanted"]): string {
   const { item, found } = hit;
   const form = describeForm(hit);
   if (form) return form.excerpt;
   const content = item.text("value") ?? "";
-  const at = /\\[nrt]/.test(found) ? (compileHighlight(wanted)?.exec(content)?.index ?? -1) : -1;
-  if (at < 0) return found;
+  const highlight = compileHighlight(wanted);
+  const isExact = highlight?.test(found) && content.includes(removeEllipses(found));
+  const match = isExact ? undefined : highlight?.exec(content);
+  if (!match) return found;
+  const at = match.index;
   const begin = content.lastIndexOf("\n", at) + 1;
   const from = Math.max(begin, at - LEAD);
-  const [line = ""] = content.slice(from, from + 2 * MAX_CELL_LENGTH).split("\n", 1);
+  const end = content.indexOf("\n", at + match[0].length);
+  const line = content.slice(from, end < 0 ? undefined : end).slice(0, 2 * MAX_CELL_LENGTH);
   return (from > begin ? "…" : "") + formatCell(line.replace(/^\p{Cs}|\p{Cs}$/gu, ""));
 }
 
@@ -235,9 +242,11 @@ function isNamedInTitle({ path }: Address, { address, item: { facts } }: SearchH
   return facts.has("topic") ? address.path.slice(0, -2).every((segment, at) => segment === path[at]) : facts.size > 0;
 }
 
+const removeEllipses = (excerpt: string): string => excerpt.replace(/^…|…$/g, "");
+
 /** The match instead of the value, if it is far behind the beginning. */
 const withMatch = (value: string, found: string): string =>
-  value.length < MAX_CELL_LENGTH || value.includes(found.replace(/^…|…$/g, "")) ? value : found;
+  value.length < MAX_CELL_LENGTH || value.includes(removeEllipses(found)) ? value : found;
 
 /** A value in one line. */
 const formatCell = (value: Decoded): string =>

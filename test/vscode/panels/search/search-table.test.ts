@@ -4,6 +4,7 @@ import type { SearchHit } from "../../../../src/core/contract/search";
 import type { Decoded } from "../../../../src/core/decoded";
 import { english } from "../../../../src/core/text";
 import type { SearchSnapshot } from "../../../../src/features/search/running-search";
+import { wordsFinder } from "../../../../src/features/search/words";
 import { namedItem, textContent } from "../../../../src/systems/kit/search/items";
 import { hitDetails } from "../../../../src/vscode/panels/search/hit-details";
 import { searchFrame, searchTable } from "../../../../src/vscode/panels/search/hit-rows";
@@ -88,6 +89,19 @@ describe("the table of a search", () => {
       rows.map(({ cells }) => cellText(cells.value)),
       [`…${"x".repeat(20)}needle`, "a needle"],
     );
+  });
+
+  it("shows the value's own text around a match that is far from its start", async () => {
+    const long = "word ".repeat(50).trim();
+    for (const [text, end] of [
+      ['"id":7', '"Hi, you: ok", "id": 7}'],
+      [long, long],
+    ] as const) {
+      const value = `${"x".repeat(600)}${end}`;
+      const hit = { ...record(1, value), found: wordsFinder(text, false)(value) ?? "" };
+      const { rows } = await table({ ...snapshot([hit]), wanted: { text, matchCase: false } });
+      assert.equal(cellText(rows[0]?.cells.value).replace(/^…x+/, ""), end);
+    }
   });
 
   it("makes room for the match in a name, and for the location beside the details", async () => {
