@@ -46,21 +46,30 @@ export function CellContent({ cell, shapes, highlight }: CellProps) {
   }
 }
 
-/** Scripts that run from right to left. Separate boxes would put their words in the wrong order. */
+/** Hebrew, Arabic and their neighbors. Separate boxes would put the parts of such a phrase in the wrong order. */
 const RIGHT_TO_LEFT = /[\u0590-\u08ff]/;
 
 /** A highlighted text in three boxes, so that a narrow column cuts what is around the first match before the match. */
 function markCell(text: string, highlight: RegExp | undefined): ComponentChildren {
   const matches = findMatches(text, highlight);
   const [first] = matches;
-  if (!first || RIGHT_TO_LEFT.test(text)) return markMatches(text, matches);
+  if (!first) return text;
   const [from, to] = first;
+  const match = text.slice(from, to);
+  // A match without letters takes the direction of the text before it.
+  if (RIGHT_TO_LEFT.test(/\p{L}/u.test(match) ? match : text.slice(0, to))) {
+    return (
+      <div class="text" dir="auto">
+        {markMatches(text, matches)}
+      </div>
+    );
+  }
   return (
     <>
       <span class="before-match">
         <bdi dir="ltr">{text.slice(0, from)}</bdi>
       </span>
-      <mark>{text.slice(from, to)}</mark>
+      <mark>{match}</mark>
       <span class="after-match">{markMatches(text.slice(to), matches, to)}</span>
     </>
   );

@@ -12,12 +12,20 @@ export function columnsThatFit(columns: readonly Column[], width: number): reado
   const essential = columns.filter((column) => column.essential);
   const shown = new Set(essential.length ? essential : columns.slice(0, 1));
   let used = [...shown].reduce((sum, column) => sum + minWidth(column), 0);
+  if (used > width) return narrowMatchColumns([...shown], used - width);
   for (const column of columns.filter((other) => !shown.has(other))) {
     used += minWidth(column);
     if (used > width) break;
     shown.add(column);
   }
   return columns.filter((column) => shown.has(column));
+}
+
+/** Takes `excess` pixels from the columns that show matches, since their cells keep the match in view. */
+function narrowMatchColumns(columns: readonly Column[], excess: number): readonly Column[] {
+  const total = columns.reduce((sum, column) => sum + (column.showsMatches ? minWidth(column) : 0), 0);
+  const narrow = (column: Column) => Math.max(MIN_WIDTH, Math.floor(minWidth(column) * (1 - excess / total)));
+  return columns.map((column) => (column.showsMatches ? { ...column, minWidth: narrow(column) } : column));
 }
 
 const isEmpty = (cell: Cell | undefined): boolean => ["", "–"].includes(cellText(cell));

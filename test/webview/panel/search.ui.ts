@@ -127,7 +127,7 @@ describe("the search of a panel", () => {
       frame: { ...frame, columns, searches: true },
       choices: { ...choices, search: { ...EVERYTHING, text: "O-1042" } },
     });
-    const [before, after] = ['{"customer":"Wilhelmina Montgomery-Wood","order":"', '","city":"Ulm","total":12.5}'];
+    const [before, after] = ['{"customer":"Wilhelmina Montgomery-Wood","order":"', '","city":"חיפה","total":12.5}'];
     const values = [`${before}O-1042${after}`, `${"订单".repeat(20)}O-1042`, "a O-1042 b"];
     await panel.receive(rowsMessage(values.map((value) => ({ id: value, cells: { value } }))));
     const cells = await panel.page.locator(".list mark").evaluateAll((marks) =>

@@ -116,6 +116,10 @@ describe("the table of a search", () => {
       columnsThatFit(columns, 580).map(({ id, minWidth }) => `${id} ${minWidth}`),
       ["place 170", "key 248", "value 160"],
     );
+    assert.deepEqual(
+      columnsThatFit(columns, 476).map(({ minWidth }) => minWidth),
+      [170, 186, 120],
+    );
   });
 
   it("has the folder of a file in its details", () => {
