@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { escapeProperty } from "./java";
 
 /** The superuser of the file system, whoever runs it. */
 export const SUPERUSER = "hdfs";
@@ -53,7 +54,8 @@ export function writeConfiguration(
       "dfs.namenode.http-address": `localhost:${ports.http}`,
       "dfs.namenode.http-bind-host": "127.0.0.1",
       "dfs.namenode.safemode.extension": "0",
-      "dfs.datanode.data.dir": fileUri(dir, "data"),
+      // Unlike the NameNode, the DataNode does not decode `%20` in a URI.
+      "dfs.datanode.data.dir": join(dir, "data"),
       "dfs.datanode.hostname": "localhost",
       "dfs.datanode.address": `127.0.0.1:${ports.data}`,
       "dfs.datanode.http.address": `127.0.0.1:${ports.dataHttp}`,
@@ -99,7 +101,7 @@ log4j.logger.org.apache.hadoop.util.NativeCodeLoader=ERROR
 log4j.logger.org.apache.hadoop.hdfs.server.namenode.FSNamesystem.audit=INFO, audit
 log4j.additivity.org.apache.hadoop.hdfs.server.namenode.FSNamesystem.audit=false
 log4j.appender.audit=org.apache.log4j.FileAppender
-log4j.appender.audit.File=${auditLog.replaceAll("\\", "/")}
+log4j.appender.audit.File=${escapeProperty(auditLog)}
 log4j.appender.audit.encoding=UTF-8
 log4j.appender.audit.layout=org.apache.log4j.PatternLayout
 log4j.appender.audit.layout.ConversionPattern=%d{ISO8601} %m%n

@@ -103,7 +103,7 @@ export class HaHdfs {
     }
     return run(
       DATANODE,
-      `dfs.datanode.data.dir=${pathToFileURL(folder).href}`,
+      `dfs.datanode.data.dir=${folder}`,
       `dfs.datanode.address=127.0.0.1:${data}`,
       `dfs.datanode.http.address=127.0.0.1:${http}`,
       `dfs.datanode.ipc.address=127.0.0.1:${rpc}`,

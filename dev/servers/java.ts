@@ -65,3 +65,9 @@ export async function compileJava(libs: string, { name, folder, jars }: JavaSour
   }
   return target;
 }
+
+/** A value for a properties file, which Java reads as Latin-1 and in which `\` is an escape character. */
+export const escapeProperty = (value: string): string =>
+  value
+    .replaceAll("\\", "/")
+    .replace(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { classPathOptions } from "./class-archive";
-import { countedJava } from "./java";
+import { countedJava, escapeProperty } from "./java";
 import { kafkaClient } from "./kafka-client";
 import { fetchLibrary, QUICK_JVM } from "./maven";
 import { type Daemon, daemonsIn, freePort, isListening, launch, running, stop, waitUntil } from "./process";
@@ -202,8 +202,7 @@ async function startNode(server: KafkaServer, id: number, layout: Layout, start:
   const file = join(dir, `server-${id}.properties`);
   const own = { ...roleProperties(id, layout, start), ...properties(data, start) };
   const lines = Object.entries({ ...own, ...start.properties, ...start.propertiesOf?.(id) });
-  // In a properties file `\` is an escape character.
-  writeFileSync(file, lines.map(([name, value]) => `${name}=${value.replaceAll("\\", "/")}\n`).join(""));
+  writeFileSync(file, lines.map(([name, value]) => `${name}=${escapeProperty(value)}\n`).join(""));
   if (start.mode !== "zookeeper" && !existsSync(join(data, "meta.properties"))) {
     start.log?.("Formatting a new cluster");
     // Only this tool enables all features of the version, such as the new group protocol.

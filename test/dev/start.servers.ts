@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
@@ -27,7 +27,7 @@ describe("npm start, without Redis, Chromium and VS Code on the machine", () => 
   let start: ChildProcess | undefined;
 
   before(() => {
-    dir = mkdtempSync(join(tmpdir(), "co-start-"));
+    dir = mkdtempSync(join(tmpdir(), "co 启动-"));
   });
 
   after(() => {
@@ -63,6 +63,9 @@ describe("npm start, without Redis, Chromium and VS Code on the machine", () => 
     assert.deepEqual(await redisExamples(ports.redis), ["value", 200]);
     assert.ok((await kafkaTopics(ports.kafka)).includes("orders"));
     assert.ok((await hdfsNames(ports.hdfs)).includes("data"));
+    for (const path of ["hdfs/data", "hdfs/hdfs-audit.log", "kafka/data-1"]) {
+      assert.ok(existsSync(join(dir, "cluster", path)), `${path} is outside the cluster's folder`);
+    }
     await said("Schema registry: ready");
     const topics = await kafkaTopics(ports.kafka);
     assert.ok(topics.includes("orders-avro") && topics.includes("orders-protobuf"), topics.join(" "));

@@ -153,6 +153,6 @@ async function portsOf(): Promise<HdfsPorts> {
 /** Ports of the system's choice: the NameNode is told. */
 function dataOptions(dir: string, name: string): readonly string[] {
   const anywhere = ["address", "http.address", "ipc.address"].map((one) => `dfs.datanode.${one}=127.0.0.1:0`);
-  const options = [`dfs.datanode.data.dir=${pathToFileURL(join(dir, name)).href}`, ...anywhere];
+  const options = [`dfs.datanode.data.dir=${join(dir, name)}`, ...anywhere];
   return options.flatMap((option) => ["-D", option]);
 }

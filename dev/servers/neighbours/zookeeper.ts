@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { delimiter, join } from "node:path";
 import { CUSTOMERS, PRODUCTS } from "../../shop/catalogue";
-import { compileJava, countedJava } from "../java";
+import { compileJava, countedJava, escapeProperty } from "../java";
 import { Holder } from "../locks/holder";
 import { fetchLibrary, QUICK_JVM } from "../maven";
 import { launch, running, waitUntil } from "../process";
@@ -96,7 +96,12 @@ export async function startZooKeeper({ dir, libs, port }: Place, options: ZooKee
   const data = join(dir, name);
   mkdirSync(data, { recursive: true });
   const configuration = join(data, "zoo.cfg");
-  const common = [`dataDir=${data}`, `clientPort=${port}`, "clientPortAddress=127.0.0.1", "admin.enableServer=false"];
+  const common = [
+    `dataDir=${escapeProperty(data)}`,
+    `clientPort=${port}`,
+    "clientPortAddress=127.0.0.1",
+    "admin.enableServer=false",
+  ];
   writeFileSync(configuration, [...common, "tickTime=1000", "maxClientCnxns=0", ...lines, ""].join("\n"));
   const args = [
     ...JVM,
