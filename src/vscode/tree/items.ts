@@ -1,4 +1,4 @@
-import { l10n, MarkdownString, ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState } from "vscode";
+import { l10n, MarkdownString, ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState, version } from "vscode";
 import type { Color } from "../../connections/profile-fields";
 import type { ConnectionState } from "../../connections/session-pool";
 import { shown } from "../../core/bytes";
@@ -9,6 +9,7 @@ import { readableName } from "../../observer/readable-name";
 import type { Sessions } from "../../observer/sessions";
 import { PRESERVE_FOCUS, SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
 import { localize, localizeAll } from "../localize";
+import { supportsChildIds } from "./child-ids";
 import {
   addressOfRow,
   connectionOf,
@@ -31,6 +32,8 @@ export interface ConnectionLook {
   readonly isExpanded?: boolean;
 }
 
+const HAS_CHILD_IDS = supportsChildIds(version);
+
 const TONES: Record<Tone, string> = {
   muted: "disabledForeground",
   warning: "list.warningForeground",
@@ -46,7 +49,8 @@ export function buildTreeItem(row: Row, look: (row: ParentRow) => ConnectionLook
       : row.type === "node"
         ? nodeItem(row.node, editable(row), extra)
         : noteItem(row);
-  item.id = rowId(row);
+  // Without an ID, VS Code identifies a row by its label and its parent.
+  if (HAS_CHILD_IDS || row.type === "connection") item.id = rowId(row);
   return item;
 }
 
