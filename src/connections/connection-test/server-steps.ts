@@ -141,6 +141,7 @@ function tlsProblem(server: Server, error: unknown, ms: number): Problem {
     case "notYetValid":
     case "noKeyCertSign":
     case "noDigitalSignature":
+    case "wrongPurpose":
     case "issuerKeyType":
       return { problem };
     default:

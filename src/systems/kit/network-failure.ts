@@ -22,6 +22,7 @@ export type NetworkFault =
   | "notYetValid"
   | "noKeyCertSign"
   | "noDigitalSignature"
+  | "wrongPurpose"
   | "issuerKeyType"
   | "handshakeRejected"
   | "otherName"
@@ -40,6 +41,7 @@ const CODES: readonly (readonly [RegExp, NetworkFault])[] = [
   [/^ETIMEDOUT$/, "timeout"],
   [/^CERT_HAS_EXPIRED$/, "expired"],
   [/^ISSUER_HAS_EXPIRED$/, "issuerExpired"],
+  [/^INVALID_PURPOSE$/, "wrongPurpose"],
   [/^NO_KEY_CERT_SIGN$/, "noKeyCertSign"],
   [/^UNABLE_TO_DECODE_ISSUER_PUBLIC_KEY$/, "issuerKeyType"],
   [/KEY_USAGE_BIT_INCORRECT$/, "noDigitalSignature"],
@@ -168,7 +170,10 @@ export function explainFault(
       return say(
         "tls",
         text("The certificate of {0} was issued by an authority that is not trusted here.", server),
-        text("If you use a private CA, set its PEM file in the field “{0}”.", ca),
+        text(
+          "If you use a private CA, set its PEM file in the field “{0}”. It must contain the root, and any intermediate certificate that the server does not send.",
+          ca,
+        ),
         ca,
       );
     case "expired":
@@ -204,6 +209,12 @@ export function explainFault(
         text("The key usage in the certificate of {0} lacks digitalSignature, which desktop VS Code requires.", server),
         text("Ask the server's administrator for a certificate with that key usage."),
       );
+    case "wrongPurpose":
+      return say(
+        "tls",
+        text("The certificate of {0}, or of an authority in its chain, is not meant for servers.", server),
+        text("Ask the server's administrator for a certificate with the extended key usage serverAuth."),
+      );
     case "issuerKeyType":
       return say(
         "tls",
@@ -224,7 +235,7 @@ export function explainFault(
     case "notYetValid":
       return say(
         "tls",
-        text("The certificate of {0} is not valid yet.", server),
+        text("The certificate of {0}, or of an authority in its chain, is not valid yet.", server),
         text("Check the clocks on this machine and the server."),
       );
     case "otherName":

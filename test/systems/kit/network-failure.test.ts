@@ -14,6 +14,12 @@ describe("a request that failed", () => {
     assert.equal(requestFailure(failure, dialled), failure);
   });
 
+  it("names the key usage that a server with a client's certificate lacks", () => {
+    const { code, message } = requestFailure(error("INVALID_PURPOSE"), dialled);
+    assert.equal(code, "tls");
+    assert.match(message, /not meant for servers.*serverAuth/);
+  });
+
   it("mentions the Local Network permission for an unreachable host, only on macOS", () => {
     const advise = (platform: NodeJS.Platform) =>
       render(explainFault("unreachable", dialled, platform).fix ?? assert.fail(), english());
