@@ -9,6 +9,7 @@ import type { Sessions } from "../../observer/sessions";
 import { toAbortSignal } from "../notifications";
 import { Branch } from "./branch";
 import { buildTooltip, buildTreeItem, type ConnectionLook } from "./items";
+import { LostChildren } from "./lost-children";
 import { MovingAges } from "./moving-ages";
 import {
   type ConnectionRow,
@@ -42,6 +43,9 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     shownRows: () => (this.revealing ? [] : this.shownRows()),
     repaint: (rows) => this.changed.fire(rows),
   });
+  private readonly lostChildren = new LostChildren<Row>(systemClock, (row) => {
+    if (!this.revealing && isParent(row) && this.isVisiblyExpanded(row)) this.changed.fire(row);
+  });
   private readonly stopListening: readonly (() => void)[];
 
   constructor(
@@ -74,6 +78,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     if (extra) this.shownExtras.set(row, extra);
     else this.shownExtras.delete(row);
     this.ages.painted(row);
+    this.lostChildren.painted(row);
     return buildTreeItem(row, (parent) => this.look(connectionOf(parent)), extra);
   }
 
@@ -84,9 +89,10 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   async getChildren(row?: Row): Promise<Row[]> {
     if (!row) return this.roots();
     if (!isParent(row)) return [];
+    this.lostChildren.requested(row);
     const rows = this.branch(row).rows();
     this.reportExpanded();
-    return rows;
+    return rows.finally(() => this.lostChildren.returned(row));
   }
 
   async resolveTreeItem(item: TreeItem, row: Row, token: CancellationToken): Promise<TreeItem> {
@@ -308,6 +314,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   dispose(): void {
     this.ages.setVisible(false);
+    this.lostChildren.dispose();
     for (const stop of this.stopListening) stop();
     this.overlay.seen([]);
     for (const branch of this.branches.values()) branch.stop();
