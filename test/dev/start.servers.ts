@@ -3,7 +3,16 @@
 
 import assert from "node:assert/strict";
 import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
@@ -164,12 +173,14 @@ async function hdfsNames(port: number): Promise<string[]> {
   return listing.FileStatus.map(({ pathSuffix }) => pathSuffix);
 }
 
-/** The processes with this text in their environment, which child processes inherit. Linux only. */
-function processesWith(text: string): number[] {
+/** The processes that run in a folder or have it in their environment, which Redis overwrites. Linux only. */
+function processesWith(folder: string): number[] {
   const pids = namesIn("/proc").map(Number).filter(Number.isInteger);
   return pids.filter((pid) => {
     try {
-      return readFileSync(`/proc/${pid}/environ`).includes(text);
+      return (
+        readFileSync(`/proc/${pid}/environ`).includes(folder) || readlinkSync(`/proc/${pid}/cwd`).startsWith(folder)
+      );
     } catch {
       return false;
     }
