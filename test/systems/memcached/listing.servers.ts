@@ -1,7 +1,9 @@
 // @needs own:memcached
 
 import assert from "node:assert/strict";
-import { connect, type Socket } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { pipeline, Transform } from "node:stream";
 import { memcached as memcachedServer, tellMemcached } from "../../../dev/servers/neighbours/memcached";
 import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/neighbour";
 import { root } from "../../../src/core/address";
@@ -26,8 +28,8 @@ describe("a Memcached with many keys", () => {
 
   after(() => server?.stop());
 
-  const open = (settings: Readonly<Record<string, number>> = {}, sent?: SentLog) =>
-    openSystem(memcached, "memcached", { server: `127.0.0.1:${server.port}` }, { settings, sent, timeout: 30_000 });
+  const open = (settings: Readonly<Record<string, number>> = {}, sent?: SentLog, port = server.port) =>
+    openSystem(memcached, "memcached", { server: `127.0.0.1:${port}` }, { settings, sent, timeout: 30_000 });
   const isListing = async () =>
     /lru_crawler_running (\d)/.exec(await tellMemcached(server.port, ["stats"]))?.[1] === "1";
 
@@ -39,12 +41,20 @@ describe("a Memcached with many keys", () => {
   }
 
   it("shows some of them at once, and then all", async () => {
-    await using(open(), async (session) => {
+    // The scan continues while the first names are sorted, and could end before them on loopback.
+    let delayMs = 100;
+    const proxy = createServer((client) => {
+      const throttle = new Transform({ transform: (chunk, _, done) => void setTimeout(done, delayMs, null, chunk) });
+      pipeline(client, connect(server.port, "127.0.0.1"), throttle, client, () => {});
+    });
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    await using(open({}, undefined, (proxy.address() as AddressInfo).port), async (session) => {
       const first = await session.children(ROOT, { limit: 10 }, NEVER);
+      delayMs = 0;
       assert.match(say(first.coverage.gaps[0]?.why), /^Scanned [\d,]+ of about 200,000 keys$/);
       assert.equal(first.nodes[1]?.label, "app:");
       assertAll(await whole(session, first));
-    });
+    }).finally(() => proxy.close());
   });
 
   it("pauses at the limit, and begins again where the user goes on", async () => {
