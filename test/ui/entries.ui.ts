@@ -90,6 +90,7 @@ describe("the table of a collection, in the single tree", () => {
     }
     assert.deepEqual([await client.hget("users", "user:41234"), await client.hlen("users")], ["team", 50_000]);
     await client.hset("users", "user:41234", user(1));
+    await workbench.waitForToastInterval();
     await press("Delete Field…");
     await workbench.notification(/has changed since it was read/);
     await workbench.runCommand("Cluster Observer: Refresh All");

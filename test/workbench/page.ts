@@ -170,11 +170,15 @@ export class WorkbenchPage {
     return toast;
   }
 
+  /** Waits until VS Code shows toasts again. A test is faster than a user, so its next one could be suppressed. */
+  async waitForToastInterval(): Promise<void> {
+    await this.page.waitForTimeout(TOAST_INTERVAL_MS);
+  }
+
   /** Clicks a button of a notification, or closes the notification if no button is named. */
   async dismiss(containing: string, button?: string): Promise<void> {
     const toast = await this.notification(containing);
-    // A test is faster than a user, so the toast of its next step could be suppressed.
-    await this.page.waitForTimeout(TOAST_INTERVAL_MS);
+    await this.waitForToastInterval();
     if (button) await toast.getByRole("button", { name: button, exact: true }).click();
     // This icon is only visible under the pointer, and a notification moves away when the one below it closes.
     else await toast.locator(".codicon-notifications-clear").dispatchEvent("click");
