@@ -49,9 +49,7 @@ export async function startHdfs(start: HdfsStart): Promise<HdfsServer> {
   if (!running("namenode", dir)) log?.("Starting the NameNode and the DataNode");
   const namenode = await daemon("namenode", dir, [...javaOptions(heap), ...classPathOptions(classPath), NAMENODE]);
   const datanode = await daemon("datanode", dir, [...javaOptions("256m"), ...classPathOptions(classPath), DATANODE]);
-  // Only for its port: it is not ready without the DataNode, whose failure would go unnoticed.
-  await waitUntil(namenode, () => isListening(ports.rpc));
-  await waitUntil(datanode, async () => (await isListening(ports.dataHttp)) && isReady(server));
+  await waitUntil(datanode, async () => (await isListening(ports.dataHttp)) && isReady(server), [namenode]);
   await makeHomes(server);
   return server;
 }

@@ -134,10 +134,16 @@ const START_TIMEOUT_MS = 600_000;
 
 /**
  * Polls `ready` until it returns true. Rejects with the last lines of the log if the server ends or the time is over.
+ * @param peers other servers without which it cannot become ready
  */
-export async function waitUntil(daemon: Daemon, ready: () => Promise<boolean>): Promise<void> {
+export async function waitUntil(
+  daemon: Daemon,
+  ready: () => Promise<boolean>,
+  peers: readonly Daemon[] = [],
+): Promise<void> {
   for (const start = Date.now(); Date.now() - start < START_TIMEOUT_MS; await sleep(pollIntervalMs(start))) {
-    if (!isAlive(daemon.pid)) throw new Error(`${daemon.name} ended while starting:\n${lastLines(daemon)}`);
+    const ended = [daemon, ...peers].find(({ pid }) => !isAlive(pid));
+    if (ended) throw new Error(`${ended.name} ended while starting:\n${lastLines(ended)}`);
     if (await ready().catch(() => false)) return;
   }
   throw new Error(`${daemon.name} was not ready after ${START_TIMEOUT_MS / 1000} s:\n${lastLines(daemon)}`);
