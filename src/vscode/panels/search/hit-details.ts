@@ -54,7 +54,10 @@ export function hitDetails(
         [text("Location"), item.facts.size ? undefined : verbatim(formatHitLocation(hit, formatPath))],
         [text("Time"), at === undefined ? undefined : timestamp(at)],
         [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
-        [text("Found"), (isRecord && !form) || !hit.found ? undefined : verbatim(matchedLine(hit, wanted))],
+        [
+          text("Found"),
+          (isRecord && !form) || !hit.found ? undefined : verbatim(matchedLine(hit, compileHighlight(wanted))),
+        ],
         [text("Stored As"), form?.title],
         [text("Row"), file?.row === undefined ? undefined : count(file.row + 1)],
         [text("Format"), item.format === undefined ? undefined : verbatim(item.format)],

@@ -170,7 +170,7 @@ export async function searchTable(
       value:
         shownValue === undefined
           ? write.muted(item.facts.size ? text("null") : undefined)
-          : buildValueCell(withMatch(shownValue, matchedLine(hit, wanted)), highlight, warning),
+          : buildValueCell(withMatch(shownValue, matchedLine(hit, highlight)), highlight, warning),
     };
     const form = describeForm(hit);
     if (form) cells.form = { text: write.say(form.title), title: form.excerpt };
@@ -220,12 +220,11 @@ const LEAD = 40;
  * The line of a text that has the match. `found` is no substitute if it spans lines, has lost the spaces around
  * punctuation, or ends inside a long match.
  */
-export function matchedLine(hit: SearchHit, wanted: LocationsSnapshot["wanted"]): string {
+export function matchedLine(hit: SearchHit, highlight: RegExp | undefined): string {
   const { item, found } = hit;
   const form = describeForm(hit);
   if (form) return form.excerpt;
   const content = item.text("value") ?? "";
-  const highlight = compileHighlight(wanted);
   const isExact = highlight?.test(found) && content.includes(removeEllipses(found));
   const match = isExact ? undefined : highlight?.exec(content);
   if (!match) return found;
