@@ -10,6 +10,7 @@ import { startKafka } from "../../../dev/servers/kafka";
 import { freePort } from "../../../dev/servers/process";
 import { startRedis } from "../../../dev/servers/redis";
 import type { Servers, SharedServer } from "../../../dev/servers/shared";
+import { getOrCreate } from "../../../src/core/group-by";
 import type { Batch, ClusterName } from "./batches";
 
 const START: { readonly [Name in SharedServer]: (dir: string) => Promise<Servers[Name]> } = {
@@ -39,17 +40,15 @@ export class SharedServers {
 
   /** The second server of a system waits for the first, whose downloads and class archive it uses. */
   private startOnce(cluster: ClusterName, name: SharedServer): Promise<Partial<Servers>> {
-    const known = this.started.get(`${cluster} ${name}`);
-    if (known) return known;
-    const starting = Promise.resolve(this.lastStarts.get(name)).then(() => this.start(cluster, name));
-    this.started.set(`${cluster} ${name}`, starting);
-    this.lastStarts.set(name, starting);
-    return starting;
+    return getOrCreate(this.started, `${cluster} ${name}` as const, () => {
+      const starting = Promise.resolve(this.lastStarts.get(name)).then(() => this.start(cluster, name));
+      this.lastStarts.set(name, starting);
+      return starting;
+    });
   }
 
   private async start(cluster: ClusterName, name: SharedServer): Promise<Partial<Servers>> {
-    const folder = this.folders.get(cluster) ?? mkdtempSync(join(tmpdir(), "cluster-observer-"));
-    this.folders.set(cluster, folder);
+    const folder = getOrCreate(this.folders, cluster, () => mkdtempSync(join(tmpdir(), "cluster-observer-")));
     console.log(`Starting the shared ${name} for ${cluster}`);
     const server = await START[name](join(folder, name));
     const servers = { [name]: server };

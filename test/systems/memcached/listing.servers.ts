@@ -1,9 +1,7 @@
 // @needs own:memcached
 
 import assert from "node:assert/strict";
-import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { pipeline, Transform } from "node:stream";
+import { connect, type Socket } from "node:net";
 import { memcached as memcachedServer, tellMemcached } from "../../../dev/servers/neighbours/memcached";
 import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/neighbour";
 import { root } from "../../../src/core/address";
@@ -12,6 +10,7 @@ import type { Page, Session } from "../../../src/core/contract/system";
 import { isComplete } from "../../../src/core/coverage";
 import { memcached } from "../../../src/systems/memcached/system";
 import { NEVER, openSystem, say, using } from "../../support/session";
+import { SlowProxy } from "../../support/slow-proxy";
 import { eventually } from "../../workbench/eventually";
 
 const ROOT = root("p", "memcached");
@@ -42,19 +41,15 @@ describe("a Memcached with many keys", () => {
 
   it("shows some of them at once, and then all", async () => {
     // The scan continues while the first names are sorted, and could end before them on loopback.
-    let delayMs = 100;
-    const proxy = createServer((client) => {
-      const throttle = new Transform({ transform: (chunk, _, done) => void setTimeout(done, delayMs, null, chunk) });
-      pipeline(client, connect(server.port, "127.0.0.1"), throttle, client, () => {});
-    });
-    await once(proxy.listen(0, "127.0.0.1"), "listening");
-    await using(open({}, undefined, (proxy.address() as AddressInfo).port), async (session) => {
+    const proxy = await new SlowProxy(server.port).start();
+    proxy.rate = 500_000;
+    await using(open({}, undefined, proxy.port), async (session) => {
       const first = await session.children(ROOT, { limit: 10 }, NEVER);
-      delayMs = 0;
+      proxy.rate = Number.POSITIVE_INFINITY;
       assert.match(say(first.coverage.gaps[0]?.why), /^Scanned [\d,]+ of about 200,000 keys$/);
       assert.equal(first.nodes[1]?.label, "app:");
       assertAll(await whole(session, first));
-    }).finally(() => proxy.close());
+    }).finally(() => proxy.stop());
   });
 
   it("pauses at the limit, and begins again where the user goes on", async () => {

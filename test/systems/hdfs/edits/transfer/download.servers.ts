@@ -9,10 +9,10 @@ import { dfsOf } from "../../../../../dev/servers/toolbox/toolbox";
 import type { Session } from "../../../../../src/core/contract/system";
 import { planned, told } from "../../../../support/editor";
 import { NEVER } from "../../../../support/session";
+import { SlowProxy } from "../../../../support/slow-proxy";
 import { Files } from "../../files";
 import { at } from "../../opened";
 import { dataPort, Editor, openedToEdit, withFolder } from "../editing";
-import { SlowProxy } from "../slow-proxy";
 
 const TOP = "download.servers";
 const MB = 1024 * 1024;

@@ -9,11 +9,11 @@ import { servers } from "../../../../../dev/servers/shared";
 import type { Session } from "../../../../../src/core/contract/system";
 import { planned, told } from "../../../../support/editor";
 import { NEVER } from "../../../../support/session";
+import { SlowProxy } from "../../../../support/slow-proxy";
 import { eventually } from "../../../../workbench/eventually";
 import { Files } from "../../files";
 import { at } from "../../opened";
 import { dataPort, Editor, openedToEdit, withFolder } from "../editing";
-import { SlowProxy } from "../slow-proxy";
 
 const TOP = "fetch-file.servers";
 const MB = 1024 * 1024;

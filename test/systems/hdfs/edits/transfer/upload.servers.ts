@@ -10,11 +10,11 @@ import { dfsOf } from "../../../../../dev/servers/toolbox/toolbox";
 import { hasCode } from "../../../../../src/core/failure";
 import { planned, told } from "../../../../support/editor";
 import { NEVER } from "../../../../support/session";
+import { SlowProxy } from "../../../../support/slow-proxy";
 import { eventually } from "../../../../workbench/eventually";
 import { Files } from "../../files";
 import { at } from "../../opened";
 import { dataPort, Editor, withFolder } from "../editing";
-import { SlowProxy } from "../slow-proxy";
 
 const TOP = "upload.servers";
 const MB = 1024 * 1024;

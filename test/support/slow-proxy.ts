@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** Stands in front of a DataNode: slows down what goes through, and cuts the first connections after some bytes. */
+/** Stands in front of a server: slows down what goes through, and cuts the first connections after some bytes. */
 export class SlowProxy {
   /** bytes a second, each way; 0: nothing goes through any more */
   rate = Number.POSITIVE_INFINITY;
