@@ -62,6 +62,7 @@ function fieldSchemas(fields: readonly Field[]): Record<string, Entry> {
 function connectionSchema(system: System): Entry {
   const schemas = fieldSchemas(system.fields);
   schemas.tls ??= TLS_SCHEMA;
+  schemas.allowTrace = { type: "boolean", markdownDescription: "%setting.connection.allowTrace%" };
   const groups = listFieldGroups(Object.keys(schemas));
   const properties = Object.fromEntries(
     Object.entries(nested(schemas)).map(([name, schema]): [string, Entry] =>

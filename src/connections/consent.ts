@@ -39,26 +39,41 @@ export interface Question {
 /**
  * Lists all fields of the connection, since each of them may lead to another server than the one in the question: a
  * host map, another NameNode, a certificate authority. Of a secret it only says that there is one.
+ * @param allowTrace whether the connection sets that field
  */
-export function buildConsentQuestion(connection: Connection, system: System): Question {
+export function buildConsentQuestion(connection: Connection, system: System, allowTrace = false): Question {
   const { profile, values, foreign } = connection;
   const variables = foreign?.variables ?? [];
   return {
     question: text("Connect to {0} at {1}?", system.title, clip(system.endpoint(values), MAX_LINE_LENGTH)),
     detail: [
-      text(
-        "The profile “{0}” comes from the settings of this workspace or machine, which someone else may have written.",
-        clip(profile.name, MAX_LINE_LENGTH),
-      ),
+      describeOrigin(profile.name),
       ...system.fields.flatMap((field) => describeField(field, values[field.name])).map(formatFact),
       ...(variables.length ? [text("It reads these environment variables: {0}.", whole(variables.join(", ")))] : []),
       ...(values.auth === "kerberos" || values.sasl === "gssapi"
         ? [text("It logs in with your Kerberos ticket.")]
         : []),
+      ...(allowTrace ? [TRACE_EFFECT] : []),
       text("You are asked once, and again whenever it changes."),
     ],
   };
 }
+
+/** The question for a connection that was allowed before untrusted settings gave it `allowTrace`. */
+export const buildTraceQuestion = ({ profile, name }: Connection): Question => ({
+  question: text("Always read the values of {0} › {1}?", profile.name, name),
+  detail: [describeOrigin(profile.name), TRACE_EFFECT],
+});
+
+const TRACE_EFFECT = text(
+  "It sets “allowTrace”: values are read without asking, even where that resets idle times, counts as hits or repairs replicas.",
+);
+
+const describeOrigin = (profile: string): Text =>
+  text(
+    "The profile “{0}” comes from the settings of this workspace or machine, which someone else may have written.",
+    clip(profile, MAX_LINE_LENGTH),
+  );
 
 /**
  * Identifies what agents can read in a profile from untrusted settings.

@@ -144,6 +144,7 @@ class ProfileCheck {
       return this.problem("connections", text("is missing: list at least one connection"));
     const owner = { id, name: name.trim(), access: this.granted(entry.access) };
     const kept: Connection[] = [];
+    const allowTrace: string[] = [];
     connections.forEach((raw: unknown, index) => {
       const connection = this.connection(raw, `connections[${index}]`, owner, entry);
       if (!connection) {
@@ -153,9 +154,13 @@ class ProfileCheck {
       }
       const why = text('“{0}” is used twice in this profile; give one of them another "name"', connection.name);
       if (kept.some(({ name }) => name === connection.name)) this.problem(`connections[${index}].name`, why);
-      else kept.push(connection);
+      else {
+        kept.push(connection);
+        if (isRecord(raw) && raw.allowTrace === true) allowTrace.push(connection.name);
+      }
     });
-    return { ...this.readFields(entry, kept), ...owner, origin: this.origin, connections: kept };
+    const profile = { ...this.readFields(entry, kept), ...owner, origin: this.origin, connections: kept };
+    return allowTrace.length ? { ...profile, allowTrace } : profile;
   }
 
   private readFields(entry: Readonly<Record<string, unknown>>, connections: readonly Connection[]): ProfileValues {
@@ -183,13 +188,14 @@ class ProfileCheck {
   ): Connection | undefined {
     const example = '{ "system": "redis", "url": "redis://localhost:6379" }';
     if (!isRecord(raw)) return this.problem(at, text("must be an object like {0}", example));
-    const { system: id, name, ...fields } = raw;
+    const { system: id, name, allowTrace = false, ...fields } = raw;
     const system = this.systems.find((candidate) => candidate.id === id);
     const known = this.systems.map((candidate) => candidate.id).join(", ");
     if (!system) return this.problem(`${at}.system`, text("must be one of {0}", known));
     if (name !== undefined && (typeof name !== "string" || !name.trim()))
       return this.problem(`${at}.name`, text("must be a string"));
     if (name !== undefined && !isVisible(name)) return this.problem(`${at}.name`, invisibleName());
+    if (typeof allowTrace !== "boolean") this.problem(`${at}.allowTrace`, text("must be true or false"));
     const misspelled = [entry, fields].flatMap(Object.keys).find(isMisspelledRoute);
     if (misspelled)
       return this.problem(

@@ -13,6 +13,11 @@ export interface Profile extends ProfileValues {
   readonly name: string;
   readonly origin: SettingsScope;
   readonly connections: readonly Connection[];
+  /**
+   * The names of the connections that have `"allowTrace": true`; absent: none. It is not part of a `Connection`, so that
+   * setting it closes no session and changes no fingerprint.
+   */
+  readonly allowTrace?: readonly string[];
 }
 
 /**

@@ -30,6 +30,8 @@ export interface SessionHost extends RouteHost {
   readonly loadKerberos?: () => unknown;
   /** Called before anything is sent. Throws a failure where the connection may not be opened. */
   assertAllowed(connection: Connection): void;
+  /** Absent: no connection allows traces. */
+  allowsTrace?(connection: Connection): boolean;
 }
 
 /** A connection of the settings, and its session where there is one. */
@@ -239,6 +241,7 @@ export class SessionPool {
       secret: async (field) => remembered(await credentials.secret(field)),
       timeout: () => host.timeout(),
       setting: (setting, fallback) => host.setting(system.id, setting, fallback),
+      allowsTrace: () => host.allowsTrace?.(connection) ?? false,
       log: (line) => this.log(`${name}: ${line}`),
       sent: this.sent(connection),
       ...(decoder ? { decoder: (registry) => decoder(connection.profile.id, registry) } : {}),

@@ -34,7 +34,8 @@ export class ValuesCheck {
     const written = this.resolveAliases(flattened(names, raw));
     for (const key of Object.keys(written)) {
       if (listFieldGroups(names).has(key)) this.report(key, text("must be an object"));
-      else if (key !== "tls" && !names.includes(key)) this.report(key, unknownField(["system", "name", ...names]));
+      else if (key !== "tls" && !names.includes(key))
+        this.report(key, unknownField(["system", "name", ...names, "allowTrace"]));
     }
     for (const field of system.fields) {
       const value = this.read(field, written[field.name]);

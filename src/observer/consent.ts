@@ -1,6 +1,7 @@
 import {
   buildAgentsQuestion,
   buildConsentQuestion,
+  buildTraceQuestion,
   computeAgentsFingerprint,
   computeFingerprint,
   hasConsent,
@@ -15,6 +16,9 @@ import { findSystem } from "../systems/index";
 import type { ConsentHost } from "./host";
 
 const systemFields = ({ system }: Connection): readonly Field[] => findSystem(system)?.fields ?? [];
+
+const fingerprintTrace = (connection: Connection): string =>
+  `trace ${computeFingerprint(connection, systemFields(connection))}`;
 
 const fingerprintAgents = (profile: Profile): string =>
   computeAgentsFingerprint(
@@ -32,8 +36,14 @@ export class Consent {
   readonly onDidAllow = this.listeners.add;
   /** fingerprints whose prompt is open */
   private readonly asking = new Set<string>();
+  /** fingerprints of the `allowTrace` fields that the user was asked about, so that a refusal lasts until a reload */
+  private readonly askedTraces = new Set<string>();
 
-  constructor(private readonly host: ConsentHost | undefined) {}
+  /** @param setsAllowTrace whether the settings give a connection that field */
+  constructor(
+    private readonly host: ConsentHost | undefined,
+    private readonly setsAllowTrace: (connection: Connection) => boolean,
+  ) {}
 
   /** Throws a failure "forbidden" if the connection is not allowed yet, and asks without waiting for the answer. */
   assertAllowed(connection: Connection): void {
@@ -65,6 +75,28 @@ export class Consent {
 
   isAllowed(connection: Connection): boolean {
     return !connection.foreign || hasConsent(this.allowed(), connection, systemFields(connection));
+  }
+
+  /** Whether a connection's `allowTrace` is in effect. In untrusted settings, it needs consent of its own. */
+  allowsTrace(connection: Connection): boolean {
+    return this.setsAllowTrace(connection) && this.hasTraceConsent(connection);
+  }
+
+  /** Asks about an `allowTrace` that was added after the connection was allowed. Does not wait for the answer. */
+  askAboutTrace(connection: Connection): void {
+    if (!this.setsAllowTrace(connection) || this.hasTraceConsent(connection) || !this.isAllowed(connection)) return;
+    const fingerprint = fingerprintTrace(connection);
+    if (this.askedTraces.has(fingerprint)) return;
+    this.askedTraces.add(fingerprint);
+    void this.prompt(fingerprint, buildTraceQuestion(connection), () => this.allowTrace(connection));
+  }
+
+  async allowTrace(connection: Connection): Promise<void> {
+    if (!this.hasTraceConsent(connection)) await this.host?.store([...this.allowed(), fingerprintTrace(connection)]);
+  }
+
+  private hasTraceConsent(connection: Connection): boolean {
+    return !connection.foreign || this.allowed().includes(fingerprintTrace(connection));
   }
 
   /**
@@ -100,7 +132,13 @@ export class Consent {
   private async ask(connection: Connection): Promise<void> {
     const system = findSystem(connection.system);
     const fingerprint = computeFingerprint(connection, systemFields(connection));
-    if (system) await this.prompt(fingerprint, buildConsentQuestion(connection, system), () => this.allow(connection));
+    if (!system) return;
+    // The answer covers only what the question has shown, even if the settings change while it is open.
+    const allowTrace = this.setsAllowTrace(connection);
+    await this.prompt(fingerprint, buildConsentQuestion(connection, system, allowTrace), async () => {
+      if (allowTrace) await this.allowTrace(connection);
+      await this.allow(connection);
+    });
   }
 
   private async prompt(fingerprint: string, question: Question, allow: () => Promise<void>): Promise<void> {

@@ -39,7 +39,9 @@ export class Observer extends Sessions {
     private readonly host: ObserverHost,
     private readonly systems: readonly System[],
   ) {
-    const consent = new Consent(host.consent);
+    const consent = new Consent(host.consent, ({ profile, name }) =>
+      Boolean(this.profiles.byId(profile.id)?.allowTrace?.includes(name)),
+    );
     const sessionHost = createSessionHost(host, consent, (profile, registry) => this.createDecoder(profile, registry));
     super(new SessionPool(host.hasLocalFiles ? [...systems, localFileSystem] : systems, sessionHost));
     this.consent = consent;
@@ -57,8 +59,25 @@ export class Observer extends Sessions {
   }
 
   override searchStep(address: Address, request: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
-    const call = super.searchStep(address, request, signal);
+    const isAllowed = request.allowTrace === undefined && this.allowsTrace(address);
+    const call = super.searchStep(address, isAllowed ? { ...request, allowTrace: true } : request, signal);
     return this.knownNames.record(address, call, (names, { hits }) => names.addAddresses(hits));
+  }
+
+  /** Whether the connection has an `allowTrace` that is in effect, so that nobody needs to be asked. */
+  allowsTrace(address: Address): boolean {
+    const connection = this.connection(address);
+    return connection !== undefined && this.consent.allowsTrace(connection);
+  }
+
+  /**
+   * Whether a program's call may leave a trace: its own option wins over the connection's field. If that field still
+   * lacks consent, the user is asked for the next call.
+   */
+  decideTrace(address: Address, option: boolean | undefined): boolean {
+    const connection = this.connection(address);
+    if (connection && option === undefined) this.consent.askAboutTrace(connection);
+    return option ?? this.allowsTrace(address);
   }
 
   codeNames(connection: Connection): CodeNames | undefined {
@@ -128,6 +147,7 @@ function createSessionHost(host: ObserverHost, consent: Consent, decoder: Sessio
     setting: (system, name, fallback) => host.setting(system, name, fallback),
     log: (line) => host.log(line, "info"),
     assertAllowed: (connection) => consent.assertAllowed(connection),
+    allowsTrace: (connection) => consent.allowsTrace(connection),
     async secret(system, connection, field) {
       // A secret in the settings is the value of `${env:NAME}`, and takes precedence over a stored one.
       const fromEnvironment = connection.values[field];

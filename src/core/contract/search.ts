@@ -120,6 +120,8 @@ export interface SearchStep {
    */
   readonly state: "searching" | "paused" | "atEnd" | "complete";
   readonly why?: Text;
+  /** true: it is paused because continuing leaves a trace */
+  readonly asksAboutTrace?: boolean;
   /** where to continue; absent if nothing is left to read */
   readonly cursor?: string;
   /** the amount that this step has read, from which the speed is computed */

@@ -168,6 +168,8 @@ export interface SessionContext {
   readonly timeout: () => number;
   /** A setting of the system, without the prefix `clusterObserver.<system>.`, read when it is needed. */
   setting<T extends string | number | boolean>(name: string, fallback: T): T;
+  /** Whether the connection's `allowTrace` is in effect, which may change at any time. Absent: it is not. */
+  allowsTrace?(): boolean;
   /** Reports that the connection was lost. The pool opens a new session for the next call. */
   lost(reason: unknown): void;
   /** One line for the log: an operation, never a secret or a value. */

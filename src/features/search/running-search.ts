@@ -31,6 +31,8 @@ export interface SearchSnapshot {
   readonly failure?: Failure;
   /** whether `more` reads on */
   readonly canContinue: boolean;
+  /** see `SearchStep.asksAboutTrace` */
+  readonly asksAboutTrace?: boolean;
   /** whether it follows new records */
   readonly live: boolean;
   /** number of hits that were found by following */
@@ -146,6 +148,7 @@ export class RunningSearch {
       ...(progress ? { progress } : {}),
       ...(why ? { why } : {}),
       ...(failure ? { failure } : {}),
+      ...(state === "paused" && past.asksAboutTrace && { asksAboutTrace: true }),
       canContinue: state === "failed" || state === "enough" || (state === "paused" && past.cursor !== undefined),
       live,
       arrived: this.arrived,

@@ -10,6 +10,7 @@ import type { Change, ChangeKind, MarkedItem, Side } from "../../features/change
 import { compareStates, isExpired } from "../../features/changes/compare";
 import { Copy, MAX_CHANGES, MAX_MARKED_ITEMS } from "../../features/changes/copy";
 import { isKey } from "../../features/changes/rules/evidence";
+import { withTraceField } from "../../systems/kit/search/trace";
 import type { Comparison, LocationMark, Reading } from "./location-mark";
 
 /** Runs one call on the item source of a location. */
@@ -25,7 +26,7 @@ const NARROW = text("Mark a smaller place, or list the places in the profile's �
 const TOO_MANY_ITEMS = gap(joinSentences(text("A mark holds at most {0} items.", count(MAX_MARKED_ITEMS)), NARROW));
 export const TOO_MANY_CHANGES = gap(joinSentences(text("At most {0} changes are listed.", count(MAX_CHANGES)), NARROW));
 const NAMES_ONLY = text("Only names, expiry and sizes are compared.");
-const SET_ALLOW_TRACE = text("Set “{0}” to compare values.", "allowTrace");
+const SET_ALLOW_TRACE = withTraceField(text("Set “{0}” to compare values.", "allowTrace"));
 
 /** The outcome of one scan, apart from its items. */
 interface Scan {

@@ -115,6 +115,7 @@ const REWORDINGS: readonly Rewording[] = [
 
 /** Applied after the others: a connection string has no fields. */
 const WITHOUT_PROFILE: readonly Rewording[] = [
+  [" To allow it for good, set the connection's field “allowTrace” to true.", ""],
   [/ in the field “(url|brokers|servers)”/g, " in the connection string"],
   [new RegExp(`([Ss])et ${PASSWORD.replace(/[${}]/g, "\\$&")}`, "g"), "$1et the variable CLUSTER_OBSERVER_PASSWORD"],
   ["also set the field “user”", "also put the user in the connection string"],

@@ -50,12 +50,12 @@ function dropOldest<T>(kept: Map<string, T>, maxCount: number, maxSize: number, 
 
 export async function mark(
   { observer, address, signal, screen }: Call,
-  { allowTrace = false }: { readonly allowTrace?: boolean },
+  { allowTrace }: { readonly allowTrace?: boolean },
 ): Promise<ApiMark> {
   const taken = await takeMark(
     observer,
     listMarkedLocations(observer, address),
-    { allowTrace: () => allowTrace },
+    { allowTrace: (location) => observer.decideTrace(location, allowTrace) },
     signal,
   );
   markedAddresses.set(taken, address);

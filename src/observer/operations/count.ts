@@ -17,7 +17,7 @@ type CountInput = v.InferOutput<v.ObjectSchema<typeof COUNT_INPUT, undefined>>;
 /** Counts the items at an address, or at the default locations of a profile, by the values of their fields. */
 export async function count(
   { observer, address, signal, frontEnd, mask, screen }: Call,
-  { by, measure, minCount, limit, from, to, allowTrace = false, ...conditions }: CountInput,
+  { by, measure, minCount, limit, from, to, allowTrace, ...conditions }: CountInput,
 ): Promise<ApiCount> {
   const counter = new Counter({ by, measure }, conditions);
   // Without `by`, there is one group even if nothing matches.
@@ -32,7 +32,7 @@ export async function count(
       observer,
       location,
       counter,
-      { from, to, allowTrace, onProgress, screen },
+      { from, to, allowTrace: observer.decideTrace(location, allowTrace), onProgress, screen },
       signal,
       mask,
     ).catch((error: unknown): CountedLocation => {

@@ -82,15 +82,7 @@ type SearchInput = v.InferOutput<v.ObjectSchema<typeof SEARCH_INPUT, undefined>>
 /** Searches an address, or the default locations of a profile one after the other. */
 export async function search<Link>(
   { observer, address, signal, frontEnd, mask, screen }: Call<Link>,
-  {
-    limit,
-    cursor,
-    from,
-    to,
-    order,
-    allowTrace = frontEnd.cursorAllowsTrace ? undefined : false,
-    ...query
-  }: SearchInput,
+  { limit, cursor, from, to, order, allowTrace: traceOption, ...query }: SearchInput,
 ): Promise<ApiSearch<Link>> {
   // Names and times belong to files, and not to their rows.
   if (!mask && isLocalAddress(address) && query.key === undefined && !from && !to) {
@@ -99,12 +91,18 @@ export async function search<Link>(
     if (rows) return rows;
   }
   const locations = listLocations(observer, address);
-  const request = { filter: compileFilter(query), from, to, order, allowTrace, screen };
+  const request = { filter: compileFilter(query), from, to, order, screen };
   const steps = locations.map((location): LocationStep => {
     const masked = mask && new MaskedSearch((at) => maskAt(observer, mask, at), location, query);
     const filter = masked?.wrap(request.filter) ?? request.filter;
+    const allowTrace =
+      observer.decideTrace(location, traceOption) || (frontEnd.cursorAllowsTrace ? traceOption : false);
     return async (left, after) => {
-      const step = await observer.searchStep(location, { ...request, filter, limit: left, cursor: after }, signal);
+      const step = await observer.searchStep(
+        location,
+        { ...request, filter, allowTrace, limit: left, cursor: after },
+        signal,
+      );
       frontEnd.onProgress?.(render(step.progress, english()));
       return step;
     };

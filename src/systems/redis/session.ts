@@ -74,7 +74,10 @@ export async function openSession(connection: Connection, context: SessionContex
       const key = parseEntry(address) && toParentAddress(address);
       return key ? [...tree.ancestors(key), key] : tree.ancestors(address);
     },
-    describe: (...request) => tree.describe(...request),
+    async describe(address, signal) {
+      if (tree.mayTouch) await beforeOpening(address, signal);
+      return tree.describe(address, signal);
+    },
     suggest: (...request) => tree.suggest(...request),
     check: (signal) => tree.check(signal),
     async read(address, range, signal) {

@@ -67,8 +67,11 @@ export interface PanelSubscription<S> extends Subscription<S> {
   search?(query: Query, isRestored: boolean): void;
   /** Gets the user's choices at the beginning and after each change, if they decide what is read. */
   choose?(choices: Choices): void;
-  /** Continues in a place where enough was found, or where something was left out. */
-  more?(location: string): void;
+  /**
+   * Continues in a place where enough was found, or where something was left out.
+   * @param isAlways true: also allows the traces of its connection for good
+   */
+  more?(location: string, isAlways?: boolean): void;
 }
 
 export interface FrameParts extends Omit<Frame, "title" | "intervals" | "words" | "locale"> {

@@ -126,7 +126,7 @@ export class PanelController<S> {
         this.isReopened = false;
         break;
       case "more":
-        this.subscription?.more?.(message.location);
+        this.subscription?.more?.(message.location, message.isAlways);
         break;
       case "places":
         this.chooseLocations();

@@ -350,6 +350,8 @@ export interface SearchedLocation {
   /** why it has stopped, and what continuing would do */
   readonly why?: string;
   readonly canContinue: boolean;
+  /** true: continuing leaves a trace, which the user can allow for good */
+  readonly asksAboutTrace?: boolean;
 }
 
 /** The parts of a panel that rarely change. */
@@ -484,7 +486,7 @@ export type FromPanel =
    */
   | { readonly type: "search"; readonly query: Query; readonly isRestored: boolean }
   /** the search of a place has found enough or was paused, and goes on */
-  | { readonly type: "more"; readonly location: string }
+  | { readonly type: "more"; readonly location: string; readonly isAlways?: boolean }
   /** asks which places to search */
   | { readonly type: "places" }
   | { readonly type: "action"; readonly action: string; readonly row: string }

@@ -59,6 +59,7 @@ export const WORDS = {
   search: translate("Search"),
   stop: translate("Stop"),
   searchOn: translate("Continue"),
+  alwaysAllowTrace: translate("Always for This Connection"),
   loadMore: translate("Load More"),
   searchedAll: translate("Searched {0} locations"),
   searchedSome: translate("Fully searched {0} of {1} locations"),

@@ -20,6 +20,7 @@ import { matchName, NO_CONTENT, namedItem } from "./items";
 import { namesWithout, valuesWithout } from "./prefilter";
 import type { Reading, SearchedSession } from "./reading";
 import { type Pass, Skipped } from "./skipped";
+import { withTraceField } from "./trace";
 
 /** milliseconds per step; less if something was found, so that it is shown soon */
 const STEP = 1_000;
@@ -123,6 +124,8 @@ export class Walk {
   private screen: SearchScreen | undefined;
   /** the contents, if they were not read because that leaves a trace */
   private refusedTrace: Gap | undefined;
+  /** true if the pause before the contents is about their trace */
+  private asksAboutTrace = false;
   private readonly skipped = new Skipped();
   /** resolves when the last step has ended, so that steps never overlap, even after a cancellation */
   private idle: Promise<unknown> = Promise.resolve();
@@ -181,6 +184,7 @@ export class Walk {
       searched: this.searched(),
       progress: this.progress(),
       ...searchStatus(coverageOf(covered, rest, this.refusedTrace, ...this.skipped.gaps), undefined),
+      ...(why && this.asksAboutTrace && { asksAboutTrace: true }),
       read: { records: this.names + this.readable.read - before, bytes: this.readable.readBytes - bytesBefore },
       isOver,
     };
@@ -364,8 +368,11 @@ export class Walk {
     const trace = this.isNamesOnly ? undefined : this.options.trace?.(files, this.sink !== undefined);
     if (trace && allowTrace === false) {
       this.refusedTrace = this.sink
-        ? gap(joinSentences(trace, text("Set “{0}” to count them.", "allowTrace")), { count: files, unit: "keys" })
-        : gap(joinSentences(trace, text("Set “{0}” to search them.", "allowTrace")));
+        ? gap(joinSentences(trace, withTraceField(text("Set “{0}” to count them.", "allowTrace"))), {
+            count: files,
+            unit: "keys",
+          })
+        : gap(joinSentences(trace, withTraceField(text("Set “{0}” to search them.", "allowTrace"))));
       this.isOver = true;
       return undefined;
     }
@@ -378,6 +385,7 @@ export class Walk {
           : text("Contents to read: {0}", count(files))));
     if (why && !this.hasAsked) {
       this.hasAsked = true;
+      this.asksAboutTrace = why === trace;
       return why;
     }
     this.reads = "contents";

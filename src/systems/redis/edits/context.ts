@@ -12,6 +12,8 @@ import { type KeyTarget, parseTarget } from "../tree/target";
 
 export interface RedisEditContext extends KeyEditContext {
   readonly opened: Opened;
+  /** see `RedisTree.mayTouch` */
+  readonly mayTouch: boolean;
   /** the key names that the tree knows; without any, it scans for a moment */
   readNames(db: number): Promise<KnownNames>;
 }

@@ -81,8 +81,7 @@ export async function compareNewKey(
   };
   const types = (await askEach(["TYPE"])).map(textIn).filter((name) => name !== "none");
   const usual = types.length >= MIN_NEIGHBORS && new Set(types).size === 1 ? types[0] : undefined;
-  // Without CLIENT NO-TOUCH, reading a value would reset its idle time.
-  const readsValues = opened.noTouch && types.every((name) => name === type);
+  const readsValues = context.mayTouch && types.every((name) => name === type);
   const [first] = keys;
   return {
     sideEffects: [

@@ -46,7 +46,8 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
     kinds: KINDS,
     async withContext({ step }, signal, run) {
       const readNames = (db: number) => tree.knownNames(db, {}, signal);
-      const runWith = (opened: Opened) => run({ opened, delimiter: tree.delimiter(), readNames, signal });
+      const runWith = (opened: Opened) =>
+        run({ opened, mayTouch: tree.mayTouch, delimiter: tree.delimiter(), readNames, signal });
       const permits = () => (access === "edit" ? allowEdits() : allowLooking);
       try {
         if (step === "plan") return await runWith(opened);

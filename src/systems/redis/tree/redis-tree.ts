@@ -116,7 +116,14 @@ export class RedisTree {
       case "key":
         if (target.key.length === LONG_NAME) return [{ label: text("Name"), value: longNamesText() }];
         return this.reads.key("tooltip", async (route) => {
-          const facts = await describeKey(this.opened, route, this.summaries, target, this.knownGroups, signal);
+          const facts = await describeKey(
+            { ...this.opened, mayTouch: this.mayTouch },
+            route,
+            this.summaries,
+            target,
+            this.knownGroups,
+            signal,
+          );
           return labelFacts(facts, route.origin);
         });
     }
@@ -151,6 +158,11 @@ export class RedisTree {
   /** Discards the cached names of one database or of all. */
   forget(db?: number): void {
     this.keyspaces.forget(db);
+  }
+
+  /** Whether values and lengths may be read unasked: that leaves no trace, or the connection allows it. */
+  get mayTouch(): boolean {
+    return this.opened.noTouch || Boolean(this.context.allowsTrace?.());
   }
 
   delimiter(): Buffer {
@@ -236,9 +248,9 @@ const LENGTHS: Readonly<Record<string, Text>> = {
 
 const NO_LENGTH = text("the length is not read, because that counts as an access without CLIENT NO-TOUCH");
 
-/** The tooltip of a key. None of its requests counts as a use of the key. */
+/** The tooltip of a key. Without `allowTrace`, none of its requests counts as a use of the key. */
 async function describeKey(
-  opened: Opened,
+  { mayTouch, ...opened }: Opened & Pick<RedisTree, "mayTouch">,
   route: Route,
   summaries: KeySummaries,
   target: Pick<KeyTarget, "db" | "key">,
@@ -254,13 +266,15 @@ async function describeKey(
   const { idle, frequency } = (isReplica ? undefined : summary) ?? {};
   if (type === "none") throw keyNotFound(key);
   const length =
-    type === undefined ? undefined : await lengthFact({ ...opened, deployment: route }, target, type, signal);
-  const countsExpiring = type === "hash" && opened.noTouch && knowsFieldTtls(opened.identity);
+    type === undefined || !mayTouch
+      ? undefined
+      : await lengthFact({ ...opened, deployment: route }, target, type, signal);
+  const countsExpiring = type === "hash" && mayTouch && knowsFieldTtls(opened.identity);
   const expiring = countsExpiring ? await readExpiringFacts(new KeyReader(route, db, key, signal)) : [];
-  const unreadLength = type === undefined || opened.noTouch ? undefined : LENGTHS[type];
+  const unreadLength = type === undefined || mayTouch ? undefined : LENGTHS[type];
   const stream = streamKey(db, key);
   // XINFO resets the idle time, which changes nothing while that is 0.
-  const mayRead = opened.noTouch || idle === 0;
+  const mayRead = mayTouch || idle === 0;
   const groups =
     type === "stream" && (await groupsFact(opened.deployment, stream, mayRead, knownGroups(stream), signal));
   return [
@@ -298,15 +312,13 @@ async function describeKey(
 }
 
 async function lengthFact(
-  { deployment, noTouch }: Routed,
+  { deployment }: Routed,
   { db, key }: Pick<KeyTarget, "db" | "key">,
   type: string,
   signal: AbortSignal,
 ): Promise<Fact | undefined> {
   const [label, command] = [LENGTHS[type], TYPES[type]?.length];
   if (!label || !command) return undefined;
-  // Without CLIENT NO-TOUCH, asking for the length counts as an access to the key, and a tooltip must not do that.
-  if (!noTouch) return undefined;
   const [outcome] = await deployment.batch(db, [{ key, command: [command, key] }], signal);
   if (isFailure(outcome)) return fact(label, refusalText(command, outcome));
   return fact(label, type === "string" ? size(bigIn(outcome)) : count(bigIn(outcome)));

@@ -58,7 +58,8 @@ export async function measureKeys(
     };
     found.push({ key, entry });
   }
-  // Without CLIENT NO-TOUCH, asking for the length counts as an access to the key.
+  // Without CLIENT NO-TOUCH, asking for the length counts as an access to the key. Even `allowTrace` does not
+  // permit that here, since it would reset all the idle times that the analysis reports.
   const requests = (noTouch ? found : []).flatMap((row) => {
     const name = TYPES[row.entry.type ?? ""]?.length;
     return name ? [{ row, name, key: row.key, command: [name, row.key] as const }] : [];

@@ -8,6 +8,8 @@ import type { MarkOptions } from "../../../observer/changes/mark";
 import { findSystem } from "../../../systems/index";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
+import { report } from "../../notifications";
+import { saveAllowTrace } from "../../profiles/save-allow-trace";
 import type { FeatureHost } from "../context";
 
 /** Asks once for each connection whether a mark may read values although that leaves a trace. */
@@ -52,29 +54,40 @@ export class TraceQuestions {
   /** Resolves with undefined if the question is dismissed, which is not remembered. */
   private ask(location: Address, trace: Text, isModal: boolean): Promise<boolean | undefined> {
     const key = this.toKey(location);
+    const { observer, log } = this.host.services;
     // A notification may stay unanswered for good, so a dialog does not wait for it.
     const id = `${isModal} ${key}`;
     return getOrCreate(this.open, id, async () => {
       const chosen = await this.show(location, trace, isModal);
-      if (chosen !== undefined) await this.store({ ...this.answers, [key]: chosen });
+      // A notification can stay open until the name belongs to another server.
+      if (chosen === "always" && key === this.toKey(location))
+        await saveAllowTrace(observer, location).catch((error) => void report(error, log));
+      if (typeof chosen === "boolean") await this.store({ ...this.answers, [key]: chosen });
       this.open.delete(id);
-      return chosen;
+      return chosen === "always" || chosen;
     });
   }
 
-  private async show(location: Address, trace: Text, isModal: boolean): Promise<boolean | undefined> {
+  private async show(location: Address, trace: Text, isModal: boolean): Promise<boolean | "always" | undefined> {
     const profile = this.host.services.profiles.byId(location.profile)?.name ?? location.profile;
     const question = localize(text("May marks read the values of {0} › {1}?", profile, location.connection));
     const detail = localize(text("{0} Without values, only names, expiry and sizes are compared.", trace));
-    const buttons = [l10n.t("Read Values"), l10n.t("Names Only")];
+    const always = l10n.t("Always for This Connection");
+    const buttons = [l10n.t("Read Values"), always, l10n.t("Names Only")];
     const chosen = await (isModal
       ? window.showWarningMessage(escapeMarkup(question), { modal: true, detail: escapeMarkup(detail) }, ...buttons)
       : window.showWarningMessage(escapeMarkup(`${question} ${detail}`), ...buttons));
+    if (chosen === always) return "always";
     return chosen === undefined ? undefined : chosen === buttons[0];
   }
 
   private findAnswer(location: Address): boolean | undefined {
-    return this.host.services.profiles.byId(location.profile)?.marksReadValues || this.answers[this.toKey(location)];
+    const { observer, profiles } = this.host.services;
+    return (
+      observer.allowsTrace(location) ||
+      profiles.byId(location.profile)?.marksReadValues ||
+      this.answers[this.toKey(location)]
+    );
   }
 
   private toKey(location: Address): string {

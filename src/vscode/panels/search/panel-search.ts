@@ -46,6 +46,8 @@ interface SearchLocation {
 interface PanelSearchOptions extends SubscribeOptions<LocationsSnapshot> {
   /** Reports the first new match of a hidden panel, or the failure that ended its search. */
   notify?(failure?: Failure): void;
+  /** Sets `allowTrace` in the connection of a location. */
+  saveAllowTrace?(location: Address): void;
 }
 
 /** The search of one panel, in one place or several. Each query replaces the one before. */
@@ -151,10 +153,14 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
     return this.counted?.locations === this.locations ? this.counted.count : undefined;
   }
 
-  more(location: string): void {
+  more(location: string, isAlways = false): void {
     const found = this.locations.find(({ address }) => formatAddress(address) === location);
     if (found?.search.snapshot.state === "paused") this.continued.add(connectionKey(found.address));
-    found?.search.more();
+    if (isAlways && found?.search.snapshot.asksAboutTrace) {
+      this.options.saveAllowTrace?.(found.address);
+      for (const { address, search } of this.locations)
+        if (search.snapshot.asksAboutTrace && connectionKey(address) === connectionKey(found.address)) search.more();
+    } else found?.search.more();
     this.changed();
   }
 

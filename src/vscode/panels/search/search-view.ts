@@ -89,6 +89,7 @@ export async function searchView(
         ...(all > 0n ? { progress: Number(read) / Number(all) } : {}),
         ...(reason ? { why: write.say(reason) } : {}),
         canContinue,
+        ...(location.asksAboutTrace && { asksAboutTrace: true }),
       };
     }),
     ...(isSearching && seconds > 0

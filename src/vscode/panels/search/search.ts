@@ -18,6 +18,7 @@ import { toUri } from "../../documents/uris";
 import { getSearchTextAtCursor } from "../../links/selection";
 import { localize } from "../../localize";
 import { copy, inform } from "../../notifications";
+import { saveAllowTrace } from "../../profiles/save-allow-trace";
 import { SECTION, settings } from "../../settings";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
@@ -134,6 +135,7 @@ function searchPanel(
       new PanelSearch(services.observer, address, settings.hidden, {
         ...options,
         notify: (failure) => notify(address, failure),
+        saveAllowTrace: (location) => void saveAllowTrace(services.observer, location).catch(context.report),
       }),
     table: (snapshot, view) => searchTable(snapshot, view, formatPath),
     details: (snapshot, id, { reader }) => {

@@ -123,6 +123,16 @@ function LocationProgress({ model, location, isNamed }: LocationProps) {
           {label}
         </button>
       ) : null}
+      {location.asksAboutTrace ? (
+        <button
+          type="button"
+          class="button secondary"
+          aria-label={isNamed ? `${words.alwaysAllowTrace}: ${location.label}` : undefined}
+          onClick={() => model.post({ type: "more", location: id, isAlways: true })}
+        >
+          {words.alwaysAllowTrace}
+        </button>
+      ) : null}
     </>
   );
 }
