@@ -80,7 +80,9 @@ const describeOrigin = (profile: string): Text =>
  * @param connections the fingerprints of its connections
  */
 export function computeAgentsFingerprint({ id, agents }: Profile, connections: readonly string[]): string {
-  const serialized = JSON.stringify(["agents", id, [...(agents?.mask ?? [])].sort(), [...connections].sort()]);
+  // Without exceptions, the fingerprint is the one that earlier releases stored.
+  const lists = [agents?.mask ?? [], connections, ...(agents?.except?.length ? [agents.except] : [])];
+  const serialized = JSON.stringify(["agents", id, ...lists.map((list) => [...list].sort())]);
   return createHash("sha256").update(serialized).digest("base64url");
 }
 
@@ -99,7 +101,10 @@ export function buildAgentsQuestion({ name, origin, production, connections, age
       mask
         ? text("Masked: fields named like passwords, secrets and tokens, and {0}.", whole(mask))
         : text("Masked: fields named like passwords, secrets and tokens."),
-      text("Names of keys and free text are not masked."),
+      ...(agents?.except?.length ? [text("Exempt from masking: {0}.", whole(agents.except.join(", ")))] : []),
+      text(
+        "Masking goes by field names, so it cannot hide a value in free text, in a key's name, in a job's positional arguments or in an unknown encoding.",
+      ),
       ...(origin === "user"
         ? []
         : [text("This profile is in the settings of this workspace or machine, which others may share and change.")]),

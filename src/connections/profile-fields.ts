@@ -48,6 +48,8 @@ export const decodeSchema = <Description>(markdownDescription: Description) => (
 export interface AgentAccess {
   /** the names and paths of the fields that are masked beside secrets */
   readonly mask: readonly string[];
+  /** Names that mask nothing, such as that of a queue `password-reset`. */
+  readonly except?: readonly string[];
 }
 
 /** An unknown member is invalid, since a misspelled `mask` would expose its fields. So is a list in one string. */
@@ -55,7 +57,7 @@ const isAgentAccess = (raw: unknown): raw is Partial<AgentAccess> =>
   isRecord(raw) &&
   Object.entries(raw).every(
     ([member, names]) =>
-      member === "mask" &&
+      (member === "mask" || member === "except") &&
       Array.isArray(names) &&
       names.every((name) => typeof name === "string" && /[\p{L}\p{N}*]/u.test(name) && !name.includes(",")),
   );
@@ -84,17 +86,20 @@ export const PROFILE_FIELDS = {
       type: ["boolean", "object"],
       default: false,
       markdownDescription: text(
-        "Lets coding agents read this profile. Passwords, secrets and tokens are masked, and so are the fields that `mask` lists by name or path.",
+        "Lets coding agents read this profile. Passwords, secrets and tokens are masked, and so are the fields that `mask` lists by name or path. `except` lists harmless names, such as that of a queue `password-reset`.",
       ),
       additionalProperties: false,
-      properties: { mask: { type: "array", items: { type: "string" } } },
+      properties: {
+        mask: { type: "array", items: { type: "string" } },
+        except: { type: "array", items: { type: "string" } },
+      },
     },
     fallback: undefined,
     check: (raw) =>
       typeof raw === "boolean" || isAgentAccess(raw)
         ? undefined
         : text("must be true, false or an object like {0}; until then, agents are refused", '{ "mask": ["card"] }'),
-    read: (raw) => (raw === false ? undefined : { mask: (isAgentAccess(raw) && raw.mask) || [] }),
+    read: (raw) => (raw === false ? undefined : { mask: [], ...(isAgentAccess(raw) && raw) }),
   }),
   color: field<Color | undefined>({
     schema: { type: "string", enum: COLORS, description: text("Helps to tell environments apart in every view") },
