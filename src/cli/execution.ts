@@ -3,6 +3,7 @@ import { parseAddress } from "../core/address";
 import { throwIfAborted } from "../core/deadline";
 import { Failure } from "../core/failure";
 import { verbatim } from "../core/text";
+import { HoldsFolder } from "../observer/monitors/holds-folder";
 import { collectHistory } from "../observer/monitors/sample";
 import { exactJson } from "../observer/operations/exact-json";
 import type { OperationName, Results } from "../observer/operations/operations";
@@ -53,7 +54,10 @@ export class Execution {
         return this.checkLag();
       case "locks": {
         const result = await this.sample("locks");
-        return this.judge(this.print("locks", result, result.locks), checkLocks(result));
+        this.print("locks", result, result.locks);
+        const problem = result.locks.some(({ ttlMs }) => ttlMs) && new HoldsFolder(this.io.environment).findProblem();
+        if (problem) printWarning("warning", problem, this.terminal);
+        return this.judge(result, checkLocks(result));
       }
       case "health": {
         const result = await this.call("health");

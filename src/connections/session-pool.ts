@@ -21,7 +21,7 @@ export type ConnectionState =
   | { readonly state: "failed"; readonly failure: Failure };
 
 /** What the pool needs from its surroundings: settings, secrets and a log. */
-export interface SessionHost extends RouteHost {
+export interface SessionHost extends RouteHost, Pick<SessionContext, "rememberLock"> {
   setting<T extends string | number | boolean>(system: string, name: string, fallback: T): T;
   secret(system: System, connection: Connection, field: string): Promise<string | undefined>;
   log(line: string): void;
@@ -241,6 +241,7 @@ export class SessionPool {
       secret: async (field) => remembered(await credentials.secret(field)),
       timeout: () => host.timeout(),
       setting: (setting, fallback) => host.setting(system.id, setting, fallback),
+      rememberLock: host.rememberLock,
       allowsTrace: () => host.allowsTrace?.(connection) ?? false,
       log: (line) => this.log(`${name}: ${line}`),
       sent: this.sent(connection),

@@ -22,8 +22,10 @@ export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "
   readonly schemaFiles?: SchemaFiles;
   /** Absent: connections from untrusted settings are never opened. */
   readonly consent?: ConsentHost;
-  /** Absent: how long a lock has been held is known only for as long as the observer lives. */
+  /** The editor's own storage for the starts of lock holds. */
   readonly lockHolds?: HoldStore;
+  /** true: those starts are shared with the user's other processes; see `monitors/holds-folder.ts` */
+  readonly sharesLockHolds?: boolean;
   /** true: the files of this machine have addresses. Only the command line sets it, whose user can read them anyway. */
   readonly hasLocalFiles?: boolean;
 }

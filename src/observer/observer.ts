@@ -42,7 +42,10 @@ export class Observer extends Sessions {
     const consent = new Consent(host.consent, ({ profile, name }) =>
       Boolean(this.profiles.byId(profile.id)?.allowTrace?.includes(name)),
     );
-    const sessionHost = createSessionHost(host, consent, (profile, registry) => this.createDecoder(profile, registry));
+    const sessionHost: SessionHost = {
+      ...createSessionHost(host, consent, (profile, registry) => this.createDecoder(profile, registry)),
+      rememberLock: (lock) => void this.monitors().then(({ locks }) => locks.memories.addOpened(lock)),
+    };
     super(new SessionPool(host.hasLocalFiles ? [...systems, localFileSystem] : systems, sessionHost));
     this.consent = consent;
     this.sessionHost = sessionHost;

@@ -48,6 +48,7 @@ export function createPlainObserver(options: PlainHostOptions): Observer {
     sources: (setting) => [{ origin: "user", value: readSource(setting) }],
     environment,
     hasLocalFiles,
+    sharesLockHolds: true,
     timeout: () => timeoutMs,
     setting<T>(system: string, name: string, fallback: T): T {
       const value = settings[`clusterObserver.${system}.${name}`];

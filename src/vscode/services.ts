@@ -61,6 +61,7 @@ export function createServices(context: ExtensionContext): Services {
       store: (fingerprints) => context.workspaceState.update(CONSENT_KEY, fingerprints),
       ask: ({ question, detail }) => confirm(localize(question), detail.map(localize).join("\n"), l10n.t("Allow")),
     },
+    sharesLockHolds: true,
     lockHolds: {
       load: () => context.globalState.get(LOCK_HOLDS_KEY),
       store: (holds) => context.globalState.update(LOCK_HOLDS_KEY, holds),

@@ -1,8 +1,16 @@
 // Lets `npx mocha FILE` find the programs that `npm test` has fetched.
+import { rmSync } from "node:fs";
 import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { activateFetched } from "../../scripts/setup/provide.mjs";
 
 activateFetched();
+
+// The hold times of test locks stay out of the user's home.
+const locksFolder = join(tmpdir(), `cluster-observer-locks-${process.pid}`);
+process.env.CLUSTER_OBSERVER_LOCKS_FOLDER = locksFolder;
+process.once("exit", () => rmSync(locksFolder, { recursive: true, force: true }));
 
 // Tests load the CommonJS build, which has its own settings.
 createRequire(import.meta.url)("fast-check").configureGlobal({

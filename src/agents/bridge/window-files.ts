@@ -1,7 +1,7 @@
 // The files by which windows announce themselves: one for each window that listens.
 import { lstat, readdir, readFile } from "node:fs/promises";
-import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
+import { findAccountHome } from "../../connections/expand-home";
 import type { Environment } from "../../connections/profile";
 import { type StoredWindow, WINDOWS_FOLDER } from "../../connections/stored";
 import { isRecord } from "../../core/is-record";
@@ -16,17 +16,7 @@ export const WINDOW_VARIABLE = "CLUSTER_OBSERVER_WINDOW";
 const MAX_FILE_BYTES = 1024 * 1024;
 
 export const findWindowsFolder = (environment: Environment): string =>
-  environment[FOLDER_VARIABLE] || join(findHome(), ...WINDOWS_FOLDER);
-
-/** The home of the account, not `HOME`: some clients start the server with almost no environment variables. */
-function findHome(): string {
-  try {
-    return userInfo().homedir || homedir();
-  } catch {
-    // A container's user may have no account.
-    return homedir();
-  }
-}
+  environment[FOLDER_VARIABLE] || join(findAccountHome(), ...WINDOWS_FOLDER);
 
 /**
  * Whether a path belongs to this user, is closed to all others, and is no link. Windows has no modes: there, the

@@ -292,3 +292,11 @@ export interface DiscoveryCoverage extends Coverage {
   /** "Scanned 12,000 of about 1,000,000 keys." */
   readonly text: Text;
 }
+
+/** An expiring key that may be a lock, and whose idle time a read is about to reset. */
+export interface OpenedLock extends Required<LockName> {
+  /** its last use, in milliseconds since 1970 */
+  readonly since: number;
+  /** its expiry, in milliseconds since 1970 */
+  readonly end: number;
+}

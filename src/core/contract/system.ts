@@ -11,7 +11,7 @@ import type { Edit, EditSource } from "./edit";
 import type { EntrySource } from "./entries";
 import type { HealthSource } from "./health";
 import type { LagSource, LagTarget } from "./lag";
-import type { LockSource, LockTarget } from "./locks";
+import type { LockSource, LockTarget, OpenedLock } from "./locks";
 import type { CodeNames } from "./names";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
@@ -170,6 +170,8 @@ export interface SessionContext {
   setting<T extends string | number | boolean>(name: string, fallback: T): T;
   /** Whether the connection's `allowTrace` is in effect, which may change at any time. Absent: it is not. */
   allowsTrace?(): boolean;
+  /** Keeps the hold time of a lock for other sessions and processes. */
+  readonly rememberLock?: (lock: OpenedLock) => void;
   /** Reports that the connection was lost. The pool opens a new session for the next call. */
   lost(reason: unknown): void;
   /** One line for the log: an operation, never a secret or a value. */

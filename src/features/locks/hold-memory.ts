@@ -14,7 +14,7 @@ export interface RememberedHold extends ExpiringHold {
 
 /**
  * Keeps the start of holds beyond the life of a monitor. Reading a lock resets its idle time, so a forgotten lock would
- * otherwise look new after a reload, in a second window and through a second profile.
+ * otherwise look new in the next check, after a reload, in a second window and through a second profile.
  */
 export interface HoldMemory {
   /** Since when the hold is known to be unchanged, in milliseconds since 1970. */

@@ -46,7 +46,7 @@ export function explainStart({ by }: HoldStart, heldFor: number): Text {
         "The hold time counts from the creation of a znode in its queue, after which none has left the queue.",
       );
     case "remembered":
-      return text("The hold time was measured in an earlier window. The lock has the same holder and expiry now.");
+      return text("The hold time was measured in an earlier window or run. The lock's expiry has not changed since.");
     case "seen":
       return text("This holder was first seen {0} ago. When it acquired the lock is not known.", duration(heldFor));
   }

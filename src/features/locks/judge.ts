@@ -46,8 +46,6 @@ interface Taken {
 
 /** How often a sample is repeated for locks whose convention has changed. A queue can change its kind in between. */
 const MAX_REREADS = 3;
-/** Milliseconds that a hold must have lasted before its start is stored, so that busy locks cause no writes. */
-const MIN_REMEMBERED_MS = 15_000;
 
 /** Turns samples into snapshots, and remembers what is needed to compare them. */
 export class LockJudge {
@@ -198,9 +196,9 @@ function sorted(locks: readonly LockStatus[]): readonly LockStatus[] {
   return ranked.map(({ lock }) => lock);
 }
 
-/** The hold, if it expires, has lasted a while, and was never renewed. */
-function findLastingHold({ at, hold }: LockHistory): Omit<RememberedHold, "key"> | undefined {
-  if (!hold || hold.renewals > 0 || at - hold.observedSince < MIN_REMEMBERED_MS) return undefined;
+/** The hold, if it expires and was never renewed. */
+function findLastingHold({ hold }: LockHistory): Omit<RememberedHold, "key"> | undefined {
+  if (!hold || hold.renewals > 0) return undefined;
   const [end] = hold.ends.values();
   return end === undefined ? undefined : { token: hold.token, end, since: hold.observedSince };
 }

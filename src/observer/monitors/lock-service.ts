@@ -9,7 +9,7 @@ import type { LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { formatLockId } from "../../features/locks/tracker";
 import type { ObserverHost } from "../host";
 import { FeatureService } from "./feature-service";
-import { StoredHolds } from "./stored-holds";
+import { HoldMemories, type HoldsHost } from "./hold-memories";
 
 export const locksById = indexBy(
   ({ locks }: LockSnapshot) => locks,
@@ -21,10 +21,12 @@ export const lockKey = (connection: Address, id: string): string => `${connectio
 
 /** The locks of each connection. */
 export class LockService extends FeatureService<"locks", LockSnapshot, LockMonitor> {
+  readonly memories: HoldMemories;
+
   constructor(
     pool: SessionPool,
     report: (error: unknown) => void,
-    host: Partial<Pick<ObserverHost, "setting" | "lockHolds">> = {},
+    host: HoldsHost & Partial<Pick<ObserverHost, "setting">> = {},
   ) {
     const { fallback, min, max } = WARN_AFTER;
     const limits = {
@@ -32,16 +34,20 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
         return Math.min(max, Math.max(min, host.setting?.("locks", "warnAfter", fallback) ?? fallback)) * 1_000;
       },
     };
+    const memories = new HoldMemories(host, report);
     super({
       feature: "locks",
       pool,
-      monitor(parts) {
-        const memory = host.lockHolds && new StoredHolds(host.lockHolds, report);
-        return new LockMonitor({ ...parts, limits, memory });
-      },
+      monitor: (parts) => new LockMonitor({ ...parts, limits, memory: memories.create() }),
       unsupported: (name) => text("{0} has no locks to show.", name),
       report,
     });
+    this.memories = memories;
+  }
+
+  override dispose(): void {
+    this.memories.flush();
+    super.dispose();
   }
 
   /** The lock at an address of the tree, if it has been read. */

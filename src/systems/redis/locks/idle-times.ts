@@ -1,4 +1,4 @@
-import type { Entry, EntryAge } from "../../../core/contract/locks";
+import type { Entry, EntryAge, OpenedLock } from "../../../core/contract/locks";
 import { isFailure } from "../../../core/failure";
 import { aboutKey, type Command, fullName } from "../allowed";
 import type { Outcome } from "../client/client";
@@ -59,11 +59,19 @@ export class IdleTimes {
     }
   }
 
-  /** Reads the idle time of a key that the user is about to open, if it expires. Only then can a later sample rely on it. */
-  async readBeforeOpening(name: Buffer, batch: Batch): Promise<void> {
-    if (!this.isReported) return;
+  /**
+   * Reads the idle time of a key that the user is about to open, if it expires. Only then can a later sample rely on it.
+   * Returns it if it is new, and is not that of a shared integer.
+   */
+  async readBeforeOpening(name: Buffer, batch: Batch): Promise<Pick<OpenedLock, "since" | "end"> | undefined> {
+    if (!this.isReported) return undefined;
+    const known = this.find(name);
     const [ttl = -1] = await this.ask(["PTTL"], [{ name }], batch);
     if (ttl >= 0) await this.read([{ name, ttl }], batch);
+    const time = this.find(name);
+    if (!time?.end || time === known) return undefined;
+    const [references] = await this.ask(["OBJECT", "REFCOUNT"], [{ name }], batch);
+    return references === 1 ? { since: time.since, end: time.end } : undefined;
   }
 
   forget(name: Buffer): void {

@@ -120,9 +120,10 @@ export class RedisLocks implements LockSource {
     if (opened.noTouch || !own || target?.kind !== "key") return;
     const { db, key } = target;
     const isListed = this.settings.patterns.some((pattern) => globber(Buffer.from(pattern))(key));
+    if (!isListed && !/lock|mutex|lease/i.test(key.toString("latin1"))) return;
     // The read that follows reports a failure.
-    if (isListed || /lock|mutex|lease/i.test(key.toString("latin1")))
-      await own.keepIdleTime(opened, db, key, signal).catch(orFailure(signal));
+    const time = await own.keepIdleTime(opened, db, key, signal).catch(orFailure(signal));
+    if (time && !isFailure(time)) this.context.rememberLock?.({ ...time, name: key, database: `${db}` });
   }
 
   address(name: Uint8Array, database = this.database): Address {
