@@ -16,6 +16,7 @@ import { findSystem, systems } from "../systems/index";
 import type { Invocation } from "./arguments";
 import type { CommandName } from "./commands";
 import { COMMAND_LINE_PROFILE, type ConnectionAddress, parseConnectionAddress } from "./connection-address";
+import { warnOfIgnored } from "./ignored-options";
 import { readProfilesFile } from "./profiles-file";
 import { UsageError } from "./usage-error";
 
@@ -56,7 +57,7 @@ export async function openTarget(invocation: Invocation, environment: Environmen
   const connection = mayConnect ? parseConnectionAddress(path, system) : undefined;
   if (connection) {
     checkSystem(invocation.command, connection.found.system);
-    return openConnection(connection, host, environment);
+    return openConnection(path, connection, host, environment);
   }
   if (mayConnect && (isUrl || system !== undefined || /:.*@|pass|secret|token|key=| -\w/i.test(path))) {
     const examples = "redis://localhost/0, kafka://localhost:9092/orders or orders.parquet";
@@ -135,6 +136,7 @@ function openProfiles({ command, address }: Invocation, host: PlainHostOptions):
 }
 
 function openConnection(
+  written: string,
   { found, address, toLink }: ConnectionAddress,
   host: PlainHostOptions,
   environment: Environment,
@@ -159,7 +161,7 @@ function openConnection(
     formatProblem(problem).replace(`${COMMAND_LINE_PROFILE}: connections[0].`, "The connection string: "),
   );
   if (!observer.connections().length) throw new UsageError(problems.join(" "));
-  const ignored = found.ignored.length ? [`These options are ignored: ${found.ignored.join(", ")}.`] : [];
+  const ignored = warnOfIgnored(written, found.ignored);
   return {
     observer,
     frontEnd: { ...TEXT_ADDRESSES, toLink, audience: "connectionString" },

@@ -1,5 +1,6 @@
 // What is shown of a candidate. Nothing here returns a secret or the value of a variable.
 import { type Text, text } from "../../core/text";
+import { describeIgnored } from "../../systems/kit/connection-string/connection-builder";
 import type { Candidate } from "./candidate";
 import { listStrings, variablesIn } from "./references";
 
@@ -47,6 +48,6 @@ export function remarks(candidate: Candidate): readonly Text[] {
     ...(values.verifyHostname === false ? [text("Host names are not verified.")] : []),
     ...notes,
     ...(others.length ? [text("Also connects to {0}.", others.join(", "))] : []),
-    ...(ignored.length ? [text("Ignored options: {0}.", ignored.join(", "))] : []),
+    ...(ignored.length ? [text("Ignored options: {0}.", describeIgnored(ignored))] : []),
   ];
 }

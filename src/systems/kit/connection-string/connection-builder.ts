@@ -1,6 +1,6 @@
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import type { Value } from "../../../core/contract/system";
-import { type Text, text } from "../../../core/text";
+import { type Text, text, verbatim } from "../../../core/text";
 import type { LooseUrl } from "./loose-url";
 import type { Options } from "./options";
 
@@ -9,6 +9,17 @@ import type { Options } from "./options";
  * `****`.
  */
 const PLACEHOLDER = /^(<[\w -]{3,}>|\{\{.+\}\}|\$\{.+\}|\$\(.+\)|\$[A-Z][A-Z_]{2,}|\*{3,})$/;
+
+/** Stands for an ignored option whose name may be a secret. */
+const HIDDEN_OPTION = "…";
+
+/** Lists the ignored options of a `FoundConnection`. Those that cannot be named are described by their kind. */
+export function describeIgnored(ignored: readonly string[]): Text {
+  const names = ignored.filter((name) => name !== HIDDEN_OPTION).join(", ");
+  if (!ignored.includes(HIDDEN_OPTION)) return verbatim(names);
+  const hidden = text("text that is not name=value (hidden, since it may be part of a password)");
+  return names ? text("{0}, {1}", names, hidden) : hidden;
+}
 
 /** Collects a `FoundConnection`. Empty values are skipped, and a later value replaces an earlier one. */
 export class ConnectionBuilder {
@@ -49,7 +60,7 @@ export class ConnectionBuilder {
   ignoreRemaining({ remaining }: Options): this {
     for (const [name, value] of remaining) {
       const hasValue = /[^=]/.test(value) || /^[a-z]+(\.[a-z]+)+$/.test(name);
-      this.ignore(hasValue && /^[\w.-]{1,80}$/.test(name) ? name : "…");
+      this.ignore(hasValue && /^[\w.-]{1,80}$/.test(name) ? name : HIDDEN_OPTION);
     }
     return this;
   }

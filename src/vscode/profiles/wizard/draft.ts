@@ -9,6 +9,7 @@ import { isRecord } from "../../../core/is-record";
 import { type Text, text } from "../../../core/text";
 import { findSystem, systems } from "../../../systems/index";
 import { ROUTE_FIELDS } from "../../../systems/kit/connection/route-fields";
+import { describeIgnored } from "../../../systems/kit/connection-string/connection-builder";
 import type { RawProfile } from "../profile-settings";
 
 export interface Draft {
@@ -192,7 +193,7 @@ export function withReferences(found: FoundConnection): FoundConnection {
 }
 
 export const listNotes = ({ ignored, notes }: FoundConnection): readonly Text[] =>
-  ignored.length ? [text("Ignored options: {0}", ignored.join(", ")), ...notes] : notes;
+  ignored.length ? [text("Ignored options: {0}", describeIgnored(ignored)), ...notes] : notes;
 
 /** A further connection of a draft. The caller adds it to `draft.connections`. */
 export function connectionFrom(draft: Draft, found: FoundConnection): DraftConnection {
