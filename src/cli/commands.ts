@@ -138,10 +138,15 @@ const TABLE = {
     operations: ["changes", "mark"],
     operands: "ADDRESS -- COMMAND",
     summary: "Run a command, and show what has changed meanwhile",
-    flags: { ...TRACE, ...limit("changes", 500), check: "exit with 4 if there is a finding", ...COMMON },
+    flags: {
+      ...TRACE,
+      ...limit("changes", 500),
+      check: "list all changes, and exit with 4 if there is a finding",
+      ...COMMON,
+    },
     examples: [
-      "changes cluster://local --profiles profiles.json --check -- npm test",
-      "changes redis://localhost/0 -- node checkout.js",
+      "changes cluster://local --profiles profiles.json --allow-trace --check -- npm test",
+      "changes redis://localhost/0 --allow-trace --limit all -- node checkout.js",
     ],
   },
   mcp: {

@@ -112,8 +112,9 @@ export class Execution {
   }
 
   private getLimit(name: OperationName): number {
-    const { options, format } = this.invocation;
-    return Number(options.limit ?? (format === "jsonl" ? Number.POSITIVE_INFINITY : getDefaultLimit(name)));
+    const { options, format, isCheck } = this.invocation;
+    // A check covers all changes, so a limit that nobody has asked for must not make it partial.
+    return Number(options.limit ?? (format === "jsonl" || isCheck ? Number.POSITIVE_INFINITY : getDefaultLimit(name)));
   }
 
   private async printPages<Name extends Paged>(name: Name, more?: object): Promise<Results<string>[Name]> {

@@ -1,0 +1,74 @@
+// @needs own:redis @core
+
+import assert from "node:assert/strict";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { REPOSITORY } from "../../dev/servers/folders";
+import { COMMANDS } from "../../src/cli/commands";
+import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { runMain } from "./run-main";
+
+const COMMAND = new RegExp(`cluster-observer ((?:${Object.keys(COMMANDS).join("|")}) [^\`\\n]+)`, "g");
+/** The address of a Redis, or of a whole profile. */
+const READS_REDIS = /^\w+ '?(redis:\/\/localhost|cluster:\/\/\w+(\/redis| ))/;
+/** More changes than a table lists by default. */
+const WRITE_KEYS = "for id = 1, 600 do redis.call('SET', 'visit:' .. id, 'seen', 'EX', 3600) end";
+
+function listExamples(): readonly string[] {
+  const pages = readdirSync(join(REPOSITORY, "docs"), { recursive: true }).map((name) => `docs/${name}`);
+  const written = ["README.md", ...pages.filter((name) => name.endsWith(".md"))].flatMap((page) =>
+    [...readFileSync(join(REPOSITORY, page), "utf8").matchAll(COMMAND)].map(([, line = ""]) => line),
+  );
+  const help = Object.values(COMMANDS).flatMap(({ examples }) => examples);
+  return [...new Set([...written, ...help])].filter((line) => READS_REDIS.test(line));
+}
+
+describe("the Redis examples of the README, the manual and --help", () => {
+  const examples = listExamples();
+  let server: OwnServer;
+  let folder: string;
+
+  before(async () => {
+    assert.ok(examples.length >= 8, examples.join("\n"));
+    server = await ownServer();
+    folder = mkdtempSync(join(tmpdir(), "examples-"));
+    const profiles = ["local", "staging", "ci"].map((name) => ({
+      name,
+      connections: [{ system: "redis", url: server.url }],
+    }));
+    writeFileSync(join(folder, "profiles.json"), JSON.stringify(profiles));
+  });
+
+  // The keys that the examples name.
+  beforeEach(async () => {
+    const client = writer(server);
+    await client.flushall();
+    await client.set("cart:7", '{"status":"NEW"}');
+    client.disconnect();
+  });
+
+  after(async () => {
+    await server.stop();
+    rmSync(folder, { recursive: true });
+  });
+
+  /** Replaces only the port, the file, the sampling time and the user's own program. */
+  function toArguments(example: string): readonly string[] {
+    const line = example.replace(/localhost(:6379)?/, `127.0.0.1:${server.port}`).replace(/--for \w+/, "--for 1s");
+    const words = [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted = word]) =>
+      word === "profiles.json" ? join(folder, word) : quoted,
+    );
+    const end = [...words, "#"].findIndex((word) => ["--", "|", ">", "#"].includes(word));
+    const database = /localhost\/(\d+)/.exec(example)?.[1] ?? "0";
+    const program = ["--", "redis-cli", "-p", `${server.port}`, "-n", database, "EVAL", WRITE_KEYS, "0"];
+    return [...words.slice(0, end), ...(words[end] === "--" ? program : [])];
+  }
+
+  for (const example of examples)
+    it(example, async () => {
+      const { code, stdout, stderr } = await runMain(toArguments(example), { environment: process.env });
+      assert.equal(code, 0, stderr);
+      if (example.startsWith("changes")) assert.equal(new Set(stdout.match(/visit:\d+/g)).size, 600);
+    });
+});
