@@ -132,4 +132,14 @@ describe("the Changes panel", () => {
     await workbench.runCommand("Cluster Observer: Clear Mark");
     await heading("There is no mark");
   });
+
+  it("sets allowTrace in the connection for “Always”, and then asks no more", async () => {
+    await workbench.runCommand("Cluster Observer: Mark and Ask About Values");
+    await workbench.dialog("Always for This Connection");
+    await heading(/^Marked$/);
+    await workbench.runCommand("Cluster Observer: Clear Mark");
+    await heading("There is no mark");
+    await workbench.runCommand("Cluster Observer: Mark and Ask About Values");
+    await heading(/^Marked$/);
+  });
 });
