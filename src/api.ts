@@ -217,6 +217,8 @@ export interface ApiDecoded extends ApiOrigin {
   readonly columns?: readonly { readonly name: string; readonly type: string }[];
   /** one value per column for each row; `undefined` if the row lacks the column */
   readonly rows?: readonly (readonly unknown[])[];
+  /** what was assumed about a table, and which of its rows may not be data */
+  readonly hint?: string;
   /** present if there are more rows: pass it to the next call */
   readonly cursor?: string;
   /** false: data is missing that no cursor leads to */

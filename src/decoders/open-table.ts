@@ -79,6 +79,8 @@ const packedTable = (compression: Compression, table: Table): Table => ({
   },
   schema: table.schema,
   textOptions: table.textOptions,
+  decimal: table.decimal,
+  listRemarks: table.listRemarks?.bind(table),
   facts: table.facts,
   rows: (...asked) => table.rows(...asked),
   scan: table.scan?.bind(table),

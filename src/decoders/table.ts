@@ -1,8 +1,9 @@
 import type { Coverage, Gap } from "../core/contract/coverage";
-import type { ValueShape } from "../core/contract/search";
+import type { TableRemark, ValueShape } from "../core/contract/search";
 import type { Fact } from "../core/contract/system";
 import { coverageOf } from "../core/coverage";
 import type { Decoded } from "../core/decoded";
+import type { DecimalMark } from "../core/number-format";
 import type { Batch, ScanRequest } from "./column-scan";
 
 /** Bytes that can be read from anywhere: a file of HDFS, of this machine, or what is in memory. */
@@ -27,6 +28,8 @@ export interface Column {
   readonly type: string;
   /** true: its values are compared by their size, and stand on the right */
   readonly numeric?: boolean;
+  /** true: it has Parquet's old timestamps, which do not say whether they are in UTC */
+  readonly isInt96?: boolean;
   /** what the format says of all its values: the least, the greatest, how many are missing */
   readonly facts?: readonly Fact[];
 }
@@ -39,6 +42,7 @@ interface TextDialect {
   /** empty: cells are never quoted */
   readonly quote?: string;
   readonly escaping?: Escaping;
+  readonly decimal?: DecimalMark;
   readonly hasHeader?: boolean;
   /** from 1, as an editor counts; the lines above it are skipped */
   readonly headerLine?: number;
@@ -57,6 +61,8 @@ export type HeaderEvidence = "certain" | "likely" | "possible" | "none";
 
 export interface DetectedText extends TextDialect {
   readonly firstRecord?: { readonly cells: readonly string[]; readonly evidence: HeaderEvidence };
+  /** true: the sample does not prove `decimal` */
+  readonly isDecimalAssumed?: boolean;
   readonly types?: readonly string[];
   /** the start of the first lines, for choosing a header */
   readonly lines?: readonly string[];
@@ -74,6 +80,10 @@ export interface Table {
   readonly schema?: { readonly text: string; readonly language: string };
   /** of text: how it was read. The other files of its directory are read in the same way */
   readonly textOptions?: TextOptions;
+  /** The decimal mark of the numbers in delimited text. */
+  readonly decimal?: DecimalMark;
+  /** What was assumed, and what is odd in the rows that were read so far. */
+  listRemarks?(): readonly TableRemark[];
   /** one for each column, in formats that can store field ids */
   storedFields?(): readonly StoredField[];
   /** codec, row groups, who wrote it, … */
@@ -93,8 +103,8 @@ export interface Table {
 }
 
 /** How conditions treat the rows of a table. */
-export const findRowShape = ({ format }: Pick<Table, "format">): ValueShape | undefined =>
-  format.includes("csv") ? "padded" : undefined;
+export const findRowShape = ({ format, decimal }: Pick<Table, "format" | "decimal">): ValueShape | undefined =>
+  format.includes("csv") ? (decimal === "comma" ? "padded-comma" : "padded") : undefined;
 
 /** A field of a data file, with the id by which a table finds it after a rename. */
 export interface StoredField {

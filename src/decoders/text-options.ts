@@ -4,7 +4,7 @@ import type { TextOptions } from "./table";
 
 /** The options of text tables as rules write them: `csv(delimiter=semicolon, header=3, encoding=gb18030)`. */
 
-export const OPTION_NAMES = ["delimiter", "quote", "escape", "header", "encoding"] as const;
+export const OPTION_NAMES = ["delimiter", "quote", "escape", "header", "encoding", "decimal"] as const;
 export type OptionName = (typeof OPTION_NAMES)[number];
 
 export const isTextFormat = (format: string | undefined): boolean => format === "csv" || format === "jsonl";
@@ -18,6 +18,7 @@ const EXAMPLES: Readonly<Record<OptionName, string>> = {
   escape: "double, backslash",
   header: "1, 2, none",
   encoding: "utf-8, gb18030, windows-1252, utf-16le",
+  decimal: "point, comma",
 };
 
 /** The canonical name of an encoding that tables can have; undefined for any other label. */
@@ -83,6 +84,10 @@ const PARSERS: Readonly<Record<OptionName, (value: string) => TextOptions | unde
     const encoding = encodingNamed(value);
     return encoding === undefined ? undefined : { encoding };
   },
+  decimal: (value) => {
+    if (value === "comma" || value === ",") return { decimal: "comma" };
+    return value === "point" || value === "dot" || value === "." ? { decimal: "point" } : undefined;
+  },
 };
 
 const unescaped = (value: string): string =>
@@ -103,6 +108,7 @@ export const optionValues = (options: TextOptions): OptionValues => ({
   escape: options.escaping,
   header: options.hasHeader === false ? "none" : (options.headerLine ?? options.hasHeader)?.toString(),
   encoding: options.encoding,
+  decimal: options.decimal,
 });
 
 /** The inverse of `parseStep`. */
@@ -110,3 +116,7 @@ export function formatStep(format: string, values: OptionValues): string {
   const list = OPTION_NAMES.flatMap((name) => (values[name] === undefined ? [] : `${name}=${values[name]}`));
   return list.length > 0 ? `${format}(${list.join(", ")})` : format;
 }
+
+/** The format to type for a change of the chosen options. */
+export const suggestCsv = (chosen: TextOptions, change: OptionValues): string =>
+  formatStep("csv", { ...optionValues(chosen), ...change });

@@ -178,6 +178,8 @@ export interface SearchedItem {
   readonly projected?: ProjectedValue;
   /** Set if conditions must look past the form of the value. */
   readonly shape?: ValueShape;
+  /** Set on a row: the remarks on its file so far. */
+  readonly remarks?: readonly TableRemark[];
   readonly headers: readonly { readonly key: Uint8Array; readonly value: Uint8Array | null }[];
   /** metadata: `topic`, `partition`, `offset`, `time` */
   readonly facts: ReadonlyMap<string, Decoded>;
@@ -206,8 +208,16 @@ export interface ProjectedValue {
 /**
  * - "collection": JSON that was generated from a hash, list, set, sorted set or stream, and stands for its members.
  * - "padded": a row of delimited text, in which spaces around names and cells may only be layout.
+ * - "padded-comma": such a row whose numbers have a decimal comma.
  */
-export type ValueShape = "collection" | "padded";
+export type ValueShape = "collection" | "padded" | "padded-comma";
+
+/** What was assumed about a table, or is odd in it. It never contains a cell, so it needs no mask. */
+export interface TableRemark {
+  readonly text: Text;
+  /** Set if it matters only where this column is read as numbers. */
+  readonly numbersIn?: string;
+}
 
 /** The compiled conditions of a search. `compileFilter` in src/features/search makes it; a source only calls it. */
 export interface SearchFilter {

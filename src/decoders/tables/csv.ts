@@ -3,9 +3,11 @@ import { utf8 } from "../../core/bytes";
 import { gap } from "../../core/coverage";
 import { type Text, text } from "../../core/text";
 import { type ByteSource, type Column, rowPage, type Table, type TextOptions } from "../table";
+import { suggestCsv } from "../text-options";
 import type { Row } from "./blocks";
 import { type CsvLayout, detectLayout } from "./text/csv-layout";
 import { endOfRecord, splitRecord } from "./text/csv-records";
+import { CsvRemarks } from "./text/csv-remarks";
 import { isScannable, scanCsv } from "./text/csv-scan";
 import { HIVE_DELIMITER, hiveValue } from "./text/hive-cells";
 import { openText } from "./text/text-file";
@@ -29,20 +31,27 @@ export async function openCsv(
   const layout = detectLayout(file, options, name);
   let columns = buildColumns(layout, layout.types.length);
   const isBlank = createBlankTest(layout.marks.delimiter);
+  const remarks = new CsvRemarks(layout, options);
+  const merged = text(
+    "A quoted cell seems to contain whole rows. If the file does not quote its cells, read it as “{0}”.",
+    suggestCsv(options, { quote: "none" }),
+  );
   const records = new TextRows(file, layout.begin, {
     findEnd: endOfRecord(layout.marks),
     isFiller: isBlank,
     toRow: (record, warn) => {
       const row = parseRow(withoutBreak(record, isBlank), layout, warn);
+      if (remarks.isMerged(row)) warn(merged);
       if (row.length > columns.length) columns = buildColumns(layout, row.length);
       return row;
     },
+    inspect: (row, index) => remarks.checkRow(row, index),
   });
   // The header is the first record, so that it may have several lines, too.
   const skip = layout.detected.hasHeader ? 1 : 0;
   const headerGaps = skip ? (await records.rows(0, 1, signal)).coverage.gaps : [];
   const gaps = layout.skipsTitles ? [gap(TITLES), ...headerGaps] : headerGaps;
-  const csv = { file, layout, records, gaps, width: () => columns.length };
+  const csv = { file, layout, records, remarks, gaps, width: () => columns.length };
   return {
     format: ["csv"],
     get columns() {
@@ -52,6 +61,8 @@ export async function openCsv(
       return records.total === undefined ? undefined : records.total - skip;
     },
     textOptions: { ...options, detected: layout.detected },
+    decimal: layout.numbers.decimal,
+    listRemarks: () => remarks.list(columns),
     facts: [],
     rows: async (first, limit, stop, only) => {
       const { rows, end, coverage } = await records.rows(first + skip, limit, stop, only);

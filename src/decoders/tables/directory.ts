@@ -1,4 +1,5 @@
 import type { Gap } from "../../core/contract/coverage";
+import type { TableRemark } from "../../core/contract/search";
 import type { Fact } from "../../core/contract/system";
 import { coverageOf, coverageWarning, mergeGaps } from "../../core/coverage";
 import { count, type Text, text, verbatim } from "../../core/text";
@@ -8,6 +9,7 @@ import { openTable } from "../open-table";
 import type { ByteSource, Column, Rows, Table, TextOptions } from "../table";
 import { rowPage } from "../table";
 import type { Row } from "./blocks";
+import { FileRemarks } from "./directory/file-remarks";
 import { type Files, skipReason } from "./directory/files";
 import { type Plan, planDirectory } from "./directory/plan";
 import { projectRows } from "./directory/project";
@@ -55,6 +57,7 @@ interface OpenFile {
 
 class DirectoryTable implements Table {
   private readonly tables = new Map<Part, Table>();
+  private readonly remarks = new FileRemarks();
   private model: Table | undefined;
   /** where the last page ended, so that the next one need not go through all earlier parts */
   private position = START;
@@ -79,6 +82,15 @@ class DirectoryTable implements Table {
 
   get textOptions() {
     return this.model?.textOptions;
+  }
+
+  get decimal() {
+    return this.model?.decimal;
+  }
+
+  listRemarks(): readonly TableRemark[] {
+    for (const [{ path }, table] of this.tables) this.remarks.collect(table, path);
+    return [...(this.plan.layout.remarks ?? []), ...this.remarks.list()];
   }
 
   get total(): number | undefined {
@@ -280,7 +292,11 @@ class DirectoryTable implements Table {
       if (!part.skipped) part.rows = table.total ?? part.rows;
       this.model ??= table;
       this.tables.set(part, table);
-      for (const [oldest] of this.tables) if (this.tables.size > MAX_OPEN_FILES) this.tables.delete(oldest);
+      for (const [oldest, closed] of this.tables) {
+        if (this.tables.size <= MAX_OPEN_FILES) break;
+        this.remarks.collect(closed, oldest.path);
+        this.tables.delete(oldest);
+      }
       return table;
     } catch (error) {
       skip(part, skipReason(error));

@@ -1,10 +1,12 @@
 import { gap } from "../../core/coverage";
 import { Decimal, type Decoded, Tagged } from "../../core/decoded";
+import { isNotJson } from "../../core/not-json";
 import { text } from "../../core/text";
 import { type ByteSource, type Column, rowPage, type Table, type TextOptions } from "../table";
 import type { Row } from "./blocks";
 import { jsonRecords } from "./text/json-records";
 import { readJsonRecord } from "./text/json-value";
+import { OddRows } from "./text/odd-rows";
 import { openText } from "./text/text-file";
 import { TextRows } from "./text/text-rows";
 
@@ -26,10 +28,12 @@ export async function openJsonLines(
 ): Promise<Table> {
   const file = await openText(source, options, signal);
   const fields = new Fields();
+  const odd = new OddRows();
   const syntax = jsonRecords(file);
   const records = new TextRows(file, syntax.begin, {
     ...syntax,
     toRow: (record, warn) => fields.toRow(readJsonRecord(syntax.extractContent(record), warn)),
+    inspect: (row, index) => odd.add(row.some(isNotJson) ? "notJson" : undefined, index),
   });
   const isSmall = syntax.format === "json" && source.size <= SMALL_DOCUMENT_BYTES;
   await records.rows(0, isSmall ? source.size : SAMPLE, signal);
@@ -42,6 +46,7 @@ export async function openJsonLines(
       return records.total;
     },
     textOptions: { encoding: options.encoding, detected: { encoding: file.encoding } },
+    listRemarks: () => odd.listRemarks(),
     facts: [],
     rows: async (...asked) => {
       const page = await records.rows(...asked);

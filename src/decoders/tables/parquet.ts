@@ -87,6 +87,7 @@ class ParquetTable implements Table {
       name: field.name,
       type: typeName(field),
       numeric: field.shape === "value" && !field.repeated && interpretField(field).numeric,
+      ...(field.element.type === "INT96" && { isInt96: true }),
       // Wide tables have thousands of columns, and hardly anybody asks for all of these.
       get facts() {
         return columnFacts(field, groups);

@@ -1,9 +1,12 @@
 import type { SearchedItem, SearchFilter, SearchQuery, SearchSink, Undecided } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
+import { findDecimalMark } from "../../core/number-format";
 import { type Field, parseField, peekOneValue, readOneValue } from "../search/fields";
 import { compileQuery } from "../search/filter";
+import { joinHints } from "../search/remarks";
 import { GroupKey, identifyGroup } from "./group-key";
 import { Groups } from "./groups";
+import { NullCauses } from "./null-causes";
 
 export interface CountQuery {
   /** the paths of the fields whose values make a group; empty: there is one group */
@@ -21,6 +24,7 @@ export class Counter implements SearchSink {
   readonly paths: ReadonlySet<string> | undefined;
   private readonly fields: readonly Field[];
   private readonly hasMeasure: boolean;
+  private readonly nulls = new NullCauses();
 
   /** Throws a `Failure` if the expression cannot be parsed. */
   constructor(
@@ -29,11 +33,18 @@ export class Counter implements SearchSink {
   ) {
     const { by, measure } = query;
     this.hasMeasure = measure !== undefined;
-    this.fields = (measure === undefined ? by : [...by, measure]).map((path) => parseField(path));
+    this.fields = [
+      ...by.map((path) => parseField(path)),
+      ...(measure === undefined ? [] : [{ ...parseField(measure), asNumber: "" }]),
+    ];
     this.groups = new Groups(this.hasMeasure);
     const { filter, fields } = compileQuery(conditions, this.fields);
     // A name that matches does not stand for its content, as it does in a search.
-    this.filter = { ...filter, matchesName: undefined };
+    this.filter = {
+      ...filter,
+      matchesName: undefined,
+      explainAbsentFields: (hasHits) => filter.explainAbsentFields?.(hasHits) ?? joinHints(this.nulls.list()),
+    };
     this.readsContents = Boolean(conditions.text) || fields.some(({ part }) => part !== "key");
     const readsAll = conditions.text || fields.some(({ part, isWhole }) => part === "value" && isWhole);
     this.paths = readsAll ? undefined : new Set(fields.flatMap(({ inValue }) => inValue?.id ?? []));
@@ -43,10 +54,13 @@ export class Counter implements SearchSink {
   async prepare(item: SearchedItem, fields = this.fields): Promise<(() => void) | Undecided> {
     const values = await readValues(fields, item);
     if (!Array.isArray(values)) return values;
+    if (this.nulls.isSampling && values.includes(null))
+      for (const [at, field] of fields.entries()) if (values[at] === null) await this.nulls.inspect(item, field);
+    const decimal = findDecimalMark(item.shape);
     const measured = this.hasMeasure ? values.pop() : undefined;
     return () => {
       const group = this.groups.add(values);
-      if (group && measured !== undefined) this.groups.measure(group, measured);
+      if (group && measured !== undefined) this.groups.measure(group, measured, decimal);
     };
   }
 }

@@ -1,14 +1,17 @@
-import { toDataView } from "../../core/bytes";
+import { clip, toDataView } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import { gap } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
 import type { Decoded } from "../../core/decoded";
+import { decodedLine } from "../../core/decoded-json";
+import { type DecimalMark, toPlainNumber } from "../../core/number-format";
 import { count, size, text } from "../../core/text";
 import type { Amount } from "./amount";
 import { GroupKey, readKey, TAG } from "./group-key";
 import { type GroupHandle, GroupTable } from "./group-table";
 import { KeptValues } from "./kept-values";
 import { MEASURE_BYTES, type Measure, Measures } from "./measures";
+import { parseInstant, TimeRanges } from "./time-ranges";
 
 export const MAX_GROUPS = 5_000_000;
 /** Memory for all groups. `MAX_GROUPS` need about half of it, unless most of them have several measured numbers. */
@@ -17,7 +20,9 @@ const MAX_BYTES = 320 * 1024 * 1024;
 const MAX_KEY_BYTES = 40;
 /** The number of groups, without and with a measure, after which long keys of new ones are stored as digests. */
 const MAX_WHOLE_KEYS = { plain: 1_500_000, measured: 100_000 };
+const MAX_EXAMPLE_LENGTH = 40;
 
+/** A measure of times has no `sum`. */
 export interface Group extends Partial<Measure> {
   readonly values: readonly Decoded[];
   readonly count: number;
@@ -41,6 +46,12 @@ export class Groups {
   private readonly key: GroupKey;
   private readonly kept = new KeptValues();
   private readonly measures: Measures;
+  private readonly times = new TimeRanges();
+  /** Beside any number, times are left out like other text. */
+  private hasNumbers = false;
+  private measuredTimes = 0;
+  /** the first measured value that is neither a number nor a time */
+  private example: string | undefined;
   private total = 0;
   private hasShortenedKeys = false;
   /** the numbers of items and values that were left out, by reason */
@@ -55,8 +66,13 @@ export class Groups {
     this.measures = new Measures(this.table, () => this.hasRoom);
   }
 
+  /** the number of groups */
+  get size(): number {
+    return this.table.size;
+  }
+
   private get hasRoom(): boolean {
-    return this.table.bytes + this.kept.bytes + this.measures.bytes < MAX_BYTES;
+    return this.table.bytes + this.kept.bytes + this.measures.bytes + this.times.bytes < MAX_BYTES;
   }
 
   /** Counts items with these values. Returns their group, or 0 if they were left out, which `list` reports. */
@@ -112,15 +128,40 @@ export class Groups {
   }
 
   /** Adds a value to the measure of a group. Null and blank text are missing values, and a list stands for its items. */
-  measure(handle: GroupHandle, value: Decoded): void {
+  measure(handle: GroupHandle, value: Decoded, decimal?: DecimalMark): void {
     for (const one of Array.isArray(value) ? value : [value]) {
-      const why = one === null ? undefined : this.measures.add(handle, one);
-      if (why && !(typeof one === "string" && one.trim() === "")) this.skipped[why]++;
+      if (one === null) continue;
+      const why = this.measures.add(handle, toPlainNumber(one, decimal));
+      if (why === "notNumber") this.measureOther(handle, one);
+      else this.hasNumbers = true;
+      if (why === "noRoom") this.skipped.noRoom++;
     }
+  }
+
+  private measureOther(handle: GroupHandle, value: Decoded): void {
+    if (typeof value === "string" && value.trim() === "") return;
+    const time = parseInstant(value);
+    if (!time) {
+      this.skipped.notNumber++;
+      this.example ??= clip(decodedLine(value, 4 * MAX_EXAMPLE_LENGTH), MAX_EXAMPLE_LENGTH);
+    } else if (this.times.add(handle, time, this.hasRoom)) this.measuredTimes++;
+    else this.skipped.noRoom++;
+  }
+
+  /** Accounts for times that are known to be neither the earliest nor the latest of their groups. */
+  passTimes(times: number): void {
+    this.measuredTimes += times;
+  }
+
+  /** Adds `units` × 10^-`scale`, both of up to 15 digits. Returns false, without a change, if that needs `measureAll`. */
+  measureUnits(handle: GroupHandle, units: number, scale: number): boolean {
+    this.hasNumbers = true;
+    return this.measures.addUnits(handle, units, scale);
   }
 
   /** Adds the figures of several numbers to the measure of a group. */
   measureAll(handle: GroupHandle, figures: Measure<Amount>): void {
+    this.hasNumbers = true;
     if (!this.measures.merge(handle, figures)) this.skipped.noRoom++;
   }
 
@@ -152,7 +193,11 @@ export class Groups {
       const values = this.kept.get(handle) ?? readKey(table.key(handle));
       if (!values) return;
       if (items === lowest) room--;
-      groups.push({ values, count: items, ...(this.hasMeasure && this.measures.format(handle)) });
+      groups.push({
+        values,
+        count: items,
+        ...(this.hasMeasure && (this.hasNumbers ? this.measures : this.times).format(handle)),
+      });
     });
     const listed = groups.sort((one, other) => other.count - one.count).slice(0, limit);
     const gaps = this.listGaps(Math.min(limit, matching) - listed.length);
@@ -160,7 +205,13 @@ export class Groups {
   }
 
   private listGaps(unlisted: number): readonly Gap[] {
-    const { full, tooLarge, notNumber, noRoom } = this.skipped;
+    const { full, tooLarge, noRoom } = this.skipped;
+    const notNumber = this.skipped.notNumber + (this.hasNumbers ? this.measuredTimes : 0);
+    const leftOut =
+      this.hasNumbers || this.measuredTimes === 0
+        ? text("Values that are not numbers are left out of sum, min and max: {0}.", count(notNumber))
+        : text("Values that are not times are left out of min and max: {0}.", count(notNumber));
+    const example = this.example ?? JSON.stringify(this.times.earliest?.written ?? "");
     const items = (amount: number) => ({ count: amount, unit: "items" }) as const;
     const limits = [count(this.maxGroups), size(MAX_BYTES)];
     return [
@@ -170,7 +221,7 @@ export class Groups {
           items(full),
         ),
       tooLarge && gap(text("A value is too large or too deeply nested to be compared."), items(tooLarge)),
-      notNumber && gap(text("Values that are not numbers are left out of sum, min and max: {0}.", count(notNumber))),
+      notNumber && gap(text("{0} One of them is {1}.", leftOut, example)),
       noRoom && gap(text("Numbers left out of sum, min and max, for lack of memory: {0}.", count(noRoom))),
       unlisted > 0 && gap(text("Groups that were counted, but whose long values were not kept: {0}.", count(unlisted))),
     ].filter((one) => typeof one === "object");

@@ -18,7 +18,7 @@ const STATE = { none: 0, single: 1, inSlot: 2, large: 3 } as const;
 const [SUM, MIN, MAX, SLOT_BYTES] = [0, FIGURE_BYTES, 2 * FIGURE_BYTES, 3 * FIGURE_BYTES];
 const BLOCK_SLOTS = 1 << 14;
 /** Digits with which doubles compute exactly. */
-const MAX_DIGITS = 15;
+export const MAX_DIGITS = 15;
 const MAX_UNITS = 10 ** MAX_DIGITS;
 const POWERS = Array.from({ length: MAX_DIGITS + 1 }, (_, power) => 10 ** power);
 /** Estimated memory of a group whose figures are objects. */

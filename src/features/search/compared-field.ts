@@ -1,5 +1,8 @@
 import type { SearchedItem } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
+import { halfWidth } from "../../core/input/punctuation";
+import { type DecimalMark, findDecimalMark, isAmbiguousNumber, toPlainNumber } from "../../core/number-format";
+import { isNumber } from "./compare-numbers";
 import type { Field, FieldValues } from "./fields";
 import { isInLayout, withoutLayout, withoutTag } from "./members";
 import { unescaped } from "./words";
@@ -8,15 +11,18 @@ import { unescaped } from "./words";
  * A field as conditions compare it: without the padding of CSV, what JSON or PHP puts around a scalar, or the names that the
  * document of a collection adds.
  * @param operand what the values are compared with. If it is padded itself, the exact cells are meant.
+ * @param byValue true: if the operand is a number, the cells of delimited text are read in their file's number format
  */
-export function toComparedField(field: Field, operand = ""): Field {
-  const trims = operand === operand.trim();
+export function toComparedField(field: Field, operand = "", byValue = false): Field {
+  const isTrimmed = operand === operand.trim();
+  const traits = { isTrimmed, asNumber: byValue && isTrimmed && isNumber(halfWidth(operand)) ? operand : undefined };
   const isWholeValue = field.isWhole === true && field.part === "value";
   const hidesLayout = isWholeValue && isInLayout(operand);
 
   async function read(item: SearchedItem): Promise<FieldValues> {
     const { values, unread } = await field.read(item);
-    if (item.shape === "padded") return { values: trims ? values.map(trim) : values, unread };
+    const decimal = findDecimalMark(item.shape);
+    if (decimal) return { values: values.map((cell) => toComparedCell(cell, traits, decimal)), unread };
     const own =
       hidesLayout && item.shape === "collection"
         ? [withoutLayout(await item.decoded("value")), ...values.slice(1).map(withoutTag)]
@@ -27,12 +33,23 @@ export function toComparedField(field: Field, operand = ""): Field {
   const isSerializedAlone = isWholeValue || field.part === "headers";
   return {
     ...field,
-    isTrimmed: trims,
+    ...traits,
     read: (item) => (item.shape || isSerializedAlone ? read(item) : field.read(item)),
   };
 }
 
-const trim = (value: Decoded): Decoded => (typeof value === "string" ? value.trim() : value);
+/** A cell of delimited text as a condition compares it. */
+export function toComparedCell(
+  cell: Decoded,
+  { isTrimmed, asNumber }: Pick<Field, "isTrimmed" | "asNumber">,
+  decimal: DecimalMark,
+): Decoded {
+  if (typeof cell !== "string" || !isTrimmed) return cell;
+  return asNumber === undefined ? cell.trim() : toPlainNumber(cell.trim(), decimal);
+}
+
+/** Whether equality with an operand goes by value. `1.200` and `007` are rather copies of a cell. */
+export const equalsByValue = (operand: string): boolean => !isAmbiguousNumber(operand) && !/^0\d/.test(operand);
 
 /** A string or a number from PHP's `serialize`: `s:4:"paid";`, `i:42;`. */
 const PHP_SCALAR = /^(?:s:\d+:"(.*)"|[id]:(-?\d[\d.E+-]*));$/s;

@@ -4,7 +4,7 @@ import { parseTime, readTypedTime, type TimeZone } from "../../core/input/time";
 import { count, type Text, text } from "../../core/text";
 import { isNumber } from "./compare-numbers";
 import { completeTime } from "./compare-times";
-import { toComparedField } from "./compared-field";
+import { equalsByValue, toComparedField } from "./compared-field";
 import { COMPARISONS, equals, exists } from "./comparison";
 import { allOf, anyOf, type Condition, not } from "./condition";
 import { parseField } from "./fields";
@@ -91,7 +91,9 @@ class Parser {
       )
         throw this.failure(text("the field must come before the value"), name);
       this.checkOperand(name.text, sign, operand);
-      return compare(toComparedField(this.resolve(name.text), operand.text), operand, this.zone);
+      const byValue =
+        /[<>]/.test(sign) || (sign !== "contains" && operand.is === "word" && equalsByValue(operand.text));
+      return compare(toComparedField(this.resolve(name.text), operand.text, byValue), operand, this.zone);
     }
     const field = toComparedField(this.resolve(name.text));
     const colon = name.is === "word" ? name.text.indexOf(":") : -1;
@@ -100,7 +102,7 @@ class Parser {
     const path = name.text.slice(0, colon);
     const operand: Token = { is: "word", text: name.text.slice(colon + 1), at: name.at + colon + 1 };
     this.checkOperand(path, "=", operand);
-    const compared = toComparedField(this.resolve(path));
+    const compared = toComparedField(this.resolve(path), operand.text, equalsByValue(operand.text));
     return anyOf([
       exists({ ...field, name: undefined }),
       equals({ ...compared, alternative: field }, operand, this.zone),

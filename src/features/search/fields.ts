@@ -1,6 +1,8 @@
 import { utf8 } from "../../core/bytes";
 import type { SearchedItem, SearchLiteral, Undecided } from "../../core/contract/search";
 import { type Decoded, Tagged } from "../../core/decoded";
+import { isNotJsonRow } from "../../core/not-json";
+import { isTextRow } from "../../core/number-format";
 import { count, text } from "../../core/text";
 import { listItems, listMembers, listWrappedItems, readList, readPhpList } from "./members";
 import { unwrap } from "./unwrap";
@@ -21,9 +23,25 @@ const ARRAY_START = /^\s*\[[\s[]*(?:"|-?[\d.]+\s*,)/;
 const resemblesJson = (value: string): boolean =>
   OBJECT_START.test(value) || BARE_OBJECT_START.test(value) || ARRAY_START.test(value);
 
+/** Whether text has a name as logfmt, XML or JSON after a prefix write it: `level=`, `<level>`, `"level":`. */
+function mayHoldField(value: string, name: string): boolean {
+  for (let at = name ? value.indexOf(name) : -1; at >= 0; at = value.indexOf(name, at + name.length)) {
+    const around = `${value[at - 1] ?? " "}${value.slice(at + name.length, at + name.length + 4)}`;
+    if (/^(?:[\s,;&?([]=|<[ >]|["']\\?["'] ?:)/.test(around)) return true;
+  }
+  return false;
+}
+
 const BINARY: Undecided = {
   why: text("The value is binary and has no known fields. Choose its format with “Decode As…”."),
 };
+const NO_HEADER: Undecided = {
+  why: text(
+    "The file is read without a header, so its columns are named 1, 2, and so on. If its first line names them, read it as “{0}”.",
+    "csv(header=1)",
+  ),
+};
+const IN_TEXT: Undecided = { why: text("The value is text that seems to contain the field. Search for text instead.") };
 const INVALID_JSON: Undecided = { why: text("The value is not valid JSON, so its fields are unknown.") };
 const NESTED_JSON: Undecided = { why: text("The field may be inside text that is not parsed as JSON.") };
 const LIST_LENGTH: Undecided = {
@@ -59,6 +77,8 @@ export interface Field {
   readonly isWhole?: boolean;
   /** true: its text is trimmed in padded rows */
   readonly isTrimmed?: boolean;
+  /** Set if its text is read as a number: the one that it is compared with, or "" for a measure. */
+  readonly asNumber?: string;
   read(item: SearchedItem): Promise<FieldValues>;
 }
 
@@ -192,7 +212,7 @@ function innerField(role: "key" | "value", path: readonly string[]): Field {
       const isCollection = item.shape === "collection";
       let { values, unread, isRepeated } = read(value, isCollection);
       if (!values.length && role === "value" && item.shape) {
-        const inner = item.shape === "padded" ? withTrimmedNames(value) : listItems(value);
+        const inner = isTextRow(item.shape) ? withTrimmedNames(value) : listItems(value);
         const again = read(inner, isCollection);
         [values, unread, isRepeated] = [again.values, unread ?? again.unread, again.isRepeated];
       } else if (role === "value" && isCollection) {
@@ -200,10 +220,22 @@ function innerField(role: "key" | "value", path: readonly string[]): Field {
         const inner = read(listWrappedItems(value));
         [values, unread] = [[...values, ...inner.values], unread ?? inner.unread];
       }
-      const lacksNames = !values.length && steps[0]?.index === undefined && isNumbered(value) && !item.text(role);
-      return { values, isRepeated, unread: undecoded(item, role) ?? (lacksNames ? BINARY : unread) };
+      const unnamed = values.length || steps[0]?.index !== undefined ? undefined : explainNoNames(item, role, value);
+      return { values, isRepeated, unread: undecoded(item, role) ?? unnamed ?? unread };
     },
   };
+}
+
+/** Why a value that lacks a name may still have that field, if so. */
+function explainNoNames(item: SearchedItem, role: "key" | "value", value: Decoded): Undecided | undefined {
+  if (isNotJsonRow(value)) return INVALID_JSON;
+  // In a directory, partition columns have names even then.
+  if (isTextRow(item.shape))
+    return isNumbered(value) || (value instanceof Map && value.keys().next().value === "1" && value.has("2"))
+      ? NO_HEADER
+      : undefined;
+  // The row of a table has no bytes, and its names are real.
+  return isNumbered(value) && !item.text(role) && item[role]?.length !== 0 ? BINARY : undefined;
 }
 
 /** Whether a value is Protobuf without a schema. It has only field numbers, any of which may be the named field. */
@@ -323,5 +355,12 @@ class PathWalk implements FieldValues {
     else if (value instanceof Uint8Array && value.length > 0) this.unread ??= BINARY;
     else if (typeof value === "string" && resemblesJson(value))
       this.unread ??= value === this.top ? INVALID_JSON : NESTED_JSON;
+    else if (
+      typeof value === "string" &&
+      value === this.top &&
+      index === undefined &&
+      mayHoldField(value, names[0] ?? "")
+    )
+      this.unread ??= IN_TEXT;
   }
 }

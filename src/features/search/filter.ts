@@ -10,7 +10,7 @@ import type {
 } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
 import { trackAbsentFields } from "./absent-fields";
-import { toComparedField } from "./compared-field";
+import { equalsByValue, toComparedField } from "./compared-field";
 import { parseExpression } from "./expression";
 import { type Field, isWholeKey, parseField, undecoded } from "./fields";
 import { findInValue } from "./find-in-value";
@@ -19,6 +19,7 @@ import { markForm } from "./forms/mark";
 import { compileTextForms, type TextForms } from "./forms/text-forms";
 import { type KeyCondition, keyCondition } from "./key-condition";
 import { isInLayout, withoutLayout } from "./members";
+import { trackRemarks } from "./remarks";
 import { unwrap } from "./unwrap";
 import { excerpt, type FindWords, looseText, wordsFinder, writtenValue } from "./words";
 
@@ -81,7 +82,7 @@ export function compileQuery(
     },
   };
   const fields = [...(expression?.fields ?? []), ...parts.flatMap(({ field }) => field ?? []), ...(counted ?? [])];
-  return { filter: trackAbsentFields(filter, fields), fields };
+  return { filter: trackRemarks(trackAbsentFields(filter, fields), fields), fields };
 }
 
 /** Builds `matchesName`; undefined if a name alone cannot meet the conditions. */
@@ -184,7 +185,7 @@ async function findInPart(
 function fieldPart(condition: FieldCondition, matchCase: boolean, resolve: typeof parseField): Part {
   const isEqual = "equals" in condition;
   const wanted = isEqual ? String(condition.equals) : condition.contains.trim() || condition.contains;
-  const field = toComparedField(resolve(condition.field), wanted);
+  const field = toComparedField(resolve(condition.field), wanted, isEqual && equalsByValue(wanted));
   const { find, forms } = compileFinders(wanted, matchCase);
   const equalForms = compileEqualForms(wanted);
   const holds = (content: string) => (content === wanted ? excerpt(content) : undefined);

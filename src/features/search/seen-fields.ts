@@ -1,5 +1,6 @@
 import type { SearchedItem } from "../../core/contract/search";
 import { type Decoded, Tagged } from "../../core/decoded";
+import { isTextRow } from "../../core/number-format";
 import { readList } from "./members";
 import { looseText } from "./words";
 
@@ -27,7 +28,7 @@ export async function seenFields(items: readonly SearchedItem[]): Promise<readon
     }
   };
   for (const item of items) {
-    isPadded = item.shape === "padded";
+    isPadded = isTextRow(item.shape);
     for (const role of ["key", "value"] as const) if (item[role]) add(await item.decoded(role), role, 1);
     for (const { key } of item.headers.slice(0, MAX_NAMES)) names.add(`headers.${looseText(key)}`);
   }

@@ -4,17 +4,20 @@ import { inSlices } from "../../core/deadline";
 import type { Text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
+import { joinHints } from "../../features/search/remarks";
+import { explainAssumptions } from "../tables/assumptions";
 import { readBatches } from "../tables/read-batches";
 import { ALL_ROWS, type RowFilter } from "../tables/row-filter";
 import { selectRows } from "../tables/select-rows";
 import { planCount } from "./plan-count";
+import { explainTotalRow } from "./total-row";
 
 export interface RowCountOptions {
   /** only rows that match it are counted, besides the counter's own conditions */
   readonly filter?: RowFilter;
   /** called a few times a second, when the groups have all rows that were read */
   readonly onProgress?: (coverage: Coverage) => void;
-  /** called at the end if the query names a field that no row has */
+  /** called at the end with the fields that no row has, what was assumed, and the odd rows */
   readonly onHint?: (hint: Text) => void;
 }
 
@@ -48,7 +51,11 @@ export async function countRows(
     reported = performance.now();
     onProgress?.(coverage);
   }
-  const hint = plan.explainAbsentFields?.();
+  const hint = joinHints([
+    plan.explainAbsentFields?.(),
+    explainAssumptions(table, { ...counter.conditions, ...counter.query }, filter.used),
+    await explainTotalRow(table, counter, coverage.read, signal),
+  ]);
   if (hint) onHint?.(hint);
   return coverage;
 }

@@ -49,7 +49,12 @@ export function planCount(table: Table, counter: Counter, filter: RowFilter): Co
       filter,
       located.flatMap((path) => path?.column ?? []),
     );
-  const tally = new Tally(counter.groups, columns.slice(0, by.length), columns[by.length]);
+  const column = columns[by.length];
+  const measured =
+    column === undefined
+      ? undefined
+      : { column, decimal: table.decimal, hasTimes: /^(date|time)/i.test(table.columns[column]?.type ?? "") };
+  const tally = new Tally(counter.groups, columns.slice(0, by.length), measured);
   return {
     filter: condition ? bothFilters(filter, condition) : filter,
     columns,

@@ -1,10 +1,13 @@
 import type { Decoded } from "../../core/decoded";
+import type { DecimalMark } from "../../core/number-format";
 import { NULL_SLOT, type Vector } from "../../decoders/column-scan";
 import { estimateMemory } from "../../decoders/tables/row-budget";
 import { Amount } from "../../features/count/amount";
 import type { GroupHandle } from "../../features/count/group-table";
 import type { Groups } from "../../features/count/groups";
+import { MAX_DIGITS } from "../../features/count/measures";
 import { DIGITS_ERROR, Digits, LIMB, POWERS } from "../tables/columns/digits";
+import { TimeScreen } from "./time-screen";
 
 /** Each code has a record of doubles: the scales in its sum as bits, and its minimum and maximum as `Digits` has them. */
 const SCALES = 0;
@@ -18,6 +21,13 @@ const SCALE = 3;
 /** The low part of a sum is carried here, which leaves it room for what the general path adds. */
 const MAX_LOW = 2e15;
 
+export interface MeasuredColumn {
+  readonly column: number;
+  readonly decimal: DecimalMark | undefined;
+  /** true: its type is one of dates or times */
+  readonly hasTimes: boolean;
+}
+
 /** The exact sum, minimum and maximum of a column for each code of a `Tally`, without an object for each number. */
 export class Sums {
   /** memory of the leftovers */
@@ -25,12 +35,19 @@ export class Sums {
   private readonly records: Float64Array;
   /** by scale: the high and the low part of each code's sum */
   private readonly totals: (Float64Array | undefined)[] = [];
-  private readonly digits = new Digits();
+  private readonly digits: Digits;
+  private readonly times: TimeScreen | undefined;
+  private passedTimes = 0;
   /** the values that need the general path, and their codes */
   private readonly values: Decoded[] = [];
   private readonly codes: number[] = [];
 
-  constructor(private readonly capacity: number) {
+  constructor(
+    private readonly capacity: number,
+    private readonly measure: MeasuredColumn,
+  ) {
+    this.digits = new Digits(measure.decimal);
+    this.times = measure.hasTimes ? new TimeScreen(capacity) : undefined;
     this.records = new Float64Array(capacity * RECORD);
   }
 
@@ -40,7 +57,12 @@ export class Sums {
 
   /** @param codes one for each of `rows` */
   add({ values, slots }: Vector, rows: Int32Array, codes: Int32Array): void {
-    const { digits } = this;
+    const { digits, times } = this;
+    if (times) {
+      const keep = (code: number, slot: number) => this.addLeftover(code, values.value(slot) ?? null);
+      this.passedTimes += times.screen({ values, slots }, rows, codes, keep);
+      return;
+    }
     const { text } = values;
     const numbers = text ? undefined : values.numbers?.();
     const doubles = numbers?.kind === "nearest" ? numbers.doubles : undefined;
@@ -65,9 +87,16 @@ export class Sums {
   }
 
   /** Passes the figures of a code to its group. */
-  flush(code: number, groups: Groups, handle: GroupHandle): void {
+  flush(code: number, groups: Groups, handle: GroupHandle, rows: number): void {
     const { records } = this;
     const at = code * RECORD;
+    // A single number needs neither objects nor a slot, which matters for millions of groups.
+    if (rows === 1 && records[at + SCALES] !== 0) {
+      const units = (records[at + MIN + HIGH] as number) * LIMB + (records[at + MIN + LOW] as number);
+      const scale = records[at + MIN + SCALE] as number;
+      if (Math.abs(units) < 10 ** MAX_DIGITS && scale <= MAX_DIGITS && groups.measureUnits(handle, units, scale))
+        return;
+    }
     let sum: Amount | undefined;
     for (let scales = records[at + SCALES] as number; scales !== 0; scales &= scales - 1) {
       const scale = 31 - Math.clz32(scales & -scales);
@@ -84,9 +113,12 @@ export class Sums {
   *finish(groups: Groups, handles: Uint32Array): Generator<void> {
     for (const [index, value] of this.values.entries()) {
       const handle = handles[this.codes[index] as number];
-      if (handle) groups.measure(handle, value);
+      if (handle) groups.measure(handle, value, this.measure.decimal);
       if (index % 1_024 === 0) yield;
     }
+    groups.passTimes(this.passedTimes);
+    this.passedTimes = 0;
+    this.times?.clear();
     this.values.length = 0;
     this.codes.length = 0;
     this.bytes = 0;

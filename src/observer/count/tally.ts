@@ -6,7 +6,7 @@ import { MAX_RANGES } from "../../features/count/group-table";
 import type { Groups } from "../../features/count/groups";
 import { TextMemo } from "../tables/columns/text-memo";
 import { getVector, readCell, type TableBatch } from "../tables/read-batches";
-import { Sums } from "./sums";
+import { type MeasuredColumn, Sums } from "./sums";
 
 /** Rows that are counted between two checks of the limits. */
 const STEP_ROWS = 8_192;
@@ -40,18 +40,18 @@ export class Tally {
   constructor(
     private readonly groups: Groups,
     private readonly by: readonly number[],
-    private readonly measure: number | undefined,
+    private readonly measure: MeasuredColumn | undefined,
   ) {
     this.coders = by.map(() => new Coder());
     this.pairs = by.slice(1).map(() => new Map());
     this.codes = by.map(() => new Int32Array(STEP_ROWS));
     this.parts = by.map(() => new Int32Array(CAPACITY));
-    this.sums = measure === undefined ? undefined : new Sums(CAPACITY);
+    this.sums = measure === undefined ? undefined : new Sums(CAPACITY, measure);
   }
 
   /** Counts the rows at these positions. Returns how many are left out because a cell could not be read. */
   async add(batch: TableBatch, all: Int32Array, signal: AbortSignal): Promise<number> {
-    const rows = batch.gaps.length > 0 ? this.keepReadable(batch, all) : all;
+    const rows = batch.gaps.length > 0 || batch.isIntact ? this.keepReadable(batch, all) : all;
     const only = this.by.length === 1 && !this.sums ? getVector(batch, this.by[0] as number) : undefined;
     for (let from = 0; from < rows.length; from += STEP_ROWS) {
       const step = rows.subarray(from, from + STEP_ROWS);
@@ -75,8 +75,8 @@ export class Tally {
       for (let nth = 0; nth < coders.length; nth++)
         values[nth] = coders[nth]?.values[parts[nth]?.[code] as number] as Decoded;
       const handle = groups.add(values, counts[code]);
+      if (sums && handle) sums.flush(code, groups, handle, counts[code] as number);
       counts[code] = 0;
-      if (sums && handle) sums.flush(code, groups, handle);
       if (sums) handles[code] = handle;
       if (++done % 1_024 === 0) yield;
     }
@@ -96,7 +96,7 @@ export class Tally {
   /** In a batch with gaps, a missing cell may have a value that could not be read. */
   private keepReadable(batch: TableBatch, rows: Int32Array): Int32Array {
     let kept = rows;
-    for (const column of this.measure === undefined ? this.by : [...this.by, this.measure]) {
+    for (const column of this.measure === undefined ? this.by : [...this.by, this.measure.column]) {
       const { values, slots } = getVector(batch, column);
       const { text } = values;
       if (text ? !text.irregular : values.numbers) continue;
@@ -143,7 +143,7 @@ export class Tally {
       this.found.push(code);
       for (let nth = 0; nth < parts.length; nth++) (parts[nth] as Int32Array)[code] = codes[nth]?.[index] as number;
     }
-    if (this.measure !== undefined) this.sums?.add(getVector(batch, this.measure), rows, combined);
+    if (this.measure !== undefined) this.sums?.add(getVector(batch, this.measure.column), rows, combined);
     this.rows += rows.length;
   }
 

@@ -3,7 +3,7 @@ import { formatAddress } from "../../core/address";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, nothingAt } from "../../core/failure";
 import { plainValue } from "../../core/plain-value";
-import { text, verbatim } from "../../core/text";
+import { english, render, text, verbatim } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { binaryTable, decodeHead, HEAD, isUnicodeText, TABLE_FORMATS } from "../../decoders/file-kind";
 import { type Chain, parseChain } from "../../decoders/rule";
@@ -14,6 +14,7 @@ import { MAX_VALUE_BYTES } from "../decoding/decoded-document";
 import { maskAt } from "../masking/mask-at";
 import { maskTable } from "../masking/mask-table";
 import type { Observer } from "../observer";
+import { explainAssumptions } from "../tables/assumptions";
 import { fileName, openClusterTable } from "../tables/open-table";
 import { damaged } from "../tables/rows";
 import { isTableChain, ruleAt, rulePath, tableFormats, textRuleAt } from "../tables/table-rule";
@@ -107,8 +108,15 @@ async function decodeRows(
   const columns = wanted ? wanted.flatMap((index) => table.columns[index] ?? []) : table.columns;
   const { schema, format } = table;
   const isWithheld = call.mask && hasWithheldPart(rows.map((row) => row.map((cell) => cell ?? null)));
+  // Cells are returned as written, but their type follows the number format.
+  const hint = explainAssumptions(
+    table,
+    {},
+    columns.flatMap(({ name, numeric }) => (numeric ? { name, asNumber: "" } : [])),
+  );
   return {
     format,
+    ...(hint && { hint: render(hint, english()) }),
     ...(schema ? { schema: { name: fileName(call.address), text: schema.text } } : {}),
     columns: columns.map(({ name, type }) => ({ name, type })),
     rows: rows.map((row) => columns.map((_, index) => (row[index] === undefined ? undefined : plainValue(row[index])))),

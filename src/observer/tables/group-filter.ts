@@ -37,7 +37,8 @@ export function narrowToRowGroup(
     const isEqual = (cell: Decoded) => (identifyGroup([cell], key) === wanted ? YES : NO);
     const complete = new CellJudge((cell) => isEqual(cell ?? null));
     const partial = new CellJudge((cell) => (cell === undefined ? ASK : isEqual(cell)));
-    return (batch, verdicts) => (batch.gaps.length > 0 ? partial : complete).judge(getVector(batch, column), verdicts);
+    return (batch, verdicts) =>
+      (batch.gaps.length > 0 || batch.isIntact ? partial : complete).judge(getVector(batch, column), verdicts);
   };
   // The id hides the values of several columns. The first row of the group tells them.
   let byColumn = by.length === 1 && columns[0] !== undefined ? compileJudge(columns[0], id) : undefined;

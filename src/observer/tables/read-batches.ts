@@ -1,6 +1,7 @@
 import type { Gap } from "../../core/contract/coverage";
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
-import { type Decoded, Tagged } from "../../core/decoded";
+import type { Decoded } from "../../core/decoded";
+import { isNotJson } from "../../core/not-json";
 import { type Batch, NULL_SLOT, type ScanRequest, type Vector } from "../../decoders/column-scan";
 import type { Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
@@ -71,15 +72,13 @@ async function readPage(table: Table, request: BatchRequest, signal: AbortSignal
   const row = isWhole ? (at: number) => rows[at] ?? [] : undefined;
   const last = end ? "end" : count === 0 ? "stopped" : undefined;
   const isJson = table.format.includes("jsonl") || table.format.includes("json");
-  const isIntact = isJson ? (at: number) => !rows[at]?.some(isUnparsedJson) : undefined;
+  const isIntact = isJson ? (at: number) => !rows[at]?.some(isNotJson) : undefined;
   return { first, columns, count, vectors, gaps: coverage.gaps, row, last, isIntact };
 }
 
-const isUnparsedJson = (cell: Decoded | undefined): boolean => cell instanceof Tagged && cell.tag === "not JSON";
-
 /** Whether a cell that a row lacks may have a value that could not be read. */
 export const mayHaveUnreadCells = ({ gaps, isIntact }: TableBatch, at: number): boolean =>
-  gaps.length > 0 && !isIntact?.(at);
+  isIntact ? !isIntact(at) : gaps.length > 0;
 
 export const getVector = ({ vectors, columns }: TableBatch, column: number): Vector =>
   vectors[columns.indexOf(column)] as Vector;

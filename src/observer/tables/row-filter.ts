@@ -4,6 +4,8 @@ import { Failure, isFailure } from "../../core/failure";
 import { halfWidth } from "../../core/input/punctuation";
 import { matcher } from "../../core/matcher";
 import { findNearestName } from "../../core/nearest-name";
+import { isNotJsonRow } from "../../core/not-json";
+import { findDecimalMark } from "../../core/number-format";
 import { joinSentences, type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import { findRowShape } from "../../decoders/table";
@@ -11,6 +13,7 @@ import type { Row } from "../../decoders/tables/blocks";
 import type { Condition, Truth } from "../../features/search/condition";
 import { parseExpression } from "../../features/search/expression";
 import { type Field, parseField } from "../../features/search/fields";
+import type { UsedColumn } from "../../features/search/remarks";
 import { type ColumnPath, listColumnNames, locate } from "./column-names";
 import { combineJudges, type Judge, NO } from "./columns/judge";
 import { judgeCondition } from "./columns/judge-condition";
@@ -23,6 +26,8 @@ export interface RowFilter {
   readonly hint?: Text;
   /** the columns that it reads, apart from a search for `text` */
   readonly columns: readonly number[];
+  /** the fields of a condition, for `explainAssumptions` */
+  readonly used?: readonly UsedColumn[];
   /** Set if it searches all columns: text in lower case that every match contains. */
   readonly text?: string;
   /** true: `test` needs all cells of a row */
@@ -48,7 +53,7 @@ const NO_FACTS: SearchedItem["facts"] = new Map();
  * Input is a condition if it has an operator and starts with a column; anything else, such as `<div>`, is text to find.
  * Throws a `Failure` for an invalid condition.
  */
-export function rowFilter(input: string, table: Pick<Table, "columns" | "format">): RowFilter {
+export function rowFilter(input: string, table: Pick<Table, "columns" | "format" | "decimal">): RowFilter {
   const syntax = halfWidth(input);
   if (!OPERATOR.test(syntax)) return textFilter(input);
   const [, quoted, word] = FIRST_NAME.exec(syntax)?.indices ?? [];
@@ -85,7 +90,7 @@ export function textFilter(input: string, hint?: Text): RowFilter {
 }
 
 export function conditionFilter(
-  table: Pick<Table, "format">,
+  table: Pick<Table, "format" | "decimal">,
   compile: (resolve: (path: string) => Field) => Condition,
   findColumn: (path: string) => ColumnPath | undefined,
 ): RowFilter {
@@ -99,13 +104,14 @@ export function conditionFilter(
     used.add(found.column);
     const field = parseField(`value.c${found.column}${found.rest}`);
     if (found.rest === "") wholeColumns.set(field.inValue, found.column);
-    return field;
+    return { ...field, name: path };
   };
   const condition = compile(columnField);
   return {
     kind: "condition",
     columns: [...used],
-    judge: judgeCondition(condition, ({ inValue }) => wholeColumns.get(inValue), shape === "padded"),
+    used: condition.fields.map(({ name = "", asNumber }) => ({ name, asNumber })),
+    judge: judgeCondition(condition, ({ inValue }) => wholeColumns.get(inValue), findDecimalMark(shape)),
     test(row, hasGaps) {
       const cells = new Map<string, Decoded>();
       for (const column of used) if (row[column] !== undefined) cells.set(`c${column}`, row[column]);
@@ -133,7 +139,8 @@ export const toRowItem = (cells: Decoded, shape: SearchedItem["shape"], problem:
   facts: NO_FACTS,
   text: () => undefined,
   decoded: async () => cells,
-  problem: () => problem,
+  // The text of such a line is all there, and a field reports the true cause itself.
+  problem: () => (isNotJsonRow(cells) ? undefined : problem),
   decodedHeader: async () => null,
 });
 

@@ -1,5 +1,6 @@
 import { Decimal, type Decoded } from "../../core/decoded";
 import { DAY_MS, readTime } from "../../core/input/time";
+import { toPlainNumber } from "../../core/number-format";
 import type { Table } from "../../decoders/table";
 import { NUMBER } from "../../decoders/tables/text/cell-types";
 import { compareNumbers, compareTexts } from "../../features/search/compare-numbers";
@@ -58,12 +59,13 @@ export function describeSortColumn({ format, columns }: Pick<Table, "format" | "
 
 /** Makes the keys of one column. */
 export function sortKeys(
-  table: Pick<Table, "format" | "columns">,
+  table: Pick<Table, "format" | "columns" | "decimal">,
   column: number,
 ): (value: Decoded | undefined) => SortKey {
   const { isCsv, hasNumbers, hasTimes } = describeSortColumn(table, column);
   return (wrapped) => {
-    const value = isCsv && typeof wrapped === "string" ? wrapped.trim() : unwrap(wrapped ?? null);
+    const value =
+      isCsv && typeof wrapped === "string" ? toPlainNumber(wrapped.trim(), table.decimal) : unwrap(wrapped ?? null);
     if (value === null || (isCsv && value === "")) return MISSING;
     if (typeof value === "number" || typeof value === "bigint") return numberKey(`${value}`);
     if (value instanceof Decimal) return numberKey(value.digits);

@@ -17,6 +17,7 @@ export const OPTION_TITLES: Readonly<Record<OptionName, Text>> = {
   escape: text("Escape"),
   header: text("Header Row"),
   encoding: text("Encoding"),
+  decimal: text("Numbers"),
 };
 
 const NONE = text("None");
@@ -37,6 +38,7 @@ const VALUE_TITLES: Readonly<Record<OptionName, Readonly<Record<string, Text>>>>
   quote: { double: text("Double Quote"), single: text("Single Quote"), none: NONE },
   escape: { double: text("Doubled Quote"), backslash: text("Backslash") },
   header: { none: NONE },
+  decimal: { point: verbatim("1,234.5"), comma: verbatim("1.234,5") },
   encoding: Object.fromEntries(ENCODINGS.map((name) => [name, verbatim(name.toUpperCase())])),
 };
 

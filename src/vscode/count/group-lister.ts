@@ -92,12 +92,12 @@ function* buildRows(groups: readonly Group[]): Generator<void, readonly GroupRow
     groups.some(({ values }) => values[at] !== null && typeof values[at] !== "string"),
   );
   const rows: GroupRow[] = [];
-  for (const { values, count, sum, min = "", max = "" } of groups) {
+  for (const { values, count, sum = "", min, max = "" } of groups) {
     rows.push({
       id: identifyGroup(values, key) ?? `${rows.length}`,
       values: values.map((value, at) => formatGroupValue(value, isMixed?.[at] === true)),
       count,
-      ...(sum !== undefined && { figures: [sum, min, max] }),
+      ...(min !== undefined && { figures: [sum, min, max] }),
     });
     yield;
   }

@@ -82,7 +82,9 @@ export function exportGroups(snapshot: CountSnapshot, ids: readonly string[], co
       ...group.values,
       group.count,
       group.count / total,
-      ...figures.map((name) => group[name]).map((digits) => (digits === undefined ? null : new Decimal(digits))),
+      ...figures
+        .map((name) => group[name])
+        .map((digits) => (digits === undefined || group.sum === undefined ? (digits ?? null) : new Decimal(digits))),
     ]);
   const toJson = (line: readonly Decoded[]) =>
     decodedLine(new Map(header.map((name, at) => [name, line[at] ?? null])), Number.POSITIVE_INFINITY);

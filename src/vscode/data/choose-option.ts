@@ -21,7 +21,7 @@ export async function chooseOption(table: Table, name: OptionName): Promise<Opti
       description: escapeMarkup(preview),
       value,
     })),
-    ...(name === "escape" ? [] : [other]),
+    ...(name === "escape" || name === "decimal" ? [] : [other]),
   ];
   const item = await window.showQuickPick(items, { title, matchOnDescription: true, ignoreFocusOut: true });
   if (item !== other) return item && { [name]: item.value };

@@ -266,15 +266,15 @@ export class DataConversation {
       return this.host.post({ ...found, rows: [], searched: 0, state: "done", invalid: paragraph(error, translate) });
     }
     const search = this.lastSearch;
-    const { kind, hint } = search.filter;
+    const { kind } = search.filter;
     await search.run(from, signal, (progress) => {
-      const { warning } = search;
+      const { warning, hint } = search;
       if (progress.searched > from) this.sendNewColumns(table);
       this.host.post({
         ...found,
         ...progress,
         kind,
-        hint: hint && translate(text("Searched as text. {0}", hint)),
+        hint: hint && translate(hint),
         undecided: warning && translate(warning),
         ...this.warning(),
       });

@@ -1,5 +1,7 @@
 import { count, type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
+import { joinHints } from "../../features/search/remarks";
+import { explainAssumptions } from "../../observer/tables/assumptions";
 import { findRows } from "../../observer/tables/find-rows";
 import type { RowFilter } from "../../observer/tables/row-filter";
 import type { SeenGaps } from "../../observer/tables/seen-gaps";
@@ -31,6 +33,20 @@ export class RowSearch {
     private readonly sort?: DataSort,
   ) {
     gaps.startSearch();
+  }
+
+  /** How the input and the numbers were read. Odd rows are not named, since the table shows them. */
+  get hint(): Text | undefined {
+    const { table, filter, sort } = this;
+    const sorted = sort ? [{ name: table.columns[sort.column]?.name ?? "", asNumber: "" }] : [];
+    const listRemarks = () => table.listRemarks?.().filter(({ numbersIn }) => numbersIn !== undefined) ?? [];
+    return joinHints([
+      filter.hint && text("Searched as text. {0}", filter.hint),
+      explainAssumptions({ columns: table.columns, decimal: table.decimal, listRemarks }, {}, [
+        ...(filter.used ?? []),
+        ...sorted,
+      ]),
+    ]);
   }
 
   get warning(): Text | undefined {

@@ -3,6 +3,7 @@ import { coverageOf, coverageWarning, isComplete } from "../../core/coverage";
 import { type LocaleContext, render, type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import { Counter } from "../../features/count/counter";
+import { joinHints } from "../../features/search/remarks";
 import { countRows } from "../../observer/count/count-rows";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { RowFilter } from "../../observer/tables/row-filter";
@@ -19,7 +20,7 @@ export class TableCount {
   private readonly lister: GroupLister;
   private readonly running = new AbortController();
   private coverage: Coverage = coverageOf(0);
-  private absentFields: Text | undefined;
+  private hint: Text | undefined;
   private state: Counted["state"] = "counting";
 
   /** @param input what `filter` was compiled from */
@@ -51,7 +52,7 @@ export class TableCount {
           this.list();
         },
         onHint: (hint) => {
-          this.absentFields = hint;
+          this.hint = hint;
         },
       });
       this.state = "done";
@@ -81,7 +82,7 @@ export class TableCount {
   toMessage(reader: LocaleContext): Counted {
     const { snapshot, coverage, filter } = this;
     const warning = coverageWarning(coverage);
-    const hint = this.absentFields ?? (filter.hint && text("Searched as text. {0}", filter.hint));
+    const hint = joinHints([filter.hint && text("Searched as text. {0}", filter.hint), this.hint]);
     return {
       type: "counted",
       text: this.input,

@@ -7,8 +7,10 @@ import { DecodeError } from "../../../src/decoders/budget";
 import { openTable } from "../../../src/decoders/open-table";
 import { bytesSource } from "../../../src/decoders/table";
 import { rebaseAvro } from "../../../src/decoders/tables/avro-calendar";
+import { openDirectory } from "../../../src/decoders/tables/directory";
 import { spoiled } from "../spoiled";
 import { written } from "./files";
+import { filesOf, scan } from "./memory-files";
 
 const { signal } = new AbortController();
 
@@ -31,6 +33,17 @@ describe("files that Spark writes", () => {
       ]);
       assert.deepEqual((await read(file(name))).rows, expected);
     });
+
+  it("show an instant in one form, whether a file of a directory has it as INT96 or in UTC", async () => {
+    const [utc, int96] = [file("legacy.parquet"), file("legacy-int96.parquet")];
+    for (const [a, b, zone] of [
+      [utc, int96, "Z"],
+      [int96, utc, ""],
+    ] as const) {
+      const { rows } = await scan(await openDirectory(filesOf({ a, b }), "/data", signal));
+      assert.deepEqual([rows[5]?.[2], rows[11]?.[2]], Array(2).fill(`2026-03-04T20:30:00${zone}`));
+    }
+  });
 
   it("have their old dates corrected in Avro, but not their strings", () => {
     const types = [

@@ -102,3 +102,21 @@ describe("a count of records", () => {
     assert.deepEqual(hits, ["t/0/2", "t/0/3", "t/0/4", "t/0/5"]);
   });
 });
+
+describe("a record without the counted field", () => {
+  const countBeside = (value: string) => count(['{"level":"info"}', value], ["value.level"]);
+
+  it("is a gap if its text seems to have it", async () => {
+    for (const value of ["at=1 level=error", "<log><level>error</level></log>", 'Jan 1 app: {"level":"error"}']) {
+      const { groups, why } = await countBeside(value);
+      assert.deepEqual(groups, [["info", 1]]);
+      assert.match(why, /seems to contain the field/);
+    }
+  });
+
+  it("is explained if it is plain text, or spells the name in another way", async () => {
+    assert.match((await countBeside("the sea level rises")).hint, /plain text/);
+    assert.match((await countBeside('{"Level":"error"}')).hint, /but have “Level”/);
+    assert.ok(!(await countBeside('{"id":1}')).hint);
+  });
+});

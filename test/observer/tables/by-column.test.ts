@@ -328,7 +328,7 @@ describe("work on the columns of a table", () => {
   it("counts row by row in columns whose names look like paths", async () => {
     const table = await open('{"x[0]":1,"a.b":2,"a":{"b":3}," a":4,"y[]":{"z":5}}\n'.repeat(2), "a.jsonl");
     const counter = new Counter({ by: ["x[0]", "a.b", " a", "y[].z"] }, { expression: "x[0] = 1" });
-    await countRows(table, counter, NEVER, { onHint: (hint) => assert.fail(say(hint)) });
+    await countRows(table, counter, NEVER, { onHint: (hint) => assert.doesNotMatch(say(hint), /No scanned item/) });
     assert.deepEqual((await counter.groups.list(1, 9, NEVER)).groups, [{ values: [1, 2, 4, 5], count: 2 }]);
   });
 

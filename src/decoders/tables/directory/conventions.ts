@@ -14,11 +14,13 @@ export const isAuxiliary = ({ name }: FileEntry): boolean =>
   MARKER.test(name) || BOOKKEEPING.test(name) || STAGING.test(name);
 
 const HIDDEN = text("Names that begin with “.” or “_” are hidden from Spark and Hive.");
+const COPYING = text("It is an unfinished upload, which Spark does not read either.");
 const ACID_DELETES = text("It lists the deleted rows of a Hive ACID table.");
 
 /** Why an entry that may hold rows is not read. */
 export function explainExclusion({ name, isDirectory }: FileEntry): Text | undefined {
   if (name.startsWith(".") || (name.startsWith("_") && !name.includes("="))) return HIDDEN;
+  if (name.endsWith("._COPYING_")) return COPYING;
   return isDirectory && name.startsWith("delete_") && ACID.test(name) ? ACID_DELETES : undefined;
 }
 

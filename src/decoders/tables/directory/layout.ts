@@ -1,3 +1,4 @@
+import type { TableRemark } from "../../../core/contract/search";
 import type { Fact } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/decoded";
 import type { Column, Table } from "../../table";
@@ -8,6 +9,7 @@ export interface Layout {
   readonly columns: readonly Column[];
   readonly schema: Table["schema"];
   readonly facts: readonly Fact[];
+  readonly remarks?: readonly TableRemark[];
   /** One source for each of `columns`, which the file may add to. */
   bind(file: Table, part: Part): readonly CellSource[];
 }
@@ -18,3 +20,9 @@ export type Convert = (stored: Decoded) => Decoded;
 export type CellSource =
   | { readonly index: number; readonly convert?: Convert }
   | { readonly value: Decoded | undefined };
+
+/** INT96 does not say that a time is in UTC, and Iceberg's Avro says so of all times. The table's column decides. */
+export const zoneConverter =
+  (zone: string): Convert =>
+  (value) =>
+    typeof value === "string" ? value.replace(/(T[\d:.]+)Z?$/, `$1${zone}`) : value;

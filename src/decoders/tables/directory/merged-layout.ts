@@ -1,14 +1,17 @@
+import type { TableRemark } from "../../../core/contract/search";
 import type { Fact } from "../../../core/contract/system";
 import { count, text, verbatim } from "../../../core/text";
 import type { Column, Table } from "../../table";
 import type { Part } from "../parts";
-import type { CellSource, Layout } from "./layout";
+import { type CellSource, type Layout, zoneConverter } from "./layout";
 
 /** The columns of a directory without a schema: those of its files, merged by name, and the keys of its folders. */
 export class MergedLayout implements Layout {
   columns: readonly Column[] = [];
-  /** the identity of each column, in their order */
-  private readonly known = new Set<string>();
+  /** each column as its first file has it, by its identity */
+  private readonly known = new Map<string, Column>();
+  /** the names of INT96 columns that later files store in UTC */
+  private readonly inUtc = new Set<string>();
   private first: { readonly file: Table; readonly path: string } | undefined;
   /** paths of files whose columns are not those of the first */
   private readonly others = new Set<string>();
@@ -25,6 +28,12 @@ export class MergedLayout implements Layout {
     ];
   }
 
+  get remarks(): readonly TableRemark[] {
+    return [...this.inUtc].map((name) => ({
+      text: text("The times in “{0}” have no zone, as in the first file. Other files store them in UTC.", name),
+    }));
+  }
+
   bind(file: Table, { keys, path }: Part): readonly CellSource[] {
     const sources = new Map<string, CellSource>();
     const occurrences = new Map<string, number>();
@@ -34,9 +43,13 @@ export class MergedLayout implements Layout {
       const occurrence = (occurrences.get(column.name) ?? 0) + 1;
       occurrences.set(column.name, occurrence);
       const identity = `${occurrence} ${column.name}`;
-      sources.set(identity, source);
-      if (!this.known.has(identity)) added.push(labelled(column, path));
-      this.known.add(identity);
+      const model = this.known.get(identity);
+      const zone = model && findCommonZone(model, column);
+      sources.set(identity, zone === undefined ? source : { ...source, convert: zoneConverter(zone) });
+      if (zone === "") this.inUtc.add(column.name);
+      if (model) return;
+      added.push(labelled(column, path));
+      this.known.set(identity, column);
     };
     for (const [index, column] of file.columns.entries()) if (!keys.has(column.name)) add(column, { index });
     for (const [name, value] of keys) add({ name, type: "text" }, { value });
@@ -44,8 +57,16 @@ export class MergedLayout implements Layout {
     this.first ??= { file, path };
     // Different columns are only remarkable in formats with a schema.
     if (file.schema && signature(file, keys) !== signature(this.first.file, keys)) this.others.add(path);
-    return [...this.known].map((identity) => sources.get(identity) ?? { value: undefined });
+    return [...this.known.keys()].map((identity) => sources.get(identity) ?? { value: undefined });
   }
+}
+
+const isUtc = ({ type }: Column): boolean => /^timestamp\[\w+, UTC\]$/.test(type);
+
+/** Spark writes the same instants as INT96 or in UTC, by a setting. They get the form of the first file, as in DuckDB. */
+function findCommonZone(model: Column, column: Column): string | undefined {
+  if (column.isInt96 && isUtc(model)) return "Z";
+  return model.isInt96 && isUtc(column) ? "" : undefined;
 }
 
 const labelled = (column: Column, path: string): Column => ({

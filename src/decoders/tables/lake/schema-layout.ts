@@ -3,7 +3,7 @@ import { text } from "../../../core/text";
 import { formatUuid } from "../../../core/uuid";
 import { DecodeError } from "../../budget";
 import type { StoredField } from "../../table";
-import type { CellSource, Convert, Layout } from "../directory/layout";
+import { type CellSource, type Convert, type Layout, zoneConverter } from "../directory/layout";
 import type { Part } from "../parts";
 import type { SchemaField, Snapshot } from "./snapshot";
 
@@ -67,12 +67,6 @@ function converter(field: SchemaField | undefined, stored: StoredField | undefin
       return field.zone === undefined ? unchanged : zoneConverter(field.zone);
   }
 }
-
-/** INT96 does not say that a time is in UTC, and Iceberg's Avro says so of all times. The table's schema knows. */
-const zoneConverter =
-  (zone: string): Convert =>
-  (value) =>
-    typeof value === "string" ? value.replace(/(T[\d:.]+)Z?$/, `$1${zone}`) : value;
 
 function structConverter(fields: readonly SchemaField[], stored: readonly StoredField[]): Convert {
   const findSource = sourceIn(stored);

@@ -21,3 +21,11 @@ export const isFigure = (cell: string): boolean =>
   LOCAL_FIGURE.test(cell) || TYPES.some(([, pattern]) => pattern.test(cell));
 
 export const isMissing = (cell: string): boolean => /^(|-|na|#?n\/a|nan|null|none)$/i.test(cell);
+
+/** What spreadsheets and reports write in a row of totals, in lower case. */
+export const TOTAL_LABELS: ReadonlySet<string> = new Set([
+  ...["total", "totals", "grand total", "subtotal", "sum", "summe", "gesamt", "gesamtergebnis", "insgesamt"],
+  ...["totale", "totaal", "total general", "合计", "总计", "小计", "合計", "総計", "합계"],
+]);
+
+export const isTotalLabel = (cell: string): boolean => TOTAL_LABELS.has(cell.trim().replace(/:$/, "").toLowerCase());

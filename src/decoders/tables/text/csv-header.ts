@@ -26,7 +26,7 @@ function isColumnWord(cell: string): boolean {
 /** Whether a record names the columns of the records below it. */
 export function headerEvidence(first: Line, below: readonly Line[]): HeaderEvidence {
   // Concatenated files repeat their header.
-  const body = below.filter((line) => !isSameLine(line, first));
+  const body = below.filter((line) => !repeatsNames(line, first));
   const columns = first
     .map((name, at) => ({
       name: name.trim(),
@@ -51,7 +51,8 @@ export function headerEvidence(first: Line, below: readonly Line[]): HeaderEvide
   const differs = words.some(
     ({ name, values }) =>
       (areIdentifiers && mostly(values, (cell) => !IDENTIFIER.test(cell), 1)) ||
-      (values.length > 1 && !hasCode(name) && values.every(hasCode)),
+      (values.length > 1 && !hasCode(name) && values.every(hasCode)) ||
+      (values.length > 1 && /\p{Ll}/u.test(name) && values.every(isAbbreviation)),
   );
   const isLikely = differs || known.length * 2 >= words.length || words.every(({ values }) => isCategory(values));
   return isLikely ? "likely" : "possible";
@@ -62,11 +63,19 @@ const mostly = (cells: Line, test: (cell: string) => boolean, share = 0.8): bool
 
 const isPeriod = (cell: string): boolean => PERIOD.test(cell);
 const hasCode = (cell: string): boolean => /[\d@]/.test(cell);
+const isAbbreviation = (cell: string): boolean => /^[A-Z]{1,5}$/.test(cell);
 const isCategory = (values: Line): boolean => values.length >= 20 && new Set(values).size <= values.length / 10;
 
 /** `,0,1,2`: pandas' header for an index and unnamed columns */
 const isPandasRange = ([index, ...names]: Line, body: readonly Line[]): boolean =>
   index === "" && body[0]?.[0] === "0" && names.every((name, at) => name === `${at}`);
+
+/** Whether a row repeats a header. Joined files may repeat their byte order mark too, after which a quote opens no cell. */
+export const repeatsNames = (row: readonly unknown[], names: Line): boolean =>
+  names.every((name, at) => {
+    const cell = row[at];
+    return typeof cell === "string" && (cell.startsWith('\ufeff"') ? cell.slice(2, -1) : cell).trim() === name.trim();
+  });
 
 export const isSameLine = (one: Line, other: Line): boolean =>
   one.length === other.length && one.every((cell, at) => cell === other[at]);

@@ -1,9 +1,11 @@
+import { toPlainNumber } from "../../../core/number-format";
 import { count, size, text } from "../../../core/text";
 import { DecodeError } from "../../budget";
 import type { DetectedText, TextOptions } from "../../table";
 import { inferColumnType } from "./cell-types";
 import { countTitles, headerEvidence, isHeader, sharesNames } from "./csv-header";
 import { detectMarks } from "./csv-marks";
+import { detectNumberFormat, type NumberFormat } from "./csv-numbers";
 import type { Marks } from "./csv-records";
 import { collectionType, HIVE_DELIMITER } from "./hive-cells";
 import type { TextFile } from "./text-file";
@@ -17,6 +19,13 @@ export interface CsvLayout {
   readonly types: readonly string[];
   /** true: text above the header is skipped, and the user did not ask for that */
   readonly skipsTitles: boolean;
+  /** the most frequent number of cells in a record */
+  readonly width: number;
+  readonly numbers: NumberFormat;
+  /** true: the first record is a row only because nothing speaks for a header */
+  readonly mayHaveHeader: boolean;
+  /** true: quotes are text, although the file would be valid with them */
+  readonly mayHaveQuotes: boolean;
   readonly detected: DetectedText;
 }
 
@@ -33,7 +42,12 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
   const sibling = options.detected?.firstRecord && options.detected;
   // In a table of one column, any other delimiter is part of a value.
   const delimiter = options.delimiter ?? declared ?? (sibling?.types?.length === 1 ? sibling.delimiter : undefined);
-  const { marks, records, width } = detectMarks({ ...file, begin: start }, { ...options, delimiter }, name);
+  const {
+    marks,
+    records,
+    width,
+    mayHaveQuotes = false,
+  } = detectMarks({ ...file, begin: start }, { ...options, delimiter }, name);
 
   const lines = records.map(({ cells }) => cells);
   const isHive = marks.delimiter === HIVE_DELIMITER;
@@ -49,7 +63,9 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
 
   const skipped = hasHeader ? titles : 0;
   const begin = records[skipped]?.begin ?? start;
-  const types = inferColumnTypes(lines.slice(skipped), hasHeader, isHive, sibling?.types);
+  const numbers = detectNumberFormat(lines.slice(skipped + Number(hasHeader)), marks.delimiter, options);
+  const plain = lines.slice(skipped).map((line) => line.map((cell) => toPlainNumber(cell, numbers.decimal)));
+  const types = inferColumnTypes(plain, hasHeader, isHive, sibling?.types);
   const lineBreak = String.fromCharCode(marks.lineBreak);
   const preview = sample.toString("utf8", file.begin).split(lineBreak, PREVIEW_LINES);
   return {
@@ -57,10 +73,16 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
     begin,
     names: hasHeader ? first : shared,
     types,
+    width,
+    numbers,
+    mayHaveHeader: evidence === "possible" && options.hasHeader === undefined && !sibling && !isHive,
+    mayHaveQuotes,
     skipsTitles: lines.slice(0, skipped).some((line) => line.some(Boolean)),
     detected: {
       ...marks,
       encoding,
+      decimal: numbers.decimal,
+      isDecimalAssumed: numbers.isAssumed,
       hasHeader,
       headerLine: hasHeader ? sample.toString("latin1", 0, begin).split(lineBreak).length : undefined,
       firstRecord: first.length > 0 ? { cells: first, evidence } : undefined,

@@ -2,10 +2,13 @@ import type { TextOptions } from "../../table";
 import { isFigure } from "./cell-types";
 import { type Cells, countFaults, endOfRecord, type Marks, splitRecord } from "./csv-records";
 import { HIVE_DELIMITER } from "./hive-cells";
+import { isMergedRow } from "./merged-rows";
 import type { TextFile } from "./text-file";
 import { createBlankTest, detectLineBreak, withoutBreak } from "./text-rows";
 
 const SAMPLE_RECORDS = 200;
+/** Records in which tab-separated text is checked for stray quotes, which may be rare. */
+const MAX_UNQUOTED_RECORDS = 5_000;
 /** On a tie, the earlier one wins. */
 const DELIMITERS = [",", "\t", ";", "|", HIVE_DELIMITER];
 
@@ -22,6 +25,8 @@ export interface Reading {
   /** the most frequent number of cells, and the share of records that have it */
   readonly width: number;
   readonly share: number;
+  /** see `CsvLayout` */
+  readonly mayHaveQuotes?: boolean;
 }
 
 /** Detects the delimiter, quote and escaping that `options` leave open, from `file.begin` on. */
@@ -36,7 +41,8 @@ export function detectMarks(file: TextFile, options: TextOptions, name: string):
     // Hive never quotes. Spark's CSV writer does, also with Hive's delimiter.
     const quote = options.quote ?? (delimiter === HIVE_DELIMITER && !/\.csv$/i.test(name) ? "" : undefined);
     const read = (mark: string) => detectEscaping(file, { delimiter, quote: mark, lineBreak }, options);
-    const reading = quote === undefined ? detectQuote(read, file) : read(quote);
+    const unquoted = quote === undefined && delimiter === "\t" ? detectUnquoted(read, file, options, name) : undefined;
+    const reading = unquoted ?? (quote === undefined ? detectQuote(read, file) : read(quote));
     return { reading, score: scoreReading(reading, delimiter === usual) };
   });
   return scored.reduce((best, next) => (next.score > best.score ? next : best)).reading;
@@ -58,6 +64,30 @@ function scoreReading({ marks: { delimiter }, records, width, share }: Reading, 
 
 const mean = <T>(items: readonly T[], measure: (item: T) => number | boolean): number =>
   items.reduce((sum, item) => sum + Number(measure(item)), 0) / (items.length || 1);
+
+/** The name of a file from MapReduce, whose TextOutputFormat never quotes. */
+const MAPREDUCE_PART = /(^|\/)part-[mr]-\d+$/;
+
+/** Many writers of TSV never quote. Their lines all have the same number of tabs, and a quote in them is text. */
+function detectUnquoted(
+  read: (quote: string) => Reading,
+  file: TextFile,
+  { detected }: TextOptions,
+  name: string,
+): Reading | undefined {
+  if (!file.sample.includes('"')) return undefined;
+  const none = read("");
+  if (none.width < 2 || none.share < 1) return undefined;
+  const lines = readSample(file, none.marks, MAX_UNQUOTED_RECORDS);
+  const { records, marks } = readSample(file, read('"').marks, MAX_UNQUOTED_RECORDS);
+  const quoted = records.filter((record) => record.quoted > 0);
+  const broken = quoted.filter(({ malformed, isOpen }) => malformed > 0 || (isOpen && file.isWhole));
+  if (lines.share < 1 || (quoted.length - broken.length) * 2 > lines.records.length) return undefined;
+  if (broken.length > 0 || MAPREDUCE_PART.test(name) || detected?.quote === "") return none;
+  return quoted.some(({ cells }) => isMergedRow(cells, marks, none.width))
+    ? { ...none, mayHaveQuotes: true }
+    : undefined;
+}
 
 function detectQuote(read: (quote: string) => Reading, { sample, isWhole }: TextFile): Reading {
   const isBroken = ({ malformed, isOpen }: Cells) => malformed > 0 || (isOpen && isWhole);
@@ -85,11 +115,11 @@ function detectEscaping(file: TextFile, marks: Marks, { escaping, detected }: Te
   return readSample(file, { ...marks, escaping: detected?.escaping });
 }
 
-function readSample({ sample, isWhole, begin: start }: TextFile, marks: Marks): Reading {
+function readSample({ sample, isWhole, begin: start }: TextFile, marks: Marks, limit = SAMPLE_RECORDS): Reading {
   const findEnd = endOfRecord(marks);
   const isBlank = createBlankTest(marks.delimiter);
   const records: SampleRecord[] = [];
-  for (let begin = start; begin < sample.length && records.length < SAMPLE_RECORDS; ) {
+  for (let begin = start; begin < sample.length && records.length < limit; ) {
     const found = findEnd(sample, begin);
     if (found < 0 && !isWhole && records.length > 0) break;
     const end = found < 0 ? sample.length : found;

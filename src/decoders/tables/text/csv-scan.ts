@@ -7,6 +7,7 @@ import { type Arrays, NEW_ARRAYS, Scratch } from "../../scratch";
 import type { Row } from "../blocks";
 import type { CsvLayout } from "./csv-layout";
 import { BACKSLASH, endOfRecord, finder } from "./csv-records";
+import type { CsvRemarks } from "./csv-remarks";
 import { CellRanges, CsvSplitter } from "./csv-splitter";
 import { HIVE_DELIMITER, HIVE_SEPARATORS } from "./hive-cells";
 import { asBuffer, encodingProblem, type TextFile } from "./text-file";
@@ -24,6 +25,7 @@ export interface CsvFile {
   readonly file: TextFile;
   readonly layout: CsvLayout;
   readonly records: TextRows;
+  readonly remarks: CsvRemarks;
   /** what every page of the table reports */
   readonly gaps: readonly Gap[];
   /** the number of columns so far; parsing a wider record adds to them */
@@ -61,7 +63,7 @@ export async function* scanCsv(csv: CsvFile, request: ScanRequest, signal: Abort
       }
       row += records.count;
       if (skipped > 0) continue;
-      const batch = block.toBatch(records);
+      const batch = block.toBatch(records, row - records.count);
       if (batch.count > 0) yield batch;
       if (batch.count < records.count) return;
     }
@@ -81,7 +83,7 @@ interface Records {
   /** the offset of each record, and then the end of the last one */
   readonly starts: Int32Array;
   readonly cells: CellRanges;
-  /** the positions of the records that the splitter does not understand */
+  /** the positions of the records that the splitter does not understand, or that may be odd */
   readonly unusual: readonly number[];
 }
 
@@ -110,7 +112,13 @@ class CsvBlock {
   ) {
     const { marks } = csv.layout;
     this.columns = [...new Set(request.columns)].sort((one, other) => one - other);
-    this.splitter = new CsvSplitter(bytes, marks, Int32Array.from([...this.columns, -1]), csv.width());
+    this.splitter = new CsvSplitter(
+      bytes,
+      marks,
+      Int32Array.from([...this.columns, -1]),
+      csv.width(),
+      csv.layout.width,
+    );
     this.findEnd = endOfRecord(marks);
     this.specialFinders = listSpecialBytes(csv.layout).map(finder);
     this.hasInvalidText = this.isInvalid(0, bytes.lastIndexOf(marks.lineBreak) + 1);
@@ -119,6 +127,7 @@ class CsvBlock {
   /** Finds the next records. There are none at the end of the block. */
   split(maxRows: number): Records {
     const { splitter, columns } = this;
+    const { remarks } = this.csv;
     const capacity = Math.min(maxRows, MAX_BATCH_ROWS, Math.ceil(MAX_BATCH_CELLS / columns.length));
     const cells = new CellRanges(columns.length, capacity, this.arrays);
     const starts = this.arrays.int32(capacity + 1);
@@ -127,7 +136,12 @@ class CsvBlock {
     let start = splitter.skipBlankLines(this.position);
     while (count < capacity) {
       let end = splitter.split(start, cells, count);
-      if (end < 0 || this.hasSpecial(start, end) || (this.hasInvalidText && this.isInvalid(start, end))) {
+      if (
+        end < 0 ||
+        this.hasSpecial(start, end) ||
+        remarks.mayBeOdd(this.bytes, start, end, splitter.lastWidth) ||
+        (this.hasInvalidText && this.isInvalid(start, end))
+      ) {
         end = this.findEnd(this.bytes, start);
         if (end < 0) break;
         cells.clear(count, 0, start);
@@ -154,7 +168,7 @@ class CsvBlock {
   }
 
   /** Parses the unusual records as rows. The batch ends before one that cannot be parsed. */
-  toBatch({ count: found, starts, cells, unusual }: Records): Batch {
+  toBatch({ count: found, starts, cells, unusual }: Records, firstRecord: number): Batch {
     const { csv, request } = this;
     // A search in the batch's bytes must not go on through the rest of the block.
     const bytes = this.bytes.subarray(0, starts[found]);
@@ -166,6 +180,7 @@ class CsvBlock {
       for (count of unusual) {
         const record = parse(count);
         parsed.set(count, record.row);
+        csv.remarks.checkRow(record.row, firstRecord + count);
         for (const why of record.warnings) warnings.push(gap(why));
       }
       count = found;
@@ -178,6 +193,7 @@ class CsvBlock {
       const flags = cells.irregular.subarray(from, to);
       const irregular = flags.includes(1) ? flags : undefined;
       const text = { bytes, starts: cells.starts.subarray(from, to), ends: cells.ends.subarray(from, to), irregular };
+      csv.remarks.doubts.checkColumn(column, text);
       const value: Values["value"] = (slot) => {
         const cell = bytes.toString(undefined, text.starts[slot], text.ends[slot]);
         if (flags[slot] === 0) return cell;

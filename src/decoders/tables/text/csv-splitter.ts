@@ -44,6 +44,8 @@ export class CellRanges {
  * doubled quotes, but no backslash escapes.
  */
 export class CsvSplitter {
+  /** the number of cells in the record that was split last */
+  lastWidth = 0;
   private readonly view: DataView;
   private readonly delimiter: number;
   private readonly quote: number;
@@ -53,12 +55,14 @@ export class CsvSplitter {
   /**
    * @param wanted the ascending indexes of the columns to keep, followed by -1
    * @param width the most cells that a record may have
+   * @param usualWidth the cells that most records have
    */
   constructor(
     private readonly bytes: Buffer,
     { delimiter, quote, lineBreak }: Marks,
     private readonly wanted: Int32Array,
     private readonly width: number,
+    private readonly usualWidth: number,
   ) {
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.delimiter = delimiter.charCodeAt(0);
@@ -78,7 +82,7 @@ export class CsvSplitter {
 
   /**
    * Writes the ranges of the record at `from`, and returns the offset behind its line break. Returns -1 if the record is
-   * malformed or too wide, or reaches the last bytes of the block.
+   * malformed or too wide, may contain further rows, or reaches the last bytes of the block.
    *
    * It searches four bytes at a time: `(word - EACH_BYTE) & ~word` has its lowest high bit in the first byte that is zero.
    */
@@ -99,10 +103,14 @@ export class CsvSplitter {
       const isQuoted = bytes[at] === quote;
       if (isQuoted) {
         start = ++at;
+        let breaks = 0;
         for (;;) {
           if (at > limit) return -1;
           const word = view.getInt32(at, true) ^ quotes;
+          const other = word ^ quotes ^ lineBreaks;
           const found = (word - EACH_BYTE) & ~word & HIGH_BITS;
+          // Only the bytes before a quote are in the cell.
+          breaks |= (other - EACH_BYTE) & ~other & (found ^ (found - 1));
           if (found === 0) {
             at += WORD_BYTES;
             continue;
@@ -114,6 +122,7 @@ export class CsvSplitter {
           at++;
         }
         end = at - 1;
+        if ((breaks & HIGH_BITS) !== 0 && this.mayHoldRows(start, end, column)) return -1;
         if (bytes[at] !== delimiter && bytes[at] !== lineBreak) {
           if (bytes[at] !== CARRIAGE_RETURN || bytes[++at] !== LINE_FEED) return -1;
         }
@@ -144,10 +153,25 @@ export class CsvSplitter {
       }
       if (isLast) {
         if (nextWanted >= 0) cells.clear(row, kept, at);
+        this.lastWidth = column + 1;
         return column < this.width ? at : -1;
       }
     }
     return -1;
+  }
+
+  /** Whether the lines of a quoted cell have the delimiters of whole rows. `isMergedRow` then decides. */
+  private mayHoldRows(start: number, end: number, column: number): boolean {
+    const { bytes } = this;
+    let cell = column;
+    for (let at = start; at < end; at++) {
+      if (bytes[at] === this.delimiter) cell++;
+      if (bytes[at] !== this.lineBreak) continue;
+      const isBlankLine = cell === 0 && (bytes[at - 1] === this.lineBreak || bytes[at - 2] === this.lineBreak);
+      if (cell !== this.usualWidth - 1 && !isBlankLine) return false;
+      cell = 0;
+    }
+    return this.usualWidth > 1 && cell === column;
   }
 
   /** The end of a record's last cell, as `withoutBreak` finds it. */

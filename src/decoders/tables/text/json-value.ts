@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { utf8 } from "../../../core/bytes";
 import { type Decoded, Tagged } from "../../../core/decoded";
+import { NOT_JSON } from "../../../core/not-json";
 import { type Text, text } from "../../../core/text";
 import { DecodeError, LimitError } from "../../budget";
 import { parseJson } from "../../values/json";
@@ -17,7 +18,7 @@ export function readJsonRecord(record: Buffer, warn: (why: Text) => void): Decod
     if (error instanceof LimitError) warn(error.why);
     else if (/^\s*\{\s*("|$)/.test(source ?? "")) warn(DAMAGED);
   }
-  return new Tagged("not JSON", source ?? record.toString());
+  return new Tagged(NOT_JSON, source ?? record.toString());
 }
 
 const MARKER = randomUUID();

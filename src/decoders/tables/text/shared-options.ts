@@ -5,7 +5,8 @@ import { isSameLine, sharesNames } from "./csv-header";
 /**
  * Opens the file of a directory whose `textOptions` the other files get. If it does not prove whether there is a header,
  * the next file decides: writers repeat a header in every file, while first rows differ.
- * @param next called only in that case
+ * It also decides a decimal mark that the first file leaves open.
+ * @param next called only in these cases
  */
 export async function openFirstPart<Part>(
   part: Part,
@@ -13,7 +14,7 @@ export async function openFirstPart<Part>(
   open: (part: Part, options?: TextOptions) => Promise<Table>,
 ): Promise<Table> {
   const table = await open(part);
-  const options = await revisedTextOptions(table, async () => {
+  const openNext = async () => {
     try {
       const other = await next();
       return other === undefined ? undefined : await open(other);
@@ -22,8 +23,19 @@ export async function openFirstPart<Part>(
       if (error instanceof DecodeError) return undefined;
       throw error;
     }
-  });
-  return options ? open(part, options) : table;
+  };
+  let opening: Promise<Table | undefined> | undefined;
+  const openOnce = () => {
+    opening ??= openNext();
+    return opening;
+  };
+  const options = await revisedTextOptions(table, openOnce);
+  const { detected, ...chosen } = options ?? table.textOptions ?? {};
+  // Between commas, a decimal comma is too rare for a further request.
+  const isOpen = detected?.isDecimalAssumed && detected.delimiter !== ",";
+  const other = isOpen ? (await openOnce())?.textOptions?.detected : undefined;
+  if (other?.isDecimalAssumed !== false) return options ? open(part, options) : table;
+  return open(part, { ...chosen, detected: { ...options?.detected, decimal: other.decimal, isDecimalAssumed: false } });
 }
 
 /** Undefined if the file was read correctly. */

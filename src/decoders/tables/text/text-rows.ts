@@ -15,6 +15,8 @@ export interface RecordSyntax {
   readonly isFiller: (byte: number | undefined) => boolean;
   /** @param warn reports why the row may be wrong */
   readonly toRow: (record: Buffer, warn: (why: Text) => void) => Row;
+  /** Sees each whole row of a page. */
+  readonly inspect?: (row: Row, index: number) => void;
 }
 
 /** bytes that are looked through at a time: more and more where nobody stops to look */
@@ -48,6 +50,7 @@ export class TextRows {
 
   async rows(first: number, limit: number, signal: AbortSignal, only?: readonly number[]): Promise<Rows> {
     const { rows, end, coverage } = await this.blocks.rows(first, limit, signal);
+    for (const [at, row] of rows.entries()) this.syntax.inspect?.(row, first + at);
     const gaps = mergeGaps(rows.flatMap((row) => this.warnings.get(row) ?? []).map((why) => gap(why)));
     const wanted = only ? rows.map((row) => only.map((index) => row[index])) : rows;
     return rowPage(wanted, end, ...gaps, ...coverage.gaps);

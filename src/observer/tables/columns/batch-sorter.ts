@@ -44,7 +44,7 @@ export class BatchSorter {
   private readonly boundBytes = new WeakMap<Ranked, Uint8Array | undefined>();
 
   constructor(
-    table: Pick<Table, "format" | "columns">,
+    private readonly table: Pick<Table, "format" | "columns" | "decimal">,
     private readonly column: number,
     private readonly top: TopRows,
     private readonly formatRow: (row: Row) => string,
@@ -61,7 +61,12 @@ export class BatchSorter {
     if (rows.length === 0) return;
     const { values, slots } = getVector(batch, this.column);
     if (values !== this.page?.values) {
-      const estimates = estimateValues(values, this.kind, this.kind === "time" || this.traits.hasNumbers);
+      const estimates = estimateValues(
+        values,
+        this.kind,
+        this.kind === "time" || this.traits.hasNumbers,
+        this.table.decimal,
+      );
       this.error = Math.max(this.error, estimates?.error ?? 0);
       this.page = { values, doubles: estimates?.doubles, rejected: new Uint8Array(values.count) };
     }

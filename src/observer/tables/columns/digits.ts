@@ -1,4 +1,7 @@
+import type { DecimalMark } from "../../../core/number-format";
+
 const PLUS = 0x2b;
+const COMMA = 0x2c;
 const MINUS = 0x2d;
 const POINT = 0x2e;
 const ZERO = 0x30;
@@ -24,7 +27,17 @@ export class Digits {
   scale = 0;
   double = 0;
 
-  /** Reads text such as `-12.50`. */
+  /** the bytes before the fraction and between thousands */
+  private readonly mark: number;
+  private readonly separator: number;
+
+  /** @param decimal absent: text has no separators between thousands */
+  constructor(decimal?: DecimalMark) {
+    this.mark = decimal === "comma" ? COMMA : POINT;
+    this.separator = decimal ? COMMA + POINT - this.mark : -1;
+  }
+
+  /** Reads text such as `-12.50`, or `1.234,50` with a decimal comma. */
   readText(bytes: Uint8Array, start: number, end: number): boolean {
     const sign = bytes[start];
     const begin = sign === MINUS || sign === PLUS ? start + 1 : start;
@@ -36,8 +49,9 @@ export class Digits {
     for (let at = begin; at < end; at++) {
       const digit = (bytes[at] as number) - ZERO;
       if (digit < 0 || digit > 9) {
-        if (digit !== POINT - ZERO || point >= 0 || at === begin) return false;
-        point = at;
+        if (point >= 0 || at === begin) return false;
+        if (digit === this.mark - ZERO) point = at;
+        else if (digit !== this.separator - ZERO || !separatesThousands(bytes, begin, at, end)) return false;
       } else if (head < 1e14) head = head * 10 + digit;
       else if (++tailDigits > 3) return false;
       else tail = tail * 10 + digit;
@@ -100,6 +114,18 @@ export class Digits {
     return true;
   }
 }
+
+const isDigit = (byte: number | undefined): boolean => (byte as number) >= ZERO && (byte as number) <= ZERO + 9;
+
+/** Whether at most three digits are before a separator, without a leading zero, and exactly three behind it. */
+const separatesThousands = (bytes: Uint8Array, begin: number, at: number, end: number): boolean =>
+  bytes[begin] !== ZERO &&
+  (at - begin <= 3 || bytes[at - 4] === bytes[at]) &&
+  at + 4 <= end &&
+  isDigit(bytes[at + 1]) &&
+  isDigit(bytes[at + 2]) &&
+  isDigit(bytes[at + 3]) &&
+  (at + 4 === end || !isDigit(bytes[at + 4]));
 
 const isWholeAt = (double: number, scale: number): boolean =>
   Math.floor(double * (POWERS[scale] as number) + 0.5) / (POWERS[scale] as number) === double;

@@ -1,4 +1,5 @@
 import { DAY_MS } from "../../../core/input/time";
+import type { DecimalMark } from "../../../core/number-format";
 import type { TextRanges, Values } from "../../../decoders/column-scan";
 import { NEW_ARRAYS } from "../../../decoders/scratch";
 import { DIGITS_ERROR, Digits } from "./digits";
@@ -17,7 +18,12 @@ export const findMargin = (kind: EstimateKind, error: number, pivot: number): nu
   kind === "time" ? 3 : Math.min(Math.abs(pivot), Number.MAX_VALUE) * error * 4;
 
 /** @param readsText whether text that is a number or a time counts as one */
-export function estimateValues(values: Values, kind: EstimateKind, readsText: boolean): Estimates | undefined {
+export function estimateValues(
+  values: Values,
+  kind: EstimateKind,
+  readsText: boolean,
+  decimal?: DecimalMark,
+): Estimates | undefined {
   const numbers = values.numbers?.();
   if (numbers) {
     if ((numbers.kind === "time") !== (kind === "time")) return undefined;
@@ -25,7 +31,10 @@ export function estimateValues(values: Values, kind: EstimateKind, readsText: bo
   }
   const text = readsText ? values.text : undefined;
   return (
-    text && { doubles: parseAll(text, (values.arrays ?? NEW_ARRAYS).float64(values.count), kind), error: DIGITS_ERROR }
+    text && {
+      doubles: parseAll(text, (values.arrays ?? NEW_ARRAYS).float64(values.count), kind, decimal),
+      error: DIGITS_ERROR,
+    }
   );
 }
 
@@ -33,8 +42,9 @@ function parseAll(
   { bytes, starts, ends, irregular }: TextRanges,
   doubles: Float64Array,
   kind: EstimateKind,
+  decimal: DecimalMark | undefined,
 ): Float64Array {
-  const digits = new Digits();
+  const digits = new Digits(decimal);
   for (let slot = 0; slot < doubles.length; slot++) {
     const start = starts[slot] as number;
     const end = ends[slot] as number;

@@ -1,5 +1,7 @@
 import { type Decoded, Tagged } from "../../../core/decoded";
+import type { DecimalMark } from "../../../core/number-format";
 import type { TextRanges, Values } from "../../../decoders/column-scan";
+import { toComparedCell } from "../../../features/search/compared-field";
 import type { Condition, Outline, Span, ValueTest } from "../../../features/search/condition";
 import type { Field } from "../../../features/search/fields";
 import { getVector } from "../read-batches";
@@ -10,45 +12,52 @@ import { compareBytes, findBytes, listFoldedFinders, markSlots, mayBePadded } fr
 /**
  * Compiles a condition to a judge of batches.
  * @param findColumn the column that a field is; undefined for a path into its values
- * @param isPadded true: spaces around a cell may be only layout
+ * @param decimal set for delimited text, where spaces around a cell may be only layout
  */
 export function judgeCondition(
   { form }: Condition,
   findColumn: (field: Field) => number | undefined,
-  isPadded: boolean,
+  decimal: DecimalMark | undefined,
 ): Judge {
-  const compile = (inner: Condition) => judgeCondition(inner, findColumn, isPadded);
+  const compile = (inner: Condition) => judgeCondition(inner, findColumn, decimal);
   if ("not" in form) return negateJudge(compile(form.not));
   if ("operands" in form) return combineJudges(form.operands.map(compile), form.deciding ? YES : NO);
   const column = findColumn(form.field);
   if (column === undefined) return (_, verdicts) => replaceOpen(verdicts, ASK);
-  const trims = isPadded && form.field.isTrimmed === true;
+  const trims = decimal !== undefined && form.field.isTrimmed === true;
   const test = (cell: Decoded | undefined): number => {
     // A missing cell may be a gap, and a list stands for its items.
     if (cell === undefined || Array.isArray(cell instanceof Tagged ? cell.value : cell)) return ASK;
-    const truth = form.test(trims && typeof cell === "string" ? cell.trim() : cell);
+    const truth = form.test(decimal ? toComparedCell(cell, form.field, decimal) : cell);
     return truth === true ? YES : truth === false ? NO : ASK;
   };
-  const cells = new CellJudge(test, compileScreen(form, trims));
+  const cells = new CellJudge(
+    test,
+    compileScreen(form, trims, form.field.asNumber === undefined ? undefined : decimal),
+  );
   return (batch, verdicts) => cells.judge(getVector(batch, column), verdicts);
 }
 
-function compileScreen({ outline = {}, next }: ValueTest, trims: boolean): (values: Values, known: Uint8Array) => void {
+function compileScreen(
+  { outline = {}, next }: ValueTest,
+  trims: boolean,
+  decimal: DecimalMark | undefined,
+): (values: Values, known: Uint8Array) => void {
   const equal = outline.text === undefined ? undefined : Buffer.from(outline.text);
   // Escapes and case can hide the literal.
   const finders = next && [next, findBytes("\\"), findBytes("%"), ...listFoldedFinders("ki")];
   return (values, known) => {
-    if (screenSpan(values, outline, known)) return;
+    if (screenSpan(values, outline, known, decimal)) return;
     const { text } = values;
     if (text && equal) screenEqual(text, equal, trims, known);
     else if (text && finders) markSlots(text, finders, known.fill(NO), OPEN);
   };
 }
 
-function screenSpan(values: Values, outline: Outline, known: Uint8Array): boolean {
+function screenSpan(values: Values, outline: Outline, known: Uint8Array, decimal: DecimalMark | undefined): boolean {
   for (const kind of ["number", "time"] as const) {
     const span = outline[kind];
-    const estimates = span && estimateValues(values, kind, true);
+    const estimates = span && estimateValues(values, kind, true, decimal);
     if (!estimates) continue;
     const from = span.from - findMargin(kind, estimates.error, span.from);
     const to = span.to + findMargin(kind, estimates.error, span.to);

@@ -6,12 +6,15 @@ import type { Node, Page } from "../../../core/contract/system";
 import { addCoverage, coverageOf, gap } from "../../../core/coverage";
 import { withDeadline } from "../../../core/deadline";
 import { text } from "../../../core/text";
-import { layoutWarning } from "../../../decoders/tables/directory/conventions";
-import type { FileEntry, Files } from "../../../decoders/tables/directory/files";
+import type { DetectedText } from "../../../decoders/table";
+import { explainExclusion, isAuxiliary, layoutWarning } from "../../../decoders/tables/directory/conventions";
+import { type FileEntry, type Files, skipReason } from "../../../decoders/tables/directory/files";
 import { isBelow, joinPath } from "../../../decoders/tables/directory/paths";
 import type { CurrentFiles } from "../../../decoders/tables/lake/current-files";
 import { formatAt, tableAbove } from "../../../decoders/tables/lake/table-root";
+import { gapAt } from "../../../decoders/tables/parts";
 import { clusterFolder } from "../cluster-files";
+import { RecentCache } from "../recent-cache";
 import type { SearchedSession } from "./reading";
 import { WalkSearch } from "./walk-search";
 
@@ -19,6 +22,8 @@ import { WalkSearch } from "./walk-search";
 const METADATA_TIMEOUT_MS = 5 * 60_000;
 /** How long one listing waits for the metadata before it reports progress. */
 const METADATA_WAIT_MS = 500;
+/** Max folders for which a search remembers how their text is read. */
+const MAX_SHARED_TEXTS = 16;
 
 const READING_METADATA: Page = {
   nodes: [],
@@ -27,13 +32,15 @@ const READING_METADATA: Page = {
 
 /** Searches files. Of a Delta Lake or Iceberg table, it reads only those of the current snapshot. */
 export const searchFiles = (session: SearchedSession): SearchSource =>
-  new WalkSearch((top) => currentFilesView(session, top));
+  new WalkSearch((top, { sink }) => currentFilesView(session, top, sink !== undefined));
 
 /** The session as one search sees it. The search goes depth first, so it is inside at most one table at a time. */
-function currentFilesView(session: SearchedSession, top: Address): SearchedSession {
+function currentFilesView(session: SearchedSession, top: Address, isCount: boolean): SearchedSession {
   const [files] = clusterFolder(top, session);
   const pathAt = (address: Address) => clusterFolder(address, session)[1];
   let table: { readonly path: string; readonly loading: Promise<CurrentFiles>; loaded?: CurrentFiles } | undefined;
+
+  const sharedTexts = new RecentCache<{ readonly detected?: DetectedText }>(Number.POSITIVE_INFINITY, MAX_SHARED_TEXTS);
 
   const tableAt = (path: string) => (table && (path === table.path || isBelow(path, table.path)) ? table : undefined);
 
@@ -55,7 +62,8 @@ function currentFilesView(session: SearchedSession, top: Address): SearchedSessi
       const inside = tableAt(path);
       if (!inside) {
         const why = layoutWarning(folders.map(({ name }) => name));
-        return why ? withGaps(page, [gap(why)]) : page;
+        const listed = isCount ? keepDataFiles(page, path) : page;
+        return why ? withGaps(listed, [gap(why)]) : listed;
       }
       try {
         inside.loaded ??= await Promise.race([inside.loading, sleep(METADATA_WAIT_MS, undefined, { ref: false })]);
@@ -69,7 +77,40 @@ function currentFilesView(session: SearchedSession, top: Address): SearchedSessi
       return withGaps({ ...page, nodes }, page.next ? [] : current.listGaps(path));
     },
     openTable: async (file, signal) => tableAt(pathAt(file))?.loaded?.open(pathAt(file), signal),
+    async findSharedText(file, as, signal) {
+      if (!isBelow(pathAt(file), pathAt(top))) return undefined;
+      // Partition folders belong to the table above them.
+      const above = pathAt(file).replace(/(\/[^/]*=[^/]*)*\/[^/]*$/, "");
+      const folder = isBelow(above, pathAt(top)) ? above : pathAt(top);
+      const load = () => detectSharedText(files, folder, as, signal);
+      return (await sharedTexts.load(`${as} ${folder}`, signal, load)).detected;
+    },
   };
+}
+
+async function detectSharedText(files: Files, folder: string, as: readonly string[], signal: AbortSignal) {
+  const { openDirectory } = await import("../../../decoders/tables/directory");
+  try {
+    return { detected: (await openDirectory(files, folder, signal, as)).textOptions?.detected };
+  } catch (error) {
+    // The search reports that file when it reads it.
+    skipReason(error);
+    return {};
+  }
+}
+
+/** Leaves out what the table of a directory leaves out, such as the files of unfinished jobs. */
+function keepDataFiles(page: Page, folder: string): Page {
+  const gaps: Gap[] = [];
+  const nodes = page.nodes.filter((node) => {
+    const entry = toFileEntry(node);
+    if (isAuxiliary(entry)) return false;
+    const why = explainExclusion(entry);
+    if (why)
+      gaps.push(gapAt(joinPath(folder, entry.name), why, { count: 1, unit: entry.isDirectory ? "folders" : "files" }));
+    return !why;
+  });
+  return withGaps({ ...page, nodes }, gaps);
 }
 
 async function loadCurrentFiles(files: Files, path: string, signal: AbortSignal): Promise<CurrentFiles> {

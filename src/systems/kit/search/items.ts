@@ -19,6 +19,7 @@ export interface Content {
   /** see `SearchedItem.isPart` */
   readonly isPart?: boolean;
   readonly shape?: SearchedItem["shape"];
+  readonly remarks?: SearchedItem["remarks"];
   readonly projected?: SearchedItem["projected"];
   decode(signal: AbortSignal): Promise<DecodedContent>;
 }
@@ -68,6 +69,10 @@ export class NamedItem implements SearchedItem {
 
   get address(): Address | undefined {
     return this.named.address;
+  }
+
+  get remarks(): SearchedItem["remarks"] {
+    return this.content.remarks;
   }
 
   get format(): string | undefined {

@@ -16,10 +16,12 @@ import {
 } from "../../../decoders/file-kind";
 import type { Compression } from "../../../decoders/format-names";
 import { type Chain, parseChain } from "../../../decoders/rule";
-import { type ByteSource, bytesSource, findRowShape, type Table } from "../../../decoders/table";
+import { type ByteSource, bytesSource, type DetectedText, findRowShape, type Table } from "../../../decoders/table";
 import { parsePartitionFolder } from "../../../decoders/tables/directory/conventions";
+import { listFileRemarks } from "../../../decoders/tables/directory/file-remarks";
 import { isFreeText, lacksHeader, listMaskedColumns } from "../../../decoders/tables/masked-columns";
-import { encodingNamed } from "../../../decoders/text-options";
+import { isSameLine } from "../../../decoders/tables/text/csv-header";
+import { encodingNamed, suggestCsv } from "../../../decoders/text-options";
 import { openDocumentSource } from "../document-source";
 import { type Content, textPartContent } from "./items";
 import { type Chunk, documentChunk, readText } from "./read-text";
@@ -64,11 +66,31 @@ export async function readFile(reading: Reading, first: DocumentPart, signal: Ab
   const { openTable } = await import("../../../decoders/open-table");
   const file = packed ?? (await openFile(reading, first, signal));
   const as = table ? [...rule.packed, table.id] : rule.packed;
-  const opened = await openTable(file, name, signal, as, { ...rule.options, encoding: ruledEncoding });
+  const options = { ...rule.options, encoding: ruledEncoding };
+  const alone = await openTable(file, name, signal, as, options);
+  const detected = await findMissingLayout(reading, alone, signal);
+  const opened = detected ? await openTable(file, name, signal, as, { ...options, detected }) : alone;
   // A mask needs the whole of a text that is no table, since a value in it may have several lines.
   const isCsv = table !== undefined || /\.[ctp]sv(\.|$)/i.test(name);
   if (reading.mask && (isFreeText(opened) || (!isCsv && lacksHeader(opened)))) return readValue(reading, first);
-  return readRows(opened, reading.isTextSearch ? [] : parsePartitions(reading), 0, signal, reading.mask);
+  return readRows(opened, reading.isTextSearch ? [] : parsePartitions(reading), 0, signal, reading.mask, name);
+}
+
+/** What a part file needs from the first one: the header, or the decimal mark. Unrelated files in a folder share neither. */
+async function findMissingLayout(
+  { session, node }: Reading,
+  table: Table,
+  signal: AbortSignal,
+): Promise<DetectedText | undefined> {
+  const { detected: own, ...chosen } = table.textOptions ?? {};
+  if (!own?.firstRecord || (own.hasHeader && !(own.isDecimalAssumed && own.delimiter !== ","))) return undefined;
+  const shared = await session.findSharedText?.(node.address, [suggestCsv(chosen, {})], signal);
+  if (!shared?.firstRecord || shared.delimiter !== own.delimiter) return undefined;
+  const [names, cells] = [shared.firstRecord.cells, own.firstRecord.cells];
+  const isPart = own.hasHeader ? isSameLine(names, cells) : names.length === cells.length;
+  if (!isPart) return undefined;
+  const numbers = own.isDecimalAssumed && { decimal: shared.decimal, isDecimalAssumed: shared.isDecimalAssumed };
+  return { ...(shared.hasHeader && shared), decimal: undefined, ...numbers };
 }
 
 /** Adds a copy of the text with CSV's doubled quotes unescaped, because people search for what a cell shows. */
@@ -123,6 +145,7 @@ export async function readRows(
   first: number,
   signal: AbortSignal,
   mask?: Reading["mask"],
+  fileName = "",
 ): Promise<Part> {
   const { rows, end, coverage } = await table.rows(first, ROWS, signal);
   const names = table.columns.map(({ name }) => name);
@@ -131,10 +154,15 @@ export async function readRows(
   const masked = mask && listMaskedColumns(table, mask);
   const toVisible = (row: (typeof rows)[number]) =>
     masked ? names.map((_, at) => (masked[at] ? null : row[at])) : row;
+  // The list of odd rows grows with each page, so the last one reports it.
+  const remarks = listFileRemarks(table, fileName).filter(({ numbersIn }) =>
+    numbersIn === undefined ? end : !mask?.hides(numbersIn),
+  );
   const contents = rows.map(
     (row): Content => ({
       bytes: NO_BYTES,
       shape,
+      remarks,
       isPart: coverage.gaps.length > 0 && row.includes(undefined),
       decode: async () => ({ value: rowValue(toVisible(row), names, partitions) }),
     }),
@@ -142,7 +170,7 @@ export async function readRows(
   const part = { contents, bytes: 0, gaps: coverage.gaps, firstRow: first };
   return end || rows.length === 0
     ? part
-    : { ...part, next: (inner) => readRows(table, partitions, first + rows.length, inner, mask) };
+    : { ...part, next: (inner) => readRows(table, partitions, first + rows.length, inner, mask, fileName) };
 }
 
 function rowValue(row: readonly (Decoded | undefined)[], names: readonly string[], partitions: Partitions): Decoded {

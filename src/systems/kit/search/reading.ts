@@ -2,12 +2,14 @@ import type { Address } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
 import type { SearchMask } from "../../../core/contract/search";
 import type { Node, Session } from "../../../core/contract/system";
-import type { Table } from "../../../decoders/table";
+import type { DetectedText, Table } from "../../../decoders/table";
 import type { Content } from "./items";
 
 export interface SearchedSession extends Pick<Session, "children" | "find" | "read" | "decoder"> {
   /** Opens a file whose columns are defined outside it, as in a Delta Lake table. Undefined for any other file. */
   openTable?(file: Address, signal: AbortSignal): Promise<Table | undefined>;
+  /** How the table of a file's directory reads delimited text. */
+  findSharedText?(file: Address, as: readonly string[], signal: AbortSignal): Promise<DetectedText | undefined>;
 }
 
 /** bytes that are read at once */

@@ -22,7 +22,7 @@ export class WalkSearch implements SearchSource {
 
   /** @param session a function if each search needs a view of its own */
   constructor(
-    private readonly session: SearchedSession | ((top: Address) => SearchedSession),
+    private readonly session: SearchedSession | ((top: Address, request: SearchRequest) => SearchedSession),
     private readonly options: WalkOptions = {},
   ) {}
 
@@ -31,7 +31,7 @@ export class WalkSearch implements SearchSource {
     const { session, options } = this;
     const walk =
       request.cursor === undefined
-        ? new Walk(typeof session === "function" ? session(address) : session, address, options)
+        ? new Walk(typeof session === "function" ? session(address, request) : session, address, options)
         : this.walks.get(cursor);
     const mask = request.filter.mask?.version;
     if (walk && request.cursor === undefined) this.masks.set(walk, mask);

@@ -40,6 +40,22 @@ describe("a search of table files", () => {
     assert.deepEqual((await search("padded", { expression: "not value.id" })).names, []);
   });
 
+  it("reads part files with the header and the number format of the first", async () => {
+    await write("joined/part-0.csv", "city;n\nBonn;0,5\n");
+    await write("joined/part-1.csv", "Ulm;1.200\n");
+    await write("joined/unrelated.csv", "city;n\nUlm;1.200\nBonn;0.5\n");
+    const { names, why } = await search("joined", { expression: "n > 1000" });
+    assert.deepEqual([names, why || undefined], [["part-1.csv"], undefined]);
+  });
+
+  it("says what it assumed about the files of a time range", async () => {
+    await write("assumed/a.csv", "city;n\nUlm;1.200\n;\n");
+    await withCount([{ system: "hdfs", url: hdfs.url, user: "hdfs" }], async (count) => {
+      const { hint = "" } = await count(`hdfs/${TOP}/assumed`, { measure: "n", from: 1 });
+      assert.match(hint, /^a\.csv: .*empty cells.*row 2\. A decimal point was assumed for “n”/);
+    });
+  });
+
   it("finds a CSV cell that contains a quote", async () => {
     await write("tv.csv", 'id,name\n1,"27"" tv"\n');
     assert.deepEqual((await search("tv.csv", { text: '27" tv' })).names, ["tv.csv"]);
@@ -54,6 +70,7 @@ describe("a search of table files", () => {
     await write("counted/day=1/a.csv", "city,amount\nBergen,0.10\nOslo,1\n");
     await write("counted/day=2/b.csv", "city,amount\nBergen,0.20\n");
     await write("counted/_SUCCESS", "");
+    await write("counted/_temporary/0/c.csv", "city,amount\nBergen,5\n");
     await withCount([{ system: "hdfs", url: hdfs.url, user: "hdfs" }], async (count) => {
       for (const range of [{}, { from: 1 }]) {
         const groups = async (path: string, by: string) =>

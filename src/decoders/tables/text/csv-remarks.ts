@@ -1,0 +1,125 @@
+import type { TableRemark } from "../../../core/contract/search";
+import { type Text, text } from "../../../core/text";
+import type { Column, TextOptions } from "../../table";
+import { suggestCsv } from "../../text-options";
+import type { Row } from "../blocks";
+import { isTotalLabel, TOTAL_LABELS } from "./cell-types";
+import { repeatsNames } from "./csv-header";
+import type { CsvLayout } from "./csv-layout";
+import { isMergedRow } from "./merged-rows";
+import { NumberDoubts } from "./number-doubts";
+import { type Oddity, OddRows } from "./odd-rows";
+
+const SPACE = 0x20;
+/** The bit in which ASCII letters differ by case. */
+const CASE = 0x20;
+const COLON = 0x3a;
+const BYTE_ORDER_MARK = Buffer.from("\ufeff");
+
+/** Collects what is assumed about a file of delimited text, and its odd rows, while they are read. */
+export class CsvRemarks {
+  readonly doubts: NumberDoubts;
+  private readonly odd = new OddRows();
+  private readonly names: readonly string[];
+  /** 1 for the bytes that may precede the first content of a record */
+  private readonly fillers = new Uint8Array(256).fill(1, 0, SPACE + 1);
+  /** how the content of odd rows begins, by its first byte in lower case */
+  private readonly beginnings: (readonly [Oddity, Buffer][] | undefined)[] = Array.from({ length: 256 });
+
+  constructor(
+    private readonly layout: CsvLayout,
+    private readonly options: TextOptions,
+  ) {
+    this.doubts = new NumberDoubts(layout.numbers);
+    this.names = layout.names.map((name) => name.trim());
+    for (const byte of Buffer.from(layout.marks.delimiter + layout.marks.quote)) this.fillers[byte] = 1;
+    const name = this.names.find(Boolean);
+    if (!name) return;
+    this.addBeginning("header", name);
+    for (const label of TOTAL_LABELS) this.addBeginning("total", label);
+  }
+
+  private addBeginning(oddity: Oddity, content: string): void {
+    const bytes = Buffer.from(content);
+    const first = (bytes[0] as number) | CASE;
+    this.beginnings[first] = [...(this.beginnings[first] ?? []), [oddity, bytes]];
+  }
+
+  /** Whether a scan must pass a record to `checkRow`. It usually reads one byte. */
+  mayBeOdd(bytes: Buffer, start: number, end: number, width: number): boolean {
+    if (width !== this.layout.width && width !== this.names.length)
+      return this.names.length > 0 && !this.odd.isFull("ragged");
+    let at = start;
+    if (bytes[at] === BYTE_ORDER_MARK[0] && bytes[at + 1] === BYTE_ORDER_MARK[1]) at += BYTE_ORDER_MARK.length;
+    while (at < end && this.fillers[bytes[at] as number]) at++;
+    if (at >= end) return width > 1 && !this.odd.isFull("empty");
+    const beginnings = this.beginnings[(bytes[at] as number) | CASE];
+    if (!beginnings) return false;
+    for (const [oddity, content] of beginnings) {
+      let same = 1;
+      while (same < content.length && ((bytes[at + same] as number) | CASE) === ((content[same] as number) | CASE))
+        same++;
+      const next = bytes[at + same] as number;
+      const isWhole =
+        next === COLON || (this.fillers[next] && (next !== SPACE || this.fillers[bytes[at + same + 1] as number]));
+      if (same === content.length && isWhole && !this.odd.isFull(oddity)) return true;
+    }
+    return false;
+  }
+
+  /** @param record its index, where a header counts as one */
+  checkRow(row: Row, record: number): void {
+    this.doubts.checkRow(row);
+    this.odd.add(this.findOddity(row), record - Number(this.layout.detected.hasHeader));
+  }
+
+  /** Whether a detected quote seems to have joined several rows to this one. */
+  isMerged(row: Row): boolean {
+    return this.options.quote === undefined && isMergedRow(row, this.layout.marks, this.layout.width);
+  }
+
+  private findOddity(row: Row): Oddity | undefined {
+    const { names, layout } = this;
+    const first = row.find((cell) => typeof cell !== "string" || cell.trim() !== "");
+    if (first === undefined) return row.length > 1 ? "empty" : undefined;
+    if (this.isMerged(row)) return "merged";
+    // Without a header, the text may be a log or a list of words.
+    if (names.length === 0) return undefined;
+    if (repeatsNames(row, names)) return "header";
+    if (row.length > 1 && typeof first === "string" && isTotalLabel(first)) return "total";
+    return row.length === layout.width || row.length === names.length ? undefined : "ragged";
+  }
+
+  list(columns: readonly Column[]): readonly TableRemark[] {
+    const { layout, options } = this;
+    const header = text(
+      "No header was detected, so the first line is a row. If it names the columns, read it as “{0}”.",
+      suggestCsv(options, { header: "1" }),
+    );
+    const quotes = text(
+      "Quotes are taken as text, because every line has the same number of tabs. If the file quotes its cells, read it as “{0}”.",
+      suggestCsv(options, { quote: "double" }),
+    );
+    const doubted = [...this.doubts.columns].flatMap((at) => columns[at]?.name ?? []);
+    return [
+      ...(layout.mayHaveHeader ? [{ text: header }] : []),
+      ...(layout.mayHaveQuotes ? [{ text: quotes }] : []),
+      ...this.odd.listRemarks(),
+      ...doubted.map((name) => ({ text: this.explainDecimal(name), numbersIn: name })),
+    ];
+  }
+
+  private explainDecimal(name: string): Text {
+    return this.layout.numbers.decimal === "point"
+      ? text(
+          "A decimal point was assumed for “{0}”: 1.200 is 1.2, and 1,200 is 1200. If the file has a decimal comma, read it as “{1}”.",
+          name,
+          suggestCsv(this.options, { decimal: "comma" }),
+        )
+      : text(
+          "A decimal comma was assumed for “{0}”: 1,200 is 1.2, and 1.200 is 1200. If the file has a decimal point, read it as “{1}”.",
+          name,
+          suggestCsv(this.options, { decimal: "point" }),
+        );
+  }
+}

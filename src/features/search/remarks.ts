@@ -1,0 +1,65 @@
+import type { SearchFilter, TableRemark } from "../../core/contract/search";
+import { type DecimalMark, findDecimalMark, isAmbiguousNumber } from "../../core/number-format";
+import { english, joinSentences, render, type Text, text } from "../../core/text";
+import type { Field } from "./fields";
+
+const MAX_SENTENCES = 6;
+
+/** A column that a query reads. */
+export interface UsedColumn extends Pick<Field, "asNumber"> {
+  readonly name: string;
+}
+
+/** One paragraph of the distinct hints; undefined if there is none. */
+export function joinHints(hints: readonly (Text | undefined)[]): Text | undefined {
+  const distinct = [
+    ...new Map(hints.flatMap((hint) => (hint ? [[render(hint, english()), hint] as const] : []))).values(),
+  ];
+  if (distinct.length > MAX_SENTENCES)
+    distinct.splice(MAX_SENTENCES, distinct.length, text("Further remarks are left out."));
+  return distinct.length > 0 ? distinct.reduce(joinSentences) : undefined;
+}
+
+/** The remarks that matter to a query. */
+export function selectRemarks(
+  remarks: readonly TableRemark[],
+  used: readonly UsedColumn[],
+  decimal: DecimalMark | undefined,
+): readonly Text[] {
+  const numeric = used.filter(({ asNumber }) => asNumber !== undefined);
+  const operands = decimal === "comma" ? numeric.map(({ asNumber = "" }) => asNumber).filter(isAmbiguousNumber) : [];
+  return [
+    ...operands.map((operand) =>
+      text("In a condition, {0} has a decimal point. For thousands, write {1}.", operand, operand.replace(".", "")),
+    ),
+    ...remarks
+      .filter(
+        ({ numbersIn }) => numbersIn === undefined || numeric.some(({ name }) => name.trim() === numbersIn.trim()),
+      )
+      .map((remark) => remark.text),
+  ];
+}
+
+/** Wraps a filter so that it also explains what was assumed about the files whose rows it has seen. */
+export function trackRemarks(filter: SearchFilter, fields: readonly Field[]): SearchFilter {
+  const used = fields.map(({ inValue, asNumber }) => ({ name: inValue?.id ?? "", asNumber }));
+  const sentences = new Map<string, Text>();
+  let last: readonly TableRemark[] | undefined;
+  return {
+    ...filter,
+    matches(item) {
+      if (item.remarks && item.remarks !== last && sentences.size <= MAX_SENTENCES) {
+        last = item.remarks;
+        for (const one of selectRemarks(last, used, findDecimalMark(item.shape)))
+          sentences.set(render(one, english()), one);
+      }
+      return filter.matches(item);
+    },
+    explainAbsentFields: (hasHits) => joinHints([filter.explainAbsentFields?.(hasHits), ...sentences.values()]),
+  };
+}
+
+const foldName = (name: string): string => name.toLowerCase().replace(/\s|(?<=.)[-_]/g, "");
+
+/** Whether two names differ, but only in case and separators: `userId`, `user_id`. */
+export const isRespelled = (one: string, other: string): boolean => one !== other && foldName(one) === foldName(other);
