@@ -1,82 +1,25 @@
-import { Redis } from "ioredis";
-import { Kafka, logLevel, Partitioners } from "kafkajs";
+import type { Redis } from "ioredis";
 import { Uri } from "vscode";
-import { newTopics } from "../../dev/servers/new-topics";
 import { servers } from "../../dev/servers/shared";
 import type { ClusterObserverApi } from "../../src/api";
 import { isRecord } from "../../src/core/is-record";
-import { Files } from "../systems/hdfs/files";
+import { CHANGES, NAME, withFixedData } from "./fixed-data";
+import { toStable } from "./stable-value";
 
-/** The name of the topic, the consumer group, the key prefix and the HDFS directory. */
-const NAME = "upgrade-calls";
 /** part of the example data */
 const WAREHOUSE = "hdfs/data/shop/warehouse";
-const HOUR_MS = 3_600_000;
 
-const COMMANDS = [
-  ["SET", `${NAME}:json`, '{"id":9007199254740993,"city":"Lyon"}'],
-  ["SET", `${NAME}:bytes`, Buffer.from([0xff, 0, 0xc1])],
-  ["HSET", `${NAME}:hash`, "city", "Lyon"],
-  ["PFADD", `${NAME}:visitors`, "a", "b"],
-  ["XADD", `${NAME}:stream`, "1-1", "state", "new"],
-  ["XADD", `${NAME}:stream`, "1-2", "state", "paid"],
-  ["XGROUP", "CREATE", `${NAME}:stream`, "billing", "0"],
-  ["XREADGROUP", "GROUP", "billing", "worker-1", "COUNT", 1, "STREAMS", `${NAME}:stream`, ">"],
-  ["SET", `${NAME}:lock:held`, "0123456789abcdef0123456789abcdef", "PX", HOUR_MS],
-  ["SET", `${NAME}:lock:leaked`, "0123456789abcdef"],
-  ["HSET", `${NAME}:lock:redisson`, "6f1c0d5e-8a52-4c0b-9d37-2b7e41a9c3f0:7", 2],
-  ["PEXPIRE", `${NAME}:lock:redisson`, HOUR_MS],
-] as const;
-const KEYS = ["json", "bytes", "hash", "visitors", "stream", "lock:held", "lock:leaked", "lock:redisson"];
-
-/** Properties that depend on the server or the clock, and sentences, whose wording may change. Only their types are recorded. */
-const VOLATILE = new Set([
-  ...["takenAt", "ttlMs", "idleMs", "ms", "scanned", "cursor", "detail", "inputs"],
-  ...["why", "problem", "summary", "text", "rule", "message"],
-]);
-
-/**
- * Writes fixed data to the servers of the profile `local`, and returns the results of the calls that e4db4f64 was the
- * first release to record: the options, pages and rejections of all methods.
- */
-export async function apiCalls(api: ClusterObserverApi): Promise<Record<string, unknown>> {
-  const redis = new Redis(servers().redis.port, "127.0.0.1");
-  const kafka = new Kafka({ brokers: [...servers().kafka.brokers], logLevel: logLevel.NOTHING });
-  const admin = kafka.admin();
-  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
-  const files = new Files(servers().hdfs);
-  try {
-    for (const [command, ...args] of COMMANDS) await redis.call(command, ...args);
-    await files.write([NAME, "cities.csv"], Buffer.from("id,city\n1,Lyon\n2,Berlin\n3,Austin\n"));
-    await files.write([NAME, "notes.txt"], Buffer.from("first\nsent to Lyon\n"));
-    await newTopics(admin, { topic: NAME, numPartitions: 1, configEntries: [{ name: "retention.ms", value: "-1" }] });
-    await producer.connect();
-    const messages = ["Lyon", "Berlin", "Lyon"].map((city, index) => ({
-      key: `order-${index}`,
-      value: JSON.stringify({ city, total: index * 100 }),
-      headers: { trace: `t${index}` },
-      timestamp: `${1_700_000_000_000 + index * 1_000}`,
-    }));
-    await producer.send({ topic: NAME, messages });
-    await admin.setOffsets({ groupId: NAME, topic: NAME, partitions: [{ partition: 0, offset: "1" }] });
+/** The options, pages and rejections of all methods, for fixed data on the servers of the profile `local`. */
+export const apiCalls = (api: ClusterObserverApi): Promise<Record<string, unknown>> =>
+  withFixedData(servers().redis, async (redis) => {
     const results: Record<string, unknown> = {};
-    for (const [name, call] of Object.entries(listCalls(api))) results[name] = await call();
+    for (const [name, call] of Object.entries(listCalls(api, redis))) results[name] = await call();
     return JSON.parse(JSON.stringify(results, stableValue));
-  } finally {
-    await Promise.allSettled([
-      redis.del(KEYS.map((key) => `${NAME}:${key}`)).finally(() => redis.disconnect()),
-      Promise.allSettled([admin.deleteGroups([NAME]), admin.deleteTopics({ topics: [NAME] })]).then(() =>
-        admin.disconnect(),
-      ),
-      producer.disconnect(),
-      files.remove(NAME),
-    ]);
-  }
-}
+  });
 
 const at = (path: string): Uri => Uri.parse(`cluster://local/${path}`, true);
 
-function listCalls(api: ClusterObserverApi): Record<string, () => Promise<unknown>> {
+function listCalls(api: ClusterObserverApi, redis: Redis): Record<string, () => Promise<unknown>> {
   const key = (name: string) => at(`redis/0/${NAME}:${name}`);
   const topic = at(`kafka/topics/${NAME}`);
   const record = at(`kafka/topics/${NAME}/0/2`);
@@ -86,7 +29,10 @@ function listCalls(api: ClusterObserverApi): Record<string, () => Promise<unknow
   /** The facts by label: the values of the `stable` labels, and the types of the others. */
   const describe = async (uri: Uri, ...stable: string[]) =>
     Object.fromEntries(
-      (await api.describe(uri)).map(({ label, value }) => [label, stable.includes(label) ? value : typeof value]),
+      (await api.describe(uri))
+        // Only older servers have this fact.
+        .filter(({ label }) => label !== "Missing details")
+        .map(({ label, value }) => [label, stable.includes(label) ? value : typeof value]),
     );
 
   /** Node names contain the port, and findings depend on what other tests have done to the server. */
@@ -141,6 +87,20 @@ function listCalls(api: ClusterObserverApi): Record<string, () => Promise<unknow
       return { ...result, hits: result.hits.map((hit) => ({ ...hit, time: typeof hit.time })) };
     },
 
+    "count records": () => api.count(topic, { by: ["value.city"], measure: "value.total" }),
+    "count duplicates": () => api.count(topic, { by: ["value.city"], minCount: 2 }),
+    "count to a limit": () => api.count(topic, { by: ["value.city"], limit: 1 }),
+    "count rows": () => api.count(csv, { expression: "value.id > 1", measure: "value.id" }),
+    "count a stream as one key": () => api.count(key("stream"), { by: ["value.state"], allowTrace: true }),
+    "decode decimals as text": () => api.decode(key("prices")),
+
+    "mark and changes": async () => {
+      const mark = await api.mark(key("run:/"), { allowTrace: true });
+      for (const [command, ...args] of CHANGES) await redis.call(command, ...args);
+      return [{ ...mark, id: typeof mark.id }, await api.changes(mark.id)];
+    },
+
+    "reject an unknown mark": () => rejection(api.changes("none")),
     "reject an unknown profile": () => rejection(api.list(Uri.parse("cluster://nobody/redis"))),
     "reject another scheme": () => rejection(api.describe(Uri.file("/redis"))),
     "reject a limit": () => rejection(api.list(directory, { limit: 0 })),
@@ -176,6 +136,5 @@ function stableValue(this: Record<string, unknown>, name: string, value: unknown
   if (original instanceof Uri) return { Uri: original.toString() };
   if (original instanceof Uint8Array) return { Uint8Array: Buffer.from(original).toString("hex") };
   if (typeof original === "bigint") return { bigint: `${original}` };
-  if (name === "evidence" && Array.isArray(value)) return [...new Set(value.map((sentence) => typeof sentence))];
-  return VOLATILE.has(name) && value !== undefined && value !== null ? typeof value : value;
+  return toStable.call(this, name, value);
 }

@@ -1,11 +1,11 @@
 // @needs redis kafka hdfs @core
 
-import assert from "node:assert/strict";
-import { isRecord } from "../../src/core/is-record";
 import { api, localProfile, setProfiles } from "../host/profiles";
 import { apiCalls } from "./api-calls";
 import { apiResults } from "./api-results";
+import { assertExtends } from "./assert-extends";
 import second from "./releases/2d283405/api.json";
+import fourth from "./releases/74dac142/api.json";
 import first from "./releases/163ce28/api.json";
 import third from "./releases/e4db4f64/api.json";
 
@@ -13,23 +13,16 @@ const GZIP_RECORD = "read kafka/topics/upgrades/0/1";
 /** The calls for which the two releases contradict each other; see docs/upgrading.md. */
 const CONFLICTS = [GZIP_RECORD, "list kafka/topics/upgrades", "list kafka/topics/upgrades/0"];
 
-/** Like `deepEqual`, but objects may have gained properties. */
-function assertExtends(actual: unknown, released: unknown, path: string): void {
-  if (Array.isArray(released) && Array.isArray(actual)) {
-    assert.equal(actual.length, released.length, `${path}.length`);
-    for (const [index, item] of released.entries()) assertExtends(actual[index], item, `${path}[${index}]`);
-  } else if (isRecord(released) && isRecord(actual)) {
-    for (const [name, value] of Object.entries(released)) assertExtends(actual[name], value, `${path}.${name}`);
-  } else assert.deepEqual({ [path]: actual }, { [path]: released });
-}
-
 describe("the API after an upgrade", () => {
   let results: Record<string, unknown>;
 
-  before(async function () {
-    this.timeout(120_000);
+  before(async () => {
     await setProfiles([localProfile()]);
     results = { ...(await apiResults(await api())), ...(await apiCalls(await api())) };
+  });
+
+  it("returns everything that 74dac142 returned", () => {
+    assertExtends(results, fourth, "results");
   });
 
   it("returns everything that e4db4f64 returned", () => {

@@ -6,6 +6,7 @@ import { english, text } from "../../src/core/text";
 import type { Table } from "../../src/decoders/table";
 import { DataConversation } from "../../src/vscode/data/conversation";
 import { type OpenedPanel, Panels } from "../webview/opened-panel";
+import fourth from "./releases/74dac142/stored.json";
 import third from "./releases/e4db4f64/stored.json";
 
 const ROWS = Array.from({ length: 1_000 }, (_, id) => [id, `order ${id}`]);
@@ -26,8 +27,7 @@ const table: Table = {
 };
 
 // The built webview in a browser, without a window of VS Code.
-describe("the data editor after an upgrade from e4db4f64", function () {
-  this.timeout(300_000);
+describe("the data editor after an upgrade", () => {
   const panels = new Panels();
   let panel: OpenedPanel;
   let conversation: DataConversation;
@@ -64,23 +64,33 @@ describe("the data editor after an upgrade from e4db4f64", function () {
 
   const waitForActiveCell = (hasText: string) => panel.page.locator("td.active", { hasText }).waitFor();
 
-  it("restores the format, the active cell and the size of the details", async () => {
-    await restore(third.dataEditor.scrolled);
-    await waitForActiveCell("order 700");
-    assert.equal(openedAs, "csv(delimiter=semicolon)");
-    await panel.page.locator(".data-grid").press("Enter");
-    const size = await panel.page.locator(".sash").getAttribute("aria-valuenow");
-    assert.equal(Number(size), Math.round(third.dataEditor.scrolled.beside * 100));
-  });
+  for (const [release, { dataEditor }] of [
+    ["e4db4f64", third],
+    ["74dac142", fourth],
+  ] as const) {
+    it(`restores the format, the active cell and the size of the details of ${release}`, async () => {
+      await restore(dataEditor.scrolled);
+      await waitForActiveCell("order 700");
+      assert.equal(openedAs, "csv(delimiter=semicolon)");
+      await panel.page.locator(".data-grid").press("Enter");
+      const size = await panel.page.locator(".sash").getAttribute("aria-valuenow");
+      assert.equal(Number(size), Math.round(dataEditor.scrolled.beside * 100));
+    });
 
-  it("restores the filter and the sort order", async () => {
-    await restore(third.dataEditor.filtered);
-    await panel.page.getByText("order 899").waitFor();
-    assert.deepEqual((await panel.page.locator("td.data-cell").allInnerTexts()).slice(0, 4), [
-      "899",
-      "order 899",
-      "898",
-      "order 898",
-    ]);
+    it(`restores the filter and the sort order of ${release}`, async () => {
+      await restore(dataEditor.filtered);
+      await panel.page.getByText("order 899").waitFor();
+      assert.deepEqual((await panel.page.locator("td.data-cell").allInnerTexts()).slice(0, 4), [
+        "899",
+        "order 899",
+        "898",
+        "order 898",
+      ]);
+    });
+  }
+
+  it("restores the count of 74dac142", async () => {
+    await restore(fourth.dataEditor.counted);
+    await panel.page.getByText(/^Groups: 900 · Counted: 900$/).waitFor();
   });
 });

@@ -25,8 +25,7 @@ export const wrong = (api: ClusterObserverApi) => api.list(1);
 const run = (cwd: string, command: string) =>
   promisify(exec)(command, { cwd, timeout: TIMEOUT_MS }).catch(({ message, stdout }) => assert.fail(message + stdout));
 
-describe("npm install of the git repository", function () {
-  this.timeout(TIMEOUT_MS);
+describe("npm install of the git repository", () => {
   let work: string;
   let consumer: string;
 

@@ -12,8 +12,7 @@ import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 
 const KEY = "vsix-greeting";
 
-describe("the vsix, installed outside the checkout", function () {
-  this.timeout(300_000);
+describe("the vsix, installed outside the checkout", () => {
   const { redis } = servers();
   const client = writer(redis, 0);
   let work: string;

@@ -10,8 +10,7 @@ import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 
 const KEY = "written-by-extension";
 
-describe("a value that another extension writes", function () {
-  this.timeout(300_000);
+describe("a value that another extension writes", () => {
   const { redis } = servers();
   const client = writer(redis, 0);
   let workbench: OpenedWorkbench;

@@ -1,9 +1,13 @@
 import type manifest from "../../package.json";
+import { TOOLS } from "../../src/agents/tools";
+import { listFlags, toFlag } from "../../src/cli/arguments";
+import { COMMANDS, isCommand } from "../../src/cli/commands";
 import type { System } from "../../src/core/contract/system";
+import { isRecord } from "../../src/core/is-record";
 
 /** The names that users have in their settings, keybindings and scripts, with the types and defaults of values. */
 export function publicNames(
-  { publisher, name, scripts, activationEvents, contributes }: typeof manifest,
+  { publisher, name, bin, scripts, activationEvents, contributes }: typeof manifest,
   systems: readonly System[],
 ): Record<string, readonly string[]> {
   const settings = [contributes.configuration].flat().flatMap(({ properties }) => Object.entries<Schema>(properties));
@@ -24,7 +28,24 @@ export function publicNames(
         ...options.map((option) => `${id}.${name}: option ${option}`),
       ]),
     ),
+    programs: Object.entries(bin).map(([program, path]) => `${program}: ${path}`),
+    flags: Object.keys(COMMANDS)
+      .filter(isCommand)
+      .flatMap((command) => [...listFlags(command)].map(([flag, type]) => `${command} ${toFlag(flag)}: ${type}`)),
+    tools: TOOLS.flatMap(({ name: tool, inputSchema, annotations }) => [
+      `${tool} requires ${"required" in inputSchema ? inputSchema.required : "nothing"}`,
+      ...listKeywords(tool, { ...inputSchema.properties, annotations }),
+    ]),
   };
+}
+
+/** One line for each keyword of a JSON schema and each of its alternatives, so that a schema may gain more. */
+function listKeywords(path: string, schema: unknown): string[] {
+  if (Array.isArray(schema)) return schema.flatMap((alternative) => listKeywords(path, alternative));
+  if (!isRecord(schema)) return [`${path}: ${schema}`];
+  return Object.entries(schema).flatMap(([key, value]) =>
+    key === "description" ? [] : listKeywords(`${path}.${key}`, value),
+  );
 }
 
 interface Schema {

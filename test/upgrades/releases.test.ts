@@ -1,16 +1,20 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import manifest from "../../package.json";
+import { writeLauncher } from "../../src/agents/bridge/launcher";
+import { findWindowsFolder, readWindowFiles } from "../../src/agents/bridge/window-files";
 import { hasConsent } from "../../src/connections/consent";
 import { checkProfiles } from "../../src/connections/profile-check";
 import { securityOf } from "../../src/connections/secret-keys";
-import { CONSENT_KEY, watchesKey } from "../../src/connections/stored";
+import { CONSENT_KEY, LOCK_HOLDS_KEY, MARK_OFFERED_KEY, watchesKey } from "../../src/connections/stored";
 import { child, parseAddress, root, segment } from "../../src/core/address";
 import type { Field, System } from "../../src/core/contract/system";
 import { verbatim } from "../../src/core/text";
 import type { Subscription } from "../../src/features/subscription";
+import { Consent } from "../../src/observer/consent";
+import { StoredHolds } from "../../src/observer/monitors/stored-holds";
 import { systems } from "../../src/systems/index";
 import { keptChoices, keptSearch } from "../../src/vscode/panels/messages";
 import { Watches } from "../../src/vscode/panels/watches";
@@ -18,6 +22,8 @@ import { Secrets } from "../../src/vscode/profiles/secrets";
 import { publicNames } from "./public-names";
 import secondNames from "./releases/2d283405/manifest.json";
 import second from "./releases/2d283405/stored.json";
+import fourthNames from "./releases/74dac142/manifest.json";
+import fourth from "./releases/74dac142/stored.json";
 import firstNames from "./releases/163ce28/manifest.json";
 import first from "./releases/163ce28/stored.json";
 import thirdNames from "./releases/e4db4f64/manifest.json";
@@ -80,6 +86,7 @@ describe("an upgrade", () => {
     ["163ce28", first, firstNames],
     ["2d283405", second, secondNames],
     ["e4db4f64", { ...third, panel: third.panels.lag }, thirdNames],
+    ["74dac142", { ...fourth, panel: fourth.panels.lag }, fourthNames],
   ] as const) {
     describe(`from ${release}`, () => {
       for (const [kind, released] of Object.entries(names)) {
@@ -152,22 +159,71 @@ describe("an upgrade", () => {
     });
   }
 
-  describe("from e4db4f64", () => {
-    it("keeps the watches of health", () => {
-      assert.deepEqual(loadWatches("health", third.workspaceState), [["kafka", "degraded"]]);
+  for (const [release, stored, names, searchCount] of [
+    ["e4db4f64", third, thirdNames, 2],
+    ["74dac142", fourth, fourthNames, 3],
+  ] as const) {
+    describe(`from ${release}`, () => {
+      it("keeps the watches of health", () => {
+        assert.deepEqual(loadWatches("health", stored.workspaceState), [["kafka", "degraded"]]);
+      });
+
+      it("restores a panel of each kind", () => {
+        for (const event of names.panels) {
+          const state = new Map(Object.entries(stored.panels)).get(event.replace(/^.*\./, "")) ?? assert.fail(event);
+          assert.deepEqual(keptChoices(state), state.choices);
+        }
+      });
+
+      it("restores the searches among the favorites", () => {
+        const searches = stored.globalState.favorites.flatMap(({ search }) => search ?? []);
+        assert.equal(searches.length, searchCount);
+        assert.deepEqual(searches.map(keptSearch), searches);
+      });
+    });
+  }
+
+  describe("from 74dac142", () => {
+    it("keeps the consent for agents", () => {
+      const [profile = assert.fail()] = checkProfiles(
+        [{ origin: "workspace", value: [fourth.profile] }],
+        systems,
+        {},
+      ).profiles;
+      const consent = new Consent(
+        {
+          load: () => fourth.workspaceState[CONSENT_KEY],
+          store: async () => {},
+          ask: async () => false,
+        },
+        () => false,
+      );
+      assert.ok(profile.connections.every((connection) => consent.isAllowed(connection)));
+      consent.assertAgentsAllowed(profile);
     });
 
-    it("restores a panel of each kind", () => {
-      for (const event of thirdNames.panels) {
-        const state = new Map(Object.entries(third.panels)).get(event.replace(/^.*\./, "")) ?? assert.fail(event);
-        assert.deepEqual(keptChoices(state), state.choices);
+    it("remembers since when a lock is held, and that marks were offered", () => {
+      const holds = new StoredHolds(
+        { load: () => fourth.globalState[LOCK_HOLDS_KEY], store: async () => {} },
+        { maxHolds: 1, minAgeMs: 0 },
+        assert.ifError,
+      );
+      assert.equal(holds.recall(fourth.hold), fourth.hold.since);
+      assert.ok(fourth.globalState[MARK_OFFERED_KEY] && fourth.workspaceState[MARK_OFFERED_KEY]);
+    });
+
+    it("finds a window that still runs the old version", async () => {
+      const path = join(folder, "window.json");
+      writeFileSync(path, JSON.stringify(fourth.window.content), { mode: 0o600 });
+      assert.deepEqual(await readWindowFiles(folder), [{ ...fourth.window.content, path }]);
+      assert.ok(findWindowsFolder({}).endsWith(join(...fourth.window.folder)));
+    });
+
+    it("writes the launcher that agents are configured to start", async () => {
+      for (const platform of ["linux", "win32"] as const) {
+        await writeLauncher(join(folder, platform), "node", "cli.js", platform);
+        assert.deepEqual(readdirSync(join(folder, platform)), fourth.launchers[platform]);
       }
-    });
-
-    it("restores the searches among the favorites", () => {
-      const searches = third.globalState.favorites.flatMap(({ search }) => search ?? []);
-      assert.equal(searches.length, 2);
-      assert.deepEqual(searches.map(keptSearch), searches);
     });
   });
 

@@ -6,12 +6,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Memento, Uri } from "vscode";
 import { DRAFTS_FOLDER, EXPANDED_VIEWS_KEY } from "../../src/connections/stored";
-import { formatAddress, parseAddress } from "../../src/core/address";
+import { formatAddress, parseAddress, root } from "../../src/core/address";
+import { verbatim } from "../../src/core/text";
+import { createPlainObserver } from "../../src/observer/plain-host";
 import { systems } from "../../src/systems/index";
 import { decodedTarget, sourceUri } from "../../src/vscode/documents/uris";
 import { DraftFiles } from "../../src/vscode/drafts/draft-files";
 import { draftTarget, draftUri } from "../../src/vscode/drafts/draft-uri";
 import { Favorites } from "../../src/vscode/favorites/favorites";
+import { TraceQuestions } from "../../src/vscode/panels/changes/trace-questions";
+import type { FeatureHost } from "../../src/vscode/panels/context";
+import fourth from "./releases/74dac142/stored.json";
 import third from "./releases/e4db4f64/stored.json";
 
 const readOnlyMemento = (state: Readonly<Record<string, unknown>>): Memento => ({
@@ -21,45 +26,62 @@ const readOnlyMemento = (state: Readonly<Record<string, unknown>>): Memento => (
 });
 
 // The stored data whose readers need `vscode`. The rest is in releases.test.ts.
-describe("stored data after an upgrade from e4db4f64", () => {
-  let storage: string;
+for (const [release, stored] of [
+  ["e4db4f64", third],
+  ["74dac142", fourth],
+] as const) {
+  describe(`stored data after an upgrade from ${release}`, () => {
+    let storage: string;
 
-  before(() => {
-    storage = mkdtempSync(join(tmpdir(), "cluster-observer-upgrade-"));
-    mkdirSync(join(storage, "drafts"));
-    for (const { file, content } of third.drafts) writeFileSync(join(storage, file), content);
+    before(() => {
+      storage = mkdtempSync(join(tmpdir(), "cluster-observer-upgrade-"));
+      mkdirSync(join(storage, "drafts"));
+      for (const { file, content } of stored.drafts) writeFileSync(join(storage, file), content);
+    });
+
+    after(() => rmSync(storage, { recursive: true, force: true }));
+
+    it("keeps favorites", () => {
+      const favorites = new Favorites(readOnlyMemento(stored.globalState));
+      assert.deepEqual(favorites.all, stored.globalState.favorites);
+      favorites.dispose();
+    });
+
+    it("remembers which views were expanded", () => {
+      const expanded = readOnlyMemento(stored.workspaceState).get<string[]>(EXPANDED_VIEWS_KEY);
+      assert.deepEqual(
+        systems.map(({ id }) => id).filter((id) => expanded?.includes(id)),
+        ["mongodb", "zookeeper"],
+      );
+    });
+
+    it("finds saved drafts, from their tabs and from their commands", async () => {
+      const files = new DraftFiles(join(storage, DRAFTS_FOLDER), async () => "template");
+      const edits = systems.flatMap(({ edits = [] }) => edits.filter(({ inEditor }) => inEditor).map(({ id }) => id));
+      for (const { edit, target, uri, content } of stored.drafts) {
+        assert.ok(edits.includes(edit), edit);
+        assert.equal(formatAddress(draftTarget(Uri.parse(uri))), target);
+        for (const opened of [Uri.parse(uri), draftUri(edit, parseAddress(target) ?? assert.fail(target))])
+          assert.equal(Buffer.from(await files.read(opened)).toString(), content);
+      }
+    });
+
+    it("restores the tabs of hex dumps and decoded values", () => {
+      const { source, hex, decoded } = stored.tabs;
+      for (const tab of [source, hex, decoded]) assert.equal(sourceUri(Uri.parse(tab))?.toString(), source);
+      assert.equal(decodedTarget(Uri.parse(decoded)).as, "gzip > json");
+    });
   });
+}
 
-  after(() => rmSync(storage, { recursive: true, force: true }));
-
-  it("keeps favorites", () => {
-    const favorites = new Favorites(readOnlyMemento(third.globalState));
-    assert.deepEqual(favorites.all, third.globalState.favorites);
-    favorites.dispose();
-  });
-
-  it("remembers which views were expanded", () => {
-    const expanded = readOnlyMemento(third.workspaceState).get<string[]>(EXPANDED_VIEWS_KEY);
-    assert.deepEqual(
-      systems.map(({ id }) => id).filter((id) => expanded?.includes(id)),
-      ["mongodb", "zookeeper"],
-    );
-  });
-
-  it("finds saved drafts, from their tabs and from their commands", async () => {
-    const files = new DraftFiles(join(storage, DRAFTS_FOLDER), async () => "template");
-    const edits = systems.flatMap(({ edits = [] }) => edits.filter(({ inEditor }) => inEditor).map(({ id }) => id));
-    for (const { edit, target, uri, content } of third.drafts) {
-      assert.ok(edits.includes(edit), edit);
-      assert.equal(formatAddress(draftTarget(Uri.parse(uri))), target);
-      for (const opened of [Uri.parse(uri), draftUri(edit, parseAddress(target) ?? assert.fail(target))])
-        assert.equal(Buffer.from(await files.read(opened)).toString(), content);
-    }
-  });
-
-  it("restores the tabs of hex dumps and decoded values", () => {
-    const { source, hex, decoded } = third.tabs;
-    for (const tab of [source, hex, decoded]) assert.equal(sourceUri(Uri.parse(tab))?.toString(), source);
-    assert.equal(decodedTarget(Uri.parse(decoded)).as, "gzip > json");
+describe("marks after an upgrade from 74dac142", () => {
+  it("read values where the user has allowed it", async () => {
+    const observer = createPlainObserver({ profiles: [fourth.profile] });
+    const extension = { workspaceState: readOnlyMemento(fourth.workspaceState) };
+    const host = { extension, services: { observer, profiles: observer.profiles } } as FeatureHost;
+    const { allowTrace } = new TraceQuestions(host).toMarkOptions({ waits: false });
+    assert.ok(typeof allowTrace === "function");
+    assert.equal(await allowTrace(root("shop", "redis"), verbatim("")), true);
+    assert.equal(await allowTrace(root("shop", "memcached"), verbatim("")), false);
   });
 });

@@ -1,0 +1,165 @@
+// The recorded calls of the command line and the MCP server.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type RedisServer, servers } from "../../dev/servers/shared";
+import { type ParsedAnswer, startMcp } from "../support/mcp";
+import { CHANGES, CITIES, NAME, withFixedData } from "./fixed-data";
+import { toStable } from "./stable-value";
+
+const LOCAL = "cluster://local";
+const KEY = `${LOCAL}/redis/0/${NAME}`;
+const TOPIC = `${LOCAL}/kafka/topics/${NAME}`;
+const DIRECTORY = `${LOCAL}/hdfs/${NAME}`;
+const CSV = `${DIRECTORY}/cities.csv`;
+
+/** Each of these runs with `--json` and with `--jsonl`. A word with `$` stands for something of this machine. */
+const JSON_LINES = [
+  "list",
+  `list ${DIRECTORY} --limit 1`,
+  `list ${DIRECTORY} --filter *.txt --limit all`,
+  `list $REDIS/0/${NAME}:lock:/ --resume`,
+  `read ${KEY}:json`,
+  `read ${KEY}:bytes`,
+  `read ${KEY}:bytes --as hex`,
+  `read ${KEY}:stream`,
+  `read $REDIS/0/${NAME}:hash`,
+  `read ${TOPIC}/0/2`,
+  `read ${CSV} --columns city --limit 2`,
+  "read $FILE",
+  `search $KAFKA/${NAME} --text lyon --limit 1`,
+  `search ${TOPIC} --text lyon --matchCase`,
+  `search ${TOPIC} --where value.total=100 --where value.city~erl`,
+  `search ${TOPIC} --expression value.total>0 --order oldest`,
+  `search ${TOPIC} --key order-1 --from offset:1`,
+  `search ${TOPIC} --from group:${NAME} --to 2023-11-14T23:13:22 --time-zone Europe/Paris`,
+  `search ${KEY}:stream --text paid --allow-trace`,
+  "search $FILE --text Berlin",
+  `count ${TOPIC} --by value.city --measure value.total`,
+  `count ${TOPIC} --by value.city --min-count 2`,
+  `count ${TOPIC} --by value.city --limit 1`,
+  `count ${KEY}:stream --by value.state --allow-trace`,
+  "count $FILE --by city,id --expression id>2",
+  `lag $KAFKA --groups ${NAME} --check`,
+  `lag ${KEY}:stream`,
+  `locks $REDIS --patterns ${NAME}:lock:* --check`,
+  "health $REDIS",
+];
+
+const COMMAND_LINES = [
+  ...JSON_LINES.flatMap((line) => [`${line} --json`, `${line} --jsonl`]),
+  `read ${CSV} --raw`,
+  `read ${CSV} --raw --offset 3 --length 4 --json`,
+  `locks ${KEY}:lock:held --check`,
+  `locks ${KEY}:lock:leaked`,
+  `read ${KEY}:missing`,
+  "list cluster://nobody/redis",
+  `list ${DIRECTORY} --no-such-flag`,
+  `search ${TOPIC} --expression value.total>`,
+  `changes ${KEY}:run:/ --allow-trace --check --json -- $NODE -e 0`,
+  `changes ${KEY}:run:/ --allow-trace --check -- $NODE -e process.exit(7)`,
+  `changes ${KEY}:run:/ --allow-trace --check --json -- $NODE $SEND ${CHANGES.map((one) => one.join()).join(" ")}`,
+  `changes ${KEY}:run:/ --allow-trace --jsonl -- $NODE $SEND SET,${NAME}:run:order,sent`,
+];
+
+const TOOL_CALLS: readonly (readonly [tool: string, input: Record<string, unknown>])[] = [
+  ["list", {}],
+  ["list", { address: DIRECTORY, limit: 1 }],
+  ["list", { address: DIRECTORY, filter: "*.txt", refresh: true, cursor: null }],
+  ["read", { address: `${KEY}:json` }],
+  ["read", { address: `${KEY}:login` }],
+  ["read", { address: `${TOPIC}/0/2` }],
+  ["read", { address: CSV, columns: ["city"], limit: 2 }],
+  ["search", { address: TOPIC, text: "Lyon", matchCase: true, order: "oldest" }],
+  ["search", { address: TOPIC, where: [{ field: "value.total", equals: 100 }], key: "order-1" }],
+  ["search", { address: TOPIC, expression: "value.total > 0", from: { group: NAME }, to: 1_700_000_002_000 }],
+  ["count", { address: TOPIC, by: ["value.city"], measure: "value.total", minCount: 2 }],
+  ["count", { address: `${KEY}:stream`, by: ["value.state"], allowTrace: true }],
+  ["lag", { address: `${LOCAL}/kafka`, groups: [NAME] }],
+  ["locks", { address: `${LOCAL}/redis`, patterns: [`${NAME}:lock:*`] }],
+  ["health", { address: `${LOCAL}/redis` }],
+  ["read", { address: `${KEY}:missing` }],
+  ["read", { address: `${KEY}:login`, as: "hex" }],
+  ["list", { address: "cluster://closed/redis" }],
+  ["mark", { address: `${KEY}:run:/`, allowTrace: true }],
+  ["changes", { address: `${KEY}:run:/` }],
+];
+
+function buildProfiles({ port }: RedisServer) {
+  const redis = { system: "redis", url: `redis://127.0.0.1:${port}` };
+  const kafka = { system: "kafka", brokers: servers().kafka.brokers };
+  const hdfs = { system: "hdfs", url: servers().hdfs.url, user: "hadoop" };
+  return [
+    { name: "local", agents: { mask: ["card"] }, connections: [redis, kafka, hdfs] },
+    { name: "closed", connections: [redis] },
+  ];
+}
+
+/** A program that sends each argument, such as `DEL,a`, to Redis. */
+const buildSender = ({ port }: RedisServer): string => `
+  const lines = process.argv.slice(2).map((command) => "'" + command.replaceAll(",", "' '") + "'\\n");
+  require("node:net").connect(${port}, "127.0.0.1").resume().write(lines.join("") + "QUIT\\n");`;
+
+type RunCli = (args: readonly string[]) => Promise<{ readonly code: number | null; readonly stdout: string }>;
+
+/** The exit code of each command line, and its output unless that is a table for people. */
+export async function cliCalls(server: RedisServer, run: RunCli): Promise<Record<string, unknown>> {
+  const folder = mkdtempSync(join(tmpdir(), "cluster-observer-upgrade-"));
+  const write = (name: string, content: string) => {
+    writeFileSync(join(folder, name), content);
+    return join(folder, name);
+  };
+  const flags = ["--timeout", "10m", "--profiles", write("profiles.json", JSON.stringify(buildProfiles(server)))];
+  const words: Record<string, string> = {
+    $REDIS: `redis://127.0.0.1:${server.port}`,
+    $KAFKA: `kafka://${servers().kafka.brokers[0]}`,
+    $FILE: write("cities.csv", CITIES),
+    $NODE: process.execPath,
+    $SEND: write("send.cjs", buildSender(server)),
+  };
+  return withFixedData(server, async () => {
+    const results: Record<string, unknown> = {};
+    for (const line of COMMAND_LINES) {
+      const args = line.split(" ").map((word) => word.replace(/^\$[A-Z]+/, (name) => words[name] ?? name));
+      const { code, stdout } = await run(args.toSpliced(1, 0, ...flags));
+      const lines = stdout.replaceAll(folder, "$FOLDER").split("\n").slice(0, -1);
+      if (line.includes("--json")) results[line] = { code, lines: lines.map(parseStable) };
+      else results[line] = line.includes("--raw") ? { code, stdout } : { code };
+    }
+    return results;
+  }).finally(() => rmSync(folder, { recursive: true, force: true }));
+}
+
+/** The pages of each call of a tool: their status, and their lines by label. */
+export async function toolCalls(server: RedisServer): Promise<Record<string, unknown>> {
+  const mcp = await startMcp(buildProfiles(server));
+  return withFixedData(server, async (redis) => {
+    const results: Record<string, unknown> = {};
+    for (const [tool, input] of TOOL_CALLS) {
+      if (tool === "changes") for (const [command, ...args] of CHANGES) await redis.call(command, ...args);
+      results[`${tool} ${JSON.stringify(input)}`] = (await mcp.readAll(tool, input)).pages.map(describePage);
+    }
+    return results;
+  }).finally(mcp.close);
+}
+
+function describePage({ head: [first = ""], data }: ParsedAnswer) {
+  const status = first.split(".")[0];
+  if (first.startsWith("Error")) return { status };
+  const lines: Record<string, unknown[]> = {};
+  for (const [, label = "", json = ""] of data.matchAll(/^(\w+) (.*)$/gm)) {
+    // Facts are the words of a tooltip, and the ID in a result is that of a mark.
+    const value = parseStable(label === "result" ? json.replace(/"id":"[^"]+"/, '"id":"string"') : json);
+    lines[label] = [...(lines[label] ?? []), label === "facts" ? typeof value : value];
+  }
+  return { status, lines };
+}
+
+/** Parses JSON without ports and volatile values. A long integer keeps its digits, and stays distinct from a string. */
+function parseStable(json: string): unknown {
+  const masked = json
+    .replace(/(?:localhost|127\.0\.0\.1):\d+/g, "host:port")
+    .replace(/masked-[\da-f]+/g, "masked-digest")
+    .replace(/(?<=[:,[])\d{16,}(?=[,\]}])/g, '{"integer":"$&"}');
+  return JSON.parse(masked, toStable);
+}
