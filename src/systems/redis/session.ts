@@ -54,6 +54,7 @@ export async function openSession(connection: Connection, context: SessionContex
       opened,
       () => tree.delimiter().toString(),
       () => context.timeout(),
+      locks,
       decoder,
     ),
     edits: redisEdits(tree, decoder),

@@ -22,6 +22,7 @@ import { knowsFieldTtls } from "../client/identity";
 import { refusalText } from "../client/refusals";
 import { readKey } from "../documents/document";
 import { KeyReader } from "../documents/key-reader";
+import type { RedisLocks } from "../locks/source";
 import { readDatabases } from "../tree/databases";
 import { Scan } from "../tree/scanner";
 import { type KeyTarget, type RedisTarget, requireTarget } from "../tree/target";
@@ -65,6 +66,7 @@ export class RedisChanges implements ItemSource {
     private readonly opened: Opened,
     private readonly delimiter: () => string,
     private readonly timeout: () => number,
+    private readonly locks: Pick<RedisLocks, "beforeMarking">,
     private readonly decoder?: ValueDecoder,
   ) {}
 
@@ -143,6 +145,8 @@ export class RedisChanges implements ItemSource {
         isDeferred: position.deferred.length > 0,
       };
       const { batches, next, tooLong } = await this.listKeys(node, nodes.length, db, target, position, signal);
+      if (readsValues)
+        await Promise.all(batches.map((keys) => this.locks.beforeMarking(this.opened, db, keys, signal)));
       const results = await Promise.all(batches.map((keys) => new KeyBatch(bulk, database, keys, options).read()));
       const deferred = results.flatMap((result) => result.deferred.map((key) => key.toString("latin1")));
       const page = {

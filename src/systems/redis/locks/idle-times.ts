@@ -37,6 +37,7 @@ export class IdleTimes {
   /** by key, one character for each byte */
   private readonly times = new Map<string, IdleTime>();
   private readonly permissions = new Permissions();
+  private prunedAt = 0;
   /** false while the server counts uses (LFU) and has no idle times */
   isReported = true;
 
@@ -60,18 +61,23 @@ export class IdleTimes {
   }
 
   /**
-   * Reads the idle time of a key that the user is about to open, if it expires. Only then can a later sample rely on it.
-   * Returns it if it is new, and is not that of a shared integer.
+   * Reads the idle times of keys whose values are about to be read, if they expire. Only then can a later sample rely on
+   * them. Returns those that are new, and are not those of shared integers.
    */
-  async readBeforeOpening(name: Buffer, batch: Batch): Promise<Pick<OpenedLock, "since" | "end"> | undefined> {
-    if (!this.isReported) return undefined;
-    const known = this.find(name);
-    const [ttl = -1] = await this.ask(["PTTL"], [{ name }], batch);
-    if (ttl >= 0) await this.read([{ name, ttl }], batch);
-    const time = this.find(name);
-    if (!time?.end || time === known) return undefined;
-    const [references] = await this.ask(["OBJECT", "REFCOUNT"], [{ name }], batch);
-    return references === 1 ? { since: time.since, end: time.end } : undefined;
+  async readBeforeOpening(names: readonly Buffer[], batch: Batch): Promise<readonly Omit<OpenedLock, "database">[]> {
+    if (Date.now() - this.prunedAt > MAX_AGE_MS) this.prune();
+    // Half of the room is left to the scan for locks.
+    if (!this.isReported || this.times.size >= MAX_KEYS / 2) return [];
+    const keys = names.map((name) => ({ name, known: this.find(name) }));
+    const ttls = await this.ask(["PTTL"], keys, batch);
+    const expiring = keys.map((key, index) => ({ ...key, ttl: ttls[index] ?? -1 })).filter(({ ttl }) => ttl >= 0);
+    await this.read(expiring, batch);
+    const added = expiring.flatMap(({ name, known }) => {
+      const time = this.find(name);
+      return time?.end && time !== known ? [{ name, since: time.since, end: time.end }] : [];
+    });
+    const references = await this.ask(["OBJECT", "REFCOUNT"], added, batch);
+    return added.filter((_, index) => references[index] === 1);
   }
 
   forget(name: Buffer): void {
@@ -88,7 +94,7 @@ export class IdleTimes {
       this.forget(name);
       return time && "length" in entry && hasExpiry(time, entry.ttl) ? [{ name, entry, since: time.since }] : [];
     });
-    for (const [name, time] of this.times) if (isOutdated(time)) this.times.delete(name);
+    this.prune();
     const ages = new Map(found.map(({ entry, since }): [Entry, EntryAge] => [entry, { since, by: "idle" }]));
     const integers = found.filter(({ entry }) => mayBeShared(entry));
     const references = await this.ask(["OBJECT", "REFCOUNT"], integers, batch);
@@ -98,6 +104,11 @@ export class IdleTimes {
 
   get isEmpty(): boolean {
     return this.times.size === 0;
+  }
+
+  private prune(): void {
+    for (const [name, time] of this.times) if (isOutdated(time)) this.times.delete(name);
+    this.prunedAt = Date.now();
   }
 
   private find(name: Buffer): IdleTime | undefined {

@@ -129,9 +129,9 @@ export class LockMaster {
   }
 
   /** @param opened the connection that is about to read the key, which need not be this master's own */
-  keepIdleTime(opened: Opened, db: number, key: Buffer, signal: AbortSignal) {
+  keepIdleTimes(opened: Opened, db: number, keys: readonly Buffer[], signal: AbortSignal) {
     const idleTimes = findIdleTimes({ opened, idleTimes: this.idleTimes }, db);
-    return idleTimes.readBeforeOpening(key, (commands) => opened.deployment.batch(db, commands, signal));
+    return idleTimes.readBeforeOpening(keys, (commands) => opened.deployment.batch(db, commands, signal));
   }
 
   close(): void {

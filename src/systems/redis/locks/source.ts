@@ -20,6 +20,7 @@ import { readLockSettings } from "../../../core/lock-settings";
 import { globber } from "../../../core/matcher";
 import { count, text } from "../../../core/text";
 import { isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
+import type { ByteList } from "../../kit/names/byte-list";
 import { keyValue } from "../../kit/names/name-address";
 import { allowLooking } from "../allowed";
 import { type Opened, openDeployment, withMaster } from "../client/connect";
@@ -34,6 +35,7 @@ import { LockMaster } from "./master";
 
 /** Timeout in milliseconds for one request to one master, so that a hanging one does not delay the others. */
 const TIMEOUT_MS = 5_000;
+const LOCK_NAME = /lock|mutex|lease/i;
 
 /** The locks of a Redis connection: on its own server, or on the masters that its profile names. */
 export class RedisLocks implements LockSource {
@@ -41,6 +43,7 @@ export class RedisLocks implements LockSource {
   readonly masters: readonly Master[];
   readonly database: string;
   readonly actions?: RedisLockActions;
+  private readonly patterns: readonly ((key: Buffer) => boolean)[];
   private readonly lockMasters: readonly LockMaster[];
   private readonly targets: readonly LockServer[];
   /** the databases that the URLs of the masters name */
@@ -52,6 +55,7 @@ export class RedisLocks implements LockSource {
     private readonly decoder: ValueDecoder = UNDECODED,
   ) {
     this.settings = readLockSettings(connection.values);
+    this.patterns = this.settings.patterns.map((pattern) => globber(Buffer.from(pattern)));
     const targets = listLockServers(connection.values, this.settings.masters);
     this.lockMasters = targets.map(
       ({ id, values }) =>
@@ -116,14 +120,29 @@ export class RedisLocks implements LockSource {
    */
   async beforeOpening(opened: Opened, address: Address, signal: AbortSignal): Promise<void> {
     const target = parseTarget(address);
+    if (target?.kind === "key") await this.beforeReading(opened, target.db, [target.key], signal);
+  }
+
+  /** Like `beforeOpening`, for the keys of a mark. Most batches have no lock, which one test of their bytes shows. */
+  async beforeMarking(opened: Opened, db: number, keys: ByteList, signal: AbortSignal): Promise<void> {
+    if (opened.noTouch || !(this.patterns.length || LOCK_NAME.test(keys.bytes.toString("latin1")))) return;
+    await this.beforeReading(
+      opened,
+      db,
+      Array.from({ length: keys.length }, (_, index) => keys.at(index)),
+      signal,
+    );
+  }
+
+  private async beforeReading(opened: Opened, db: number, keys: readonly Buffer[], signal: AbortSignal): Promise<void> {
     const own = this.lockMasters[this.masters.findIndex(({ isOwn }) => isOwn)];
-    if (opened.noTouch || !own || target?.kind !== "key") return;
-    const { db, key } = target;
-    const isListed = this.settings.patterns.some((pattern) => globber(Buffer.from(pattern))(key));
-    if (!isListed && !/lock|mutex|lease/i.test(key.toString("latin1"))) return;
+    if (opened.noTouch || !own) return;
+    const names = keys.filter(
+      (key) => LOCK_NAME.test(key.toString("latin1")) || this.patterns.some((fits) => fits(key)),
+    );
     // The read that follows reports a failure.
-    const time = await own.keepIdleTime(opened, db, key, signal).catch(orFailure(signal));
-    if (time && !isFailure(time)) this.context.rememberLock?.({ ...time, name: key, database: `${db}` });
+    const locks = names.length ? await own.keepIdleTimes(opened, db, names, signal).catch(orFailure(signal)) : [];
+    if (!isFailure(locks)) for (const lock of locks) this.context.rememberLock?.({ ...lock, database: `${db}` });
   }
 
   address(name: Uint8Array, database = this.database): Address {
