@@ -24,7 +24,7 @@ export function openObserver(options: StandaloneOptions): StandaloneObserver {
     async json(name, address = "", input) {
       const { runOperation } = await import("./observer/operations/run");
       const own = name === "changes" && address ? { ...input, id: address } : input;
-      return exactJson(await runOperation(observer, TEXT_ADDRESSES, name, address, own));
+      return exactJson(await runOperation(observer, { ...TEXT_ADDRESSES, writesJson: true }, name, address, own));
     },
     close: () => observer.dispose(),
   };

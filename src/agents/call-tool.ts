@@ -24,6 +24,7 @@ const AGENT: FrontEnd<string> = {
   toLink: formatAddress,
   toParts: splitUri,
   isAgent: true,
+  writesJson: true,
   // Clients give up on a call after 60 s.
   maxSearchMs: 20_000,
 };
@@ -103,9 +104,11 @@ async function answer(
   return pager.continue(position, run);
 }
 
-/** Returns the arguments that are set. Models fill unused ones with null or an empty string. */
-function checkInput(tool: ToolName, input: unknown): Readonly<Record<string, unknown>> {
-  if (!isRecord(input)) throw new InvalidOption("The arguments must be an object");
+/** Returns the arguments that are set. */
+function checkInput(tool: ToolName, given: unknown): Readonly<Record<string, unknown>> {
+  if (!isRecord(given)) throw new InvalidOption("The arguments must be an object");
+  // Gemini CLI adds this argument to every tool, to order its own calls.
+  const { wait_for_previous: _ofClient, ...input } = given;
   if (Buffer.byteLength(JSON.stringify(input, refuseRounded)) > MAX_INPUT_BYTES)
     throw new InvalidOption(`The arguments must not exceed ${MAX_INPUT_BYTES} bytes`);
   const known = Object.keys(TOOLS.find(({ name }) => name === tool)?.inputSchema.properties ?? {});
@@ -114,8 +117,12 @@ function checkInput(tool: ToolName, input: unknown): Readonly<Record<string, unk
     throw new InvalidOption(`${tool} takes ${known.join(", ")}, but not ${unknown.slice(0, 100)}`);
   if (typeof input.limit === "number" && input.limit > MAX_LIMIT)
     throw new InvalidOption(`limit must not exceed ${MAX_LIMIT}`);
-  return Object.fromEntries(Object.entries(input).filter(([, value]) => value !== null && value !== ""));
+  return Object.fromEntries(Object.entries(input).filter(([, value]) => !isUnused(value)));
 }
+
+/** Whether an argument is one of the empty values with which models and clients fill those that they do not use. */
+const isUnused = (value: unknown): boolean =>
+  value === null || value === "" || (typeof value === "object" && Object.keys(value).length === 0);
 
 /** A condition with a rounded number would match another item. */
 function refuseRounded(name: string, value: unknown): unknown {

@@ -7,7 +7,7 @@ import type { Observer } from "../observer/observer";
 import { callWindow } from "./bridge/call-window";
 import { callTool } from "./call-tool";
 import { filterRequestLines } from "./request-lines";
-import { TOOLS } from "./tools";
+import { INSTRUCTIONS, TOOLS } from "./tools";
 
 /**
  * Serves one client over stdio, and resolves when it has gone. Calls that are still running are canceled then.
@@ -32,7 +32,7 @@ export async function serveMcp(observer?: Observer): Promise<void> {
 
 /** `McpServer` would validate arguments itself, with messages of any size that do not say what to do. */
 function createServer(observer: Observer | undefined): Server {
-  const server = new Server({ name, version }, { capabilities: { tools: {} } });
+  const server = new Server({ name, version }, { capabilities: { tools: {} }, instructions: INSTRUCTIONS });
   server.setRequestHandler("tools/list", () => ({ tools: [...TOOLS] }));
   server.setRequestHandler("tools/call", async ({ params }, { mcpReq: { signal } }) => {
     const input = params.arguments ?? {};

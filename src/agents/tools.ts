@@ -1,4 +1,4 @@
-// The tools that a client lists. A model reads the whole list in every conversation, so each word here has a price.
+// The tools that a client lists. Some clients send the whole list in every conversation, so each word here has a price.
 import type * as v from "valibot";
 import { OPERATIONS, type OperationName } from "../observer/operations/operations";
 
@@ -12,6 +12,12 @@ export interface ToolDefinition {
   inputSchema: { type: "object"; properties: Record<string, JsonSchema> };
   annotations: { readOnlyHint: true };
 }
+
+/** What the server is for. Other clients show a model only this and the names of the tools, until it asks for more. */
+export const INSTRUCTIONS =
+  "Read-only access to the user's Kafka, Redis, HDFS, MongoDB, RabbitMQ, Cassandra, ZooKeeper and Memcached: " +
+  "topics, keys, files, documents, consumer lag, locks and cluster health. Start with list. " +
+  "To see what a program writes, and its likely bugs: call mark, run the program, then call changes.";
 
 const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   list:

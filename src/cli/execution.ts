@@ -74,7 +74,7 @@ export class Execution {
     const { observer, frontEnd, link } = this.target;
     const { signal } = this.io;
     throwIfAborted(signal);
-    const own = { audience: "commandLine", ...frontEnd, onProgress: this.progress.update } as const;
+    const own = { audience: "commandLine", ...frontEnd, writesJson: true, onProgress: this.progress.update } as const;
     const result = await runOperation(observer, own, name, link, { ...this.invocation.options, ...more, signal });
     throwIfAborted(signal);
     return result;

@@ -21,6 +21,12 @@ export class Decimal {
 }
 
 /**
+ * A JSON number or a double whose digits a `number` would change: `20.0`, `12.50`. JSON output has it as a number,
+ * unlike a value of a decimal type, which was released as a string.
+ */
+export class NumberLiteral extends Decimal {}
+
+/**
  * A value of a type that JSON lacks: `new Tagged("ObjectId", "0123…")`, `new Tagged("os.system", ["rm"])`. Written `{
  * "$ObjectId": … }`.
  */

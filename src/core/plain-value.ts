@@ -1,4 +1,4 @@
-import { Decimal, type Decoded, Tagged } from "./decoded";
+import { Decimal, type Decoded, NumberLiteral, Tagged } from "./decoded";
 
 /** Max lists and maps in a result, and max levels of nesting. Values may share parts and contain themselves. */
 const MAX_COLLECTIONS = 1_000_000;
@@ -10,16 +10,22 @@ const MAX_DEPTH = 200;
  * that is too large, too deep or contains itself is `{ $omitted: <why> }`.
  */
 export const plainValue = (value: Decoded, maxCollections = MAX_COLLECTIONS): unknown =>
-  new Plain(maxCollections).of(value);
+  new Plain(maxCollections, false).of(value);
+
+/** Like `plainValue`, for a result that is written as JSON: a `NumberLiteral` stays, so that it gets no quotes. */
+export const jsonValue = (value: Decoded): unknown => new Plain(MAX_COLLECTIONS, true).of(value);
 
 class Plain {
   private readonly above = new Set<object>();
 
-  constructor(private left: number) {}
+  constructor(
+    private left: number,
+    private readonly keepsNumbers: boolean,
+  ) {}
 
   of(value: Decoded): unknown {
     if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
-    if (value instanceof Decimal) return value.digits;
+    if (value instanceof Decimal) return this.keepsNumbers && value instanceof NumberLiteral ? value : value.digits;
     if (--this.left < 0) return omitted("too long");
     if (this.above.has(value)) return omitted("contains itself");
     if (this.above.size >= MAX_DEPTH) return omitted("too deep");

@@ -7,7 +7,7 @@ import type { ProfileList } from "../../observer/operations/profiles";
 import { escapeJson, printNote } from "./messages";
 import { type Column, formatTable } from "./table";
 import type { Terminal } from "./terminal";
-import { formatAmount, formatCell, formatCount, formatFigure } from "./values";
+import { formatAmount, formatCell, formatCount, formatFigure, formatJson } from "./values";
 
 /** The options of the call, as far as they label its result. */
 export interface PrintOptions {
@@ -82,14 +82,26 @@ export function printDecoded({ columns, rows, value, format, chosen }: ApiDecode
   if (chosen === "guess") printNote(`The format ${format.join(" > ")} is a guess. Choose another with --as.`, terminal);
 }
 
-/** Columns of plain values. Decimals are strings, so a column counts as numeric by its text. */
+/**
+ * Columns of plain values. Decimals are strings, so a column counts as numeric by its text. Text has quotes where it
+ * would look like another value of its column, as `"null"` and `null` do.
+ */
 function listValueColumns<Row>(
   titles: readonly string[],
   rows: readonly Row[],
   getValues: (row: Row) => readonly unknown[],
 ): Column<Row>[] {
   return titles.map((title, index) => {
-    const cell = (row: Row) => formatCell(getValues(row)[index]);
+    const others = new Set(
+      rows
+        .map((row) => getValues(row)[index])
+        .filter((value) => typeof value !== "string")
+        .map(formatCell),
+    );
+    const cell = (row: Row) => {
+      const value = getValues(row)[index];
+      return typeof value === "string" && others.has(value) ? formatJson(value) : formatCell(value);
+    };
     const isNumeric = rows.every((row) => /^(-?\d{1,40}(\.\d{1,40})?(e[+-]\d+)?|null|)$/.test(cell(row)));
     const style = (row: Row) => (getValues(row)[index] === null ? "dim" : undefined);
     return { title, cell, style, kind: isNumeric ? "number" : undefined };

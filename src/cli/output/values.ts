@@ -20,4 +20,4 @@ export const formatCell = (value: unknown): string =>
   value === undefined ? "" : typeof value === "string" ? value || '""' : formatJson(value);
 
 export const isPlainObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
+  typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;

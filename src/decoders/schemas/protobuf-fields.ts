@@ -1,5 +1,5 @@
 import { utf8 } from "../../core/bytes";
-import { Decimal, type Decoded } from "../../core/decoded";
+import { type Decoded, NumberLiteral } from "../../core/decoded";
 import { Budget, DecodeError, LimitError } from "../budget";
 import { Reader } from "../reader";
 
@@ -120,7 +120,7 @@ export function readGroup(reader: Reader): Reader {
 const isUsual = (value: number): boolean => value !== 0 && Math.abs(value) >= 1e-6 && Math.abs(value) < 1e12;
 
 /** The float 1.0 and the integer 1 are different bytes of the same wire type. */
-const withPoint = (value: number): Decoded => (Number.isInteger(value) ? new Decimal(`${value}.0`) : value);
+const withPoint = (value: number): Decoded => (Number.isInteger(value) ? new NumberLiteral(`${value}.0`) : value);
 
 /** Control characters but tabs and ends of lines: no text has them. */
 const NO_TEXT = /[^\P{Cc}\t\n\r]/u;

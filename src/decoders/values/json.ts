@@ -1,5 +1,5 @@
 import { utf8 } from "../../core/bytes";
-import { Decimal, type Decoded, exactInteger } from "../../core/decoded";
+import { type Decoded, exactInteger, NumberLiteral } from "../../core/decoded";
 import { Budget, type DecodeError, doesNotFit, endsEarly } from "../budget";
 import { type Entries, withEntry } from "./entries";
 
@@ -184,7 +184,7 @@ class Tokens {
     const whole = fraction === undefined && exponent === undefined && number !== "-0";
     if (whole && number.length <= MAX_DIGITS) return exactInteger(BigInt(number));
     const value = Number(number);
-    return `${value}` === number ? value : new Decimal(number);
+    return `${value}` === number ? value : new NumberLiteral(number);
   }
 
   private error(at = this.at): DecodeError {

@@ -1,4 +1,4 @@
-import { Decimal, type Decoded } from "../../core/decoded";
+import { type Decoded, NumberLiteral } from "../../core/decoded";
 import { formatUuid, type UuidOrder } from "../../core/uuid";
 import { Reader } from "../reader";
 
@@ -30,7 +30,7 @@ export const NUMBERS = {
 
 /** A whole floating-point number keeps its `.0`, so that it does not look like an integer in the same place. */
 export const floating = (value: number): Decoded =>
-  Number.isSafeInteger(value) && !Object.is(value, -0) ? new Decimal(`${value}.0`) : value;
+  Number.isSafeInteger(value) && !Object.is(value, -0) ? new NumberLiteral(`${value}.0`) : value;
 
 export const decodeUuid = (order: UuidOrder) => exactly((reader) => formatUuid(reader.take(16), order));
 

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { Decimal, type Decoded, exactInteger, Tagged } from "../../core/decoded";
+import { Decimal, type Decoded, exactInteger, NumberLiteral, Tagged } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 import { parseAmount } from "./amount";
 
@@ -152,7 +152,7 @@ export function readKey(key: Buffer): readonly Decoded[] | undefined {
       at += content.length;
       if (tag === TAG.bytes) values.push(new Uint8Array(content));
       else if (tag === TAG.text) values.push(content.toString());
-      else values.push(content.includes(".") ? new Decimal(content.toString()) : BigInt(content.toString()));
+      else values.push(content.includes(".") ? new NumberLiteral(content.toString()) : BigInt(content.toString()));
     } else values.push(tag === TAG.null ? null : tag === TAG.true);
   }
   return values;

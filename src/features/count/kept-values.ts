@@ -1,4 +1,4 @@
-import { Decimal, type Decoded, Tagged } from "../../core/decoded";
+import { Decimal, type Decoded, NumberLiteral, Tagged } from "../../core/decoded";
 import type { GroupHandle } from "./group-table";
 
 /** Memory for the groups of one count, after which only groups with a higher count are kept. */
@@ -43,6 +43,7 @@ export class KeptValues {
     if (typeof value === "string") return structuredClone(value);
     if (typeof value !== "object" || value === null) return value;
     if (value instanceof Uint8Array) return new Uint8Array(value);
+    if (value instanceof NumberLiteral) return new NumberLiteral(structuredClone(value.digits));
     if (value instanceof Decimal) return new Decimal(structuredClone(value.digits));
     if (value instanceof Tagged) return new Tagged(value.tag, this.copy(value.value, copies));
     const known = copies.get(value);

@@ -6,7 +6,6 @@ import type { SearchQuery } from "../../core/contract/search";
 import { coverageOf, gap, IN_PROGRESS, mergeGaps } from "../../core/coverage";
 import type { Decoded } from "../../core/decoded";
 import { Failure } from "../../core/failure";
-import { plainValue } from "../../core/plain-value";
 import { count, english, render, type Text, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { TABLE_FORMATS } from "../../decoders/file-kind";
@@ -15,6 +14,7 @@ import { parseExpression } from "../../features/search/expression";
 import { compileQuery } from "../../features/search/filter";
 import type { Observer } from "../observer";
 import type { Call } from "../operations/call";
+import { chooseExport } from "../operations/call";
 import { apiCoverage } from "../operations/completeness";
 import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "../tables/column-names";
 import { ASK } from "../tables/columns/judge";
@@ -78,7 +78,7 @@ export async function searchRows<Link>(
   for await (const step of findRows(table, { filter, limit, from: searched, formatCell }, signal)) {
     for (const { index, cells } of step.rows) {
       const named = toNamedRow(table, cells);
-      const plain = Object.fromEntries([...named].map(([name, cell]) => [name, plainValue(cell)]));
+      const plain = Object.fromEntries([...named].map(([name, cell]) => [name, chooseExport(frontEnd)(cell)]));
       hits.push({ uri, found: clip(formatValue(named, MAX_FOUND * 2), MAX_FOUND), row: { index, cells: plain } });
     }
     ({ searched, total } = step);

@@ -1,4 +1,6 @@
 import type { Address, UriParts } from "../../core/address";
+import type { Decoded } from "../../core/decoded";
+import { jsonValue, plainValue } from "../../core/plain-value";
 import type { Mask } from "../../features/masking/mask";
 import type { Screen } from "../masking/screen";
 import type { Observer } from "../observer";
@@ -26,8 +28,10 @@ export interface FrontEnd<Link> {
    * extension API, which was released that way: programs follow every cursor.
    */
   readonly cursorAllowsTrace?: boolean;
-  /** After this time, a search ends with its current step and returns a cursor. Absent: only `limit` ends it. */
+  /** After this time, a search returns a cursor, and a count its groups so far. Absent: there is no such limit. */
   readonly maxSearchMs?: number;
+  /** true: results are written by `exactJson`, so they may contain a `NumberLiteral` */
+  readonly writesJson?: boolean;
   /** true: only profiles with the field `agents` can be reached, and results are masked */
   readonly isAgent?: boolean;
   /** Who reads the failures and gaps, so that `advice.ts` replaces advice that needs a window. Default: "agent" with `isAgent`; otherwise the advice stays. */
@@ -35,3 +39,9 @@ export interface FrontEnd<Link> {
   /** Called a few times a second while a search or count reads, with one line such as "Searched 12 of 34 files". */
   readonly onProgress?: (line: string) => void;
 }
+
+/** Converts a decoded value for a result. */
+export type ExportValue = (value: Decoded) => unknown;
+
+export const chooseExport = ({ writesJson }: Pick<FrontEnd<unknown>, "writesJson">): ExportValue =>
+  writesJson ? jsonValue : (value) => plainValue(value);

@@ -16,6 +16,7 @@ import { maskAt } from "../masking/mask-at";
 import { screenFinding, screenNote } from "../masking/screen-changes";
 import type { Observer } from "../observer";
 import type { Call } from "./call";
+import { chooseExport } from "./call";
 import { apiCoverage } from "./completeness";
 import { exportedValue } from "./decode-value";
 import { exactJson } from "./exact-json";
@@ -153,7 +154,7 @@ async function exportChange<Link>(
     const part = await taken.readDocument(change, side, signal);
     if (!part) return {};
     const decoder = (await observer.decoder(address, signal)) ?? observer.createDecoder(address.profile);
-    return { [side]: (await exportedValue(part, undefined, decoder, signal, own)).value };
+    return { [side]: (await exportedValue(part, undefined, decoder, signal, own, chooseExport(frontEnd))).value };
   };
   const sides = (["before", "after"] as const).filter((side) => change[side]);
   const values = await Promise.all(sides.map(decode)).catch(orFailure(signal));

@@ -4,11 +4,11 @@ import type { Coverage } from "../../core/contract/coverage";
 import type { ReadSource } from "../../core/contract/read-source";
 import { addCoverage, coverageOf, gap } from "../../core/coverage";
 import { formatReason, isFailure } from "../../core/failure";
-import { plainValue } from "../../core/plain-value";
 import { english, render, type Text } from "../../core/text";
 import { Counter } from "../../features/count/counter";
 import { type CountedLocation, countLocation } from "../count/count-location";
 import type { Call } from "./call";
+import { chooseExport } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
 import { type COUNT_INPUT, listLocations } from "./search";
 
@@ -47,7 +47,7 @@ export async function count(
   const { groups, total, distinct, gaps } = await counter.groups.list(minCount, limit, signal);
   hint ??= counter.filter.explainAbsentFields?.(false);
   return {
-    groups: groups.map((group) => ({ ...group, values: group.values.map((value) => plainValue(value)) })),
+    groups: groups.map((group) => ({ ...group, values: group.values.map(chooseExport(frontEnd)) })),
     total,
     distinct,
     ...apiCoverage(addCoverage(coverage, { read: 0, of: 0, gaps })),

@@ -16,6 +16,7 @@ import {
   PARTLY_WITHHELD,
   readName,
 } from "../../features/masking/mask-value";
+import type { ExportValue } from "./call";
 import { apiDecodeCoverage, listOmissions } from "./completeness";
 
 /** Number of headers that are decoded. A crafted record may have half a million; the others are returned as bytes. */
@@ -30,6 +31,7 @@ export async function exportedValue(
   decoder: ValueDecoder,
   signal: AbortSignal,
   mask?: Mask,
+  toPlain: ExportValue = plainValue,
 ): Promise<ApiDecoded> {
   const { bytes, total = bytes.length, next, isNull, source = UNNAMED } = part;
   if (mask?.hidesAll) return { format: [], chosen: "content", value: MASKED, ...apiDecodeCoverage(coverageOf(1)) };
@@ -50,7 +52,7 @@ export async function exportedValue(
   if (next !== undefined && part.language && part.notice) reasons.push(part.notice);
   reasons.push(...listOmissions(part));
   if (mask && own.value !== WITHHELD && hasWithheldPart(own.value)) reasons.push(PARTLY_WITHHELD);
-  let value = plainValue(own.value);
+  let value = toPlain(own.value);
   const guesses: ApiGuess[] = chosen === "guess" ? [{ part: "value", format }] : [];
   if (source.recordKey !== undefined) {
     const key = await decode(source.recordKey, { ...source, role: "key" }, mask?.enter("key"));
@@ -70,7 +72,7 @@ export async function exportedValue(
     }
     if (mask && hasWithheldPart(headers)) reasons.push(PARTLY_WITHHELD);
     reasons.push(...(key.problems ?? []).map(problemText));
-    value = { key: plainValue(key.value), value, headers: exportHeaders(headers) };
+    value = { key: toPlain(key.value), value, headers: exportHeaders(headers, toPlain) };
   }
   return {
     format,
@@ -85,9 +87,10 @@ export async function exportedValue(
 const NOTHING: Decoding = { format: [], chosen: "content", value: null };
 
 /** An object by name, or a list of pairs if a name occurs twice or is not text. */
-function exportHeaders(headers: readonly (readonly [string | Uint8Array, Decoded])[]): unknown {
+export function exportHeaders(
+  headers: readonly (readonly [string | Uint8Array, Decoded])[],
+  toPlain: ExportValue,
+): unknown {
   const named = new Map<Decoded, Decoded>(headers);
-  return named.size === headers.length
-    ? plainValue(named)
-    : headers.map((pair) => pair.map((part) => plainValue(part)));
+  return named.size === headers.length ? toPlain(named) : headers.map((pair) => pair.map((part) => toPlain(part)));
 }

@@ -2,7 +2,6 @@ import type { ApiDecoded } from "../../api";
 import { formatAddress } from "../../core/address";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, nothingAt } from "../../core/failure";
-import { plainValue } from "../../core/plain-value";
 import { english, render, text, verbatim } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { binaryTable, decodeHead, HEAD, isUnicodeText, TABLE_FORMATS } from "../../decoders/file-kind";
@@ -19,6 +18,7 @@ import { fileName, openClusterTable } from "../tables/open-table";
 import { damaged } from "../tables/rows";
 import { isTableChain, ruleAt, rulePath, tableFormats, textRuleAt } from "../tables/table-rule";
 import type { Call } from "./call";
+import { chooseExport } from "./call";
 import { apiDecodeCoverage, apiOrigin } from "./completeness";
 import { exportedValue } from "./decode-value";
 
@@ -79,7 +79,7 @@ async function decodeValue(
   const decoder = (await observer.decoder(address, signal)) ?? observer.createDecoder(address.profile);
   const next = frontEnd.isAgent && part.language && part.next && formatAddress({ ...address, part: part.next });
   return {
-    ...(await exportedValue(part, as, decoder, signal, mask)),
+    ...(await exportedValue(part, as, decoder, signal, mask, chooseExport(frontEnd))),
     ...apiOrigin(part.origin),
     ...(next && { next }),
   };
@@ -107,6 +107,7 @@ async function decodeRows(
   const { rows, end, coverage } = await (first > 0 ? reading.catch(damaged) : reading);
   const columns = wanted ? wanted.flatMap((index) => table.columns[index] ?? []) : table.columns;
   const { schema, format } = table;
+  const toPlain = chooseExport(call.frontEnd);
   const isWithheld = call.mask && hasWithheldPart(rows.map((row) => row.map((cell) => cell ?? null)));
   // Cells are returned as written, but their type follows the number format.
   const hint = explainAssumptions(
@@ -119,7 +120,7 @@ async function decodeRows(
     ...(hint && { hint: render(hint, english()) }),
     ...(schema ? { schema: { name: fileName(call.address), text: schema.text } } : {}),
     columns: columns.map(({ name, type }) => ({ name, type })),
-    rows: rows.map((row) => columns.map((_, index) => (row[index] === undefined ? undefined : plainValue(row[index])))),
+    rows: rows.map((row) => columns.map((_, index) => (row[index] === undefined ? undefined : toPlain(row[index])))),
     ...(end || rows.length === 0 ? {} : { cursor: `${first + rows.length}` }),
     ...apiDecodeCoverage(isWithheld ? { ...coverage, gaps: [...coverage.gaps, gap(PARTLY_WITHHELD)] } : coverage),
   };

@@ -1,4 +1,4 @@
-import type { Decoded } from "../../core/decoded";
+import { Decimal, type Decoded } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 
 /**
@@ -11,7 +11,7 @@ export const exactJson = (result: unknown): string => decodedLine(toDecoded(resu
 export function toDecoded(value: unknown): Decoded {
   if (value === undefined || value === null) return null;
   if (Array.isArray(value)) return value.map(toDecoded);
-  if (typeof value !== "object" || value instanceof Uint8Array) return value as Decoded;
+  if (typeof value !== "object" || value instanceof Uint8Array || value instanceof Decimal) return value as Decoded;
   const members = Object.entries(value).filter(([, member]) => member !== undefined);
   return new Map(members.map(([name, member]) => [name, toDecoded(member)]));
 }

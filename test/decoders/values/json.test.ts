@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { Decimal, type Decoded } from "../../../src/core/decoded";
+import { Decimal, type Decoded, NumberLiteral } from "../../../src/core/decoded";
 import { decodedJson } from "../../../src/core/decoded-json";
 import { Budget, DecodeError, LimitError } from "../../../src/decoders/budget";
 import { decodeJson, parseJson } from "../../../src/decoders/values/json";
@@ -58,7 +58,7 @@ describe("JSON", () => {
     assert.equal(canonical(value), `[${written.replaceAll(" ", "")}]`);
     assert.deepEqual(decode("[1.5, 1.50, 9007199254740993, 9007199254740992]"), [
       1.5,
-      new Decimal("1.50"),
+      new NumberLiteral("1.50"),
       9007199254740993n,
       9007199254740992n,
     ]);

@@ -1,13 +1,14 @@
 // The responses of INFO, CLIENT LIST and SLOWLOG as the content of documents.
+
 import { shown, utf8 } from "../../../core/bytes";
-import { Decimal, type Decoded } from "../../../core/decoded";
+import { type Decoded, NumberLiteral } from "../../../core/decoded";
 import { arrayIn, bigIn, bytesIn, numberIn, type Reply, textIn } from "../client/replies";
 
 /** Only these fields are numbers: a client's name or a commit hash may consist of digits, too. */
 const TEXT_FIELD = /^(name|user|lib-.*|.*(sha1|_id|replid2?|version))$/;
 
 const fieldValue = (name: string, value: string): Decoded =>
-  /^-?(0|[1-9]\d*)(\.\d+)?$/.test(value) && !TEXT_FIELD.test(name) ? new Decimal(value) : value;
+  /^-?(0|[1-9]\d*)(\.\d+)?$/.test(value) && !TEXT_FIELD.test(name) ? new NumberLiteral(value) : value;
 
 /** The fields by section. */
 export function infoContent(reply: Reply): Decoded {
