@@ -130,6 +130,8 @@ export interface ApiPage<Link = Uri> {
   readonly coverage: ApiCoverage;
   /** the warning that the tree shows */
   readonly why?: string;
+  /** says that a pattern was taken literally */
+  readonly hint?: string;
 }
 
 /** What was read and what was not. A result is `complete` exactly if it has no gaps. */
@@ -423,7 +425,10 @@ export interface SearchOptions {
   readonly matchCase?: boolean;
   /** `field` is a path such as `value.customer`, `headers.trace-id`, `key` or `partition` */
   readonly where?: readonly ApiFieldCondition[];
-  /** the exact key, as bytes or as its row shows it. The partition that Java's producers choose is read first, and the others if it has no match. */
+  /**
+   * The exact key, as bytes or as its row shows it. In Redis and Memcached, a text that no key has may be a pattern. In
+   * Kafka, the partition that Java's producers choose is read first, and the others if it has no match.
+   */
   readonly key?: string | Uint8Array;
   /** `value.amount > 100 and not headers.test` */
   readonly expression?: string;
@@ -431,16 +436,22 @@ export interface SearchOptions {
   readonly from?: ApiPosition;
   /** the end of the range, exclusive; default: the current end */
   readonly to?: ApiPosition;
-  /** the order of Kafka records; default "newest" */
+  /** the order of Kafka records and stream entries; default "newest" */
   readonly order?: "newest" | "oldest";
   /** the time zone of times without an offset in `expression`, such as `Asia/Shanghai`; default: that of this machine */
   readonly timeZone?: string;
   /**
    * For servers on which reading values leaves a trace, such as a reset idle time in Redis. true: values are searched.
    * false: only names are, and `why` says so. Absent: in the extension API, the search pauses before it reads values, and
-   * `cursor` continues it; elsewhere the same as false.
+   * `cursor` continues it; elsewhere the same as false. The connection's field of this name makes true the default.
    */
   readonly allowTrace?: boolean;
+  /** true: the items are the entries of Redis streams and collections, and the rows of data files */
+  readonly entries?: boolean;
+  /** true: each hit has its whole decoded item. A data file gives a hit for each matching row. */
+  readonly values?: boolean;
+  /** the format of the values or files, as in `decode` */
+  readonly as?: string;
   /** maximum number of hits; default 100 */
   readonly limit?: number;
   /** the `cursor` of the previous result; the other options must stay the same */
@@ -448,7 +459,7 @@ export interface SearchOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface CountOptions extends Omit<SearchOptions, "order" | "allowTrace" | "limit" | "cursor"> {
+export interface CountOptions extends Omit<SearchOptions, "order" | "values" | "allowTrace" | "limit" | "cursor"> {
   /** the paths of the fields whose values make a group, as in `where`; absent: there is one group */
   readonly by?: readonly string[];
   /** the path of a field whose numbers are summed for each group */
@@ -495,6 +506,8 @@ export interface ApiMark extends ApiCompleteness {
   /** milliseconds since 1970 */
   readonly takenAt: number;
   readonly coverage: ApiCoverage;
+  /** says that a pattern was taken literally */
+  readonly hint?: string;
 }
 
 export interface ChangesOptions {
@@ -550,7 +563,7 @@ export interface ApiSearch<Link = Uri> extends ApiOrigin {
   readonly coverage: ApiCoverage;
   /** why the result is incomplete, such as a broker that is down; absent if only `limit` ended it */
   readonly why?: string;
-  /** names a field of the conditions that no scanned item has, and the nearest name (only without `cursor`); or an ignored range */
+  /** what may surprise: a field that no scanned item has, an ignored or empty range, an assumed format, how a pattern was read */
   readonly hint?: string;
   readonly cursor?: string;
 }
@@ -563,7 +576,13 @@ export interface ApiHit<Link = Uri> {
   readonly found: string;
   /** set if `read_committed` consumers do not get the record, or not yet; `found` then begins with a mark */
   readonly transaction?: "aborted" | "open";
-  /** only in a local data file, which the command line searches: the matching row, counted from 0, with plain values */
+  /** with `entries`: the ID in a stream, the index in a list, the field of a hash, or the score in a sorted set */
+  readonly entry?: { readonly id?: string; readonly index?: number; readonly field?: unknown; readonly score?: number };
+  /** with `values`: plain as in `decode`. `key` is that of a record, or the name of the item; only records have `headers`. */
+  readonly key?: unknown;
+  readonly value?: unknown;
+  readonly headers?: unknown;
+  /** with `entries` or `values`, and in a local data file: the matching row, counted from 0, with plain values */
   readonly row?: { readonly index: number; readonly cells: Readonly<Record<string, unknown>> };
 }
 

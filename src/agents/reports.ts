@@ -3,7 +3,7 @@ import type { ApiCompleteness, ApiCoverage, ApiGap, ApiPage } from "../api";
 import { type Failure, isFailure } from "../core/failure";
 import { InvalidOption } from "../observer/operations/input";
 import type { OperationName, Results } from "../observer/operations/operations";
-import { COUNT_INPUT } from "../observer/operations/search";
+import { COUNT_INPUT } from "../observer/operations/query-input";
 import { dataLine } from "./answer";
 import type { ToolName } from "./tools";
 

@@ -27,6 +27,8 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   search:
     "Finds records, keys, files and documents by content, below an address or in a whole cluster://profile. " +
     'expression: value.total > 100 and key = "a". from, to: epoch ms, {offset} or {group}. ' +
+    "key: exact, or a glob in Redis. A key or path in address may be a glob. " +
+    "entries: the items are the entries of a Redis stream or collection, or a file's rows. values: add whole items. " +
     "allowTrace: also read values where that resets their idle time.",
   count:
     'Counts the matches of search, grouped by fields: by ["value.status"]. measure: a field to sum. ' +

@@ -177,7 +177,7 @@ function checkOperands(
   } else if (command === "changes" && !program[0]) throw new UsageError(`changes needs a command after --. ${example}`);
   else if (operands.length > 1)
     throw new UsageError(
-      `${command} takes one address. ${command === "search" ? "The text to find follows --text." : "Put a value with spaces in quotes."} ${example}`,
+      `${command} takes one address. ${command === "search" ? "The text to find follows --text. " : ""}Put a pattern or a value with spaces in quotes. ${example}`,
     );
   else if (!operands[0] && !(command === "list" && hasProfiles && operands.length === 0))
     throw new UsageError(`${command} needs an address. ${example}`);

@@ -19,6 +19,7 @@ const COMMON = {
 };
 
 const TRACE = { "allow-trace": "read values even where that resets their idle time" };
+const FORMAT = { "as FORMAT": "as in a decoding rule, such as 'gzip > csv(header=1)'" };
 const CURSOR = { "cursor CURSOR": "continue at the cursor of an earlier result" };
 const SAMPLE = { "for DURATION": "sample first, for verdicts that need history" };
 const limit = (rows: string, fallback: number) => ({
@@ -29,7 +30,9 @@ const QUERY = {
   "text TEXT": "find this in names, keys, values and headers",
   "match-case": "compare text case-sensitively",
   "where FIELD=VALUE": "the field equals the value; FIELD~TEXT: it contains the text",
-  "key KEY": "the exact key",
+  "key KEY": "the exact key; in Redis and Memcached also a pattern",
+  entries: "the items are the entries of collections, or the rows of files",
+  ...FORMAT,
   "expression EXPR": "such as 'value.total > 100 and not headers.test'",
   "from POSITION": "2026-03-04T10:30, today, 10m (ago), offset:1042, group:NAME",
   "to POSITION": "the end of the range, exclusive",
@@ -60,7 +63,7 @@ const TABLE = {
     operands: "ADDRESS",
     summary: "Print a decoded value, or the rows of a data file",
     flags: {
-      "as FORMAT": "as in a decoding rule, such as 'gzip > csv'",
+      ...FORMAT,
       "columns A,B": "only these columns",
       ...limit("rows", 500),
       ...CURSOR,
@@ -81,14 +84,15 @@ const TABLE = {
     summary: "Find records, keys, documents and files",
     flags: {
       ...QUERY,
-      "order newest|oldest": "of Kafka records; default newest",
+      values: "add the whole decoded item to each hit",
+      "order newest|oldest": "of records and stream entries; default newest",
       ...limit("hits", 100),
       ...CURSOR,
       ...COMMON,
     },
     examples: [
       "search cluster://local/kafka/topics/orders --text C-2281 --profiles profiles.json",
-      "search kafka://localhost:9092/orders --where value.status=FAILED --from 1h --jsonl",
+      "search kafka://localhost:9092/orders --where value.status=FAILED --from 1h --values --jsonl",
     ],
   },
   count: {
@@ -106,6 +110,7 @@ const TABLE = {
     examples: [
       "count orders.parquet --by value.status --expression 'value.total > 100' --json",
       "count kafka://localhost:9092/orders --by key --min-count 2",
+      "count redis://localhost/0/events --entries --by value.status --allow-trace",
     ],
   },
   lag: {

@@ -33,7 +33,7 @@ export function parseConnectionAddress(input: string, systemFlag?: string): Conn
   if (systemFlag !== undefined && !SYSTEM_IDS.includes(systemFlag))
     throw new UsageError(`--system must be one of ${SYSTEM_IDS.join(", ")}.`);
   const [, before, named = systemFlag, suffix, part] = PLACE_SUFFIX.exec(input.trim()) ?? [];
-  const written = before ?? escapePath(input.trim());
+  const written = before ?? escapePath(escapeWildcards(input.trim()));
   const parts = splitUrl(written);
   const segments = (suffix ?? parts?.path ?? "").split("/").slice(1);
   const readings = parseConnectionString(parts ? parts.head + parts.tail : written, named);
@@ -61,6 +61,15 @@ export function parseConnectionAddress(input: string, systemFlag?: string): Conn
       return base.head + (path || (base.query && "/")) + base.query;
     },
   };
+}
+
+/** In a key or path, a `?` is a wildcard unless an option or only a number follows it. */
+function escapeWildcards(input: string): string {
+  const [, head, rest = ""] =
+    /^((?:(?:redis|valkey)s?:\/\/[^/?#]+\/\d+|(?:memcached|zookeeper|\w*hdfs):\/\/[^/?#]+)\/)([^@]*)$/s.exec(input) ??
+    [];
+  const end = rest.search(/\?(?:\d+$|[\w.-]+[=&])|$/);
+  return head ? head + rest.slice(0, end).replaceAll("?", "%3F") + rest.slice(end) : input;
 }
 
 /**

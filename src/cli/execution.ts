@@ -213,8 +213,9 @@ export class Execution {
     const { program, format, isCheck } = this.invocation;
     const { io, terminal, progress } = this;
     progress.update("Marking…");
-    const { id } = await this.call("mark");
+    const { id, hint } = await this.call("mark");
     progress.clear();
+    if (hint) printWarning("hint", hint, terminal);
     await flush(io.stderr, io.signal);
     throwIfAborted(io.signal);
     const { hasStarted, failure } = await runProgram(program, format !== "table", io);

@@ -31,6 +31,9 @@ function patternsBetweenStars(wanted: string): readonly RegExp[] {
 
 const literal = (piece: string): string => piece.replace(/[\\^$.|+()[\]{}/]/g, "\\$&");
 
+/** Whether a name may be meant as a pattern of `globber`. */
+export const hasWildcard = (name: string): boolean => /[*?]/.test(name) || (name.includes("[") && name.includes("]"));
+
 const STAR = 0x2a;
 const ANY = 0x3f;
 const OPEN = 0x5b;
@@ -41,9 +44,9 @@ const TO = 0x2d;
 
 /**
  * Whether a name matches a pattern, as SCAN MATCH reads it: `*`, `?`, `[a-z]`, `[^a]`, `\` before a byte that means
- * itself.
+ * itself. Both consist of bytes, or of code points.
  */
-export function globber(pattern: Uint8Array): (name: Uint8Array) => boolean {
+export function globber(pattern: ArrayLike<number>): (name: ArrayLike<number>) => boolean {
   const pieces = parsePattern(pattern);
   return (name) => {
     // Redis does not compare empty names: `**` does not match them, and `*` alone matches everything.
@@ -73,7 +76,7 @@ export function globber(pattern: Uint8Array): (name: Uint8Array) => boolean {
 
 type Piece = "*" | ((byte: number) => boolean);
 
-function parsePattern(pattern: Uint8Array): readonly Piece[] {
+function parsePattern(pattern: ArrayLike<number>): readonly Piece[] {
   const pieces: Piece[] = [];
   for (let at = 0; at < pattern.length; at++) {
     const byte = pattern[at] ?? 0;
@@ -95,10 +98,11 @@ function parsePattern(pattern: Uint8Array): readonly Piece[] {
 
 /** The bytes between brackets. A set without a closing bracket extends to the end of the pattern. */
 function setAt(
-  pattern: Uint8Array,
+  pattern: ArrayLike<number>,
   begin: number,
 ): { readonly accepts: (byte: number) => boolean; readonly end: number } {
   const members = new Set<number>();
+  const ranges: (readonly [min: number, max: number])[] = [];
   const negated = pattern[begin] === NOT;
   let at = negated ? begin + 1 : begin;
   for (; at < pattern.length && pattern[at] !== CLOSE; at++) {
@@ -106,9 +110,10 @@ function setAt(
     if (first === ESCAPE && at + 1 < pattern.length) members.add(pattern[++at] ?? 0);
     else if (pattern[at + 1] === TO && at + 2 < pattern.length) {
       const last = pattern[at + 2] ?? 0;
-      for (let byte = Math.min(first, last); byte <= Math.max(first, last); byte++) members.add(byte);
+      ranges.push([Math.min(first, last), Math.max(first, last)]);
       at += 2;
     } else members.add(first);
   }
-  return { accepts: (byte) => members.has(byte) !== negated, end: at };
+  const isMember = (byte: number) => members.has(byte) || ranges.some(([min, max]) => byte >= min && byte <= max);
+  return { accepts: (byte) => isMember(byte) !== negated, end: at };
 }

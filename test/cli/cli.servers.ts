@@ -194,6 +194,11 @@ describe("the command line", () => {
     assert.match(uri, /^kafka:\/\/.*\/topics\/orders\/\d+\/\d+$/);
     const { code, stdout } = await runMain(["read", uri, "--jsonl"]);
     assert.deepEqual([code, Object.keys(JSON.parse(stdout))], [0, ["key", "value", "headers"]]);
+    const search = async (...flags: string[]) =>
+      parseLines((await runMain(["search", topic, "--limit", "1", "--jsonl", "--values", ...flags])).stdout)[0];
+    const { key, value, headers } = await search();
+    assert.deepEqual({ key, value, headers }, JSON.parse(stdout));
+    assert.deepEqual(JSON.parse(Buffer.from((await search("--as", "hex")).value, "hex").toString()), value);
   });
 
   it("reports the changes of a command that fails, on a clean stdout", async () => {

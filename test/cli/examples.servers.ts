@@ -45,6 +45,7 @@ describe("the Redis examples of the README, the manual and --help", () => {
     const client = writer(server);
     await client.flushall();
     await client.set("cart:7", '{"status":"NEW"}');
+    await client.xadd("events", "*", "status", "paid");
     client.disconnect();
   });
 

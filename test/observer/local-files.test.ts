@@ -74,6 +74,7 @@ describe("local files", () => {
         [(await api.count(path)).total, (await api.search(path, { limit: 10_000 })).hits.length],
         [length, length],
       );
+      assert.equal((await api.count(join(path, "[!_]*"))).total, length);
     }
   });
 

@@ -184,4 +184,19 @@ describe("the table of a collection, in the single tree", () => {
     await view.pane.waitFor({ state: "detached" });
     await (await workbench.view("Redis")).find(["shop", "db0"]);
   });
+
+  it("searches and opens the entries of one stream", async () => {
+    await client.del("events");
+    for (const [at, state] of ["paid", "failed", "paid"].entries())
+      await client.xadd("events", `170000000${at}000-0`, "state", state, "total", 10 * (at + 1));
+    await workbench.runCommand("View: Close All Editors");
+    await view.menu(at("events"), "Search…");
+    await panel.has("three entries", (rows) => rows.length === 3);
+    await panel.search("paid");
+    await panel.has("the paid ones", (rows) => rows.length === 2 && rows[0]?.includes("1700000002000-0") === true);
+    await firstRow().locator("td").first().click();
+    await workbench.picture("entries-search");
+    await firstRow().locator("td").first().dblclick();
+    await workbench.editorText('"total": "30"');
+  });
 });

@@ -110,12 +110,19 @@ function listValueColumns<Row>(
 
 export function printSearch({ hits, complete, coverage }: ApiSearch<string>, terminal: Terminal): void {
   const { out } = terminal;
-  const isTable = hits.length > 0 && hits.every(({ row }) => row);
+  const isTable = hits.length > 0 && hits.every(({ row, uri }) => row && uri === hits[0]?.uri);
   out.writeLines(isTable ? formatRowHits(hits, terminal) : formatHits(hits, terminal));
   const searched = `${formatCount(coverage.read)} searched`;
   if (hits.length) printNote(`${formatAmount(hits.length, "match", "matches")}, ${searched}.`, terminal);
   else if (!complete) printNote(`No matches in the part that was read (${searched}).`, terminal);
   else printNote(coverage.read ? `No matches, ${searched}.` : "No matches: there is nothing to search here.", terminal);
+}
+
+/** The whole item if the hit has it, and otherwise the matching text. */
+function formatMatch({ found, key, value, headers, transaction, entry }: Omit<ApiHit<string>, "uri">): string {
+  if (value === undefined) return found;
+  if (entry?.score !== undefined) return formatJson({ value, ...entry });
+  return headers === undefined ? formatCell(value) : formatJson({ transaction, key, value, headers });
 }
 
 function formatHits(hits: readonly ApiHit<string>[], { out }: Terminal): readonly string[] {
@@ -128,14 +135,14 @@ function formatHits(hits: readonly ApiHit<string>[], { out }: Terminal): readonl
       kind: "whole",
       isOptional: true,
     },
-    { title: "MATCH", cell: ({ found }) => found, kind: "whole" },
+    { title: "MATCH", cell: formatMatch, kind: "whole" },
   ];
   const table = formatTable(columns, hits, out);
   if (table.length <= hits.length + 1) return table;
   // The match is the point of a search, so it gets a line of its own instead of being truncated.
-  return hits.flatMap(({ uri, time, found }) => [
+  return hits.flatMap(({ uri, time, ...hit }) => [
     `${out.paint("cyan", shown(uri))}${time === undefined ? "" : `  ${out.paint("dim", formatFigure(timestamp(time)))}`}`,
-    `  ${shown(found)}`,
+    `  ${shown(formatMatch(hit))}`,
   ]);
 }
 
@@ -179,7 +186,7 @@ export function printCount(result: ApiCount, terminal: Terminal, { by = [], meas
     },
     ...figures,
   ];
-  const isOneNumber = !titles.length && groups[0]?.sum === undefined;
+  const isOneNumber = !titles.length && groups[0]?.min === undefined;
   out.writeLines(isOneNumber ? [formatNumber(total)] : formatTable(columns, groups, out));
   if (total === 0) {
     const where = complete ? "" : " in the part that was read";

@@ -1,5 +1,6 @@
 import type { Address } from "../address";
 import type { Decoded } from "../decoded";
+import type { PathSelection } from "../path-pattern";
 import type { Text } from "../text";
 import type { Coverage } from "./coverage";
 import type { SearchScreen } from "./disclosure";
@@ -44,6 +45,16 @@ export interface SearchRequest {
   readonly order?: "newest" | "oldest";
   /** only these partitions of a topic */
   readonly partitions?: readonly number[];
+  /** only the keys with these names are searched */
+  readonly keys?: (name: Uint8Array) => boolean;
+  /** only these files or znodes are searched */
+  readonly paths?: PathSelection;
+  /** true: each entry of a collection and each row of a data file is an item */
+  readonly entries?: boolean;
+  /** true: each hit has its whole value, and each row of a data file is an item */
+  readonly values?: boolean;
+  /** the format of all values, as a rule writes it; it overrides rules and detection */
+  readonly format?: string;
   /** max hits of this step */
   readonly limit: number;
   /** from the previous step. `from`, `to`, `order` and `partitions` must be unchanged; the filter may differ. */
@@ -172,6 +183,8 @@ export interface SearchedItem {
   readonly isMasked?: boolean;
   /** null: a tombstone */
   readonly value: Uint8Array | null;
+  /** true: it is one of the entries or rows of `key`, so a text in that name is no match */
+  readonly isEntry?: boolean;
   /** true: `value` may be only a part of a larger one */
   readonly isPart?: boolean;
   /** Set if the source has read some fields of the value, so that these need no call of `decoded`. */
@@ -181,7 +194,7 @@ export interface SearchedItem {
   /** Set on a row: the remarks on its file so far. */
   readonly remarks?: readonly TableRemark[];
   readonly headers: readonly { readonly key: Uint8Array; readonly value: Uint8Array | null }[];
-  /** metadata: `topic`, `partition`, `offset`, `time` */
+  /** metadata: `topic`, `partition`, `offset` and `time`, or some of `ENTRY_FACTS` and `KEY_FACTS` */
   readonly facts: ReadonlyMap<string, Decoded>;
   /** The key or the value, if it is shown as plain text; undefined if it must be decoded, or is null. */
   text(role: "key" | "value"): string | undefined;
@@ -197,6 +210,12 @@ export interface SearchedItem {
   /** Like `decoded`, for a header; one that is readable text is returned as text. @param at its index in `headers` */
   decodedHeader(at: number): Promise<Decoded>;
 }
+
+/** The facts that identify an entry: of a stream, a list, a hash and a sorted set. */
+export const ENTRY_FACTS: readonly string[] = ["id", "index", "field", "score"];
+
+/** What a server knows of a key without reading its value. The time to live is in seconds, and null if there is none. */
+export const KEY_FACTS: readonly string[] = ["key.type", "key.ttl", "key.expires"];
 
 export interface ProjectedValue {
   /** as in `SearchSink.paths` */
@@ -232,6 +251,8 @@ export interface SearchFilter {
   readonly literal?: SearchLiteral;
   /** Rules out a JSON value by a few of its fields, so that the others need not be parsed. */
   readonly projection?: SearchProjection;
+  /** true: the items need their `KEY_FACTS`, and `literal` may stand for one of those */
+  readonly readsKeyFacts?: boolean;
   /** Set for agents. The source must then pass whole values and rows, since a part of a text cannot be masked. */
   readonly mask?: SearchMask;
   matches(item: SearchedItem): Promise<MatchResult>;
@@ -285,6 +306,8 @@ export interface SearchQuery {
   readonly where?: readonly FieldCondition[];
   /** the bytes of the key, or the text that its row shows */
   readonly key?: string | Uint8Array;
+  /** a pattern of SCAN that the key matches, in place of `key` */
+  readonly keyPattern?: string;
   /** `value.amount > 100 and not headers.test = "yes"` */
   readonly expression?: string;
   /** the zone of times without an offset, as `Intl` names it; default: that of this machine */

@@ -403,6 +403,8 @@ export interface LocationPrompt {
 interface SearchOffer extends Offer {
   /** true: its items have times, so that a search can be limited to a range */
   readonly hasTimes?: boolean;
+  /** Whether an address may be one collection, whose entries the editor searches. Never asks the server. */
+  hasEntries?(address: Address): boolean;
   /** Whether a search at this address can follow new data. Never asks the server. */
   follows?(address: Address): boolean;
   /** The title of the panel at this address, if it is not "Search". Never asks the server. */

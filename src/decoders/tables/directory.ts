@@ -2,6 +2,7 @@ import type { Gap } from "../../core/contract/coverage";
 import type { TableRemark } from "../../core/contract/search";
 import type { Fact } from "../../core/contract/system";
 import { coverageOf, coverageWarning, mergeGaps } from "../../core/coverage";
+import type { PathSelection } from "../../core/path-pattern";
 import { count, type Text, text, verbatim } from "../../core/text";
 import { DecodeError } from "../budget";
 import type { Batch, ScanRequest } from "../column-scan";
@@ -35,8 +36,9 @@ export async function openDirectory(
   path: string,
   signal: AbortSignal,
   as?: readonly string[],
+  selection?: PathSelection,
 ): Promise<Table> {
-  const plan = await planDirectory(files, path, signal);
+  const plan = await planDirectory(files, path, signal, selection);
   // The files of a snapshot describe themselves, even below a rule for the text files around them.
   const table = new DirectoryTable(files, plan, plan.isSnapshot ? undefined : as);
   await table.begin(signal);

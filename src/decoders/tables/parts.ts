@@ -44,6 +44,7 @@ export class Parts {
     /** gaps of the whole table; listing a folder may add one */
     public gaps: readonly Gap[],
     private readonly found: Part[] = [],
+    private readonly isSelected: (part: Part) => boolean = () => true,
   ) {}
 
   /** files that are known, and whether these are all */
@@ -85,6 +86,7 @@ export class Parts {
       }
       const inner = isDirectory && name.includes("=") ? new Map([...keys, parsePartitionFolder(name)]) : keys;
       const part = { path: joinPath(folder, name), size, isDirectory, keys: inner };
+      if (!this.isSelected(part)) continue;
       const why = explainExclusion(entry);
       this.pending.push(why ? skip(part, why) : part);
     }

@@ -62,8 +62,16 @@ export class MaskedSearch implements SearchMask {
 
   /** The filter without `literal` and `projection`, which look at stored bytes. */
   wrap(filter: SearchFilter): SearchFilter {
-    const { text, key, matchesName, explainAbsentFields } = filter;
-    return { text, key, matchesName, explainAbsentFields, mask: this, matches: (item) => this.match(filter, item) };
+    const { text, key, matchesName, readsKeyFacts, explainAbsentFields } = filter;
+    return {
+      text,
+      key,
+      matchesName,
+      readsKeyFacts,
+      explainAbsentFields,
+      mask: this,
+      matches: (item) => this.match(filter, item),
+    };
   }
 
   private async match(filter: SearchFilter, stored: SearchedItem) {
@@ -132,6 +140,7 @@ async function maskItem(item: SearchedItem, mask: Mask): Promise<SearchedItem> {
   }
   return {
     isMasked: true,
+    isEntry: item.isEntry,
     key: parts.key.bytes,
     value: parts.value.bytes,
     shape: item.shape,

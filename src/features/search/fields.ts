@@ -1,5 +1,6 @@
 import { utf8 } from "../../core/bytes";
 import type { SearchedItem, SearchLiteral, Undecided } from "../../core/contract/search";
+import { ENTRY_FACTS, KEY_FACTS } from "../../core/contract/search";
 import { type Decoded, Tagged } from "../../core/decoded";
 import { isNotJsonRow } from "../../core/not-json";
 import { isTextRow } from "../../core/number-format";
@@ -102,8 +103,18 @@ export function parseField(written: string): Field {
   const [first, ...rest] = names;
   const role = first === "key" || first === "value" ? first : undefined;
   if (role && !rest.length) return wholeField(role);
-  return { ...innerField(role ?? "value", role || !first ? rest : names), name: written.trim() };
+  const field = { ...innerField(role ?? "value", role || !first ? rest : names), name: written.trim() };
+  return ENTRY_FACTS.includes(path) || KEY_FACTS.includes(path) ? preferFact(field, path) : field;
 }
+
+/** A field that entries or keys have as a fact. For all other items it keeps its shortcuts, which `factField` lacks. */
+const preferFact = (field: Field, name: string): Field => ({
+  ...field,
+  async read(item) {
+    const fact = item.isEntry || field.part === "key" ? item.facts.get(name) : undefined;
+    return fact === undefined ? field.read(item) : { values: [fact] };
+  },
+});
 
 const withTrimmedNames = (row: Decoded): Decoded =>
   row instanceof Map

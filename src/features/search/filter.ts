@@ -8,6 +8,7 @@ import type {
   SearchQuery,
   Undecided,
 } from "../../core/contract/search";
+import { KEY_FACTS } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
 import { trackAbsentFields } from "./absent-fields";
 import { equalsByValue, toComparedField } from "./compared-field";
@@ -17,7 +18,7 @@ import { findInValue } from "./find-in-value";
 import { compileEqualForms } from "./forms/equal-forms";
 import { markForm } from "./forms/mark";
 import { compileTextForms, type TextForms } from "./forms/text-forms";
-import { type KeyCondition, keyCondition } from "./key-condition";
+import { type KeyCondition, keyCondition, keyPatternCondition } from "./key-condition";
 import { isInLayout, withoutLayout } from "./members";
 import { trackRemarks } from "./remarks";
 import { unwrap } from "./unwrap";
@@ -47,7 +48,8 @@ export function compileQuery(
   resolve = parseField,
 ): { readonly filter: SearchFilter; readonly fields: readonly Field[] } {
   const { text, matchCase = false, where = [], timeZone } = query;
-  const key = query.key === undefined ? undefined : keyCondition(query.key);
+  const exactKey = query.key === undefined ? undefined : keyCondition(query.key);
+  const key = query.keyPattern === undefined ? exactKey : keyPatternCondition(query.keyPattern);
   const expression = query.expression?.trim() ? parseExpression(query.expression, timeZone, resolve) : undefined;
   const conditions = [key, expression].filter((condition) => condition !== undefined);
   const parts: Part[] = [
@@ -82,7 +84,8 @@ export function compileQuery(
     },
   };
   const fields = [...(expression?.fields ?? []), ...parts.flatMap(({ field }) => field ?? []), ...(counted ?? [])];
-  return { filter: trackRemarks(trackAbsentFields(filter, fields), fields), fields };
+  const readsKeyFacts = fields.some(({ name = "" }) => KEY_FACTS.includes(name));
+  return { filter: trackRemarks(trackAbsentFields({ ...filter, readsKeyFacts }, fields), fields), fields };
 }
 
 /** Builds `matchesName`; undefined if a name alone cannot meet the conditions. */
@@ -122,6 +125,7 @@ function textPart(wanted: string, matchCase: boolean): Part {
     ...(next ? { literal: { next, parts: [...ROLES, "headers"] } } : {}),
     async matches(item) {
       let undecided: Undecided | undefined;
+      if (item.isEntry) return findInEntry(item, find, forms);
       for (const role of ROLES) {
         let result = await findInPart(item, role, find, forms);
         if (result && mayMatchLayout && role === "value" && item.shape === "collection")
@@ -146,6 +150,13 @@ function textPart(wanted: string, matchCase: boolean): Part {
       return inNumber ?? findInStoredBytes(item, forms) ?? undecided;
     },
   };
+}
+
+/** Searches the value of an entry, and its field or ID. */
+async function findInEntry(item: SearchedItem, find: FindWords, forms: TextForms): Promise<MatchResult> {
+  const name = item.facts.get("field") ?? item.facts.get("id");
+  const inName = name === undefined ? undefined : findInValue(name, find, forms);
+  return typeof inName === "string" ? inName : findInPart(item, "value", find, forms);
 }
 
 /** Min length of a text that is searched in the bytes of numbers. Shorter text occurs there by chance. */

@@ -1,6 +1,7 @@
 import { encodeUtf8, shown } from "../../core/bytes";
 import type { SearchedItem, SearchLiteral } from "../../core/contract/search";
 import { decodedLine } from "../../core/decoded-json";
+import { globber } from "../../core/matcher";
 import type { Truth } from "./condition";
 import { undecoded } from "./fields";
 import { compileEqualForms } from "./forms/equal-forms";
@@ -11,7 +12,8 @@ import { excerpt, writtenValue } from "./words";
 const CLIPPED = /^(.{39,})…$/su;
 
 export interface KeyCondition {
-  readonly bytes: Uint8Array;
+  /** absent for a pattern */
+  readonly bytes?: Uint8Array;
   readonly literal?: SearchLiteral;
   /** see `SearchFilter.matchesName` */
   matchName(name: Uint8Array): string | undefined;
@@ -58,6 +60,16 @@ export function keyCondition(key: string | Uint8Array): KeyCondition {
     matchName: (name) => (isName(name) ? excerpt(shown(name)) : inOtherForm(name)),
     holds: async (item) => (item.key !== null && forms?.ofName(item.key) !== undefined) || holdsAsShown(item),
     describeForm: async (item) => (item.key && (await holdsAsShown(item)) !== true ? inOtherForm(item.key) : undefined),
+  };
+}
+
+/** The keys that `redis-cli --scan --pattern` lists. */
+export function keyPatternCondition(pattern: string): KeyCondition {
+  const matches = globber(encodeUtf8(pattern));
+  return {
+    matchName: (name) => (matches(name) ? excerpt(shown(name)) : undefined),
+    holds: async ({ key }) => key !== null && matches(key),
+    describeForm: async () => undefined,
   };
 }
 

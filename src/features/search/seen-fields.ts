@@ -1,4 +1,5 @@
 import type { SearchedItem } from "../../core/contract/search";
+import { ENTRY_FACTS } from "../../core/contract/search";
 import { type Decoded, Tagged } from "../../core/decoded";
 import { isTextRow } from "../../core/number-format";
 import { readList } from "./members";
@@ -29,6 +30,7 @@ export async function seenFields(items: readonly SearchedItem[]): Promise<readon
   };
   for (const item of items) {
     isPadded = isTextRow(item.shape);
+    for (const fact of ENTRY_FACTS) if (item.isEntry && item.facts.has(fact)) names.add(fact);
     for (const role of ["key", "value"] as const) if (item[role]) add(await item.decoded(role), role, 1);
     for (const { key } of item.headers.slice(0, MAX_NAMES)) names.add(`headers.${looseText(key)}`);
   }

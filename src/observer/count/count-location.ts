@@ -9,15 +9,19 @@ import type { Counter } from "../../features/count/counter";
 import type { Mask } from "../../features/masking/mask";
 import { MaskedSearch } from "../../features/masking/mask-search";
 import { maskAt } from "../masking/mask-at";
-import { maskTable } from "../masking/mask-table";
 import type { Observer } from "../observer";
+import { openQueriedTable } from "../search/queried-table";
+import type { Query } from "../search/query";
 import { checkCountedRange } from "../search/ranges";
-import { openTableAtAddress } from "../tables/open-table";
-import { countRows } from "./count-rows";
+import { textFilter } from "../tables/row-filter";
+import { countRows, OUT_OF_TIME } from "./count-rows";
 
-export type CountRange = Pick<SearchRequest, "from" | "to" | "partitions" | "allowTrace" | "screen"> & {
+export interface CountRequest extends Pick<SearchRequest, "allowTrace" | "screen"> {
+  readonly query: Query;
+  /** see `RowCountOptions` */
+  readonly endsAt: number;
   readonly onProgress?: (progress: Text) => void;
-};
+}
 
 export interface CountedLocation {
   readonly coverage: Coverage;
@@ -31,27 +35,29 @@ export async function countLocation(
   observer: Observer,
   address: Address,
   counter: Counter,
-  range: CountRange,
+  request: CountRequest,
   signal: AbortSignal,
   mask?: Mask,
 ): Promise<CountedLocation> {
-  checkCountedRange(observer.connection(address), range);
+  const { query, endsAt } = request;
+  checkCountedRange(observer.connection(address), query.source);
+  const mayBeTable = !query.source.from && !query.chain && address.path.length > 0;
   const { by, measure } = counter.query;
   const counted = measure === undefined ? by : [...by, measure];
   const masked = mask && new MaskedSearch((at) => maskAt(observer, mask, at), address, counter.conditions, counted);
-  // Only the search can leave out files by their time.
-  const isTable = !range.from && address.path.length > 0 && (await observer.isTabular(address, signal));
-  if (!isTable) return countItems(observer, address, counter, range, signal, masked);
+  // The locations of a profile may be tables, too. Only the search can leave out files by their time.
+  const isTable = query.isTable || (mayBeTable && (await observer.isTabular(address, signal)));
+  if (!isTable) return countItems(observer, address, counter, request, signal, masked);
   try {
-    const { table } = await openTableAtAddress(address, observer, signal, observer.profiles.rulesFor(address.profile));
+    const table = await openQueriedTable(observer, address, query, signal, mask);
     let hint: Text | undefined;
     const onHint = (given: Text) => {
       hint = given;
     };
-    const visible = mask ? maskTable(table, maskAt(observer, mask, address)) : table;
+    const filter = query.cellPattern === undefined ? undefined : textFilter(query.cellPattern);
     const onProgress =
-      range.onProgress && (({ read }: Coverage) => range.onProgress?.(text("Rows read: {0}", count(read))));
-    return { coverage: await countRows(visible, counter, signal, { onProgress, onHint }), hint };
+      request.onProgress && (({ read }: Coverage) => request.onProgress?.(text("Rows read: {0}", count(read))));
+    return { coverage: await countRows(table, counter, signal, { filter, endsAt, onProgress, onHint }), hint };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     throw new Failure({ code: "invalid", what: text("There are no rows to count."), why: error.why });
@@ -63,7 +69,7 @@ async function countItems(
   observer: Observer,
   address: Address,
   counter: Counter,
-  range: CountRange,
+  request: CountRequest,
   signal: AbortSignal,
   masked: MaskedSearch | undefined,
 ): Promise<CountedLocation> {
@@ -73,15 +79,20 @@ async function countItems(
   const sink: SearchSink = masked
     ? { readsContents, prepare: async (item) => counter.prepare(await masked.maskItem(item)) }
     : { readsContents, paths, prepare: (item) => counter.prepare(item) };
-  const request = { ...range, filter, sink, order: "oldest", limit: 1 } as const;
+  const { query, allowTrace, screen, endsAt } = request;
+  const search = { ...query.source, allowTrace, screen, filter, sink, order: "oldest", limit: 1 } as const;
   let paused: SearchStep | undefined;
   let origin: ReadSource | undefined;
   for (let cursor: string | undefined; ; ) {
-    const step = await observer.searchStep(address, { ...request, cursor }, signal);
-    range.onProgress?.(step.progress);
+    const step = await observer.searchStep(address, { ...search, cursor }, signal);
+    request.onProgress?.(step.progress);
     if (step.origin?.isReplica) origin = step.origin;
     const isStuck = step.state === "paused" && paused !== undefined && step.coverage.read === paused.coverage.read;
     if (step.cursor === undefined || isStuck) return { coverage: step.coverage, origin };
+    if (performance.now() >= endsAt) {
+      const gaps = step.coverage.gaps.filter(({ state }) => state !== "scanning");
+      return { coverage: { ...step.coverage, gaps: [OUT_OF_TIME, ...gaps] }, origin };
+    }
     if (step.state === "paused") paused = step;
     cursor = step.cursor;
   }

@@ -1,7 +1,7 @@
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import { coverageOf, gap, mergeGaps } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
-import type { Text } from "../../core/text";
+import { type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import { joinHints } from "../../features/search/remarks";
@@ -15,11 +15,17 @@ import { explainTotalRow } from "./total-row";
 export interface RowCountOptions {
   /** only rows that match it are counted, besides the counter's own conditions */
   readonly filter?: RowFilter;
+  /** the time of `performance.now` after which the rest is a gap */
+  readonly endsAt?: number;
   /** called a few times a second, when the groups have all rows that were read */
   readonly onProgress?: (coverage: Coverage) => void;
   /** called at the end with the fields that no row has, what was assumed, and the odd rows */
   readonly onHint?: (hint: Text) => void;
 }
+
+export const OUT_OF_TIME: Gap = gap(
+  text("The count stopped at its time limit, so it covers only a part. Narrow the address or the range."),
+);
 
 /** How long counted rows may wait before they reach the groups. */
 const PROGRESS_MS = 200;
@@ -29,7 +35,7 @@ export async function countRows(
   table: Table,
   counter: Counter,
   signal: AbortSignal,
-  { filter = ALL_ROWS, onProgress, onHint }: RowCountOptions = {},
+  { filter = ALL_ROWS, endsAt = Number.POSITIVE_INFINITY, onProgress, onHint }: RowCountOptions = {},
 ): Promise<Coverage> {
   const plan = planCount(table, counter, filter);
   const columns = [...new Set([...plan.filter.columns, ...(plan.columns ?? [])])];
@@ -46,10 +52,13 @@ export async function countRows(
     const { rows, undecided } = await selectRows(plan.filter, batch, signal);
     const skipped = listRowGaps([...undecided, ...(await plan.add(batch, rows, signal))]);
     coverage = { read: batch.first + batch.count, gaps: mergeGaps([...coverage.gaps, ...batch.gaps, ...skipped]) };
-    if (!batch.last && !(onProgress && performance.now() - reported > PROGRESS_MS)) continue;
+    const isLate = !batch.last && performance.now() >= endsAt;
+    if (isLate) coverage = { ...coverage, gaps: [OUT_OF_TIME, ...coverage.gaps] };
+    if (!batch.last && !isLate && !(onProgress && performance.now() - reported > PROGRESS_MS)) continue;
     if (plan.flush) await inSlices(plan.flush(), signal);
     reported = performance.now();
     onProgress?.(coverage);
+    if (isLate) break;
   }
   const hint = joinHints([
     plan.explainAbsentFields?.(),

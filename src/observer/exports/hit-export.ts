@@ -2,7 +2,7 @@ import { formatAddress } from "../../core/address";
 import type { SearchHit } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
-import { exportedMatch } from "../operations/search";
+import { exportedMatch } from "../operations/export-hit";
 import { getParts } from "../search/hit-parts";
 import type { ExportedRows } from "./exported-rows";
 

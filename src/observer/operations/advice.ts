@@ -80,10 +80,21 @@ const REWORDINGS: readonly Rewording[] = [
   ],
   ["Update your editor", "Update Node.js"],
 
+  [/the option “(entries|values)”/g, "--$1", "$1: true"],
+
   // decoding
-  ["Choose its format with “Decode As…”.", `A ${RULE} can name its format.`],
-  ["Choose the file's encoding.", `A ${RULE} can name the file's encoding.`],
-  ["Choose the header row to confirm or change it.", `A ${RULE} can confirm or change the header row.`],
+  [/read it as “(csv\(.*?\))”/g, "use --as '$1'", "ask the user for a decoding rule with $1"],
+  ["Choose its format with “Decode As…”.", "Choose its format with --as.", `A ${RULE} can name its format.`],
+  [
+    "Choose the file's encoding.",
+    "Choose the file's encoding, as in --as 'gb18030 > csv'.",
+    `A ${RULE} can name the file's encoding.`,
+  ],
+  [
+    "Choose the header row to confirm or change it.",
+    "Confirm or change the header row, as in --as 'csv(header=1)'.",
+    `A ${RULE} can confirm or change the header row.`,
+  ],
 
   // commands of the editor
   ["Use “Test Connection” to find the cause.", "Check the address and the login of the connection."],
@@ -93,7 +104,11 @@ const REWORDINGS: readonly Rewording[] = [
   [/([Oo])pen keys by name with “Go to Key…”/g, "$1pen a key by its full address"],
   ["“Go to Key…” opens a key by its name.", "A key can still be read by its full address."],
   ["use “Go to Key…”", "read a key by its full address"],
-  [/expand (a|the) partition to see older records/g, "use search to get older records."],
+  [
+    /expand (a|the) partition to see older records/g,
+    "use search --values to get older records.",
+    "use search with values: true to get older records.",
+  ],
   ["Only keys can be opened.", "Only keys can be read. Use list or search to find them."],
   [" Use “Peek Messages…” in a profile that allows editing.", ""],
   ["Turn on Live in this channel's own panel to subscribe.", "Only the editor can subscribe to a channel."],
@@ -140,7 +155,7 @@ export function rewordFailure(failure: Failure, audience: Audience): Failure {
 
 /** The members of results that explain something, or that contain such members. Data is never among them. */
 const EXPLANATIONS: ReadonlySet<string> = new Set(
-  "why problem fix summary text evidence coverage gaps missing findings searched groups partitions verdict locks".split(
+  "why hint problem fix summary text evidence coverage gaps missing findings searched groups partitions verdict locks".split(
     " ",
   ),
 );

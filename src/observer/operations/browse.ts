@@ -7,6 +7,8 @@ import { listScreened, screenFacts } from "../masking/screen-rows";
 import type { Call } from "./call";
 import { apiCompleteness, apiCoverage, apiOrigin, listOmissions } from "./completeness";
 
+const NO_SETS = text("A filter has only the wildcards * and ?. The address of a search or count also takes [a-z].");
+
 export async function list<Link>(
   { observer, address, signal, frontEnd, screen }: Call<Link>,
   request: PageRequest,
@@ -24,6 +26,7 @@ export async function list<Link>(
       expandable,
     })),
     cursor: page.next,
+    ...(!page.nodes.length && /^[^{]*\[.+\]/.test(request.filter ?? "") && { hint: render(NO_SETS, locale) }),
     ...apiCoverage(page.coverage),
   };
 }

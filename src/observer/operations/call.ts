@@ -4,12 +4,12 @@ import { jsonValue, plainValue } from "../../core/plain-value";
 import type { Mask } from "../../features/masking/mask";
 import type { Screen } from "../masking/screen";
 import type { Observer } from "../observer";
+import type { Scope } from "../search/scope";
 import type { Audience } from "./advice";
 
 /** What an operation gets beside its input. `Link` is the front end's form of an address: a `Uri`, or text. */
-export interface Call<Link = unknown> {
+export interface Call<Link = unknown> extends Scope {
   readonly observer: Observer;
-  readonly address: Address;
   readonly signal: AbortSignal;
   readonly frontEnd: FrontEnd<Link>;
   /** Set for an agent: nothing in the result may depend on a field that it masks. */

@@ -47,3 +47,12 @@ function explain(lines: readonly Text[]): Pick<ApiCompleteness, "why"> {
   const locale = english();
   return lines.length ? { why: lines.map((line) => render(line, locale)).join("\n") } : {};
 }
+
+/** Appends sentences to the `hint` of a result. */
+export function addHints<Result extends object>(
+  result: Result,
+  ...hints: readonly (Text | undefined | false)[]
+): Result {
+  const added = hints.flatMap((hint) => (hint ? render(hint, english()) : []));
+  return added.length ? { ...result, hint: [...("hint" in result ? [result.hint] : []), ...added].join(" ") } : result;
+}

@@ -1,4 +1,3 @@
-import type * as v from "valibot";
 import type { ApiCount } from "../../api";
 import type { Coverage } from "../../core/contract/coverage";
 import type { ReadSource } from "../../core/contract/read-source";
@@ -7,19 +6,29 @@ import { formatReason, isFailure } from "../../core/failure";
 import { english, render, type Text } from "../../core/text";
 import { Counter } from "../../features/count/counter";
 import { type CountedLocation, countLocation } from "../count/count-location";
+import { listLocations } from "../search/profile-locations";
+import type { Query } from "../search/query";
 import type { Call } from "./call";
 import { chooseExport } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
-import { type COUNT_INPUT, listLocations } from "./search";
-
-type CountInput = v.InferOutput<v.ObjectSchema<typeof COUNT_INPUT, undefined>>;
+import type { CountInput } from "./query-input";
+import { runQuery } from "./run-query";
 
 /** Counts the items at an address, or at the default locations of a profile, by the values of their fields. */
-export async function count(
+export function count(call: Call, input: CountInput): Promise<ApiCount> {
+  const endsAt = performance.now() + (call.frontEnd.maxSearchMs ?? Number.POSITIVE_INFINITY);
+  return runQuery<ApiCount>(call, input, { hasRows: true, countMatches: ({ total }) => total }, (query) =>
+    countQuery(call, query, input, endsAt),
+  );
+}
+
+async function countQuery(
   { observer, address, signal, frontEnd, mask, screen }: Call,
-  { by, measure, minCount, limit, from, to, allowTrace, ...conditions }: CountInput,
+  query: Query,
+  { by, measure, minCount, limit, allowTrace }: CountInput,
+  endsAt: number,
 ): Promise<ApiCount> {
-  const counter = new Counter({ by, measure }, conditions);
+  const counter = new Counter({ by, measure }, query.conditions);
   // Without `by`, there is one group even if nothing matches.
   if (!by.length) counter.groups.add([], 0);
   let coverage: Coverage = { read: 0, of: 0, gaps: [] };
@@ -32,7 +41,7 @@ export async function count(
       observer,
       location,
       counter,
-      { from, to, allowTrace: observer.decideTrace(location, allowTrace), onProgress, screen },
+      { query, endsAt, allowTrace: observer.decideTrace(location, allowTrace), onProgress, screen },
       signal,
       mask,
     ).catch((error: unknown): CountedLocation => {

@@ -5,7 +5,7 @@ import { Failure, nothingAt } from "../../core/failure";
 import { english, render, text, verbatim } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { binaryTable, decodeHead, HEAD, isUnicodeText, TABLE_FORMATS } from "../../decoders/file-kind";
-import { type Chain, parseChain } from "../../decoders/rule";
+import type { Chain } from "../../decoders/rule";
 import type { Table } from "../../decoders/table";
 import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
 import { openClusterFile } from "../../systems/kit/cluster-files";
@@ -21,6 +21,7 @@ import type { Call } from "./call";
 import { chooseExport } from "./call";
 import { apiDecodeCoverage, apiOrigin } from "./completeness";
 import { exportedValue } from "./decode-value";
+import { parseFormat } from "./parse-format";
 
 interface DecodeInput {
   readonly as?: string;
@@ -35,6 +36,8 @@ interface DecodedPart extends ApiDecoded {
   readonly next?: string;
 }
 
+const ALL_ENTRIES = text("For all entries, use search with the option “entries” and the option “values”.");
+
 /** The table of each observer's last page, since the next page usually continues it. */
 const lastTables = new WeakMap<Observer, { readonly key: string; readonly table: Table }>();
 
@@ -42,13 +45,7 @@ const lastTables = new WeakMap<Observer, { readonly key: string; readonly table:
 export async function decode(given: Call, input: DecodeInput): Promise<ApiDecoded> {
   const { observer, address, signal } = given;
   const call = { ...given, mask: given.mask && maskAt(observer, given.mask, address) };
-  if (call.mask && input.as !== undefined)
-    throw new Failure({
-      code: "forbidden",
-      what: text("Agents cannot choose a format, since another one could show masked fields."),
-      fix: text("The user can add a decoding rule to the profile."),
-    });
-  const asked = parseFormat(input.as);
+  const asked = parseFormat(call, input.as);
   const node = await observer.find(address, signal);
   if (!node) throw nothingAt(address);
   if (!node.tabular || (node.readable && call.mask?.hidesAll)) return decodeValue(call, input.as);
@@ -82,6 +79,7 @@ async function decodeValue(
     ...(await exportedValue(part, as, decoder, signal, mask, chooseExport(frontEnd))),
     ...apiOrigin(part.origin),
     ...(next && { next }),
+    ...(part.hasEntries && part.next !== undefined && { hint: render(ALL_ENTRIES, english()) }),
   };
 }
 
@@ -138,14 +136,6 @@ async function openOrContinue(
   const table = await openClusterTable(file, address, observer, signal, chain && tableFormats(chain));
   lastTables.set(observer, { key, table });
   return table;
-}
-
-function parseFormat(input: string | undefined): Chain | undefined {
-  try {
-    return input === undefined ? undefined : parseChain(input);
-  } catch (error) {
-    throw error instanceof DecodeError ? new Failure({ code: "invalid", what: error.why }) : error;
-  }
 }
 
 function findColumn({ columns }: Table, name: string): number {

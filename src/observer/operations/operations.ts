@@ -18,7 +18,8 @@ import { flag, parseInput, string, strings, wholeNumber } from "./input";
 import { apiLag } from "./lag";
 import { apiLocks } from "./locks";
 import { listProfiles, type ProfileList } from "./profiles";
-import { COUNT_INPUT, SEARCH_INPUT, search } from "./search";
+import { COUNT_INPUT, SEARCH_INPUT } from "./query-input";
+import { search } from "./search";
 
 /** The result of each operation; src/api.ts describes them. They are plain data, which `exactJson` writes. */
 export interface Results<Link> {

@@ -13,6 +13,7 @@ import type { FrontEnd } from "./call";
 import { addDroppedGaps, assertNotDropped } from "./dropped";
 import { InvalidOption, parseInput } from "./input";
 import { MARK_ID, OPERATIONS, type Operation, type OperationName, type Results } from "./operations";
+import { runInScope } from "./run-in-scope";
 
 /**
  * Runs an operation for a front end. Every rejection has a `code`.
@@ -52,10 +53,13 @@ async function checkAndRun<Name extends OperationName, Link>(
     const address = resolveLink(link, target, frontEnd);
     const mask = frontEnd.isAgent ? await findMask(observer, name, address, options) : undefined;
     assertNotDropped(observer, address);
-    if (isLocalAddress(address) && observer.connection(address))
-      await (await import("../local-files/check-call")).checkLocalCall(name, address);
-    const call = { observer, frontEnd, signal, address };
-    const result = await (mask ? runScreened(name, call, mask, (own) => run(own, options)) : run(call, options));
+    const given = { observer, frontEnd, signal, address };
+    const result = await runInScope(name, given, isRecord(options) && Boolean(options.cursor), async (scope) => {
+      if (isLocalAddress(address) && observer.connection(address))
+        await (await import("../local-files/check-call")).checkLocalCall(name, scope.address);
+      const call = { ...given, ...scope };
+      return mask ? runScreened(name, call, mask, (own) => run(own, options)) : run(call, options);
+    });
     return target === "profile" ? addDroppedGaps(result, observer, address) : result;
   } catch (error) {
     if (isFailure(error) || error instanceof InvalidOption) throw error;

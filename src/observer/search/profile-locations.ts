@@ -1,4 +1,6 @@
 import { type Address, addressFromUriParts, connectionAddress, SCHEME } from "../../core/address";
+import { Failure } from "../../core/failure";
+import { text } from "../../core/text";
 import { offering } from "../../systems/index";
 import type { Observer } from "../observer";
 
@@ -12,4 +14,12 @@ export function profileLocations(observer: Observer, profile: string) {
   );
   const connections: readonly Address[] = searchable.map(connectionAddress);
   return { searchable, connections, named, usual: named.length ? named : connections };
+}
+
+/** An address itself, or the default locations of a profile. */
+export function listLocations(observer: Observer, address: Address): readonly Address[] {
+  const locations = address.connection ? [address] : profileLocations(observer, address.profile).usual;
+  if (locations.length) return locations;
+  const what = text("The profile {0} has nothing that can be searched.", address.profile);
+  throw new Failure({ code: "notFound", what });
 }

@@ -2,17 +2,22 @@ import type { Address } from "../../core/address";
 import type { SearchRequest } from "../../core/contract/search";
 import type { Connection } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
-import { type Text, text } from "../../core/text";
+import { joinSentences, type Text, text } from "../../core/text";
 import { findSystem } from "../../systems/index";
 import { LOCAL_FILES } from "../local-files/addresses";
 import type { Sessions } from "../sessions";
 
-type Range = Pick<SearchRequest, "from" | "to">;
+type Range = Pick<SearchRequest, "from" | "to" | "entries">;
 
 /** Why a search of the connection also reads items outside the range; undefined if it keeps to it. */
-function explainIgnoredRange(connection: Connection | undefined, { from, to }: Range): Text | undefined {
+function explainIgnoredRange(connection: Connection | undefined, { from, to, entries }: Range): Text | undefined {
   if (!connection || (!from && !to)) return undefined;
   const offer = findSystem(connection.system)?.offers?.search;
+  // The source reports each key that is not a stream.
+  if (entries && offer?.hasEntries)
+    return [from, to].every((position) => !position || "time" in position)
+      ? undefined
+      : text("A stream can only be limited by time.");
   if (!offer?.hasTimes && connection.system !== LOCAL_FILES.system)
     return text("Keys, documents and rows have no time or offset of their own.");
   // A log, which can be followed, takes any range.
@@ -41,10 +46,31 @@ export function buildRangeHint(
 export function checkCountedRange(connection: Connection | undefined, range: Range): void {
   const why = explainIgnoredRange(connection, range);
   if (!why) return;
+  const fix = text("Use a condition on a field instead, such as {0}.", "value.created >= 2026-03-04");
+  const mayBeStream = !range.entries && findSystem(connection?.system ?? "")?.offers?.search?.hasEntries;
   throw new Failure({
     code: "unsupported",
     what: text("These items cannot be counted in this range."),
     why,
-    fix: text("Use a condition on a field instead, such as {0}.", "value.created >= 2026-03-04"),
+    fix: mayBeStream ? joinSentences(fix, text("For the entries of a stream, add the option “entries”.")) : fix,
   });
+}
+
+/** Times before 1973 in milliseconds are today's in seconds. */
+const MIN_PLAUSIBLE_TIME = 1e11;
+
+/** For a result without matches: says if its range cannot have any. */
+export function explainEmptyRange({ from, to }: Range): Text | undefined {
+  if (!to || "group" in to) return undefined;
+  const isEmpty =
+    "time" in to
+      ? to.time <= (from && "time" in from ? from.time : 0)
+      : to.offset <= (from && "offset" in from ? from.offset : 0n);
+  if (isEmpty)
+    return text(
+      "The range is empty: its end is exclusive, and not after its start. Leave both out to read everything.",
+    );
+  return "time" in to && to.time < MIN_PLAUSIBLE_TIME
+    ? text("The range ends before 1974. A number is a time in milliseconds.")
+    : undefined;
 }

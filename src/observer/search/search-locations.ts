@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import type { Coverage } from "../../core/contract/coverage";
+import type { Coverage, Gap } from "../../core/contract/coverage";
 import { UNITS } from "../../core/contract/coverage";
 import type { ReadSource } from "../../core/contract/read-source";
 import type { SearchedRange, SearchHit, SearchStep } from "../../core/contract/search";
@@ -35,7 +35,16 @@ export interface LocationsResult {
   readonly origin?: ReadSource;
 }
 
-export type LocationStep = (limit: number, cursor: string | undefined) => Promise<SearchStep>;
+/** A call ends early if its hits have more bytes of whole values than this. */
+const MAX_VALUE_BYTES = 32 * 1024 * 1024;
+
+interface StepWithValues extends SearchStep {
+  /** why the values of its hits are not whole. Unlike the gaps of `coverage`, the next step does not repeat them. */
+  readonly valueGaps?: readonly Gap[];
+  readonly valueBytes?: number;
+}
+
+export type LocationStep = (limit: number, cursor: string | undefined) => Promise<StepWithValues>;
 
 /**
  * Searches one place after the other. A place that pauses does not hold up the others, and the cursor returns to it.
@@ -48,7 +57,8 @@ export async function searchLocations(
   maxMs = Number.POSITIVE_INFINITY,
 ): Promise<LocationsResult> {
   const end = performance.now() + maxMs;
-  let isLate = false;
+  let isSpent = false;
+  let valueBytes = 0;
   const start = readCursor(cursor, locations.length);
   const hits: SearchHit[] = [];
   let searched: readonly SearchedRange[] = [];
@@ -60,18 +70,20 @@ export async function searchLocations(
   for (const open of start.open) {
     const search = locations[open.place];
     if (!search) throw invalidCursor();
-    if (hits.length >= limit || isLate) {
+    if (hits.length >= limit || isSpent) {
       next.push(open);
       unfinished = addCoverage(unfinished, coverageOf(0, IN_PROGRESS));
       continue;
     }
-    let step: SearchStep | undefined;
+    let step: StepWithValues | undefined;
     do {
       step = await search(limit - hits.length, step?.cursor ?? open.cursor);
       for (const hit of step.hits) hits.push(hit);
       if (step.origin?.isReplica) origin = step.origin;
-      isLate = performance.now() >= end;
-    } while (step.state === "searching" && hits.length < limit && !isLate);
+      if (step.valueGaps?.length) finished = addCoverage(finished, coverageOf(0, ...step.valueGaps));
+      valueBytes += step.valueBytes ?? 0;
+      isSpent = performance.now() >= end || valueBytes > MAX_VALUE_BYTES;
+    } while (step.state === "searching" && hits.length < limit && !isSpent);
     searched = searched.concat(step.searched);
     if (step.cursor === undefined) finished = addCoverage(finished, step.coverage);
     else {

@@ -1,6 +1,7 @@
 import { open, stat } from "node:fs/promises";
 import { basename } from "node:path";
 import { type Address, segment } from "../../core/address";
+import type { PathSelection } from "../../core/path-pattern";
 import { openTable } from "../../decoders/open-table";
 import type { Chain, DecodeRules } from "../../decoders/rule";
 import type { ByteSource, Table } from "../../decoders/table";
@@ -26,6 +27,7 @@ export const fileName = ({ connection, path }: Address): string => path.at(-1) ?
  * Opens a file or a directory of a cluster as a table.
  * @param rules of the profile: they give the format of files whose name and content do not
  * @param chosen overrides the rules
+ * @param selection the files of a directory that are read; default: all
  */
 export async function openTableAtAddress(
   address: Address,
@@ -33,13 +35,14 @@ export async function openTableAtAddress(
   signal: AbortSignal,
   rules: DecodeRules,
   chosen?: Chain,
+  selection?: PathSelection,
 ): Promise<OpenedTable> {
   const file = await openClusterFile(address, sessions, signal);
   const rule =
     chosen ??
     (file === "directory" ? textRuleAt(rulePath(address), rules) : await ruleAt(address, rules, sessions, signal));
-  const as = rule && isTableChain(rule) ? tableFormats(rule) : undefined;
-  return { table: await openClusterTable(file, address, sessions, signal, as), close: closeNothing };
+  const as = rule && (isTableChain(rule) || (chosen && !chosen.format)) ? tableFormats(rule) : undefined;
+  return { table: await openClusterTable(file, address, sessions, signal, as, selection), close: closeNothing };
 }
 
 /** @param as the requested format, or the one of a rule, as `openTable` takes it */
@@ -49,11 +52,12 @@ export const openClusterTable = (
   sessions: Sessions,
   signal: AbortSignal,
   as?: readonly string[],
+  selection?: PathSelection,
 ): Promise<Table> =>
   isLocalAddress(address)
-    ? openNamedTable(toLocalPath(address), file === "directory", signal, as)
+    ? openNamedTable(toLocalPath(address), file === "directory", signal, as, selection)
     : file === "directory"
-      ? openDirectory(...clusterFolder(address, sessions), signal, as)
+      ? openDirectory(...clusterFolder(address, sessions), signal, as, selection)
       : openTable(file, address.path.at(-1) ?? "", signal, as);
 
 /** Like `openLocalTable`, but needs no closing. It reads the files directly, which is faster than through a session. */
@@ -62,9 +66,10 @@ async function openNamedTable(
   isDirectory: boolean,
   signal: AbortSignal,
   as?: readonly string[],
+  selection?: PathSelection,
 ): Promise<Table> {
   const real = await localFolder(path);
-  if (isDirectory) return openDirectory(localFiles, real, signal, as);
+  if (isDirectory) return openDirectory(localFiles, real, signal, as, selection);
   return openTable(await localFiles.open(real, 0, signal), basename(path), signal, as);
 }
 

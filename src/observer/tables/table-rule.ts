@@ -42,3 +42,8 @@ export const tableFormats = ({ packed, format, options = {} }: Chain): readonly 
   ...packed,
   ...(format === undefined ? [] : [formatStep(format, optionValues(options))]),
 ];
+
+/** Whether a name is that of a data file, or of a part or partition as Spark and Hive write them. */
+export const isDataName = (name: string): boolean =>
+  /^part-|^\d+_\d+|=/.test(name) ||
+  TABLE_FORMATS.some(({ endings }) => endings.some((ending) => `${name.toLowerCase()}.`.includes(`.${ending}.`)));

@@ -21,6 +21,15 @@ export const UNDECODED: ValueDecoder = {
   decodeAs: async (value) => ({ format: ["bytes"], chosen: "content", value }),
 };
 
+/** A decoder that reads all values in one format, as if a rule named it. Keys and headers are decoded as before. */
+export const withFormat = (decoder: ValueDecoder, format: string): ValueDecoder => ({
+  hasRule: (source) => source.role === "value" || decoder.hasRule(source),
+  ruleFor: (source) => (source.role === "value" ? format : decoder.ruleFor?.(source)),
+  decode: (bytes, source, signal) =>
+    source.role === "value" ? decoder.decodeAs(bytes, format, source, signal) : decoder.decode(bytes, source, signal),
+  decodeAs: (...request) => decoder.decodeAs(...request),
+});
+
 /** number of bytes that are checked to decide whether a value is text */
 const HEAD = 4096;
 

@@ -1,4 +1,4 @@
-import { root } from "../../core/address";
+import { root, segmentBytes } from "../../core/address";
 import type { Connection, Fact, Page, Session, SessionContext } from "../../core/contract/system";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, hasCode, isFailure, nothingAt } from "../../core/failure";
@@ -140,6 +140,18 @@ export async function openSession(connection: Connection, context: SessionContex
   const search = new WalkSearch(session, {
     keys: (folder) =>
       ["top", "namespace"].includes(parseTarget(folder)?.kind ?? "") ? { tree, unreadable } : undefined,
+    async keyFacts(addresses, signal) {
+      const keys = addresses.map(({ path }) => segmentBytes(path[0] ?? ""));
+      return (await items.lookAt(keys, signal)).map((item, at) => {
+        if (item === "gone") return keyNotFound(keys[at] as Uint8Array);
+        return item?.ttl !== undefined
+          ? { type: "string", ttlMs: item.ttl < 0 ? null : item.ttl }
+          : new Failure({
+              code: "unsupported",
+              what: text("The server does not report the time to live of these keys."),
+            });
+      });
+    },
     trace: describeTrace,
   });
   return { ...session, search };

@@ -23,7 +23,7 @@ import { ReplicaReads } from "./replicas/replica-reads";
 import { describeReport, readReport } from "./reports/document";
 import { reportAt, reportNode, withReports } from "./reports/rows";
 import { searchAlongScans } from "./search/along-scans";
-import { keySource } from "./search/key-source";
+import { keySource, readKeyFacts } from "./search/key-source";
 import { RedisTree } from "./tree/redis-tree";
 import { RedisUsage } from "./usage/source";
 
@@ -95,8 +95,9 @@ export async function openSession(connection: Connection, context: SessionContex
       opened.deployment.close();
     },
   } satisfies Session;
-  const search = searchAlongScans(tree, session, documents, {
+  const search = searchAlongScans(opened, tree, session, documents, {
     keys: keySource(tree),
+    keyFacts: (keys, signal) => readKeyFacts(tree, keys, signal),
     together: 1_000,
     trace: (values, isCount) => (opened.noTouch ? undefined : describeIdleReset(values, isCount)),
   });

@@ -10,7 +10,7 @@ import { allowed } from "./edits/permit";
 import { connectionSchema } from "./fields";
 import { lagOffer } from "./lag/names";
 import { lockRows } from "./locks/offer";
-import { parseTyped } from "./tree/target";
+import { parseTarget, parseTyped } from "./tree/target";
 
 export const redis: System = {
   id: "redis",
@@ -29,6 +29,8 @@ export const redis: System = {
     search: {
       menu: ["redis.database", "redis.namespace"],
       shortcuts: [{ id: "search", title: text("Search Keys…") }, listenShortcut],
+      onMarkedRows: true,
+      hasEntries: (address) => parseTarget(address)?.kind === "key",
       follows: (address) => parseChannel(address) !== undefined,
       titleAt: (address) => parseChannel(address) && text("Channel"),
     },

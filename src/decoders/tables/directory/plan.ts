@@ -1,11 +1,12 @@
 import { gap } from "../../../core/coverage";
+import type { PathSelection } from "../../../core/path-pattern";
 import { type Text, text } from "../../../core/text";
 import { deltaSnapshot } from "../lake/delta";
 import { icebergSnapshot } from "../lake/iceberg";
 import { schemaLayout } from "../lake/schema-layout";
 import type { Snapshot, SnapshotRequest } from "../lake/snapshot";
 import { formatAt, type LakeFormat, tableAbove } from "../lake/table-root";
-import { Parts } from "../parts";
+import { type Part, Parts } from "../parts";
 import { notApplied } from "./conventions";
 import { type Files, skipReason } from "./files";
 import type { Layout } from "./layout";
@@ -21,17 +22,24 @@ export interface Plan {
 }
 
 /** Plans the current snapshot if the folder is, or is in, a table that has one; otherwise all its files. */
-export async function planDirectory(files: Files, folder: string, signal: AbortSignal): Promise<Plan> {
+export async function planDirectory(
+  files: Files,
+  folder: string,
+  signal: AbortSignal,
+  selection?: PathSelection,
+): Promise<Plan> {
+  const isSelected = ({ path, isDirectory = false }: Part) =>
+    selection?.(path.slice(folder.length).split("/").filter(Boolean), isDirectory) ?? true;
   const entries = await files.list(folder, signal);
   const own = await formatAt(files, folder, entries, signal);
   const root = own ? { path: folder, format: own } : await tableAbove(files, folder, signal);
   const format = root?.format;
   const found = root && (await readSnapshot(root.format, { files, root: root.path, folder, signal }));
   if (found && "parts" in found) {
-    const sorted = found.parts.toSorted((a, b) => (a.path < b.path ? -1 : 1));
+    const sorted = found.parts.filter(isSelected).sort((a, b) => (a.path < b.path ? -1 : 1));
     return { parts: new Parts(files, found.gaps, sorted), layout: schemaLayout(found), format, isSnapshot: true };
   }
-  const parts = new Parts(files, found ? [gap(found)] : []);
+  const parts = new Parts(files, found ? [gap(found)] : [], [], isSelected);
   const data = entries.filter(({ name }) => name !== own?.folder);
   parts.add(folder, data);
   return { parts, layout: new MergedLayout(), format, isSnapshot: false };

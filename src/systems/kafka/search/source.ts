@@ -12,10 +12,12 @@ import { coverageOf, searchStatus } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
+import { withFormat } from "../../kit/decoded-value";
 import { addressIn, type CallContext, type RunCall } from "../call-context";
 import type { Cluster } from "../client/cluster";
 import { fetchMetadata } from "../client/metadata";
 import { LATEST, listOffsets, partitionText } from "../client/offsets";
+import { RecordDecoder } from "../records/record-decoder";
 import { isSchemaTarget, type KafkaTarget, requireTarget } from "../tree/target";
 import { searchCoverage, totalAmount } from "./coverage";
 import type { Hit } from "./hits";
@@ -52,7 +54,8 @@ export class KafkaSearch implements SearchSource {
       const waiting = ranges.filter(isWaiting).reduce((sum, { low, high }) => sum + high - low, 0n);
       if (waiting > MUCH) return askedFirst(call, state, request, waiting);
     }
-    const reader = new RecordReader(call.decoder, cluster.signal);
+    const decoder = request.format ? new RecordDecoder(withFormat(call.decoder, request.format)) : call.decoder;
+    const reader = new RecordReader(decoder, cluster.signal);
     const scan = new Scan(cluster, reader, {
       filter: request.filter,
       sink: request.sink,

@@ -43,6 +43,7 @@ export class BulkCount {
   /** items that were read, and those of them that are gaps */
   items = 0;
   undecided = 0;
+  readonly entries = undefined;
   gaps: readonly Gap[] = [];
   isDone = false;
   readonly node: Reading["node"];

@@ -1,10 +1,10 @@
 import type { Gap } from "../../../core/contract/coverage";
 import type { DocumentPart } from "../../../core/contract/document";
-import type { SearchFilter, SearchHit, SearchRequest } from "../../../core/contract/search";
+import type { SearchedItem, SearchFilter, SearchHit, SearchRequest } from "../../../core/contract/search";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { text } from "../../../core/text";
-import { type Content, NamedItem, namedItem, textPartContent } from "./items";
+import { type Content, NamedItem, textPartContent } from "./items";
 import { readFile, readRows } from "./read-file";
 import { readValue } from "./read-value";
 import { PART_BYTES, type Part, type Reading, type ReadPart, type SearchedSession } from "./reading";
@@ -14,7 +14,7 @@ const KEPT = 64 * 1024;
 
 const NO_ROWS = text("Only the rows of data files are counted.");
 
-/** Searches the content of one key or file, part by part, up to its first match. */
+/** Searches the content of one key or file, part by part, up to its first match. If its entries or rows are the items, it finds all matches. */
 export class ContentSearch {
   /** bytes that were read */
   bytes = 0;
@@ -23,17 +23,22 @@ export class ContentSearch {
   /** why a match may have been missed; empty after a match */
   gaps: readonly Gap[] = [];
   isDone = false;
+  /** the entries or rows that were searched as items; undefined if the content is one item */
+  entries: number | undefined;
+  /** see `KEY_FACTS` */
+  keyFacts: SearchedItem["facts"] | undefined;
   private readNext: ReadPart | undefined;
   /** the part that was read, but not yet matched against the filter */
   private part: Part | undefined;
-  /** the number of its contents that a sink has counted, so that a repeated call does not count them again */
-  private counted = 0;
+  /** its next content, so that a repeated call counts and finds nothing twice */
+  private index = 0;
+  private undecidedInPart: Gap[] = [];
 
   /** @param prefetched the whole value, if it was read together with others */
   constructor(
     private readonly session: SearchedSession,
     readonly node: Reading["node"],
-    private readonly name: Uint8Array,
+    readonly name: Uint8Array,
     private readonly prefetched?: DocumentPart,
   ) {
     this.size = node.size ?? 0;
@@ -49,52 +54,50 @@ export class ContentSearch {
     return Number(this.isDone && this.gaps.length > 0);
   }
 
-  /** Reads the next part, and returns the hit if it matches. It can be called again after a rejection. */
-  async next(
-    { filter, sink }: Pick<SearchRequest, "filter" | "sink">,
-    signal: AbortSignal,
-  ): Promise<SearchHit | undefined> {
+  /** Reads the next part, and adds its matches to `hits`. It can be called again after a rejection. */
+  async next(request: SearchRequest, signal: AbortSignal, hits: SearchHit[]): Promise<void> {
+    const { filter, sink, entries, values } = request;
     if (!this.part) {
-      this.part = await (this.readNext?.(signal) ?? this.readFirst(filter, signal));
+      this.part = await (this.readNext?.(signal) ?? this.readFirst(request, signal));
       this.bytes += this.part.bytes;
     }
-    const { contents, at, firstRow, gaps = [], next, nextSize } = this.part;
-    if (sink && firstRow === undefined) {
+    const { part } = this;
+    const { contents, hasEntries, gaps = [], next, nextSize } = part;
+    const hasRows = part.firstRow !== undefined;
+    if (sink && !hasRows && !hasEntries) {
       // What is truncated or read in parts would get into the wrong group.
       if (gaps[0]) return this.abandon(gaps[0].why);
-      if (this.node.tabular) return this.part.bytes || next ? this.abandon(NO_ROWS) : this.abandon();
+      if (this.node.tabular) return part.bytes || next ? this.abandon(NO_ROWS) : this.abandon();
     }
-    const undecided: Gap[] = [];
+    const isEntry = hasEntries || (hasRows && (entries || values));
+    const amount = isEntry || (sink && hasRows) ? ({ count: 1, unit: hasRows ? "rows" : "items" } as const) : undefined;
+    const named = { name: this.name, address: this.node.address, isEntry, facts: this.keyFacts };
     const slice = new TimeSlice();
-    for (const [index, content] of contents.entries()) {
+    for (; this.index < contents.length; this.index++) {
       if (slice.isOver) await slice.next(signal);
+      const content = contents[this.index] as Content;
       // The part's gaps report a row with unread cells.
       if (sink && content.isPart) continue;
-      const item = new NamedItem({ name: this.name, address: this.node.address }, content, signal);
+      const item = new NamedItem(named, content, signal);
       const match = await filter.matches(item);
       const result = sink && typeof match === "string" ? await sink.prepare(item) : match;
-      if (typeof result === "function") {
-        if (index >= this.counted) result();
-        this.counted = Math.max(this.counted, index + 1);
-        continue;
-      }
-      if (typeof result === "string") {
+      if (typeof result === "function") result();
+      else if (typeof result === "string") {
+        const kept = values ? item : new NamedItem(named, keptPart(content, filter), signal);
+        hits.push({ ...hitAt(this.node, result, kept), ...locateMatch(part, this.index) });
+        if (isEntry) continue;
         this.isDone = true;
-        this.gaps = [];
-        const hit = hitAt(this.node, result, namedItem(this.name, keptPart(content, filter), signal));
-        if (firstRow !== undefined) return { ...hit, file: { row: firstRow + index } };
-        return at === undefined ? hit : { ...hit, part: at };
-      }
-      if (result)
-        undecided.push(gap(result.why, sink && firstRow !== undefined ? { count: 1, unit: "rows" } : undefined));
+        this.gaps = values ? gaps : [];
+        return;
+      } else if (result) this.undecidedInPart.push(gap(result.why, amount));
     }
-    this.gaps = mergeGaps([...this.gaps, ...gaps, ...undecided]);
+    if (isEntry) this.entries = (this.entries ?? 0) + contents.length;
+    this.gaps = mergeGaps([...this.gaps, ...gaps, ...this.undecidedInPart.splice(0)]);
     this.part = undefined;
-    this.counted = 0;
+    this.index = 0;
     this.readNext = next;
     this.size = nextSize ?? this.node.size ?? 0;
     this.isDone = !next;
-    return undefined;
   }
 
   /** Ends the search of this content, and records the unread rest as a gap. */
@@ -103,8 +106,13 @@ export class ContentSearch {
     this.isDone = true;
   }
 
-  private async readFirst(filter: SearchFilter, signal: AbortSignal): Promise<Part> {
+  private async readFirst(request: SearchRequest, signal: AbortSignal): Promise<Part> {
     const { session, node } = this;
+    const { filter, from, to } = request;
+    // Only strings are prefetched. They have no entries, and in a range they are a gap.
+    const mayHaveEntries = request.entries && (!this.prefetched || from || to);
+    const entries = mayHaveEntries && (await session.readEntries?.(node.address, request, signal));
+    if (entries) return entries;
     const table = await session.openTable?.(node.address, signal);
     if (table) return readRows(table, [], 0, signal, filter.mask);
     const first =
@@ -127,12 +135,17 @@ export const hitAt = (
   ...(tabular && { file: {} }),
 });
 
+function locateMatch({ contents, firstRow, at }: Part, index: number): Partial<SearchHit> | undefined {
+  if (firstRow !== undefined) return { file: { row: firstRow + index } };
+  return at === undefined ? contents[index]?.entry?.locate() : { part: at };
+}
+
 function keptPart(content: Content, { literal }: SearchFilter): Content {
-  const { bytes } = content;
+  const { bytes, entry } = content;
   if (!bytes || bytes.length <= KEPT) return content;
   const start = Math.max(0, (literal?.next(bytes, 0) ?? 0) - KEPT / 2);
   const kept = Buffer.from(bytes.subarray(start, start + KEPT));
   return content.text === undefined
-    ? { bytes: kept, decode: async () => ({ value: kept }) }
-    : textPartContent(kept.toString());
+    ? { bytes: kept, entry, decode: async () => ({ value: kept }) }
+    : { ...textPartContent(kept.toString()), entry };
 }

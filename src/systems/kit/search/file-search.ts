@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Address, segmentText } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
-import type { SearchSource } from "../../../core/contract/search";
+import type { SearchRequest, SearchSource } from "../../../core/contract/search";
 import type { Node, Page } from "../../../core/contract/system";
 import { addCoverage, coverageOf, gap } from "../../../core/coverage";
 import { withDeadline } from "../../../core/deadline";
@@ -31,11 +31,11 @@ const READING_METADATA: Page = {
 };
 
 /** Searches files. Of a Delta Lake or Iceberg table, it reads only those of the current snapshot. */
-export const searchFiles = (session: SearchedSession): SearchSource =>
-  new WalkSearch((top, { sink }) => currentFilesView(session, top, sink !== undefined));
+export const searchFiles = (session: SearchedSession): SearchSource => new WalkSearch(session, {}, currentFilesView);
 
 /** The session as one search sees it. The search goes depth first, so it is inside at most one table at a time. */
-function currentFilesView(session: SearchedSession, top: Address, isCount: boolean): SearchedSession {
+function currentFilesView(session: SearchedSession, top: Address, { sink }: SearchRequest): SearchedSession {
+  const isCount = sink !== undefined;
   const [files] = clusterFolder(top, session);
   const pathAt = (address: Address) => clusterFolder(address, session)[1];
   let table: { readonly path: string; readonly loading: Promise<CurrentFiles>; loaded?: CurrentFiles } | undefined;

@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
 import { encodeUtf8 } from "../../../core/bytes";
-import type { SearchedItem, SearchFilter } from "../../../core/contract/search";
+import type { SearchedItem, SearchFilter, SearchHit } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/decoded";
 import type { Text } from "../../../core/text";
 import { javaString } from "../../../decoders/values/java-string";
@@ -21,6 +21,12 @@ export interface Content {
   readonly shape?: SearchedItem["shape"];
   readonly remarks?: SearchedItem["remarks"];
   readonly projected?: SearchedItem["projected"];
+  /** only of an entry of a collection */
+  readonly entry?: {
+    readonly facts: SearchedItem["facts"];
+    /** Called only for a hit, since an address takes time to build. */
+    locate(): Pick<SearchHit, "address" | "time" | "sequence">;
+  };
   decode(signal: AbortSignal): Promise<DecodedContent>;
 }
 
@@ -47,13 +53,14 @@ export class NamedItem implements SearchedItem {
   readonly shape: SearchedItem["shape"];
   readonly projected: SearchedItem["projected"];
   readonly headers = [];
-  readonly facts = NO_FACTS;
   private decoding: Promise<DecodedContent> | undefined;
   private result: DecodedContent | undefined;
 
   /** @param named its name is read only if it is needed */
   constructor(
-    private readonly named: { readonly name: Uint8Array; readonly address?: Address },
+    private readonly named: { readonly name: Uint8Array } & Partial<
+      Pick<SearchedItem, "address" | "isEntry" | "facts">
+    >,
     private readonly content: Content,
     private readonly signal: AbortSignal,
   ) {
@@ -73,6 +80,15 @@ export class NamedItem implements SearchedItem {
 
   get remarks(): SearchedItem["remarks"] {
     return this.content.remarks;
+  }
+
+  get isEntry(): boolean | undefined {
+    return this.named.isEntry;
+  }
+
+  get facts(): SearchedItem["facts"] {
+    const [ofKey, ofEntry] = [this.named.facts, this.content.entry?.facts];
+    return ofKey && ofEntry ? new Map([...ofKey, ...ofEntry]) : (ofKey ?? ofEntry ?? NO_FACTS);
   }
 
   get format(): string | undefined {

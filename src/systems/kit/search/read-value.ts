@@ -1,4 +1,4 @@
-import type { ValueSource } from "../../../core/contract/decoding";
+import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
 import { gap } from "../../../core/coverage";
 import { type Decoded, Tagged } from "../../../core/decoded";
@@ -106,12 +106,12 @@ export const withProblem = (content: Content, problem: Text): Content => ({
 
 function toPart(reading: Reading, { bytes, language, omitted, hasEntries, source = UNNAMED }: DocumentPart): Part {
   const part = { bytes: bytes.length, gaps: omitted ? [gap(omitted)] : [] };
-  if (!language) return { ...part, contents: [rawContent(reading, bytes, source)] };
+  if (!language) return { ...part, contents: [rawContent(bytes, source, reading.session.decoder)] };
   const written = Buffer.from(bytes).toString();
   if (language !== "json") return { ...part, contents: [textContent(written)] };
   // A mask withholds binary members itself. A gap for one would tell something about a masked field.
   const members = Array.from(reading.mask ? [] : written.matchAll(BINARY_MEMBER), ([, base64 = ""]) =>
-    rawContent(reading, Buffer.from(base64, "base64"), source),
+    rawContent(Buffer.from(base64, "base64"), source, reading.session.decoder),
   );
   const document: Content = {
     bytes,
@@ -124,7 +124,7 @@ function toPart(reading: Reading, { bytes, language, omitted, hasEntries, source
   return { ...part, contents: reading.isTextSearch ? [document, ...members] : [document] };
 }
 
-function rawContent({ session: { decoder = UNDECODED } }: Reading, bytes: Uint8Array, source: ValueSource): Content {
+export function rawContent(bytes: Uint8Array, source: ValueSource, decoder: ValueDecoder = UNDECODED): Content {
   const plain = plainText(bytes, source, decoder);
   return { bytes, text: plain, decode: (signal) => searchedValue(bytes, plain, source, decoder, signal) };
 }

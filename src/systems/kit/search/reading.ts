@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
-import type { SearchMask } from "../../../core/contract/search";
+import type { SearchMask, SearchRequest } from "../../../core/contract/search";
 import type { Node, Session } from "../../../core/contract/system";
 import type { DetectedText, Table } from "../../../decoders/table";
 import type { Content } from "./items";
@@ -10,6 +10,8 @@ export interface SearchedSession extends Pick<Session, "children" | "find" | "re
   openTable?(file: Address, signal: AbortSignal): Promise<Table | undefined>;
   /** How the table of a file's directory reads delimited text. */
   findSharedText?(file: Address, as: readonly string[], signal: AbortSignal): Promise<DetectedText | undefined>;
+  /** Reads the first entries of a collection. Undefined for any other key. */
+  readEntries?(key: Address, request: SearchRequest, signal: AbortSignal): Promise<Part | undefined>;
 }
 
 /** bytes that are read at once */
@@ -35,6 +37,8 @@ export interface Part {
   readonly at?: string;
   /** if the contents are the rows of a table: the index of the first */
   readonly firstRow?: number;
+  /** true: the contents are the entries of a collection */
+  readonly hasEntries?: boolean;
   readonly gaps?: readonly Gap[];
   /** absent at the end */
   readonly next?: ReadPart;

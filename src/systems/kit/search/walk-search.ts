@@ -2,9 +2,11 @@ import type { Address } from "../../../core/address";
 import type { SearchRequest, SearchSource, SearchStep } from "../../../core/contract/search";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { withFormat } from "../decoded-value";
 import { RecentCache } from "../recent-cache";
 import type { SearchedSession } from "./reading";
-import { Walk, type WalkOptions } from "./walk";
+import { Walk } from "./walk";
+import type { WalkOptions } from "./walk-options";
 
 /** milliseconds for which an idle search can be continued, and the max number of searches that are kept */
 const CONTINUED = 30 * 60_000;
@@ -20,19 +22,18 @@ export class WalkSearch implements SearchSource {
   private readonly masks = new WeakMap<Walk, object | undefined>();
   private last = 0;
 
-  /** @param session a function if each search needs a view of its own */
+  /** @param createView returns the session as one search sees it */
   constructor(
-    private readonly session: SearchedSession | ((top: Address, request: SearchRequest) => SearchedSession),
+    private readonly session: SearchedSession,
     private readonly options: WalkOptions = {},
+    private readonly createView: (session: SearchedSession, top: Address, request: SearchRequest) => SearchedSession = (
+      session,
+    ) => session,
   ) {}
 
   async search(address: Address, request: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
     const { cursor = `${++this.last}` } = request;
-    const { session, options } = this;
-    const walk =
-      request.cursor === undefined
-        ? new Walk(typeof session === "function" ? session(address, request) : session, address, options)
-        : this.walks.get(cursor);
+    const walk = request.cursor === undefined ? this.begin(address, request) : this.walks.get(cursor);
     const mask = request.filter.mask?.version;
     if (walk && request.cursor === undefined) this.masks.set(walk, mask);
     if (!walk || this.masks.get(walk) !== mask) {
@@ -43,5 +44,18 @@ export class WalkSearch implements SearchSource {
     this.walks.set(cursor, walk);
     const { isOver, ...step } = await walk.step(request, signal);
     return isOver ? step : { ...step, cursor };
+  }
+
+  private begin(top: Address, request: SearchRequest): Walk {
+    const { format } = request;
+    const { session, options } = this;
+    if (format && options.bulk)
+      throw new Failure({
+        code: "unsupported",
+        what: text("The format of documents and rows cannot be chosen."),
+        fix: text("Use a decoding rule for their binary fields."),
+      });
+    const own = format && session.decoder ? { ...session, decoder: withFormat(session.decoder, format) } : session;
+    return new Walk(this.createView(own, top, request), top, options);
   }
 }

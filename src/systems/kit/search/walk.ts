@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Address, child, segmentBytes, shownPath } from "../../../core/address";
+import { type Address, child, segmentBytes, segmentText, shownPath } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Gap } from "../../../core/contract/coverage";
 import { type SearchScreen, UNMASKABLE } from "../../../core/contract/disclosure";
@@ -10,17 +10,19 @@ import { TimeSlice } from "../../../core/deadline";
 import { hasCode, isFailure, isUnanswered, nothingAt } from "../../../core/failure";
 import { count, joinSentences, size, type Text, text } from "../../../core/text";
 import { DecodeError } from "../../../decoders/budget";
-import type { ByteList } from "../names/byte-list";
+import { ByteList } from "../names/byte-list";
 import { keyValue } from "../names/name-address";
-import { type KeyPage, LONG_NAME, type NameTree } from "../names/name-tree";
+import { type KeyPage, LONG_NAME } from "../names/name-tree";
 import { buildPage } from "../paging";
-import { BulkCount, type ReadBulkPage } from "./bulk-count";
+import { BulkCount } from "./bulk-count";
 import { ContentSearch, hitAt } from "./content-search";
 import { matchName, NO_CONTENT, namedItem } from "./items";
 import { namesWithout, valuesWithout } from "./prefilter";
+import { formatSearched } from "./progress";
 import type { Reading, SearchedSession } from "./reading";
 import { type Pass, Skipped } from "./skipped";
 import { withTraceField } from "./trace";
+import { type KeySource, toItemFacts, type WalkOptions } from "./walk-options";
 
 /** milliseconds per step; less if something was found, so that it is shown soon */
 const STEP = 1_000;
@@ -43,38 +45,6 @@ const LONG_NAMES = gap(
 /** Stands for a content that a count does not need. */
 const UNREAD = { bytes: new Uint8Array() };
 const GONE = text("Data was deleted, moved or replaced during the search.");
-
-/** Keys that are listed and read in bulk, without a row for each of them and their namespaces. */
-interface KeySource {
-  readonly tree: NameTree;
-  /** Why the value of a listed key cannot be read. */
-  unreadable?(key: Uint8Array): Text | undefined;
-  /** The first `SHORT_VALUE_BYTES` + 1 bytes of each value. Empty and longer ones are read as documents. */
-  values?(keys: ByteList, signal: AbortSignal): Promise<ByteList>;
-}
-
-export interface WalkOptions {
-  /** The trace that reading this many contents leaves on the server; undefined if there is none. */
-  readonly trace?: (contents: number, isCount: boolean) => Text | undefined;
-  /** Why reading this many contents is so expensive that the search pauses first. */
-  readonly cost?: (contents: number) => Text | undefined;
-  /** contents to read at the same time; default 32 */
-  readonly together?: number;
-  /** folders to list at the same time; default 1 */
-  readonly folders?: number;
-  /** Whether a row's document only repeats the documents of its children, which are read instead. */
-  readonly repeats?: (node: Node) => boolean;
-  /** Describes data on the server that no document contains. It makes every search incomplete. */
-  readonly unsearched?: Text;
-  /** The name that is searched, if it is not the last segment of the row's address. */
-  readonly name?: (node: Node) => Uint8Array;
-  /** The kind of the rows that a count includes, if the system has others with a document. */
-  readonly counted?: string;
-  /** Reads the items of a folder for a count; undefined if the folder is listed by `children`. */
-  readonly bulk?: (folder: Address) => ReadBulkPage | undefined;
-  /** The bulk source of a folder's keys; undefined if the folder is listed by `children`. */
-  readonly keys?: (folder: Address) => KeySource | undefined;
-}
 
 interface ListedKeys extends KeyPage, Pick<KeySource, "unreadable"> {
   readonly values?: ByteList;
@@ -120,6 +90,11 @@ export class Walk {
   private isOver = false;
   /** present in a count */
   private sink: SearchSink | undefined;
+  /** true in a count that needs no contents */
+  private isNamesOnly = false;
+  private selection: Pick<SearchRequest, "keys" | "paths"> = {};
+  /** the entries and rows that were searched as items, and the number of keys and files that have them */
+  private readonly entries = { count: 0, holders: 0 };
   /** present for an agent */
   private screen: SearchScreen | undefined;
   /** the contents, if they were not read because that leaves a trace */
@@ -138,18 +113,13 @@ export class Walk {
     this.folders = [{ address: top }];
   }
 
-  /** Whether this is a count that needs no contents. */
-  private get isNamesOnly(): boolean {
-    return this.sink?.readsContents === false;
-  }
-
   /** Whether this is a count without a pass for the names, so that the number of contents is unknown until its end. */
   private get isSinglePass(): boolean {
     return this.sink !== undefined && !this.options.keys;
   }
 
   step(request: SearchRequest, signal: AbortSignal) {
-    const step = this.idle.then(() => this.run(request, signal));
+    const step = this.idle.then(() => this.run(withoutShortcuts(request), signal));
     this.idle = step.catch(() => {});
     return step;
   }
@@ -160,6 +130,8 @@ export class Walk {
     const bytesBefore = this.readable.readBytes;
     this.sink = request.sink;
     this.screen = request.screen;
+    this.selection = request;
+    this.isNamesOnly = request.sink?.readsContents === false && !(request.entries && this.session.readEntries);
     if (this.isSinglePass) this.reads = "contents";
     let why: Text | undefined;
     const slice = new TimeSlice();
@@ -178,7 +150,8 @@ export class Walk {
     const isOver = this.isOver && !this.hits.length;
     const { unsearched } = this.options;
     const rest: Gap | undefined = why ? { why, state: "resume" } : isOver ? unsearched && gap(unsearched) : IN_PROGRESS;
-    const covered = this.sink ? this.readable.read - this.readWithGaps : this.names - this.keyFolders;
+    const items = this.sink ? this.readable.read - this.readWithGaps : this.names - this.keyFolders;
+    const covered = this.entries.holders ? Math.max(0, items - this.entries.holders) + this.entries.count : items;
     return {
       hits,
       searched: this.searched(),
@@ -239,11 +212,13 @@ export class Walk {
     const keys = this.options.keys?.(address);
     if (keys) {
       // The tree's names may be minutes old.
-      const page = await keys.tree.keys(
+      const all = await keys.tree.keys(
         address,
         { cursor, limit: PAGE, current: begins && this.reads === "names" },
         signal,
       );
+      const selects = this.selection.keys;
+      const page = selects ? { ...all, names: ByteList.of(all.names.toArray().filter(selects)) } : all;
       if (this.reads === "names" || pendingGap(page.coverage)) return page;
       return {
         ...page,
@@ -283,8 +258,20 @@ export class Walk {
     folder.cursor = page.next;
     if (folder.cursor) this.folders.push(folder);
     const nodes = "nodes" in page ? page.nodes : [];
-    for (const node of nodes.toReversed()) if (node.expandable) this.folders.push({ address: node.address });
+    for (const node of nodes.toReversed())
+      if (node.expandable && this.isSelected(node, true)) this.folders.push({ address: node.address });
     return true;
+  }
+
+  private isSelected({ address }: Node, mayLeadToMatch: boolean): boolean {
+    const { paths } = this.selection;
+    return (
+      !paths ||
+      paths(
+        address.path.slice(this.top.path.length).map((name) => segmentText(name) ?? name),
+        mayLeadToMatch,
+      )
+    );
   }
 
   /** In the names pass, records the rows whose names match. In the contents pass, queues the other rows for reading. */
@@ -292,7 +279,7 @@ export class Walk {
     const since = from && "time" in from ? from.time : undefined;
     for (const node of nodes) {
       // A prefix is not matched itself: the names below it contain it.
-      if (node.address.path.at(-1) === "") continue;
+      if (node.address.path.at(-1) === "" || !this.isSelected(node, false)) continue;
       if (sink && node.kind !== (this.options.counted ?? node.kind)) continue;
       if (since !== undefined && node.modified !== undefined && node.modified < since) continue;
       if (node.readable && this.screen?.isUnmaskable(node.address)) continue;
@@ -396,21 +383,37 @@ export class Walk {
   private async readContents(request: SearchRequest, signal: AbortSignal): Promise<void> {
     let bytes = 0;
     const reading = this.contents.slice(0, this.options.together ?? TOGETHER).filter((content, at) => {
-      bytes += content.size;
+      bytes += content.size || (request.entries ? SHORT_VALUE_BYTES : 0);
       return at === 0 || bytes < TOGETHER_BYTES;
     });
+    if (request.filter.readsKeyFacts) await this.readKeyFacts(reading, signal);
     // After a failure, the other reads must end before the next step retries the same contents.
     const results = await Promise.allSettled(reading.map((content) => this.readContent(content, request, signal)));
     this.contents = this.contents.filter(({ isDone }) => !isDone);
     for (const result of results) if (result.status === "rejected") throw result.reason;
   }
 
+  private async readKeyFacts(contents: readonly (ContentSearch | BulkCount)[], signal: AbortSignal): Promise<void> {
+    const keys = contents.filter((content) => content instanceof ContentSearch).filter(({ keyFacts }) => !keyFacts);
+    const all = await this.options.keyFacts?.(
+      keys.map(({ node }) => node.address),
+      signal,
+    );
+    for (const [at, key] of keys.entries()) {
+      const facts = all?.[at];
+      if (isFailure(facts)) key.abandon(explainError(facts, signal));
+      else key.keyFacts = facts && toItemFacts(facts);
+    }
+  }
+
   private async readContent(content: ContentSearch | BulkCount, request: SearchRequest, signal: AbortSignal) {
-    const { bytes, items, undecided } = content;
-    const hit = await content
-      .next(request, signal)
-      .catch((error: unknown) => content.abandon(explainError(error, signal)));
-    if (hit) this.hits.push(hit);
+    const { bytes, items, undecided, entries } = content;
+    if (!content.isDone)
+      await content
+        .next(request, signal, this.hits)
+        .catch((error: unknown) => content.abandon(explainError(error, signal)));
+    if (entries === undefined && content.entries !== undefined) this.entries.holders++;
+    this.entries.count += (content.entries ?? 0) - (entries ?? 0);
     this.readable.readBytes += content.bytes - bytes;
     this.readable.read += content.items - items;
     this.readWithGaps += content.undecided - undecided;
@@ -441,6 +444,7 @@ export class Walk {
     const names = this.names - this.keyFolders;
     if (scanning) return scanning;
     if (reads === "names") return names === 1 ? text("Searched 1 name") : text("Searched {0} names", count(names));
+    if (this.entries.holders) return text("Entries searched: {0}", count(this.entries.count));
     const searched = formatSearched(
       this.hasFiles ? "files" : this.options.keys ? "keys" : "items",
       readable.read - this.readWithGaps + this.matchedByName,
@@ -451,27 +455,15 @@ export class Walk {
   }
 }
 
-/** "Searched 34 files", or "Searched 12 of 34 files". */
-function formatSearched(unit: "files" | "keys" | "items", searched: number, total: number): Text {
-  const [some, all] = [count(searched), count(total)];
-  const [one, whole, part] = {
-    files: [
-      text("Searched 1 file"),
-      text("Searched {0} files", all),
-      text("Searched {0} of {1} files", some, all),
-    ] as const,
-    keys: [
-      text("Searched 1 key"),
-      text("Searched {0} keys", all),
-      text("Searched {0} of {1} keys", some, all),
-    ] as const,
-    items: [
-      text("Searched 1 item"),
-      text("Searched {0} items", all),
-      text("Searched {0} of {1} items", some, all),
-    ] as const,
-  }[unit];
-  return searched < total ? part : total === 1 ? one : whole;
+/** The request without the shortcuts of its filter that would skip what it asks for. */
+function withoutShortcuts(request: SearchRequest): SearchRequest {
+  const { filter, entries, values } = request;
+  const literal = filter.readsKeyFacts ? undefined : filter.literal;
+  if (!entries && !values) return { ...request, filter: { ...filter, literal } };
+  // A name that matches no longer stands for its content, but an exact key still spares reading all others.
+  const hasKey = (name: Uint8Array) => matchName(filter, name) !== undefined;
+  const keys = request.keys ?? (filter.key && filter.matchesName && hasKey);
+  return { ...request, keys, filter: { ...filter, literal, matchesName: undefined } };
 }
 
 /** Why one folder or content cannot be read. Throws if the step has to end, because the server does not respond. */

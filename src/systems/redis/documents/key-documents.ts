@@ -31,6 +31,10 @@ export class KeyDocuments {
     private readonly decoder?: ValueDecoder,
   ) {}
 
+  withDecoder(decoder: ValueDecoder): KeyDocuments {
+    return decoder === this.decoder ? this : new KeyDocuments(this.opened, this.reads, this.access, decoder);
+  }
+
   async read(address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
     const { position: part, pin } = unpinnedPart(address.part);
     const name = formatAddress({ ...address, part: undefined });
@@ -57,7 +61,13 @@ export class KeyDocuments {
   private async readContent(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
     const { decoder } = this;
     const entry = parseEntry(address);
-    if (entry) return readEntry(new KeyReader(route, entry.db, entry.key, signal), address, entry, range);
+    if (entry)
+      return readEntry(
+        new KeyReader(route, entry.db, entry.key, signal, range.decoded ? decoder : undefined),
+        address,
+        entry,
+        range,
+      );
     const target = requireTarget(address);
     if (target.kind !== "key") throw new Failure({ code: "invalid", what: text("Only keys can be opened.") });
     const reader = new KeyReader(route, target.db, target.key, signal, range.decoded ? decoder : undefined);

@@ -45,6 +45,12 @@ export async function readStream(reader: KeyReader, part: string): Promise<Piece
   return { json: listJson(entries.map(({ json }) => json)), ...positionAndLinks(where, entries, more, total) };
 }
 
+/** One entry, or null if it has just been deleted. */
+export async function readStreamEntry(reader: KeyReader, id: Buffer): Promise<Piece> {
+  const [reply] = arrayIn(await reader.ask("XRANGE", id, id));
+  return { json: reply ? (await entryIn(reader, reply)).json : "null" };
+}
+
 function positionAndLinks(
   where: Where,
   entries: readonly Entry[],

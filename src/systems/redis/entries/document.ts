@@ -4,26 +4,22 @@ import type { DocumentPart } from "../../../core/contract/document";
 import type { Node, Range } from "../../../core/contract/system";
 import { Failure, nothingAt } from "../../../core/failure";
 import { size, text } from "../../../core/text";
-import { partOfBytes } from "../../kit/document-part";
+import { partOfBytes, readPiece } from "../../kit/document-part";
 import { keyValue } from "../../kit/names/name-address";
 import { arrayIn, bytesIn } from "../client/replies";
 import { readType } from "../documents/document";
-import type { FieldValue } from "../documents/hash-fields";
 import type { KeyReader } from "../documents/key-reader";
+import { readStreamEntry } from "../documents/stream";
+import { isCollection } from "../tree/keys";
 import { readContent } from "./stored-entry";
 import type { EntryTarget } from "./target";
 
 /** Redis cannot return a part of a field. */
 const MAX_DOCUMENT_BYTES = 16 * 1024 * 1024;
 
-/** Fields and list elements have a value that can be opened as a document. */
-async function readValue(reader: KeyReader, name: Buffer): Promise<FieldValue | undefined> {
-  const type = await readType(reader);
-  return type === "hash" || type === "list" ? readContent(reader, type, name) : undefined;
-}
-
 export async function findEntry(reader: KeyReader, address: Address, { name }: EntryTarget): Promise<Node | undefined> {
-  if ((await readValue(reader, name)) === undefined) return undefined;
+  const type = await readType(reader);
+  if (!isCollection(type) || (await readContent(reader, type, name)) === undefined) return undefined;
   return {
     address: { ...address, part: undefined },
     kind: "redis.entry",
@@ -31,18 +27,23 @@ export async function findEntry(reader: KeyReader, address: Address, { name }: E
     icon: "symbol-field",
     expandable: false,
     readable: true,
-    hasBytes: true,
+    hasBytes: type !== "stream",
   };
 }
 
-/** The exact bytes of a field or a list element. */
+/** The exact bytes of a field, a list element or a member, or a stream entry as JSON. */
 export async function readEntry(
   reader: KeyReader,
   address: Address,
   { name }: EntryTarget,
   range: Range,
 ): Promise<DocumentPart> {
-  const value = await readValue(reader, name);
+  const type = await readType(reader);
+  const value = isCollection(type) ? await readContent(reader, type, name) : undefined;
+  if (value === undefined) throw nothingAt(address);
+  if (type === "stream") return readPiece(address.part, range, () => readStreamEntry(reader, name));
+  if (type === "set" || type === "zset")
+    return { ...partOfBytes(name, address.part, range), source: keyValue(reader.key) };
   const bytes = typeof value === "number" ? await readLongField(reader, name, value) : value;
   if (!bytes) throw nothingAt(address);
   const documentPart = partOfBytes(bytes, address.part, range);
@@ -50,7 +51,7 @@ export async function readEntry(
   return { ...documentPart, source: keyValue(reader.key), ...(writable && { writable }) };
 }
 
-async function readLongField(reader: KeyReader, name: Buffer, length: number): Promise<Buffer | undefined> {
+export async function readLongField(reader: KeyReader, name: Buffer, length: number): Promise<Buffer | undefined> {
   if (length > MAX_DOCUMENT_BYTES)
     throw new Failure({
       code: "tooLarge",

@@ -1,27 +1,40 @@
 import type { Address } from "../../../core/address";
 import type { SearchSource } from "../../../core/contract/search";
+import { UNDECODED } from "../../kit/decoded-value";
 import type { SearchedSession } from "../../kit/search/reading";
-import type { WalkOptions } from "../../kit/search/walk";
+import type { WalkOptions } from "../../kit/search/walk-options";
 import { WalkSearch } from "../../kit/search/walk-search";
+import type { Opened } from "../client/connect";
 import type { KeyDocuments } from "../documents/key-documents";
 import { parseEntry } from "../entries/target";
 import { withOrigin } from "../replicas/origin";
 import type { RedisTree } from "../tree/redis-tree";
 import { parseTarget } from "../tree/target";
+import { readEntries } from "./read-entries";
 
 /** A search that reads the values from the nodes that have listed the names, and says which these are. */
 export function searchAlongScans(
+  opened: Opened,
   tree: RedisTree,
   session: SearchedSession,
   documents: KeyDocuments,
   options: WalkOptions,
 ): SearchSource {
-  const read: SearchedSession["read"] = (address, range, signal) => {
-    const db = parseDatabase(address);
-    if (db === undefined) return session.read(address, range, signal);
-    return documents.readAlong(tree.scanRoute(db), address, range, signal);
-  };
-  const search = new WalkSearch({ ...session, read }, options);
+  const search = new WalkSearch(session, options, ({ decoder = UNDECODED }) => ({
+    ...session,
+    decoder,
+    read(address, range, signal) {
+      const db = parseDatabase(address);
+      if (db === undefined) return session.read(address, range, signal);
+      return documents.withDecoder(decoder).readAlong(tree.scanRoute(db), address, range, signal);
+    },
+    async readEntries(address, request, signal) {
+      const key = parseTarget(address);
+      if (key?.kind !== "key") return undefined;
+      const route = tree.scanRoute(key.db).fork(undefined);
+      return readEntries({ key, route, decoder, namesOnly: opened.namesOnly }, request, signal);
+    },
+  }));
   return {
     search: async (address, request, signal) =>
       withOrigin(await search.search(address, request, signal), tree.scanOrigin(parseDatabase(address))),

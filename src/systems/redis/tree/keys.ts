@@ -126,7 +126,7 @@ export function keyNode(database: Address, key: Uint8Array, above: number, look:
 const MAX_DOCUMENT_MEMORY = 32 * 1024;
 
 const collectionMarks = ({ type, memory = 0n }: KeySummary): Partial<Node> => ({
-  offers: type === "stream" ? ["entries", "lag"] : ["entries"],
+  offers: type === "stream" ? ["entries", "lag", "search"] : ["entries", "search"],
   ...(type === "stream" || memory > MAX_DOCUMENT_MEMORY ? { opensEntries: true } : {}),
 });
 

@@ -9,7 +9,7 @@ import { compileHighlight } from "../../../webview/panel/search/highlight";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
-import { formatHitLocation, listActions, matchedLine } from "./hit-rows";
+import { ENTRY_TITLES, formatHitLocation, listActions, matchedLine } from "./hit-rows";
 import type { LocationsSnapshot } from "./panel-search";
 
 const formatValue = (value: Decoded): string => (typeof value === "string" ? value : decodedJson(value));
@@ -52,6 +52,10 @@ export function hitDetails(
       write.facts("facts", [
         // The title of a record or a message has its topic or channel.
         [text("Location"), item.facts.size ? undefined : verbatim(formatHitLocation(hit, formatPath))],
+        ...Object.entries(ENTRY_TITLES).map(
+          ([fact, title]) =>
+            [title, item.facts.has(fact) ? verbatim(formatValue(item.facts.get(fact) ?? null)) : undefined] as const,
+        ),
         [text("Time"), at === undefined ? undefined : timestamp(at)],
         [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
         [

@@ -1,6 +1,6 @@
 import { type Address, formatAddress } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
-import type { SearchHit } from "../../../core/contract/search";
+import { ENTRY_FACTS, type SearchHit } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
@@ -25,11 +25,24 @@ const RECORD_ACTIONS = ["open", "copyValue", "compare", "send", "resend", "hide"
 export const listActions = ({ item }: SearchHit): readonly string[] =>
   item.facts.has("offset") ? RECORD_ACTIONS : ACTIONS;
 
+export const ENTRY_TITLES: Readonly<Record<string, Text>> = {
+  id: text("ID"),
+  index: text("Index"),
+  field: text("Field"),
+  score: text("Score"),
+};
+
+/** The fact that tells the entries of a collection apart, and takes the place of their common key. */
+const findEntryFact = ({ item }: SearchHit): string | undefined =>
+  item.isEntry ? ENTRY_FACTS.find((name) => item.facts.has(name)) : undefined;
+
 /** @param mayEdit whether there is a profile that records can be sent to */
 export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: LocationsSnapshot): FrameParts {
   const write = new TableWriter(reader);
   const send = { id: "send", label: write.say(text("Send Again…")), icon: "export" };
   const hasSeveralLocations = (snapshot?.locations.length ?? 0) > 1;
+  const [first] = hasSeveralLocations ? [] : (snapshot?.hits ?? []);
+  const keyField = (first && findEntryFact(first)) ?? "key";
   const position = { grow: 0, align: "end", optional: true, essential: !hasSeveralLocations } as const;
   return {
     searches: true,
@@ -44,10 +57,10 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
       }),
       write.column("partition", text("Partition"), { ...position, minWidth: 98, field: "partition" }),
       write.column("offset", text("Offset"), { ...position, minWidth: 64 }),
-      write.column("key", text("Key"), {
-        field: "key",
+      write.column("key", ENTRY_TITLES[keyField] ?? text("Key"), {
+        field: keyField,
         grow: 2,
-        minWidth: keyWidth(snapshot),
+        minWidth: keyField === "id" ? 150 : keyWidth(snapshot),
         essential: true,
         showsMatches: true,
       }),
@@ -166,7 +179,9 @@ export async function searchTable(
       place: where,
       partition: String(item.facts.get("partition") ?? ""),
       offset,
-      key: item.key ? buildKeyCell(formatCell(item.text("key") ?? key), highlight) : write.muted(),
+      key: item.key
+        ? buildKeyCell(formatCell(item.facts.get(findEntryFact(hit) ?? "") ?? item.text("key") ?? key), highlight)
+        : write.muted(),
       value:
         shownValue === undefined
           ? write.muted(item.facts.size ? text("null") : undefined)
@@ -237,8 +252,10 @@ export function matchedLine(hit: SearchHit, highlight: RegExp | undefined): stri
 }
 
 /** Whether a hit is from the topic or channel that the panel at this address shows as a whole. */
-function isNamedInTitle({ path }: Address, { address, item: { facts } }: SearchHit): boolean {
-  return facts.has("topic") ? address.path.slice(0, -2).every((segment, at) => segment === path[at]) : facts.size > 0;
+function isNamedInTitle({ path }: Address, { address, item: { facts, isEntry } }: SearchHit): boolean {
+  return facts.has("topic")
+    ? address.path.slice(0, -2).every((segment, at) => segment === path[at])
+    : isEntry || (facts.size > 0 && !facts.has("key.type"));
 }
 
 const removeEllipses = (excerpt: string): string => excerpt.replace(/^…|…$/g, "");

@@ -12,9 +12,11 @@ import { parseExpression } from "../../../features/search/expression";
 import { compileFilter } from "../../../features/search/filter";
 import { hiding } from "../../../features/search/hidden";
 import { inOrder, RunningSearch, type SearchPlan, type SearchSnapshot } from "../../../features/search/running-search";
+import { explainWildcards } from "../../../features/search/wildcards";
 import type { MonitorState, SubscribeOptions } from "../../../features/subscription";
 import { buildRangeHint, checkCountedRange } from "../../../observer/search/ranges";
 import type { Sessions } from "../../../observer/sessions";
+import { findSystem } from "../../../systems/index";
 import type { Choices, Position, Query } from "../../../webview/panel/protocol";
 import { staysPaused } from "../../../webview/panel/search/choices";
 import { type CountChoices, countKey } from "../../../webview/shared/count";
@@ -236,7 +238,8 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   private begin(address: Address, plan: SearchPlan, share: number): RunningSearch {
     const allowTrace = this.continued.has(connectionKey(address));
     const search = new RunningSearch(allowTrace ? { ...plan, allowTrace } : plan, {
-      step: async (request, signal) => {
+      step: async (given, signal) => {
+        const request = this.hasEntries(address) ? { ...given, entries: true } : given;
         if (request.sink) checkCountedRange(this.sessions.connection(address), request);
         const step = await this.sessions.searchStep(
           address,
@@ -251,6 +254,10 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
       share,
     });
     return search;
+  }
+
+  private hasEntries(address: Address): boolean {
+    return findSystem(this.sessions.connection(address)?.system ?? "")?.offers?.search?.hasEntries?.(address) ?? false;
   }
 
   private get isReading(): boolean {
@@ -280,6 +287,8 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
     const absent =
       isSearching && count?.state !== "partial" ? undefined : this.filter?.explainAbsentFields?.(hits.length > 0);
     const withHits = locations.filter((location) => location.hits.length).map(({ address }) => address);
+    const isEmpty = !isSearching && !hits.length && !count?.listed?.total;
+    const wildcards = isEmpty && this.query ? explainWildcards(pickConditions(this.query)) : undefined;
     const snapshot = {
       takenAt: this.readAt,
       hits,
@@ -287,7 +296,13 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
       wanted: this.query,
       locations,
       hidden: this.hidden(),
-      hint: absent ?? buildRangeHint(this.sessions, withHits, this.range),
+      hint:
+        absent ??
+        wildcards ??
+        buildRangeHint(this.sessions, withHits, {
+          ...this.range,
+          entries: withHits.every((address) => this.hasEntries(address)),
+        }),
       count,
     };
     const isLive = locations.some(({ live }) => live);

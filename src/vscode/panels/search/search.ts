@@ -181,7 +181,9 @@ function searchPanel(
     locations: readonly Address[],
   ): Pick<FrameParts, "withoutRange" | "withoutLive" | "withoutCount"> {
     return {
-      withoutRange: !locations.some((location) => offerAt(location)?.hasTimes),
+      withoutRange: !locations.some(
+        (location) => offerAt(location)?.hasTimes || offerAt(location)?.hasEntries?.(location),
+      ),
       withoutLive: !locations.some((location) => offerAt(location)?.follows?.(location)),
       // What can be followed but has no range, such as a channel, stores nothing.
       withoutCount: locations.some(

@@ -1,0 +1,61 @@
+import type { ApiHit } from "../../api";
+import { utf8 } from "../../core/bytes";
+import type { Gap } from "../../core/contract/coverage";
+import { ENTRY_FACTS, type SearchHit, type SearchMask } from "../../core/contract/search";
+import { gap } from "../../core/coverage";
+import { text } from "../../core/text";
+import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
+import { chooseExport, type FrontEnd } from "./call";
+import { exportHeaders } from "./decode-value";
+
+/** Marks a record that consumers may never get, for programs that only read the matching text. */
+export const exportedMatch = ({ found, outcome }: SearchHit): string =>
+  outcome ? `[${outcome === "aborted" ? "aborted" : "open"} transaction] ${found}` : found;
+
+/** The members of a hit that have its decoded item. */
+export type HitContent = Pick<ApiHit, "key" | "value" | "headers" | "row">;
+
+export function exportHit<Link>(
+  hit: SearchHit,
+  content: HitContent | undefined,
+  frontEnd: FrontEnd<Link>,
+): ApiHit<Link> {
+  const { address, time, outcome, item } = hit;
+  const facts = item.isEntry ? new Map([...item.facts].filter(([name]) => ENTRY_FACTS.includes(name))) : undefined;
+  return {
+    uri: frontEnd.toLink(address),
+    ...(time === undefined ? {} : { time }),
+    found: exportedMatch(hit),
+    ...(outcome && { transaction: outcome === "aborted" ? "aborted" : "open" }),
+    ...(facts?.size ? { entry: chooseExport(frontEnd)(facts) as ApiHit["entry"] } : {}),
+    ...content,
+  };
+}
+
+/** Decodes the item of a hit. `gap` is set if that is not the whole item. */
+export async function readHitContent(
+  hit: SearchHit,
+  mask: SearchMask | undefined,
+  frontEnd: FrontEnd<unknown>,
+): Promise<{ readonly content: HitContent; readonly gap?: Gap }> {
+  const item = mask ? await mask.maskItem(hit.item) : hit.item;
+  const toPlain = chooseExport(frontEnd);
+  // The text of a binary name has lost bytes.
+  const isBinaryName =
+    hit.item.address && item.key && item.text("key")?.includes("\ufffd") && utf8(item.key) === undefined;
+  const [key, value] = [isBinaryName ? item.key : await item.decoded("key"), await item.decoded("value")];
+  const headers = await Promise.all(
+    item.headers.map(async ({ key: name }, at) => [utf8(name) ?? name, await item.decodedHeader(at)] as const),
+  );
+  const plain = toPlain(value);
+  const index = hit.file?.row;
+  const content = {
+    key: toPlain(key),
+    value: plain,
+    ...(!hit.item.address && { headers: exportHeaders(headers, toPlain) }),
+    ...(index !== undefined && { row: { index, cells: plain as Readonly<Record<string, unknown>> } }),
+  };
+  const isWithheld = mask && hasWithheldPart([value, headers]);
+  const why = item.problem("value") ?? item.problem("key") ?? (isWithheld ? PARTLY_WITHHELD : undefined);
+  return { content, gap: why && gap(text("A hit lacks its whole decoded value. {0}", why)) };
+}

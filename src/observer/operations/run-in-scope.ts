@@ -1,0 +1,95 @@
+import type { Address } from "../../core/address";
+import { Failure, isFailure } from "../../core/failure";
+import { hasWildcard } from "../../core/matcher";
+import type { PathSelection } from "../../core/path-pattern";
+import { type Text, text } from "../../core/text";
+import type { Observer } from "../observer";
+import { findKey, findLevels, resolveScope, type Scope } from "../search/scope";
+import type { Call } from "./call";
+import { addHints } from "./completeness";
+
+/** What each operation takes in place of an exact address: any pattern, one that is a prefix, or only other spellings of a name. */
+const TAKES: Readonly<Record<string, "pattern" | "prefix" | "name">> = {
+  search: "pattern",
+  count: "pattern",
+  list: "prefix",
+  mark: "prefix",
+  read: "name",
+  decode: "name",
+  describe: "name",
+};
+
+/**
+ * Runs an operation on what its address stands for. If a pattern is taken literally, the result or failure says so.
+ * @param isContinued true: the call has a cursor
+ */
+export async function runInScope<Result extends object>(
+  name: string,
+  { observer, address, signal, frontEnd }: Call,
+  isContinued: boolean,
+  run: (scope: Scope) => Promise<Result>,
+): Promise<Result> {
+  const takes = TAKES[name];
+  if (!takes) return run({ address });
+  const typed = takes === "pattern" && findLevels(observer, address) ? withQuestionMark(address) : address;
+  const scope = await resolveScope(observer, typed, frontEnd.isAgent === true, signal);
+  const { pattern, keys, paths } = scope;
+  if (pattern === undefined) return run(scope).catch(replaceFix(adviseOnName(observer, address, takes === "pattern")));
+  if (takes === "name" || (takes === "prefix" && (keys || paths))) {
+    const advice = text("“{0}” was taken literally. Only search and count take every pattern.", pattern);
+    return addHints(await run({ address }).catch(replaceFix(advice)), advice);
+  }
+  const result = await (paths && !isContinued ? requireMatch(scope, paths, run) : run(scope));
+  return pattern.includes("*") ? result : addHints(result, explainPattern(pattern));
+}
+
+export const explainPattern = (pattern: string): Text =>
+  text("Nothing has the exact name “{0}”, so it was taken as a pattern.", pattern);
+
+/** A `?` begins the part of a document, such as `1000` or `after-5-0`. Followed by anything else, it is a wildcard. */
+function withQuestionMark(address: Address): Address {
+  const { path, part } = address;
+  if (part === undefined || !/^:|^\.|[*?/]/.test(part)) return address;
+  return { ...address, path: `${path.join("/")}?${part}`.split("/"), part: undefined };
+}
+
+/** What to type if nothing has an address. */
+function adviseOnName(observer: Observer, address: Address, takesPattern: boolean): Text | undefined {
+  const levels = findLevels(observer, address);
+  if (!levels && address.path.some(hasWildcard))
+    return text("Only keys and paths can be patterns. To find the exact names, use list with a filter.");
+  if (levels && address.part !== undefined && takesPattern) return text("Write ? in a name or pattern as %3F.");
+  return takesPattern && findKey(observer, address)
+    ? text("For all keys that begin with this name, end it with *.")
+    : undefined;
+}
+
+const replaceFix =
+  (fix: Text | undefined) =>
+  (error: unknown): never => {
+    if (!fix || !isFailure(error) || error.code !== "notFound") throw error;
+    throw new Failure({ code: error.code, what: error.what, why: error.why, fix });
+  };
+
+/** Rejects a pattern without any match, as `hdfs dfs` does: its result would pass for that of empty files. */
+async function requireMatch<Result extends object>(
+  scope: Scope,
+  paths: PathSelection,
+  run: (scope: Scope) => Promise<Result>,
+): Promise<Result> {
+  let hasMatch: boolean | undefined;
+  const watched: PathSelection = (names, mayLeadToMatch) => {
+    hasMatch ||= paths(names, false);
+    return paths(names, mayLeadToMatch);
+  };
+  const noMatch = new Failure({
+    code: "notFound",
+    what: text("Nothing matches the pattern “{0}”.", scope.pattern ?? ""),
+    fix: text("Case matters, and * does not match a slash."),
+  });
+  const result = await run({ ...scope, paths: watched }).catch((error: unknown) => {
+    throw hasMatch === false && isFailure(error) && error.code === "invalid" ? noMatch : error;
+  });
+  if (!hasMatch && "complete" in result && result.complete) throw noMatch;
+  return result;
+}

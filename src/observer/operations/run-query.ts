@@ -1,0 +1,125 @@
+// What `search` and `count` share: which items a query is about, whether a condition is a pattern, and the hints on both.
+import type { ApiCompleteness } from "../../api";
+import type { Address } from "../../core/address";
+import { encodeUtf8 } from "../../core/bytes";
+import type { SearchQuery } from "../../core/contract/search";
+import type { Node } from "../../core/contract/system";
+import { globber, hasWildcard } from "../../core/matcher";
+import { type Text, text } from "../../core/text";
+import { compileFilter } from "../../features/search/filter";
+import { explainWildcards } from "../../features/search/wildcards";
+import { listLocations } from "../search/profile-locations";
+import type { Query } from "../search/query";
+import { explainEmptyRange } from "../search/ranges";
+import { findKey, findLevels, tryFind } from "../search/scope";
+import { type LocationStep, searchLocations } from "../search/search-locations";
+import { isDataName, isTableChain } from "../tables/table-rule";
+import type { Call } from "./call";
+import { addHints } from "./completeness";
+import { parseFormat } from "./parse-format";
+import type { QueryInput } from "./query-input";
+import { explainPattern } from "./run-in-scope";
+
+interface QueryOptions<Result> {
+  /** true: the items of a data file are its rows */
+  readonly hasRows: boolean;
+  /** for a call with a cursor: whether the first call has taken a condition as a pattern */
+  readonly wasPattern?: boolean;
+  countMatches(result: Result): number;
+}
+
+/** Runs a query. A key or text with wildcards is a pattern only if nothing has it literally. */
+export async function runQuery<Result extends ApiCompleteness>(
+  call: Call,
+  input: QueryInput,
+  { hasRows, wasPattern, countMatches }: QueryOptions<Result>,
+  run: (query: Query) => Promise<Result>,
+): Promise<Result> {
+  const { observer, address, keys, paths } = call;
+  const { text: wanted, matchCase, where, key, expression, timeZone, from, to, entries, as: format } = input;
+  const chain = parseFormat(call, format);
+  const node = await findItem(call);
+  const literal: Query = {
+    conditions: { text: wanted, matchCase, where, key, expression, timeZone },
+    source: { from, to, keys, paths, entries, format },
+    chain,
+    // Times belong to files, and not to their rows.
+    isTable: hasRows && node?.tabular === true && !from && !to && (!chain?.format || isTableChain(chain)),
+  };
+  const stores = listLocations(observer, address).filter((location) => findLevels(observer, location) === "keys");
+  const byKey = stores.length ? readKeyAsPattern(literal) : undefined;
+  const byText = readTextAsPattern(literal, stores.length > 0 && !node);
+  if (wasPattern !== undefined) return run((wasPattern && (byKey ?? byText)) || literal);
+
+  const pattern = byKey?.conditions.keyPattern;
+  if (byKey && pattern !== undefined && !(await hasKey(call, stores, pattern)))
+    return addHints(await run(byKey), explainPattern(pattern));
+  const result = await run(literal);
+  const isEmpty = countMatches(result) === 0;
+  const matched = isEmpty && result.complete && byText && (await run(byText));
+  if (matched && countMatches(matched) > 0)
+    return addHints(
+      matched,
+      literal.isTable
+        ? text("No cell contains “{0}”, so it was taken as a pattern for whole cells.", wanted ?? "")
+        : text("Nothing contains “{0}”, so it was taken as a pattern for keys.", wanted ?? ""),
+    );
+  return addHints(
+    result,
+    isEmpty && explainWildcards(literal.conditions),
+    isEmpty && explainEmptyRange(input),
+    !entries && node && pointToEntries(node, hasRows),
+  );
+}
+
+/** The key, file or directory at the address. */
+async function findItem({ observer, address, paths, signal }: Call): Promise<Node | undefined> {
+  const isKey = address.path.at(-1) !== "" && findKey(observer, address);
+  const isPath = findLevels(observer, address) === "paths" && (address.path.length > 0 || paths);
+  return isKey || isPath ? tryFind(observer, address, signal) : undefined;
+}
+
+function pointToEntries({ offers, tabular, readable, label }: Node, hasRows: boolean): Text | undefined {
+  if (offers?.includes("entries")) return text("This key is one item. For its entries, add the option “entries”.");
+  const isDataFile = tabular && readable && isDataName(label);
+  return isDataFile && !hasRows ? text("This file is one item. For its rows, add the option “entries”.") : undefined;
+}
+
+function withKeyPattern(query: Query, keyPattern: string, others: SearchQuery): Query {
+  const matches = globber(encodeUtf8(keyPattern));
+  const keys = (name: Uint8Array) => matches(name) && (query.source.keys?.(name) ?? true);
+  return { ...query, conditions: { ...others, keyPattern }, source: { ...query.source, keys }, isPattern: true };
+}
+
+/** The query with `key`, or a condition that the key equals a text, as a pattern; undefined if it has no wildcard. */
+function readKeyAsPattern(query: Query): Query | undefined {
+  const { key, where = [], ...others } = query.conditions;
+  if (key !== undefined)
+    return typeof key === "string" && hasWildcard(key) ? withKeyPattern(query, key, { ...others, where }) : undefined;
+  for (const condition of where) {
+    const wanted = condition.field === "key" && "equals" in condition ? String(condition.equals) : "";
+    if (hasWildcard(wanted))
+      return withKeyPattern(query, wanted, { ...others, where: where.filter((other) => other !== condition) });
+  }
+  return undefined;
+}
+
+/** Only for a text that is the sole condition: otherwise, an empty result does not prove that nothing contains it. */
+function readTextAsPattern(query: Query, hasKeys: boolean): Query | undefined {
+  const { text: wanted = "", key, where, expression, matchCase } = query.conditions;
+  if (!/[*?]/.test(wanted) || !/[^*?\s]/.test(wanted) || key !== undefined || where?.length || expression)
+    return undefined;
+  if (query.isTable) return matchCase ? undefined : { ...query, conditions: {}, cellPattern: wanted, isPattern: true };
+  return hasKeys ? withKeyPattern(query, wanted, {}) : undefined;
+}
+
+/** Whether a key has exactly this name. It reads only names. */
+async function hasKey({ observer, signal }: Call, locations: readonly Address[], key: string): Promise<boolean> {
+  const request = { filter: compileFilter({ key }), allowTrace: false };
+  const steps = locations.map(
+    (location): LocationStep =>
+      (limit, cursor) =>
+        observer.searchStep(location, { ...request, limit, cursor }, signal),
+  );
+  return (await searchLocations(steps, 1)).hits.length > 0;
+}

@@ -1,0 +1,183 @@
+import { inspect } from "node:util";
+import type { ApiHit, ApiSearch } from "../../api";
+import { formatAddress, shownPath } from "../../core/address";
+import { clip } from "../../core/bytes";
+import type { Gap } from "../../core/contract/coverage";
+import type { SearchQuery } from "../../core/contract/search";
+import { coverageOf, gap, IN_PROGRESS, mergeGaps } from "../../core/coverage";
+import type { Decoded } from "../../core/decoded";
+import { Failure } from "../../core/failure";
+import { count, english, render, type Text, text } from "../../core/text";
+import { DecodeError } from "../../decoders/budget";
+import { findRowShape, type Table } from "../../decoders/table";
+import { MaskedSearch } from "../../features/masking/mask-search";
+import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
+import { parseExpression } from "../../features/search/expression";
+import { compileQuery } from "../../features/search/filter";
+import { isLocalAddress, shortenPath, toLocalPath } from "../local-files/addresses";
+import { maskAt } from "../masking/mask-at";
+import { openQueriedTable } from "../search/queried-table";
+import type { Query } from "../search/query";
+import { explainAssumptions } from "../tables/assumptions";
+import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "../tables/column-names";
+import { ASK } from "../tables/columns/judge";
+import { findRows } from "../tables/find-rows";
+import {
+  ALL_ROWS,
+  bothFilters,
+  conditionFilter,
+  type RowFilter,
+  textFilter,
+  toRowItem,
+  UNREAD_CELL,
+} from "../tables/row-filter";
+import { formatValue, toNamedRow } from "../tables/rows";
+import { isDataName } from "../tables/table-rule";
+import type { Call } from "./call";
+import { chooseExport } from "./call";
+import { addHints, apiCoverage } from "./completeness";
+import type { SearchInput } from "./query-input";
+
+/** Max characters of `found`; `row` has the whole row. */
+const MAX_FOUND = 200;
+
+const MAX_CHECKED_NAMES = 100;
+
+/** The table and the gaps so far of each observer's unfinished search, since the next page usually continues it. */
+const paused = new WeakMap<object, { readonly key: string; readonly table: Table; readonly gaps: readonly Gap[] }>();
+
+/** Finds every matching row of a data file or directory. Undefined if the address is no table. */
+export async function searchRows<Link>(
+  call: Call<Link>,
+  query: Query,
+  { limit, cursor, values }: Pick<SearchInput, "limit" | "cursor" | "values">,
+): Promise<ApiSearch<Link> | undefined> {
+  const { observer, address, pattern, signal, frontEnd, mask, screen } = call;
+  const { conditions, cellPattern, source } = query;
+  // Other cursors belong to the search of something that is no table. A key is the name of a file.
+  const [, position] = /^row (\d+)$/.exec(cursor ?? "row 0") ?? [];
+  if (position === undefined || conditions.key !== undefined) return undefined;
+  const toKey = (row: number) =>
+    inspect([formatAddress(address), pattern, source.format, conditions, row], { depth: 4 });
+  let searched = Number(position);
+  // A table that was masked for one agent is not continued for anyone else.
+  const owner = mask ?? observer;
+  const earlier = paused.get(owner)?.key === toKey(searched) ? paused.get(owner) : undefined;
+  const table = earlier?.table ?? (await openRows(call, query, cursor !== undefined));
+  // Files have no cells, and without its pattern the query would match all of them.
+  if (!table) return cellPattern ? { hits: [], searched: [], ...apiCoverage(coverageOf(0)) } : undefined;
+  const { filter, explainAbsentFields } = cellPattern
+    ? { filter: textFilter(cellPattern) }
+    : compileRowQuery(table, conditions);
+  const uri = frontEnd.toLink(address);
+  const toPlain = chooseExport(frontEnd);
+  const end = performance.now() + (frontEnd.maxSearchMs ?? Number.POSITIVE_INFINITY);
+  const hits: ApiHit<Link>[] = [];
+  let gaps = earlier?.gaps ?? [];
+  let unfinished: readonly Gap[] = [];
+  let total: number | undefined;
+  const formatCell = (cell: Decoded | undefined) => cell;
+  for await (const step of findRows(table, { filter, limit, from: searched, formatCell }, signal)) {
+    for (const { index, cells } of step.rows) {
+      const named = toNamedRow(table, cells);
+      const plain = Object.fromEntries([...named].map(([name, cell]) => [name, toPlain(cell)]));
+      const found = clip(formatValue(named, MAX_FOUND * 2), MAX_FOUND);
+      hits.push({ uri, found, row: { index, cells: plain }, ...(values && { value: plain }) });
+      if (mask && hasWithheldPart(named)) gaps = mergeGaps([...gaps, gap(PARTLY_WITHHELD)]);
+    }
+    ({ searched, total } = step);
+    const undecided = step.undecided ? [gap(step.undecided.why, { count: step.undecided.rows, unit: "rows" })] : [];
+    // The next page reports the gaps of an unfinished batch again.
+    gaps = mergeGaps([...gaps, ...(step.isConsumed ? step.gaps : []), ...undecided]);
+    frontEnd.onProgress?.(render(text("Rows read: {0}", count(searched)), english()));
+    if (step.state === "done" || (step.state === "searching" && performance.now() < end)) continue;
+    unfinished = [IN_PROGRESS, ...(step.isConsumed ? [] : step.gaps)];
+    break;
+  }
+  if (unfinished.length) paused.set(owner, { key: toKey(searched), table, gaps });
+  else paused.delete(owner);
+  const of = total === undefined ? {} : { of: total };
+  const coverage = { ...coverageOf(searched, ...gaps, ...unfinished), ...of };
+  const what = isLocalAddress(address) ? shortenPath(toLocalPath(address)) : shownPath(address.path);
+  const result = {
+    hits,
+    searched: [{ what, from: 0, to: searched, ...of }],
+    ...apiCoverage(screen?.screenCoverage(coverage) ?? coverage),
+    ...(unfinished.length > 0 && { cursor: `row ${searched}` }),
+  };
+  return addHints(
+    result,
+    cursor === undefined && explainAbsentFields?.(hits.length > 0),
+    explainAssumptions(table, conditions),
+  );
+}
+
+/** Undefined if the address is better searched as files. */
+async function openRows(call: Call, query: Query, isContinued: boolean): Promise<Table | undefined> {
+  const { observer, address, signal, mask } = call;
+  const { conditions, source, chain } = query;
+  // Refuses conditions on masked fields.
+  if (mask) new MaskedSearch((at) => maskAt(observer, mask, at), address, conditions);
+  const isRequired = isContinued || chain?.format !== undefined;
+  const table = await openQueriedTable(observer, address, query, signal, mask).catch((error: unknown) => {
+    if (!(error instanceof DecodeError)) throw error;
+    if (isRequired) throw new Failure({ code: "invalid", what: error.why });
+    return undefined;
+  });
+  const hasFields = conditions.expression?.trim() || conditions.where?.length;
+  if (isRequired || hasFields || source.entries || !table?.format.includes("csv")) return table;
+  // Prose with commas can pass for CSV, and is better searched as written.
+  const own = await observer.find(address, signal);
+  const nodes = own?.readable ? [own] : (await observer.children(address, { limit: MAX_CHECKED_NAMES }, signal)).nodes;
+  const names = [
+    call.pattern ?? "",
+    ...nodes.map(({ label }) => label).filter((name) => source.paths?.([name], true) ?? true),
+  ];
+  return names.some(isDataName) ? table : undefined;
+}
+
+interface RowQuery {
+  readonly filter: RowFilter;
+  readonly explainAbsentFields?: (hasHits: boolean) => Text | undefined;
+}
+
+/** Decides by column where it can, and otherwise row by row, as a count does. */
+function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
+  const { expression = "", where = [], timeZone } = query;
+  const names = listColumnNames(table);
+  const located: (ColumnPath | undefined)[] = [];
+  const findColumn = (path: string) => {
+    located.push(locateCounted(path, names));
+    return located.at(-1);
+  };
+  const condition = expression.trim()
+    ? conditionFilter(table, (resolve) => parseExpression(expression, timeZone, resolve), findColumn)
+    : undefined;
+  const byColumn = located.every((path) => path?.rest === "") ? condition : undefined;
+  if (!condition && !query.text && !where.length) return { filter: ALL_ROWS };
+  if (byColumn && !query.text && !where.length) return { filter: byColumn };
+  // The filter of the table editor searches whole pages as bytes. It ignores case, and takes * and ? as wildcards.
+  const wanted = query.text?.trim();
+  if (wanted && !query.matchCase && !/[*?]/.test(wanted) && !where.length && byColumn === condition) {
+    const inCells = textFilter(wanted);
+    return { filter: byColumn ? bothFilters(inCells, byColumn) : inCells };
+  }
+  for (const { field } of where) findColumn(field);
+  // A column that is unknown now may come with a later row or file.
+  const needsRows = Boolean(query.text) || located.includes(undefined);
+  const columns = needsRows ? [] : [...new Set(located.flatMap((path) => path?.column ?? []))];
+  const { matches, explainAbsentFields } = compileQuery(query, [], (path) => parseRowField(path, names)).filter;
+  const shape = findRowShape(table);
+  const byRow: RowFilter = {
+    kind: "condition",
+    columns,
+    needsRows,
+    judge: (_batch, verdicts) => verdicts.fill(ASK),
+    async test(row, hasGaps) {
+      const isUnread = hasGaps && (needsRows ? row : columns.map((column) => row[column])).includes(undefined);
+      const match = await matches(toRowItem(toNamedRow(table, row), shape, isUnread ? UNREAD_CELL : undefined));
+      return typeof match === "string" || (match ?? false);
+    },
+  };
+  return { filter: byColumn ? bothFilters(byColumn, byRow) : byRow, explainAbsentFields };
+}

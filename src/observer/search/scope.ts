@@ -1,0 +1,104 @@
+// Reads an address as `redis-cli` and `hdfs dfs` read a name. What exists under the exact name always wins.
+
+import { type Address, child, segmentBytes, segmentText } from "../../core/address";
+import { shown } from "../../core/bytes";
+import type { SearchRequest } from "../../core/contract/search";
+import type { Node } from "../../core/contract/system";
+import { isFailure, isUnanswered } from "../../core/failure";
+import { globber, hasWildcard } from "../../core/matcher";
+import { compilePathPattern, isPathPattern } from "../../core/path-pattern";
+import { namespaceAt } from "../../systems/kit/names/name-address";
+import { isLocalAddress } from "../local-files/addresses";
+import type { Observer } from "../observer";
+
+/** What an address stands for. For a pattern, that is the folder or prefix around its matches, and which those are. */
+export interface Scope extends Pick<SearchRequest, "keys" | "paths"> {
+  readonly address: Address;
+  readonly pattern?: string;
+}
+
+type Exists = (address: Address) => Promise<boolean>;
+
+/** Whether the system of an address has keys or paths; undefined for topics, queues and tables. */
+export function findLevels(observer: Observer, address: Address): "keys" | "paths" | undefined {
+  const connection = observer.connection(address);
+  return connection && (isLocalAddress(address) ? "paths" : observer.codeNames(connection)?.levels);
+}
+
+/** The key or prefix at an address, or the key of the entry there. */
+export function findKey(observer: Observer, address: Address): Address | undefined {
+  const connection = observer.connection(address);
+  const names = connection && observer.codeNames(connection);
+  return names?.levels === "keys" ? names.read(address)?.address : undefined;
+}
+
+/** Like `find`, but rejects only if the server does not respond. The operation that follows reports any other failure. */
+export const tryFind = (observer: Observer, address: Address, signal: AbortSignal): Promise<Node | undefined> =>
+  observer.find(address, signal).catch((error: unknown) => {
+    if (signal.aborted || !isFailure(error) || isUnanswered(error) || error.code === "authentication") throw error;
+    return undefined;
+  });
+
+/**
+ * Asks the server only about an address that has more than one reading.
+ * @param isAgent true: no entry is looked up, since its existence would confirm a guess of a masked member
+ */
+export async function resolveScope(
+  observer: Observer,
+  address: Address,
+  isAgent: boolean,
+  signal: AbortSignal,
+): Promise<Scope> {
+  const exists: Exists = async (one) =>
+    !(isAgent && observer.disclosure(one)?.isEntry?.(one)) && (await tryFind(observer, one, signal)) !== undefined;
+  if (findLevels(observer, address) === "paths") return resolvePath(address, exists);
+  const key = findKey(observer, address);
+  return key ? resolveKey(address, key.path.filter(Boolean).length - 1, exists) : { address };
+}
+
+/** @param depth the number of segments before the key */
+async function resolveKey(address: Address, depth: number, exists: Exists): Promise<Scope> {
+  const top = { ...address, path: address.path.slice(0, depth), part: undefined };
+  const segments = address.path.slice(depth);
+  const bytes = Buffer.from(segmentBytes(segments.join("/")));
+  // One character for each byte.
+  const name = bytes.toString("latin1");
+  const isPrefix = segments.at(-1) === "";
+  const isUsual = segments.length === (isPrefix ? 2 : 1);
+  const otherNames = [...(isUsual ? [] : [name]), ...(/\\|^".*"$/.test(name) ? [unquote(name)] : [])];
+  for (const other of otherNames) {
+    const key = { ...child(top, Buffer.from(other, "latin1")), part: address.part };
+    if (await exists(key)) return { address: (await exists(address)) ? address : key };
+  }
+  if (!hasWildcard(name)) return { address: isPrefix && !isUsual ? namespaceAt(top, bytes) : address };
+  if (await exists(address)) return { address };
+  const pattern = isPrefix ? `${name.slice(0, -1)}*` : name;
+  const fixed = pattern.search(/[*?[\\]/);
+  const written = Buffer.from(pattern, "latin1");
+  return {
+    address: fixed > 0 ? namespaceAt(top, bytes.subarray(0, fixed)) : top,
+    pattern: shown(written),
+    ...(!/^\*+$/.test(pattern.slice(fixed)) && { keys: globber(written) }),
+  };
+}
+
+const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", a: "\x07", b: "\b" };
+
+/** A name as redis-cli prints it: `"\xac\xed\x00\x05"`. */
+const unquote = (name: string): string =>
+  name
+    .replace(/^"(.*)"$/s, "$1")
+    .replace(/\\(x[\da-fA-F]{2}|.)/gs, (_, code: string) =>
+      code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (ESCAPES[code] ?? code),
+    );
+
+async function resolvePath(address: Address, exists: Exists): Promise<Scope> {
+  const names = address.path.map((name) => segmentText(name) ?? name);
+  const upTo = (length: number): Address => ({ ...address, path: address.path.slice(0, length), part: undefined });
+  for (const [at, name] of names.entries()) {
+    if (!isPathPattern(name) || (await exists(upTo(at + 1)))) continue;
+    const pattern = names.slice(at).join("/");
+    return { address: upTo(at), pattern, paths: compilePathPattern(pattern) };
+  }
+  return { address };
+}

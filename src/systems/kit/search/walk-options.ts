@@ -1,0 +1,55 @@
+import type { Address } from "../../../core/address";
+import type { SearchedItem } from "../../../core/contract/search";
+import type { Node } from "../../../core/contract/system";
+import type { Decoded } from "../../../core/decoded";
+import type { Failure } from "../../../core/failure";
+import type { Text } from "../../../core/text";
+import type { ByteList } from "../names/byte-list";
+import type { NameTree } from "../names/name-tree";
+import type { ReadBulkPage } from "./bulk-count";
+/** Keys that are listed and read in bulk, without a row for each of them and their namespaces. */
+export interface KeySource {
+  readonly tree: NameTree;
+  /** Why the value of a listed key cannot be read. */
+  unreadable?(key: Uint8Array): Text | undefined;
+  /** The first `SHORT_VALUE_BYTES` + 1 bytes of each value. Empty and longer ones are read as documents. */
+  values?(keys: ByteList, signal: AbortSignal): Promise<ByteList>;
+}
+
+export interface WalkOptions {
+  /** The trace that reading this many contents leaves on the server; undefined if there is none. */
+  readonly trace?: (contents: number, isCount: boolean) => Text | undefined;
+  /** Why reading this many contents is so expensive that the search pauses first. */
+  readonly cost?: (contents: number) => Text | undefined;
+  /** contents to read at the same time; default 32 */
+  readonly together?: number;
+  /** folders to list at the same time; default 1 */
+  readonly folders?: number;
+  /** Whether a row's document only repeats the documents of its children, which are read instead. */
+  readonly repeats?: (node: Node) => boolean;
+  /** Describes data on the server that no document contains. It makes every search incomplete. */
+  readonly unsearched?: Text;
+  /** The name that is searched, if it is not the last segment of the row's address. */
+  readonly name?: (node: Node) => Uint8Array;
+  /** The kind of the rows that a count includes, if the system has others with a document. */
+  readonly counted?: string;
+  /** Reads the items of a folder for a count; undefined if the folder is listed by `children`. */
+  readonly bulk?: (folder: Address) => ReadBulkPage | undefined;
+  /** The bulk source of a folder's keys; undefined if the folder is listed by `children`. */
+  readonly keys?: (folder: Address) => KeySource | undefined;
+  /** Reads the `KEY_FACTS` of keys in one folder. A key that is gone, or may not be read, has a failure. */
+  readonly keyFacts?: (keys: readonly Address[], signal: AbortSignal) => Promise<readonly (KeyFacts | Failure)[]>;
+}
+
+export interface KeyFacts {
+  readonly type: string;
+  /** null: it never expires */
+  readonly ttlMs: number | null;
+}
+
+export const toItemFacts = ({ type, ttlMs }: KeyFacts): SearchedItem["facts"] =>
+  new Map<string, Decoded>([
+    ["key.type", type],
+    ["key.ttl", ttlMs === null ? null : Math.round(ttlMs / 1_000)],
+    ["key.expires", ttlMs !== null],
+  ]);

@@ -1,0 +1,93 @@
+// @needs hdfs @core
+
+import assert from "node:assert/strict";
+import { servers } from "../../dev/servers/shared";
+import { dfsOf } from "../../dev/servers/toolbox/toolbox";
+import { runOperation } from "../../src/observer/operations/run";
+import { createPlainObserver, TEXT_ADDRESSES } from "../../src/observer/plain-host";
+import { Files } from "../systems/hdfs/files";
+import { countGroups, runJson } from "./run-main";
+
+const TOP = "file-queries.servers";
+const PATHS = ["day=03-01/a.csv", "day=03-01/ü.csv", "day=03-02/a.csv", "day=04-01/b.csv"];
+const MANY = 200_000;
+
+describe("queries of files in HDFS", () => {
+  const { hdfs } = servers();
+  const files = new Files(hdfs);
+  const write = (path: string, content: string) => files.write([TOP, ...path.split("/")], Buffer.from(content));
+  const run = (command: string, path: string, ...flags: string[]) =>
+    runJson(command, `${hdfs.url.replace("http", "webhdfs")}/${TOP}/${path}`, ...flags);
+
+  before(async () => {
+    for (const path of PATHS) await write(`logs/${path}`, `path,total\n${path},1\n`);
+    await write("a[1].csv", "city,total,password\nOslo,10,CANARY\nRome,0,CANARY\nLima,5,CANARY\n");
+    await write("a1.csv", "city,total\nBonn,1\n");
+    await write("many.csv", `id,total\n${"1,2\n".repeat(MANY)}`);
+  });
+  after(() => files.remove(TOP));
+
+  for (const pattern of ["day=03-*/*", "*/?.csv", "day=0[!3]*/*", "{day=03-01/a,*/b}.csv"])
+    it(`read the files that hdfs dfs reads for ${pattern}`, async () => {
+      const rows = (await dfsOf(hdfs, ["-cat", `/${TOP}/logs/${pattern}`])).match(/^day=.*(?=,)/gm) ?? [];
+      assert.ok(rows.length > 0);
+      assert.deepEqual(
+        Object.keys(countGroups(await run("count", `logs/${pattern}`, "--by", "path"))).sort(),
+        rows.toSorted(),
+      );
+      assert.equal((await run("search", `logs/${pattern}`, "--text", "total")).rows.length, rows.length);
+    });
+
+  it("keep the partition columns of a pattern, and refuse one without a match", async () => {
+    assert.deepEqual(countGroups(await run("count", "logs/day=03*", "--by", "day")), { "03-01": 2, "03-02": 1 });
+    for (const command of ["count", "search"]) {
+      const { code, stderr } = await run(command, "logs/day=05*");
+      assert.equal(code, 1);
+      assert.match(stderr, /Nothing matches the pattern/);
+    }
+  });
+
+  it("give one hit for a file with its exact name, and its rows on request", async () => {
+    const search = (...flags: string[]) => run("search", "a[1].csv", "--expression", "total > 0", ...flags);
+    const whole = await search();
+    assert.equal(whole.rows.length, 1);
+    assert.match(whole.stderr, /--entries/);
+    for (const flags of [["--entries"], ["--entries", "--from", "1d"]])
+      assert.deepEqual(
+        (await search(...flags)).rows.map(({ row }) => row.cells.city),
+        ["Oslo", "Lima"],
+      );
+    assert.deepEqual(
+      (await search("--values")).rows.map(({ value }) => value.city),
+      ["Oslo", "Lima"],
+    );
+  });
+
+  it("match cells by a pattern, and take the format from the command", async () => {
+    assert.equal((await run("search", "a[1].csv", "--entries", "--text", "Os*")).rows[0].row.index, 0);
+    assert.equal((await run("count", "a[1].csv", "--text", "Os*")).rows[0].count, 1);
+    for (const range of [[], ["--from", "1d"]])
+      assert.equal((await run("count", "a1.csv", "--as", "csv(header=0)", ...range)).rows[0].count, 2);
+  });
+
+  it("mask the rows for an agent, and give it a partial count at its time limit", async () => {
+    const connections = [{ system: "hdfs", url: hdfs.url, user: "hdfs" }];
+    const observer = createPlainObserver({
+      profiles: [{ name: "shop", agents: true, connections }],
+      timeoutMs: 300_000,
+    });
+    const agent = { ...TEXT_ADDRESSES, isAgent: true };
+    const top = `cluster://shop/hdfs/${TOP}`;
+    try {
+      const { hits } = await runOperation(observer, agent, "search", `${top}/a[1].csv`, { values: true });
+      assert.deepEqual(hits[0]?.value, { city: "Oslo", total: "10", password: "[masked]" });
+      const late = await runOperation(observer, { ...agent, maxSearchMs: 0 }, "count", `${top}/many.csv`, {
+        by: ["id"],
+      });
+      assert.ok(!late.complete && late.total > 0 && late.total < MANY);
+      assert.deepEqual(late.groups, [{ values: ["1"], count: late.coverage.read }]);
+    } finally {
+      await observer.dispose();
+    }
+  });
+});
