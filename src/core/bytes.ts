@@ -1,9 +1,13 @@
 /** Names and values are bytes until they are shown. Only this file converts them to text. */
 
+import { isUtf8 } from "node:buffer";
+
 const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Decodes UTF-8. Returns undefined if the bytes are not valid UTF-8. */
 export function utf8(bytes: Uint8Array): string | undefined {
+  // The decoder's exception costs many times more than this check.
+  if (!isUtf8(bytes)) return undefined;
   try {
     return strict.decode(bytes);
   } catch {

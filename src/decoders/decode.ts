@@ -23,7 +23,7 @@ import type { SchemaFiles } from "./schemas/schema-file";
 import { namedSchema } from "./schemas/wire-format";
 import { decodeRows } from "./values/rows";
 
-export interface DecoderOptions {
+export interface DecoderOptions extends Pick<Search, "unpacksUnknown"> {
   /** the first that matches counts */
   readonly rules?: DecodeRules;
   readonly registry?: SchemaRegistry;
@@ -116,7 +116,8 @@ class Decoder implements ValueDecoder {
       );
       if (found) return withProblems({ chosen: "registry", ...found }, problems);
     }
-    const search: Search = { budget: shared ? () => shared : this.budget, signal, problems: [] };
+    const { unpacksUnknown } = this.options;
+    const search: Search = { budget: shared ? () => shared : this.budget, signal, problems: [], unpacksUnknown };
     const content = await (source.isCached ? byCacheClient(bytes, search, source.flags) : byContent(bytes, search));
     const decodePart = shared
       ? undefined

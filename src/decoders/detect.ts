@@ -34,6 +34,8 @@ export interface Search {
   readonly signal: AbortSignal;
   /** gets what is of a format most likely, but is too much */
   readonly problems: DecodingProblem[];
+  /** true: a codec without a header also counts if its content has no known format */
+  readonly unpacksUnknown?: boolean;
 }
 
 /** compressions inside one another at most */
@@ -200,8 +202,12 @@ const isPickle = (bytes: Uint8Array): boolean =>
 const isNamed = (value: Decoded): boolean => {
   if (value instanceof Pairs) return value.every((pair) => isName(pair.get("key")));
   if (value instanceof Map) return value.size > 0 && [...value.keys()].every(isName);
-  return Array.isArray(value) && value.length > 0 && value.every(isNamed);
+  return Array.isArray(value) && value.length > 0 && (value.every(isNamed) || value.some(hasWordKeys));
 };
+
+/** Two keys that are words vouch for the rest of a list, such as Celery's `[args, kwargs, options]`. */
+const hasWordKeys = (value: Decoded): boolean =>
+  value instanceof Map && [...value.keys()].filter((key) => typeof key === "string" && /^\w{3}/.test(key)).length >= 2;
 
 const isName = (key: unknown): boolean => typeof key === "string" && /^[\x20-\x7e\u00a0-\uffff]+$/.test(key);
 

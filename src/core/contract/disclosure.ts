@@ -10,6 +10,8 @@ export interface Disclosure {
   readonly plainKinds: readonly string[];
   /** From this index on, the segments of a path are the values of fields, which `Session.keyFields` names. */
   readonly keyDepth?: number;
+  /** true: a list's filter may be a query on contents, which the server would run unmasked */
+  readonly hasQueryFilter?: boolean;
   /** Whether an address opens one entry of an item, whose value then lacks the name of its field. */
   isEntry?(address: Address): boolean;
   /** Whether the data at and below an address has values apart from the names of their fields, as a log of commands does. */

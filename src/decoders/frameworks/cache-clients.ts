@@ -26,6 +26,8 @@ type FindWrapper = (bytes: Uint8Array, flags: number) => Wrapper | undefined;
 const MAX_DEPTH = 3;
 /** Min bytes that a codec without a header must give. */
 const MIN_UNPACKED_BYTES = 4;
+/** Min bytes of such a codec around content of no known format; more than the usual hashes have. */
+const MIN_UNKNOWN_BYTES = 33;
 
 const UNKNOWN_CODEC = text("The item's flags mark it as compressed, but it is corrupt or its codec is unknown.");
 
@@ -85,7 +87,9 @@ async function byWrapper(
     const isWeak = wrapper?.evidence === "weak";
     if (!unwrapped || (isWeak && unwrapped.length < MIN_UNPACKED_BYTES)) continue;
     const inner = await byCacheClient(unwrapped, search, 0, depth + 1);
-    if (isWeak && (inner.guess || inner.format[0] === "bytes")) continue;
+    // Random bytes are valid LZF too often.
+    const isBelieved = search.unpacksUnknown && bytes.length >= MIN_UNKNOWN_BYTES && find !== phpRedisLzf;
+    if (isWeak && !isBelieved && (inner.guess || inner.format[0] === "bytes")) continue;
     const guess = inner.guess || (isWeak && inner.format[0] === "text");
     return { ...inner, format: [...wrapper.format, ...inner.format], guess };
   }

@@ -10,8 +10,8 @@ import { type Field, isNumbered, parseField } from "../search/fields";
 import { compileQuery } from "../search/filter";
 import { looseText } from "../search/words";
 import { MASKED, type Mask, WITHHELD } from "./mask";
-import { maskText } from "./mask-text";
-import { hasWithheldPart, IN_PARTS, lacksNames, maskValue, PARTLY_WITHHELD, UNDECODED } from "./mask-value";
+import { hasWithheldPart, IN_PARTS, maskText, maskValue, PARTLY_WITHHELD, UNDECODED } from "./mask-value";
+import { lacksNames } from "./nameless";
 
 const MASKED_FIELD: Undecided = { why: text("A field of the query is masked here.") };
 const UNREAD = text("A part of the value could not be decoded.");
@@ -136,7 +136,7 @@ async function maskItem(item: SearchedItem, mask: Mask): Promise<SearchedItem> {
   for (const [at, { key }] of item.headers.entries()) {
     const inner = mask.enter("headers").enter(looseText(key));
     const value = inner.hidesAll ? MASKED : await item.decodedHeader(at);
-    headers.push(isNumbered(value) ? WITHHELD : maskValue(value, inner));
+    headers.push(isNumbered(value) ? WITHHELD : await maskValue(value, inner));
   }
   return {
     isMasked: true,
@@ -163,7 +163,7 @@ async function maskPart(item: SearchedItem, role: "key" | "value", mask: Mask): 
   const stored = await item.decoded(role);
   const hasProblem = item.problem(role) !== undefined;
   if (typeof stored === "string" && stored === written) {
-    const masked = maskText(written, mask);
+    const masked = await maskText(written, mask);
     // The problem's own text may have a position, which tells the length of a masked value.
     return masked === WITHHELD
       ? withhold(UNDECODED)
@@ -174,7 +174,7 @@ async function maskPart(item: SearchedItem, role: "key" | "value", mask: Mask): 
     role === "value"
       ? lacksNames(item.format ?? "", stored)
       : written === undefined && (isNumbered(stored) || Array.isArray(stored));
-  const value = hasProblem || isNameless ? WITHHELD : maskValue(stored, mask);
+  const value = hasProblem || isNameless ? WITHHELD : await maskValue(stored, mask);
   if (value === WITHHELD) return withhold(UNDECODED);
   if (written === undefined)
     return { bytes: bytes.length ? encodeUtf8(decodedLine(value, EXCERPT_LENGTH)) : bytes, value };

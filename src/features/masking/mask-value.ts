@@ -4,26 +4,32 @@ import { Decimal, type Decoded, Tagged } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
+import { Inspection } from "./inspection";
 import { MASKED, type Mask, WITHHELD } from "./mask";
-import { maskText } from "./mask-text";
+import { replaceInText } from "./mask-text";
+import { lacksNames } from "./nameless";
+import { BYTE_LIST, isByte, MIN_RUN_BYTES } from "./notations";
+import { enterValue, MESSAGE_MEMBER, MIN_QUOTED_LENGTH, NAMES_MEMBER, PAIRS, ROWS_MEMBER } from "./pairs";
 
 const MAX_DEPTH = 200;
-
-/** The members of a pair such as `{ "name": "password", "value": … }`. */
-const NAME_MEMBER = /^(?:k|key|field|name|header|\w*(?:Name|_name|Key|_key))$/i;
-const VALUE_MEMBER = /value|^(?:v|val|data|content|text|old|new|before|after|from|to)$/i;
-/** The members of a table that lists its names apart, as pandas and wal2json do: `{ "columns": […], "data": […] }`. */
-const NAMES_MEMBER = /^(?:columns|fields|headers?|\w*names)$/i;
-const ROWS_MEMBER = /^(?:data|rows|\w*values)$/i;
+/** Max members of a map that name a masked field. Each is compared with all members. */
+const MAX_PAIRS = 100;
 
 /** A copy of a value without its masked fields. Binary data is withheld, since it may hold any field. */
-export const maskValue = (value: Decoded, mask: Mask): Decoded => new ValueMasker().mask(value, mask, 0);
+export const maskValue = (value: Decoded, mask: Mask): Promise<Decoded> =>
+  new Inspection(isAffected).run((inspection) => new ValueMasker(inspection).mask(value, mask, 0));
 
-/** Masks bytes that are text. Returns undefined for binary data, which must be withheld. */
-function maskBytes(bytes: Uint8Array, mask: Mask): Uint8Array | undefined {
-  if (mask.hidesAll) return encodeUtf8(MASKED);
-  const content = bytes.length === 0 || isReadable(bytes) ? utf8(bytes) : undefined;
-  return content === undefined ? undefined : encodeUtf8(maskText(content, mask));
+/**
+ * Masks the fields in a text: JSON (also escaped, cut, or inside a log line), `name=value`, `name: value` and XML.
+ * Returns `WITHHELD` if the text names a masked field whose value cannot be located, as in the header of CSV.
+ */
+export const maskText = (content: string, mask: Mask): Promise<string> =>
+  new Inspection(isAffected).run((inspection) => replaceInText(content, mask, inspection));
+
+function isAffected(value: Decoded, mask: Mask, inspection: Inspection): boolean {
+  const masker = new ValueMasker(inspection);
+  masker.mask(value, mask, 0);
+  return masker.hasHidden;
 }
 
 export const UNDECODED = text(
@@ -39,14 +45,14 @@ export const PARTLY_WITHHELD = text(
 export const hasWithheldPart = (masked: Decoded): boolean => /\[withheld\]|"\$omitted"/.test(decodedLine(masked));
 
 /** Masks a decoded value. One whose field names are unknown is withheld, with `UNDECODED` as its only problem. */
-export function maskDecoding(decoding: Decoding, mask: Mask): Decoding {
+export async function maskDecoding(decoding: Decoding, mask: Mask): Promise<Decoding> {
   const { format, chosen, rule, schema, problems = [] } = decoding;
   if (mask.hidesAll) return { format: [], chosen: "content", value: MASKED };
   // Text that only fails to be JSON can still be masked.
   const isText = typeof decoding.value === "string" && format.at(-1) === "text";
   const label = format.join(" > ") + (chosen === "guess" ? " (a guess)" : "");
   const isUnknown = lacksNames(label, decoding.value) || (problems.length > 0 && !isText);
-  const value = isUnknown ? WITHHELD : maskValue(decoding.value, mask);
+  const value = isUnknown ? WITHHELD : await maskValue(decoding.value, mask);
   if (value === WITHHELD)
     return { format: [], chosen: "content", value, problems: [{ format: "bytes", why: UNDECODED }] };
   // A problem's own text may have a position, which tells the length of a masked value.
@@ -54,15 +60,6 @@ export function maskDecoding(decoding: Decoding, mask: Mask): Decoding {
   const rest = problems.length > 0 && { problems: problems.map((problem) => ({ format: problem.format, why })) };
   return { format, chosen, rule, schema, value, ...rest };
 }
-
-/**
- * Whether a format shows the content of a value without the names of its fields. A guessed number or UUID has none
- * either, but so few bytes are rarely a record.
- * @param format as documents write it: `gzip > protobuf-fields (a guess)`
- */
-export const lacksNames = (format: string, value: Decoded): boolean =>
-  /(?:^|> )(?:protobuf-fields|hex|bits|kryo)(?: |$)|\(not fully decoded\)/.test(format) ||
-  (format.includes("(a guess)") && !format.includes("uuid") && (typeof value === "string" || Array.isArray(value)));
 
 /** Removes the number by which a document tells apart members that look the same, since it compares their bytes. */
 const withoutVariant = (format: string): string => format.replace(/ \(variant \d+\)/, "");
@@ -86,32 +83,59 @@ type Collection = Tagged | readonly Decoded[] | ReadonlyMap<Decoded, Decoded>;
 class ValueMasker {
   /** the copies that were made, so that a part that a value shares many times is masked once */
   private readonly copies = new Map<Mask, Map<Decoded, Decoded>>();
+  /** true: something was masked, withheld or left undecoded */
+  hasHidden = false;
+
+  constructor(private readonly inspection: Inspection) {}
 
   mask(value: Decoded, mask: Mask, depth: number): Decoded {
-    if (mask.hidesAll) return MASKED;
+    if (mask.hidesAll) return this.hide(MASKED);
     if (value === null || value instanceof Decimal || (typeof value !== "object" && typeof value !== "string"))
       return value;
     const copies = getOrCreate(this.copies, mask, () => new Map<Decoded, Decoded>());
     const known = copies.get(value);
     if (known !== undefined) return known;
-    if (depth >= MAX_DEPTH) return new Tagged("omitted", "too deep");
+    if (depth >= MAX_DEPTH) return this.hide(new Tagged("omitted", "too deep"));
     copies.set(value, CYCLE);
     const copy =
       typeof value === "string"
-        ? maskText(value, mask)
+        ? this.maskString(value, mask)
         : value instanceof Uint8Array
-          ? (maskBytes(value, mask) ?? WITHHELD)
+          ? this.maskBytes(value, mask)
           : this.maskCollection(value, mask, depth + 1);
     copies.set(value, copy);
     return copy;
   }
 
+  private hide<T extends Decoded>(replacement: T): T {
+    this.hasHidden = true;
+    return replacement;
+  }
+
+  private maskString(content: string, mask: Mask): string {
+    const masked = replaceInText(content, mask, this.inspection);
+    return masked === content ? content : this.hide(masked);
+  }
+
+  private maskBytes(bytes: Uint8Array, mask: Mask): Decoded {
+    const content = bytes.length === 0 || isReadable(bytes) ? utf8(bytes) : undefined;
+    return content === undefined ? this.hide(WITHHELD) : encodeUtf8(this.maskString(content, mask));
+  }
+
+  /** Whether a list is the bytes of something that must be withheld. */
+  private hidesBytes(list: Decoded | undefined, mask: Mask, type: "Buffer" | "" = ""): boolean {
+    if (!Array.isArray(list) || list.length < MIN_RUN_BYTES || !list.every(isByte)) return false;
+    return this.inspection.hides(BYTE_LIST, `${type}[${list.join()}]`, mask.withoutPaths());
+  }
+
   private maskCollection(value: Collection, mask: Mask, depth: number): Decoded {
     if (value instanceof Tagged) {
-      if (lacksNames(value.tag, value.value)) return WITHHELD;
+      if (lacksNames(value.tag, value.value)) return this.hide(WITHHELD);
+      this.hasHidden ||= value.tag === "omitted";
       return new Tagged(withoutVariant(value.tag), this.mask(value.value, mask.enter(value.tag), depth));
     }
     if (value instanceof Map) return this.maskMap(value, mask, depth);
+    if (this.hidesBytes(value, mask)) return this.hide(WITHHELD);
     // In `["password", "x"]`, and in a flat list of names and values, an item is named by the one before it.
     let next = mask;
     return (value as readonly Decoded[]).map((item) => {
@@ -125,28 +149,68 @@ class ValueMasker {
     // A generated document has a decoded member as `{ "$msgpack": … }`, and a truncated one as `{ "clipped": … }`.
     const [[first, content = null] = []] = map;
     if (map.size === 1 && typeof first === "string" && first.startsWith("$")) {
-      if (lacksNames(first.slice(1), content)) return WITHHELD;
+      if (lacksNames(first.slice(1), content)) return this.hide(WITHHELD);
       return new Map([[withoutVariant(first), this.mask(content, mask.enter(first), depth)]]);
     }
-    if (first === "clipped" && map.has("bytes")) return WITHHELD;
-    // In an operation of JSON Patch, `path` names the value.
-    let ofPair = map.has("op") && !mask.hides("path") ? enterValue(mask, readName(map.get("path"))) : mask;
-    for (const [key, name] of map)
-      if (typeof key === "string" && NAME_MEMBER.test(key) && !mask.hides(key))
-        ofPair = enterValue(ofPair, readName(name));
+    if (first === "clipped" && map.has("bytes")) return this.hide(WITHHELD);
+    // JSON has a Uint8Array as an object, by index.
+    if (first === "0" && this.hidesBytes([...map.values()], mask)) return this.hide(WITHHELD);
+    const pairs = listPairs(map, mask);
+    if (pairs.length > MAX_PAIRS) return this.hide(WITHHELD);
+    const quoted = pairs.length ? listPairedTexts(map, pairs, mask) : [];
     const hidesRows = listsMaskedColumn(map, mask);
     const copy = new Map<Decoded, Decoded>();
     for (const [key, value] of map) {
       const name = readName(key);
-      const inner = (ofPair !== mask && VALUE_MEMBER.test(name) ? ofPair : mask).enter(name);
-      // Binary data that a document has written as Base64.
-      const isBinary = name === "base64" && typeof value === "string" && !inner.hidesAll;
-      const isRows = hidesRows && !inner.hidesAll && ROWS_MEMBER.test(name) && Array.isArray(value);
-      copy.set(this.mask(key, mask, depth), isBinary || isRows ? WITHHELD : this.mask(value, inner, depth));
+      const inner = enterPairs(pairs, name, mask).enter(name);
+      const isWithheld =
+        !inner.hidesAll &&
+        // Binary data that a document has written as Base64.
+        ((name === "base64" && typeof value === "string") ||
+          (hidesRows && ROWS_MEMBER.test(name) && Array.isArray(value)) ||
+          (name === "data" && isGridFsChunk(map)) ||
+          (name === "data" && map.get("type") === "Buffer" && this.hidesBytes(value, inner, "Buffer")) ||
+          (typeof value === "string" && MESSAGE_MEMBER.test(name) && quoted.some((one) => value.includes(one))));
+      copy.set(this.mask(key, mask, depth), isWithheld ? this.hide(WITHHELD) : this.mask(value, inner, depth));
     }
     return copy;
   }
 }
+
+/** A chunk is cut from its file at any byte, so its values lack their names. A change stream copies it to other systems. */
+const isGridFsChunk = (map: ReadonlyMap<Decoded, Decoded>): boolean => map.has("files_id") && map.has("n");
+
+/** A field that one member of a map names, and the members that then hold its value. */
+interface NamedField {
+  readonly name: string;
+  readonly values: RegExp;
+}
+
+function listPairs(map: ReadonlyMap<Decoded, Decoded>, mask: Mask): readonly NamedField[] {
+  const pairs: NamedField[] = [];
+  for (const [key, member] of map)
+    for (const { names, values } of PAIRS) {
+      if (!names.test(readName(key)) || mask.hides(readName(key))) continue;
+      const name = Array.isArray(member) ? member.map((level) => readName(level)).join(".") : readName(member);
+      if (enterValue(mask, name) !== mask || enterValue(mask.withoutPaths(), name).hidesAll)
+        pairs.push({ name, values });
+    }
+  return pairs;
+}
+
+const enterPairs = (pairs: readonly NamedField[], member: string, mask: Mask): Mask =>
+  pairs.reduce((outer, { name, values }) => (values.test(member) ? enterValue(outer, name) : outer), mask);
+
+/** The values of masked pairs, which the message of a validation error may repeat. */
+const listPairedTexts = (
+  map: ReadonlyMap<Decoded, Decoded>,
+  pairs: readonly NamedField[],
+  mask: Mask,
+): readonly string[] =>
+  [...map]
+    .filter(([key]) => enterPairs(pairs, readName(key), mask).hidesAll)
+    .map(([, value]) => readName(value, 0))
+    .filter(({ length }) => length >= MIN_QUOTED_LENGTH);
 
 function listsMaskedColumn(map: ReadonlyMap<Decoded, Decoded>, mask: Mask): boolean {
   for (const [key, names] of map) {
@@ -157,7 +221,3 @@ function listsMaskedColumn(map: ReadonlyMap<Decoded, Decoded>, mask: Mask): bool
 }
 
 const CYCLE = new Tagged("omitted", "contains itself");
-
-/** Enters a name that is itself a value. A sentence or a document is no name. */
-const enterValue = (mask: Mask, name: string): Mask =>
-  name.length <= 100 && !/[{=]|(?: .*){3}/.test(name) ? mask.enter(name) : mask;

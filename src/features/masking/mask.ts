@@ -1,3 +1,4 @@
+import type { Decoding } from "../../core/contract/decoding";
 import { getOrCreate } from "../../core/group-by";
 import { isSecretName } from "./secret-names";
 
@@ -43,11 +44,34 @@ function matchesName(pieces: readonly string[], name: string): boolean {
   return name.length - last.length >= at && name.endsWith(last);
 }
 
-/** @param names a profile's `agents.mask`; secrets are masked in addition */
-export const compileMask = (names: readonly string[]): Mask =>
+/** An exception is consecutive names of a key, path or field. A `*` for what surrounds them changes nothing. */
+const parseException = (written: string): Pattern =>
+  written
+    .replace(/^\*+(?:[.:/]|$)|[.:/]\*+$/g, "")
+    .split(/[^\p{L}\p{N}_ *-]/u)
+    .map(normalize)
+    .filter(Boolean)
+    .map((name) => name.split("*"));
+
+/** Decodes bytes that were found inside a value, as a stored value would be. */
+export type DecodeEmbedded = (bytes: Uint8Array) => Promise<Decoding>;
+
+/** What the masks of one profile share. */
+interface MaskFamily {
+  /** the masks by their patterns, so that equal ones are the same object */
+  readonly levels: Map<string, Mask>;
+  readonly exceptions: readonly Pattern[];
+  readonly decode: DecodeEmbedded;
+}
+
+/** Compiles a profile's `agents`. Secrets are masked in addition. */
+export const compileMask = (
+  { mask, except = [] }: { readonly mask: readonly string[]; readonly except?: readonly string[] },
+  decode: DecodeEmbedded,
+): Mask =>
   new Mask(
-    names.map(parsePattern).filter((pattern) => pattern.length),
-    new Map(),
+    mask.map(parsePattern).filter((pattern) => pattern.length),
+    { levels: new Map(), exceptions: except.map(parseException), decode },
   );
 
 /** Tells which fields are masked, at one level of a value. `maskValue` and `maskText` apply it. */
@@ -57,8 +81,7 @@ export class Mask {
   constructor(
     /** what is left of each pattern at this level */
     private readonly patterns: readonly Pattern[],
-    /** all masks of one profile by their patterns, so that equal ones are the same object */
-    private readonly levels: Map<string, Mask>,
+    private readonly family: MaskFamily,
     /** true: everything at this level is masked */
     readonly hidesAll = false,
   ) {}
@@ -86,14 +109,33 @@ export class Mask {
       : this.level(this.patterns.map((pattern) => pattern.slice(-1)));
   }
 
+  decode(bytes: Uint8Array): Promise<Decoding> {
+    return this.family.decode(bytes);
+  }
+
+  /** Blanks the levels of a name that an exception covers. */
+  private withoutExceptions(levels: readonly string[]): readonly string[] {
+    const rest = [...levels];
+    for (const exception of this.family.exceptions)
+      for (let first = 0; first + exception.length <= levels.length; first++)
+        if (exception.every((pieces, at) => matchesName(pieces, normalize(levels[first + at] ?? ""))))
+          rest.fill("", first, first + exception.length);
+    return rest;
+  }
+
   private computeInner(name: string): Mask {
-    const parts = name.split(LEVELS);
+    const levels = name.split(LEVELS).filter((level, at) => level !== "" || at === 0);
+    const parts = this.withoutExceptions(levels);
     const names = parts.map(normalize);
     // A name with dots may also be one name: `api.key`, `card.number`.
     const joined = parts.slice(1).map((part, at) => `${parts[at]} ${part}`);
     const isSecret = parts.some(isSecretName) || joined.some((pair) => / keys?$/i.test(pair) && isSecretName(pair));
     const left = this.patterns.map((pattern) =>
-      names.reduce((rest, one) => (rest[0] && matchesName(rest[0], one) ? rest.slice(1) : rest), pattern),
+      names.reduce((rest, own, at) => {
+        // An exempt name still leads to the masked fields below it.
+        const one = rest.length > 1 ? normalize(levels[at] ?? "") : own;
+        return rest[0] && matchesName(rest[0], one) ? rest.slice(1) : rest;
+      }, pattern),
     );
     // A path may also be one flattened name: `customer_email`.
     const isFlattened = this.patterns.some((pattern) => {
@@ -104,11 +146,11 @@ export class Mask {
       return [...names, ...joined.map(normalize)].some((one) => matchesName(pieces, one));
     });
     if (isSecret || isFlattened || left.some(({ length }) => length === 0))
-      return getOrCreate(this.levels, "", () => new Mask([], this.levels, true));
+      return getOrCreate(this.family.levels, "", () => new Mask([], this.family, true));
     return left.every((rest, at) => rest === this.patterns[at]) ? this : this.level(left);
   }
 
   private level(patterns: readonly Pattern[]): Mask {
-    return getOrCreate(this.levels, JSON.stringify(patterns), () => new Mask(patterns, this.levels));
+    return getOrCreate(this.family.levels, JSON.stringify(patterns), () => new Mask(patterns, this.family));
   }
 }

@@ -20,10 +20,11 @@ const AMOUNT_WORDS: ReadonlySet<string> = new Set(
   "max min num total input output prompt completion cached reasoning used remaining available".split(" "),
 );
 
-/** `accessToken`, `ACCESS_TOKEN` and `access-token2` all have the words "access" and "token". */
+/** `accessToken`, `ACCESS_TOKEN` and `access-token2` all have the words "access" and "token"; `OTPCode` has "otp". */
 const splitWords = (name: string): readonly string[] =>
   name
     .replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")
+    .replace(/(\p{Lu})(\p{Lu}\p{Ll}{2})/gu, "$1 $2")
     .toLowerCase()
     .match(/\p{L}+/gu) ?? [];
 

@@ -11,8 +11,7 @@ export function maskAt(observer: Observer, mask: Mask, address: Address): Mask {
   const connection = observer.connection(address);
   if (!connection || !observer.codeNames(connection)?.levels) return mask;
   const delimiter = observer.delimiter(connection) || ":";
-  return address.path.reduce((outer, segment) => {
-    const name = Buffer.from(segmentBytes(segment)).toString().replaceAll(delimiter, ":");
-    return outer.enter(readName(Buffer.from(name)));
-  }, mask);
+  const names = address.path.map((segment) => Buffer.from(segmentBytes(segment)).toString().replaceAll(delimiter, ":"));
+  // The path is entered at once, since an exception may have several of its names.
+  return names.length ? mask.enter(readName(Buffer.from(names.join("/")))) : mask;
 }

@@ -3,7 +3,7 @@ import { text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import type { Table } from "../../decoders/table";
 import { isFreeText, lacksHeader, listMaskedColumns } from "../../decoders/tables/masked-columns";
-import { MASKED, type Mask } from "../../features/masking/mask";
+import { MASKED, type Mask, WITHHELD } from "../../features/masking/mask";
 import { maskValue } from "../../features/masking/mask-value";
 
 /**
@@ -29,21 +29,27 @@ export function maskTable(table: Table, mask: Mask): Table {
       const page = await table.rows(first, limit, signal);
       const names = table.columns.map(({ name }) => name);
       const masked = listMaskedColumns(table, mask);
-      const rows = page.rows.map((row) => {
-        const named = maskValue(new Map(names.map((name, at) => [name, row[at] ?? null])), mask);
+      const rows: (Decoded | undefined)[][] = [];
+      for (const row of page.rows) {
+        signal.throwIfAborted();
+        const named = await maskValue(new Map(names.map((name, at) => [name, row[at] ?? null])), mask);
+        const cells: (Decoded | undefined)[] = [];
         let isInValue = false;
-        const cells = names.map((name, at): Decoded | undefined => {
-          if (masked[at] || isInValue) return MASKED;
+        for (const [at, name] of names.entries()) {
           const cell = row[at];
-          if (cell === undefined) return undefined;
-          const isOwn = named instanceof Map && names.lastIndexOf(name) === at && named.has(name);
-          const copy = isOwn ? named.get(name) : maskValue(cell, mask.enter(name));
-          // In a log that is read as CSV, a masked value may go on after a comma.
-          isInValue = isSplitText && typeof cell === "string" && copy !== cell;
-          return copy;
-        });
-        return wanted ? wanted.map((at) => cells[at]) : cells;
-      });
+          if (masked[at] || isInValue) cells.push(MASKED);
+          else if (cell === undefined) cells.push(undefined);
+          else if (named === WITHHELD) cells.push(WITHHELD);
+          else {
+            const isOwn = named instanceof Map && names.lastIndexOf(name) === at && named.has(name);
+            const copy = isOwn ? named.get(name) : await maskValue(cell, mask.enter(name));
+            // In a log that is read as CSV, a masked value may go on after a comma.
+            isInValue = isSplitText && typeof cell === "string" && copy !== cell;
+            cells.push(copy);
+          }
+        }
+        rows.push(wanted ? wanted.map((at) => cells[at]) : cells);
+      }
       return { ...page, rows };
     },
   };

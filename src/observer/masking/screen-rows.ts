@@ -7,7 +7,7 @@ import type { Observer } from "../observer";
 import { refuse, type Screen } from "./screen";
 import { listStrings, withoutQuotes, withoutStrings } from "./screen-texts";
 
-/** A part or pattern of a name. A system may take anything else for a query on contents, which the server would run unmasked. */
+/** A part or pattern of a name. A system with queries may take anything else for one. */
 const NAME_FILTER = /^(?:[\p{L}\p{N}_.*?@/#+ -]|:(?! ))*$/u;
 
 export async function listScreened(
@@ -17,7 +17,8 @@ export async function listScreened(
   request: PageRequest,
   signal: AbortSignal,
 ): Promise<Page> {
-  if (!NAME_FILTER.test(request.filter ?? ""))
+  const disclosure = observer.disclosure(address);
+  if ((!disclosure || disclosure.hasQueryFilter) && !NAME_FILTER.test(request.filter ?? ""))
     throw refuse(
       text("A filter can only be a part of a name, or a pattern with * and ?."),
       text("To filter by contents, search with an expression."),

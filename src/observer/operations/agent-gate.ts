@@ -3,6 +3,7 @@ import { Failure } from "../../core/failure";
 import { getOrCreate } from "../../core/group-by";
 import { english, render, text } from "../../core/text";
 import { compileMask, type Mask } from "../../features/masking/mask";
+import { decodeEmbedded } from "../masking/decode-embedded";
 import type { Observer } from "../observer";
 
 /** A reload of the settings makes new profiles, so a changed mask applies to the next call. */
@@ -14,7 +15,7 @@ export function admitAgent({ profiles, consent }: Observer, id: string): Mask {
   const agents = profile?.agents;
   if (profile && agents) {
     consent.assertAgentsAllowed(profile);
-    return getOrCreate(masks, profile, () => compileMask(agents.mask));
+    return getOrCreate(masks, profile, () => compileMask(agents, decodeEmbedded));
   }
   const isOwn = ({ profile: name, field }: Problem) => field === "agents" && profileId(render(name, english())) === id;
   const problem = profiles.problems.find(isOwn);

@@ -67,7 +67,7 @@ export async function exportedValue(
         guesses.push({ part: "header", name: name ?? header.key, format: decoded.format });
       headers.push([
         name ?? header.key,
-        decoded ? decoded.value : inner ? maskValue(header.value, inner) : header.value,
+        decoded ? decoded.value : inner ? await maskValue(header.value, inner) : header.value,
       ]);
     }
     if (mask && hasWithheldPart(headers)) reasons.push(PARTLY_WITHHELD);

@@ -45,6 +45,7 @@ export const mongodb: System = {
   disclosure: {
     plainKinds: ["mongodb.database", "mongodb.collection", "mongodb.view"],
     keyDepth: 2,
+    hasQueryFilter: true,
     // The oplog, the profiler, the buckets of time series, the bounds of chunks, and password hashes.
     isUnmaskable: ({ path: [db = "", collection = ""] }) =>
       /^(admin|config|local)$/i.test(segmentText(db) ?? "") || /^system\./.test(segmentText(collection) ?? ""),

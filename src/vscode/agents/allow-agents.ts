@@ -1,7 +1,7 @@
 import { commands, l10n, window, workspace } from "vscode";
 import { buildAgentsQuestion } from "../../connections/consent";
 import type { Profile } from "../../connections/profile";
-import { PROFILE_FIELDS } from "../../connections/profile-fields";
+import { type AgentAccess, PROFILE_FIELDS } from "../../connections/profile-fields";
 import type { Consent } from "../../observer/consent";
 import { pickOne } from "../commands/command";
 import { escapeMarkup } from "../escape-markup";
@@ -28,11 +28,12 @@ export async function allowAgents(profile: Profile, consent: Consent): Promise<v
   }
   const mask = await askMask(profile, title);
   if (!mask) return;
-  const allowed = { ...profile, agents: { mask } };
+  const agents = { ...profile.agents, mask };
+  const allowed = { ...profile, agents };
   const { question, detail } = buildAgentsQuestion(allowed);
   if (!(await confirm(localize(question), detail.map(localize).join("\n"), l10n.t("Allow Agents")))) return;
   await consent.allowAgents(allowed);
-  await saveAgents(profile, mask.length ? { mask } : true);
+  await saveAgents(profile, mask.length || agents.except?.length ? agents : true);
   if (!profile.agents) void offerEntry(profile);
 }
 
@@ -51,7 +52,7 @@ async function askMask({ agents }: Profile, title: string): Promise<string[] | u
 }
 
 /** Reads the entry only now: the settings may have changed while a question was open. */
-async function saveAgents(profile: Profile, agents: true | { mask: readonly string[] } | undefined): Promise<void> {
+async function saveAgents(profile: Profile, agents: true | AgentAccess | undefined): Promise<void> {
   const raw = readRawProfile(profile);
   if (!raw) throw new Error(l10n.t("The profile “{0}” is no longer in the settings.", profile.name));
   const { agents: _previous, ...others } = raw;

@@ -3,11 +3,11 @@ import { type Decoded, Tagged } from "../../../src/core/decoded";
 import { plainValue } from "../../../src/core/plain-value";
 import { parseJson } from "../../../src/decoders/values/json";
 import { compileMask } from "../../../src/features/masking/mask";
-import { maskText } from "../../../src/features/masking/mask-text";
-import { maskValue } from "../../../src/features/masking/mask-value";
+import { maskText, maskValue } from "../../../src/features/masking/mask-value";
+import { decodeEmbedded } from "../../../src/observer/masking/decode-embedded";
 
-const mask = compileMask(["card", "*.email", "customer.phone", "iban*", "手机号"]);
-const masked = (value: unknown) => plainValue(maskValue(parseJson(JSON.stringify(value)), mask));
+const mask = compileMask({ mask: ["card", "*.email", "customer.phone", "iban*", "手机号"] }, decodeEmbedded);
+const masked = async (value: unknown) => plainValue(await maskValue(parseJson(JSON.stringify(value)), mask));
 const quoted = JSON.stringify;
 
 describe("masking", () => {
@@ -25,12 +25,26 @@ describe("masking", () => {
       "CARD a.b.card card.number email a.Email customer.phone a.customer.0.home.phone customer_phone ibanNo";
     for (const path of hidden.split(" ")) assert.ok(mask.hides(path), path);
     for (const path of ["discard", "phone", "shop.phone", "customer"]) assert.ok(!mask.hides(path), path);
-    assert.ok(compileMask(["value.items[0].sku"]).hides("items.sku"));
+    assert.ok(compileMask({ mask: ["value.items[0].sku"] }, decodeEmbedded).hides("items.sku"));
   });
 
-  it("masks maps, pairs and lists of names and values", () => {
+  it("exempts the listed names, but not the fields below them", () => {
+    const except = ["password-reset", "bull:email:*", "*PageToken", "customer", "*"];
+    const own = compileMask({ mask: ["email", "customer.phone"], except }, decodeEmbedded);
+    for (const name of ["bull:password-reset:id", "bull:email:7", "nextPageToken"]) assert.ok(!own.hides(name), name);
+    for (const name of ["password", "password-reset:token", "email", "bull:a:email", "customer.phone"])
+      assert.ok(own.hides(name), name);
+    assert.ok(own.enter("bull:email:7").hides("email"));
+  });
+
+  it("masks maps, pairs and lists of names and values", async () => {
     assert.deepEqual(
-      masked({ card: { n: 1 }, customer: [{ phone: 2 }], phone: 3, a: [{ value: 4, name: "Token" }, ["email", 5, 6]] }),
+      await masked({
+        card: { n: 1 },
+        customer: [{ phone: 2 }],
+        phone: 3,
+        a: [{ value: 4, name: "Token" }, ["email", 5, 6]],
+      }),
       {
         card: "[masked]",
         customer: [{ phone: "[masked]" }],
@@ -40,15 +54,15 @@ describe("masking", () => {
     );
   });
 
-  it("withholds binary data, and ends on values that share parts or contain themselves", () => {
-    assert.equal(maskValue(Uint8Array.of(10, 2, 0, 255), mask), "[withheld]");
+  it("withholds binary data, and ends on values that share parts or contain themselves", async () => {
+    assert.equal(await maskValue(Uint8Array.of(10, 2, 0, 255), mask), "[withheld]");
     const cycle = new Map<Decoded, Decoded>([[new Tagged("symbol", "card"), "CANARY"]]);
     let shared: Decoded = cycle.set("self", cycle);
     for (let level = 0; level < 100; level++) shared = [shared, shared];
-    assert.doesNotMatch(quoted(plainValue(maskValue(shared, mask), 1_000)), /CANARY/);
+    assert.doesNotMatch(quoted(plainValue(await maskValue(shared, mask), 1_000)), /CANARY/);
   });
 
-  it("keeps the rest of a text", () => {
+  it("keeps the rest of a text", async () => {
     for (const [given, expected] of [
       ['{"card":{"a":"}"},"n":1,"pwd":12,"b":2}', '{"card":"[masked]","n":1,"pwd":"[masked]","b":2}'],
       [quoted(quoted({ card: 'a"\\', n: 1 })), quoted(quoted({ card: "[masked]", n: 1 }))],
@@ -60,7 +74,7 @@ describe("masking", () => {
       ["INSERT INTO t (id, n) VALUES (1, 2)", "INSERT INTO t (id, n) VALUES (1, 2)"],
       ["The password was wrong at 12:30", "The password was wrong at 12:30"],
     ] as const)
-      assert.equal(maskText(given, mask), expected);
+      assert.equal(await maskText(given, mask), expected);
   });
 
   for (const [form, given] of Object.entries({
@@ -78,13 +92,13 @@ describe("masking", () => {
     "a JSON Patch": [{ op: "replace", path: "/email", value: "CANARY" }],
     "a JSON Patch in a string": quoted([{ op: "replace", path: "/email", value: "CANARY" }]),
   }))
-    it(`masks a field of ${form}`, () => assert.doesNotMatch(quoted(masked(given)), /CANARY/));
+    it(`masks a field of ${form}`, async () => assert.doesNotMatch(quoted(await masked(given)), /CANARY/));
 
-  it("withholds Base64 with a masked name that is not ASCII", () => {
-    assert.equal(masked(Buffer.from(quoted({ 手机号: "CANARY" })).toString("base64")), "[withheld]");
+  it("withholds Base64 with a masked name that is not ASCII", async () => {
+    assert.equal(await masked(Buffer.from(quoted({ 手机号: "CANARY" })).toString("base64")), "[withheld]");
   });
 
-  it("leaves no masked value in any form of text", () => {
+  it("leaves no masked value in any form of text", async () => {
     const json = quoted({ id: 1, card: 'x" CANARY' });
     for (const given of [
       `INFO got ${quoted(quoted(json))} ok`,
@@ -107,8 +121,8 @@ describe("masking", () => {
       "run --password 'a CANARY'",
       `q=${encodeURIComponent(json)}`,
     ])
-      assert.doesNotMatch(maskText(given, mask), /CANARY/, given);
+      assert.doesNotMatch(await maskText(given, mask), /CANARY/, given);
     for (const encoding of ["base64", "hex"] as const)
-      assert.equal(maskText(Buffer.from(json).toString(encoding), mask), "[withheld]");
+      assert.equal(await maskText(Buffer.from(json).toString(encoding), mask), "[withheld]");
   });
 });

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
 import { formatAddress, splitUri } from "../../../src/core/address";
+import { english, render } from "../../../src/core/text";
 import { createObserver } from "../../../src/observer/observer";
+import { admitAgent } from "../../../src/observer/operations/agent-gate";
 import type { FrontEnd } from "../../../src/observer/operations/call";
 import { OPERATIONS, type OperationName } from "../../../src/observer/operations/operations";
 import { runOperation } from "../../../src/observer/operations/run";
+import { testHost } from "../test-host";
 
 const AGENT: FrontEnd<string> = { toLink: formatAddress, toParts: splitUri, isAgent: true };
 
@@ -38,6 +41,34 @@ describe("the gate for agents", () => {
         code: "forbidden",
         message: /agents must be true, false or an object/,
       });
+  });
+
+  it("asks again when a workspace adds an exception, and says what masking cannot do", async () => {
+    let agents: object = { mask: ["card"] };
+    let stored: readonly string[] = [];
+    const asked: string[] = [];
+    const observer = createObserver(
+      testHost({
+        sources: (setting) =>
+          setting === "profiles" ? [{ origin: "workspace", value: [{ name: "a", agents, connections: [] }] }] : [],
+        consent: {
+          load: () => stored,
+          async store(fingerprints) {
+            stored = fingerprints;
+          },
+          async ask({ detail }) {
+            asked.push(...detail.map((line) => render(line, english())));
+            return false;
+          },
+        },
+      }),
+    );
+    await observer.consent.allowAgents(observer.profiles.byId("a") ?? assert.fail("No profile"));
+    assert.ok(admitAgent(observer, "a").hides("password"));
+    agents = { ...agents, except: ["password"] };
+    observer.profiles.reload();
+    assert.throws(() => admitAgent(observer, "a"), { code: "forbidden" });
+    assert.match(asked.join("\n"), /Exempt from masking: password\.\nMasking goes by field names, so it cannot/);
   });
 
   it("lists neither other profiles nor their problems", async () => {

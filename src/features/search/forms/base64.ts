@@ -6,7 +6,8 @@ export const MIN_BASE64_BYTES = 6;
 const MAX_PATTERN_LENGTH = 64;
 /** characters around a match that are decoded for its excerpt */
 const AROUND = 56;
-const LETTER = /[\w+/-]/;
+/** A character of either alphabet. */
+export const BASE64_LETTER = /[\w+/-]/;
 
 /** By the position of some bytes in their group of three: the characters that also depend on the bytes before them. */
 const SHARED_CHARACTERS = [0, 2, 3] as const;
@@ -50,8 +51,8 @@ export function compileBase64Finder(patterns: readonly Base64Pattern[], maxBytes
       const { index } = found;
       const group = index - (patterns[found.findIndex((part, at) => at > 0 && part !== undefined) - 1]?.skipped ?? 0);
       let [start, end] = [index, index];
-      while (start > group - AROUND && LETTER.test(text[start - 1] ?? "")) start--;
-      while (end < index + maxBytes * 2 + AROUND && LETTER.test(text[end] ?? "")) end++;
+      while (start > group - AROUND && BASE64_LETTER.test(text[start - 1] ?? "")) start--;
+      while (end < index + maxBytes * 2 + AROUND && BASE64_LETTER.test(text[end] ?? "")) end++;
       const result = check(Buffer.from(text.slice(start + ((group - start) & 3), end), "base64"), index);
       if (result !== undefined) return result;
       anywhere.lastIndex = index + 1;
