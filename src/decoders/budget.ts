@@ -6,7 +6,12 @@ export class DecodeError extends Error {
     readonly why: Text,
     readonly at?: number,
   ) {
-    super(JSON.stringify(why));
+    // Detection tries many formats on each value, and a stack would cost more than the attempt.
+    const { stackTraceLimit } = Error;
+    const message = JSON.stringify(why);
+    Error.stackTraceLimit = 0;
+    super(message);
+    Error.stackTraceLimit = stackTraceLimit;
     this.name = "DecodeError";
   }
 }

@@ -2,7 +2,7 @@ import { findAssignments, findElements } from "./assignments";
 import { hasDetachedName } from "./detached-names";
 import type { Inspection } from "./inspection";
 import { MASKED, type Mask, WITHHELD } from "./mask";
-import { BYTE_NOTATIONS, ESCAPE_NOTATIONS } from "./notations";
+import { BYTE_NOTATIONS, listEscapeNotations } from "./notations";
 import { listValueMembers, MESSAGE_MEMBER, MIN_QUOTED_LENGTH } from "./pairs";
 import { findPhrases } from "./phrases";
 import { isCovered, listMatches, mergeSpans, replaceSpans, type Span, touches, withholdSpan } from "./spans";
@@ -45,7 +45,7 @@ function findSpans(
   if (hasDetachedName(replaceSpans(text, named), mask)) return undefined;
   const spans = [...named];
   const blanked = blankValues(text, named);
-  const unescaped = ESCAPE_NOTATIONS.flatMap((notation) => unescapeText(blanked, notation) ?? []);
+  const unescaped = listEscapeNotations(text).flatMap((notation) => unescapeText(blanked, notation) ?? []);
   for (const notation of BYTE_NOTATIONS)
     for (const { 0: run, index } of listMatches(text, notation.pattern)) {
       const end = index + run.length;

@@ -158,12 +158,22 @@ const NOTATIONS: Readonly<Record<Form | "other", Notations>> = {
 
 export const BYTE_NOTATIONS = Object.values(NOTATIONS).flatMap(({ bytes = [] }) => bytes);
 
-/** Each entry undoes one level of escapes. The last is for forms, in which a plus sign is a space. */
-export const ESCAPE_NOTATIONS: readonly EscapeNotation[] = [
-  ...Object.values(NOTATIONS).flatMap(({ escapes = [] }) => escapes),
-  {
-    pattern: new RegExp(`${PERCENT_ESCAPE.pattern.source}|\\+`),
-    evidence: PERCENT_ESCAPE.pattern,
-    decode: (written: string) => (written === "+" ? " " : decodePercent(written)),
-  },
-].map((notation) => ({ ...notation, pattern: new RegExp(notation.pattern, "g") }));
+const ESCAPES = Object.values(NOTATIONS).flatMap(({ escapes = [] }) => escapes);
+const PLUS: EscapeNotation = { pattern: /\+/, decode: () => " " };
+
+const combine = (notations: readonly EscapeNotation[], evidence?: RegExp): EscapeNotation => ({
+  pattern: new RegExp(notations.map(({ pattern }) => pattern.source).join("|"), "g"),
+  evidence,
+  decode: (written) => notations.find(({ pattern }) => pattern.test(written))?.decode(written) ?? written,
+});
+
+/** In a form, a plus sign is a space. */
+const FORM_ESCAPES = /%[\da-f]{2}[\w.*-]{0,200}\+|\+[\w.*-]{0,200}%[\da-f]{2}/i;
+const ONE_BY_ONE = [...ESCAPES.map((one) => combine([one])), combine([PERCENT_ESCAPE, PLUS], FORM_ESCAPES)];
+const AT_ONCE = [combine(ESCAPES), combine([...ESCAPES, PLUS], FORM_ESCAPES)];
+/** Max characters of a text whose kinds of escapes are undone in every order. A large log has all kinds somewhere. */
+const MAX_PERMUTED_LENGTH = 64 * 1024;
+
+/** The ways to undo one level of a text's escapes. */
+export const listEscapeNotations = ({ length }: string): readonly EscapeNotation[] =>
+  length <= MAX_PERMUTED_LENGTH ? ONE_BY_ONE : AT_ONCE;

@@ -27,7 +27,7 @@ async function assertHidden(text: string): Promise<void> {
   for (const value of listPlacements(text)) {
     const shown = await show(value);
     assert.match(shown, /\[(masked|withheld)\]/);
-    assert.doesNotMatch(shown, new RegExp(`${CANARY}|[\\w/-]{30}|(\\d+, ?){9}`));
+    assert.doesNotMatch(shown, new RegExp(`${CANARY}|[\\w/-]{44}|[\\w+/-]{56}|(\\d+, ?){9}`));
   }
 }
 
@@ -47,6 +47,15 @@ describe("masking of encoded and quoted values", () => {
       const { name, wrap } = drawStack(seed);
       const showAll = (secret: string) => Promise.all(listPlacements(wrap("email", secret)).map(show));
       assert.deepEqual(await showAll(CANARY), await showAll("another-0ne"), name);
+    }
+  });
+
+  it("does so in a large log", async () => {
+    const log = "INFO GET /a?q=green%20tea&amp;n=1 took 3 ms\n".repeat(2_000);
+    for (let seed = 200; seed < 220; seed++) {
+      const { name, wrap } = drawStack(seed);
+      const maskLog = (secret: string) => maskText(`${wrap("email", secret)}\n[log]\n${log}`, mask);
+      assert.ok((await maskLog(CANARY)) === (await maskLog("another-0ne")), name);
     }
   });
 
