@@ -34,12 +34,14 @@ export interface Search {
   readonly signal: AbortSignal;
   /** gets what is of a format most likely, but is too much */
   readonly problems: DecodingProblem[];
-  /** true: a codec without a header also counts if its content has no known format */
+  /** true: also decompresses behind an unknown prefix, and a codec without a header around unknown content */
   readonly unpacksUnknown?: boolean;
 }
 
 /** compressions inside one another at most */
 const MAX_DEPTH = 3;
+/** Max bytes before compressed data, such as the length that MySQL's `COMPRESS` writes. */
+const MAX_PREFIX_BYTES = 8;
 
 /**
  * Reads only what is nearly never wrong: of 100,000 random bytes, numbers, hashes or UUIDs, none is taken for a format,
@@ -70,6 +72,11 @@ export async function byContent(bytes: Uint8Array, search: Search, depth = 0): P
   if (bytes[0] === 0x21 && isPickle(bytes.subarray(1))) {
     const found = await decodeFormat("pickle", bytes.subarray(1), search);
     if (found) return found;
+  }
+  for (let at = 1; search.unpacksUnknown && at <= MAX_PREFIX_BYTES; at++) {
+    const packed = bytes.subarray(at);
+    const [name] = COMPRESSED.find(([, looksLike]) => looksLike(packed)) ?? [];
+    if (name && depth < MAX_DEPTH && decompressed(name, packed, search)) return byContent(packed, search, depth);
   }
   const wide = detectUtf16(bytes);
   if (wide) {

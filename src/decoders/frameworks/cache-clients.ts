@@ -52,7 +52,8 @@ export async function byCacheClient(bytes: Uint8Array, search: Search, flags = 0
   const format = looksLikeIgbinary(bytes) ? "igbinary" : looksLikeMarshal(bytes) ? "marshal" : undefined;
   const found =
     (format && (await decodeFormat(format, bytes, search))) ||
-    (await unwrap([phpRedisLzf, symfonyDeflate, rawSnappy, rawBrotli]));
+    // A short Snappy block can also be valid LZF, which has no length to check.
+    (await unwrap([rawSnappy, phpRedisLzf, symfonyDeflate, rawBrotli]));
   if (!found && !content.guess && isFlaggedCompressed(flags) && !search.problems.length)
     search.problems.push({ format: `flags ${flags}`, why: UNKNOWN_CODEC });
   return found ?? content;

@@ -61,7 +61,7 @@ export function findAssignments(text: string, mask: Names): readonly Span[] {
     if (!(quote && mask.hides(name)) && !hidesLastWords(name, mask)) continue;
     const after = separators.lastIndex;
     // The padding of Base64 has no value after it.
-    if (found[0] === "=" && /^=?$/.test(text.slice(after, after + 2)) && /^[\w+/-]{20}/.test(text)) continue;
+    if (found[0] === "=" && /^=?\r?\n?$/.test(text.slice(after, after + 4)) && /^[\w+/-]{20}/.test(text)) continue;
     const start = after + (matchAt(SPACE, text, after)?.length ?? 0);
     const delimited = findDelimitedEnd(text, start, quote !== "");
     const isExact =

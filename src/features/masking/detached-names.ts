@@ -17,15 +17,28 @@ const DETACHED_NAMES: readonly RegExp[] = [
 ];
 /** The column list of an SQL INSERT. */
 const INSERT_COLUMNS = /\(([^()]+)\)\s*values\s*\(/gi;
+/** The first two lines of a string, element or parameter. */
+const INNER_LINES = /(?:^|["'>=])([^\r\n{}=:<>]{1,2000})\r?\n(?=(.{1,10000}))/g;
 const CELL_SEPARATORS = /[,;\t|]/;
 
 /** Whether a text names a masked field whose value cannot be located, as the header of CSV does. */
-export function hasDetachedName(text: string, mask: Mask): boolean {
+export function hasDetachedName(text: string, mask: Mask, isUnescaped: boolean): boolean {
   const isHidden = (name: string) => !name.includes(MASKED) && mask.hides(name);
   // A sentence that mentions a password is no name.
   const isName = (cell: string) => /^[^{=]*$/.test(cell) && cell.trim().split(" ").length <= MAX_NAME_WORDS;
   const [, header = ""] = /^\s*(\S.*)[\r\n]+[\s\S]/.exec(text.trim()) ?? [];
-  if (header.split(CELL_SEPARATORS).some((cell) => isName(cell) && !/[:<]/.test(cell) && isHidden(cell))) return true;
+  const isInnerHeader = ([, first = "", second = ""]: RegExpExecArray) => {
+    const cells = first.split(CELL_SEPARATORS);
+    const isRow = cells.length > 1 && cells.at(-1) !== "" && second.split(CELL_SEPARATORS).length >= cells.length;
+    return isRow && cells.some((cell) => isName(cell) && isHidden(cell));
+  };
+  if (text.includes("\n") && listMatches(text, INNER_LINES).some(isInnerHeader)) return true;
+  // The first line of unescaped JSON is more often that of a stack trace.
+  if (
+    !(isUnescaped && header.includes('"')) &&
+    header.split(CELL_SEPARATORS).some((cell) => isName(cell) && !/[:<]/.test(cell) && isHidden(cell))
+  )
+    return true;
   if (listMatches(text, INSERT_COLUMNS).some(([, columns = ""]) => columns.split(",").some(isHidden))) return true;
   return DETACHED_NAMES.some((form) => listMatches(text, form).some(([, name = ""]) => isName(name) && isHidden(name)));
 }

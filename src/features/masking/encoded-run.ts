@@ -5,7 +5,7 @@ import type { Decoded } from "../../core/decoded";
 import { looseText } from "../search/words";
 import { lacksNames } from "./nameless";
 import { type ByteNotation, MIN_RUN_BYTES } from "./notations";
-import { listMatches } from "./spans";
+import { listMatches, type Range } from "./spans";
 
 export interface RunReader {
   /** Undefined when the budget has ended. */
@@ -30,8 +30,10 @@ export async function hidesRun(run: string, notation: ByteNotation, reader: RunR
   if (run === run.charAt(0).repeat(run.length)) return false;
   const isAmbiguous = notation.isAmbiguous?.(run) ?? false;
   let isOpaque = false;
+  /** the piece that is decoded and harmless */
+  let known: Range | undefined;
   for (const [start, end] of listPieces(run, notation)) {
-    const bytes = notation.decode(run.slice(start, end));
+    const bytes = known && end !== known.end ? undefined : notation.decode(run.slice(start, end));
     if (!bytes || bytes.length < MIN_RUN_BYTES) continue;
     if (end - start < run.length && bytes.length < MIN_PACKED_BYTES && !isReadable(bytes)) continue;
     const decoding = await reader.decode(bytes);
@@ -39,15 +41,16 @@ export async function hidesRun(run: string, notation: ByteNotation, reader: RunR
     const { format, value, chosen, problems = [] } = decoding;
     if (problems.length) isOpaque = true;
     else if (format[0] === "bytes") continue;
-    else if (
-      lacksNames(format.join(" > "), value) ||
-      (chosen === "guess" && format.length === 1 && typeof value !== "string")
-    )
+    else if (isNameless(decoding))
       isOpaque ||= format.length > 1 || (!isAmbiguous && bytes.length >= MIN_NAMELESS_BYTES);
     else if (await reader.isAffected(value)) return true;
-    else if (chosen !== "guess" || typeof value === "string" || format.at(-1) === "json")
-      return hidesAny([run.slice(0, start), run.slice(end)], notation, reader);
+    else if (chosen !== "guess" || typeof value === "string" || format.at(-1) === "json") {
+      known ??= { start, end };
+      // A guess may have taken a prefix for the beginning of a name.
+      if (chosen !== "guess") break;
+    }
   }
+  if (known) return hidesAny([run.slice(0, known.start), run.slice(known.end)], notation, reader);
   if (isOpaque) return true;
   // A search finds text at any position of a run.
   for (let shift = 0; shift < (notation.groupLength ?? 1); shift++) {
@@ -55,8 +58,11 @@ export async function hidesRun(run: string, notation: ByteNotation, reader: RunR
     if (bytes && (await hidesUnknownBytes(bytes, isAmbiguous, reader))) return true;
   }
   // The lines may also be separate values.
-  return notation.joints !== undefined && run.includes("\n") && hidesAny(run.split(/\s+/), notation, reader);
+  return notation.joints !== undefined && /\s/.test(run) && hidesAny(run.split(/\s+/), notation, reader);
 }
+
+const isNameless = ({ format, value, chosen }: Decoding): boolean =>
+  lacksNames(format.join(" > "), value) || (chosen === "guess" && format.length === 1 && typeof value !== "string");
 
 async function hidesAny(runs: readonly string[], notation: ByteNotation, reader: RunReader): Promise<boolean> {
   for (const run of runs) if (run.length >= MIN_RUN_BYTES && (await hidesRun(run, notation, reader))) return true;

@@ -144,6 +144,7 @@ async function maskItem(item: SearchedItem, mask: Mask): Promise<SearchedItem> {
     key: parts.key.bytes,
     value: parts.value.bytes,
     shape: item.shape,
+    remarks: item.remarks,
     headers: item.headers.map(({ key }) => ({ key, value: null })),
     facts: item.facts,
     text: (role) => parts[role].text,

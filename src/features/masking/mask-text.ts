@@ -42,16 +42,17 @@ function findSpans(
 ): readonly Span[] | undefined {
   if (readings.size > MAX_READINGS || !inspection.spend(text.length)) return undefined;
   const named = findNamedValues(text, mask);
-  if (hasDetachedName(replaceSpans(text, named), mask)) return undefined;
+  if (hasDetachedName(replaceSpans(text, named), mask, readings.size > 0)) return undefined;
   const spans = [...named];
   const blanked = blankValues(text, named);
   const unescaped = listEscapeNotations(text).flatMap((notation) => unescapeText(blanked, notation) ?? []);
   for (const notation of BYTE_NOTATIONS)
-    for (const { 0: run, index } of listMatches(text, notation.pattern)) {
+    for (const { 0: run, 1: label = "", index } of listMatches(text, notation.pattern)) {
       const end = index + run.length;
       // An escape such as `\/` may cut a run. It is examined in the reading where it is whole.
       if (notation.groupLength && unescaped.some(({ escapes }) => touches(escapes, index, end))) continue;
-      if (!isCovered(named, index, end) && inspection.hides(notation, run, mask)) spans.push(withholdSpan(index, end));
+      if (!isCovered(named, index, end) && inspection.hides(notation, run, mask))
+        spans.push(withholdSpan(index + label.length, end));
     }
   for (const plain of unescaped) {
     if (readings.has(plain.text)) continue;

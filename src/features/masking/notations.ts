@@ -14,6 +14,7 @@ export interface EscapeNotation {
 
 /** A notation for bytes as a run of characters. */
 export interface ByteNotation {
+  /** Its first group, if any, is a label that stays visible. */
   readonly pattern: RegExp;
   /** characters of the notation that may also join a run to its neighbors, like the slashes of a link */
   readonly joints?: RegExp;
@@ -28,10 +29,10 @@ export interface ByteNotation {
 /** Min bytes of a run that is examined. A name and its value hardly fit into fewer. */
 export const MIN_RUN_BYTES = 8;
 
-/** A run of letters, also in lines as MIME, PEM, Ruby and `xxd -p` write them. */
+/** A run of letters, also in lines as MIME, PEM, Ruby and `xxd -p` write them. YAML and logs fold lines with spaces. */
 const compileRun = (letter: string, minLength: number, padding = ""): RegExp =>
   new RegExp(
-    `${letter}{${minLength}}${letter}*(?:(?=[\\r\\n])(?<=${letter}{32})\\r?\\n[ \\t]*${letter}+)*${padding}`,
+    `${letter}{${minLength}}${letter}*(?:(?:(?=[\\r\\n])(?<=${letter}{16})\\r?\\n?[ \\t]*|(?<=${letter}{60}) +)${letter}+)*${padding}`,
     "g",
   );
 
@@ -69,7 +70,7 @@ const SPACED_HEX: ByteNotation = {
 /** A Buffer or Uint8Array in JSON, Java's signed bytes, and Go's `[123 34]`. */
 export const BYTE_LIST: ByteNotation = {
   pattern:
-    /(?:Buffer[\\"',:\s]{1,99}data[\\"':\s]{1,99})?\[\s*-?\d{1,3}[,\s][\d,\s-]{12}[\d,\s-]*\]?|\{\s*\\*"0\\*":[\d\\":,\s]{40}[\d\\":,\s]*\}?/g,
+    /(Buffer[\\"',:\s]{1,99}data[\\"':\s]{1,99})?\[\s*-?\d{1,3}[,\s][\d,\s-]{12}[\d,\s-]*\]?|\{\s*\\*"0\\*":[\d\\":,\s]{40}[\d\\":,\s]*\}?/g,
   isAmbiguous: (run) => !run.startsWith("Buffer"),
   decode(run) {
     const numbers = (run.replace(/"\d+\\*":/g, "").match(/-?\d+/g) ?? []).map(Number);

@@ -16,7 +16,7 @@ const PHRASES: readonly RegExp[] = [
   /(?<value>-----BEGIN [A-Z ]{0,30}PRIVATE KEY[\s\S]*)/dg,
   /(?<![\w-])(?<value>eyJ[\w-]{8}[\w-]*\.[\w-]+\.[\w-]*)/dg,
   // The schemes of HTTP ignore case, but "bearer securities" are words.
-  /\b(?:Bearer|(?:bearer|BEARER)(?! +(?:[A-Z]?[a-z]{1,15}|[A-Z]{1,15})\.?(?![\w.~+/=|:%-]))) +(?<value>[\w.~+/=|:%-]{8}[\w.~+/=|:%-]*)/dg,
+  /\b(?:Bearer|(?:bearer|BEARER)(?! +(?:[A-Z]?[a-z]{1,15}|[A-Z]{1,15})\.?(?![\w.~+/=|:%-]))) *[ +](?<value>[\w.~+/=|:%-]{8}[\w.~+/=|:%-]*)/dg,
   // PostgreSQL, also with several columns or an expression, and in other languages
   /\)=\((?<=[\s"«»]\((?<names>[^=\n]{1,200})\)=\()(?=(?<value>.{0,2000}(?=\)(?:[ .«»]|$))|.{1,2000}))/dgm,
   /\bFailing row contains \((?<unnamed>.*)/dg,

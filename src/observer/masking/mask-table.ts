@@ -17,6 +17,8 @@ export function maskTable(table: Table, mask: Mask): Table {
     format: table.format,
     schema: table.schema,
     facts: [],
+    decimal: table.decimal,
+    listRemarks: table.listRemarks?.bind(table),
     get columns() {
       const masked = listMaskedColumns(table, mask);
       // The types of a text format are inferred from its values.

@@ -39,6 +39,7 @@ const FORMS: Readonly<Record<Exclude<Form, `uuid-${string}` | `int${number}`> | 
       base64: (bytes) => bytes.toString("base64"),
       ruby: (bytes) => bytes.toString("base64").replace(/.{1,60}/g, "$&\n"),
       mime: (bytes) => bytes.toString("base64").replace(/.{1,76}/g, "$&\r\n"),
+      folded: (bytes) => bytes.toString("base64").replace(/.{64}(?=[^=])/g, "$& "),
       signed: (bytes) => `${bytes.toString("base64url")}.Xk3_9aQ-7bZp2LmN0cVd8RtYw1E`,
       rails: (bytes) => `${bytes.toString("base64").replaceAll("=", "")}--da39a3ee5e6b4b0d3255bfef95601890afd80709`,
       link: (bytes) => `https://x.test/v1/confirm/${bytes.toString("base64url")}/edit`,
@@ -75,7 +76,11 @@ const FORMS: Readonly<Record<Exclude<Form, `uuid-${string}` | `int${number}`> | 
     },
   },
   other: {
-    pack: { bson: (bytes) => BSON.serialize({ body: bytes.toString() }) },
+    pack: {
+      prefixed: (bytes) =>
+        Buffer.concat([new Uint8Array(Uint32Array.of(bytes.length).buffer), zlib.deflateSync(bytes)]),
+      bson: (bytes) => BSON.serialize({ body: bytes.toString() }),
+    },
     escape: { xml: (text) => `<body>${text.replace(/[&<>"]/g, (one) => `&#${one.charCodeAt(0)};`)}</body>` },
   },
 };
@@ -91,6 +96,7 @@ const RECORDS: readonly ((field: string, value: string) => string)[] = [
   (field, value) => JSON.stringify([{ loc: ["body", field], input: value }]),
   (field, value) => `DETAIL: Key (${field})=(${value}) already exists.`,
   (field, value) => `id,${field}\n1,${value}\n`,
+  (field, value) => `${field};id\n${value};1\n`,
 ];
 
 const MAX_LAYERS = 4;

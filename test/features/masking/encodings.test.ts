@@ -139,6 +139,8 @@ describe("masking of encoded and quoted values", () => {
       "bearer securities and basic training",
       "C:\\new\\table\\AbstractSingletonProxyFactoryBean.java",
       "Key (order_id)=(7) already exists",
+      JSON.stringify(["Error: invalid token\n    at run (job.js:1)"]),
+      `sent ${JSON.stringify({ subject: "Hello, password reset\nBye" })}`,
       "100% of a+b",
       "a".repeat(1_000),
     ])
