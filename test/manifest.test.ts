@@ -226,6 +226,8 @@ describe("the layers", () => {
         reached.add(file);
         const statics = [...readText(file).matchAll(/^(?:import|export) (?!type)[^;]*from "([^"]+)"/gm)];
         for (const [, path = ""] of statics) {
+          // Node has always loaded this module, for the global `Buffer`.
+          if (path === "node:buffer") continue;
           assert.ok(path.startsWith("."), `${file}, loaded at the start, imports ${path}`);
           if (!path.endsWith(".json")) walk(`${posix.join(file, "..", path)}.ts`);
         }

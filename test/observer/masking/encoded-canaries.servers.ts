@@ -3,13 +3,17 @@
 import assert from "node:assert/strict";
 import { Queue } from "bullmq";
 import { callTool } from "../../../src/agents/call-tool";
+import { formatAddress, splitUri } from "../../../src/core/address";
 import { createObserver, type Observer } from "../../../src/observer/observer";
+import { exactJson } from "../../../src/observer/operations/exact-json";
+import { runOperation } from "../../../src/observer/operations/run";
 import { drawStack } from "../../features/masking/encoding-stacks";
 import { CANARY } from "../../safety/fixtures/canaries";
 import { NEVER } from "../../support/session";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 import { testHost } from "../test-host";
 
+const USER = { toLink: formatAddress, toParts: splitUri };
 const OTHER = "another-0ne!";
 const PIECE_LENGTH = 20;
 
@@ -84,9 +88,12 @@ describe("an agent's tools on canaries in random stacks of encodings", () => {
     await redis?.stop();
   });
 
-  it("shows each canary where its field is not masked", async () => {
-    for (const { key, name } of ITEMS)
-      assert.ok(listExposed(await call("read", { address: `cluster://open/redis/0/${key}` })).includes(name), name);
+  it("shows each canary without the mask", async () => {
+    for (const { key, name } of ITEMS) {
+      const decoded = await runOperation(observer, USER, "decode", `${top}/0/${key}`, {});
+      // The user gets Base64 of gzip decoded, and so with other traces.
+      assert.ok(decoded.format.includes("gzip") || listExposed(exactJson(decoded)).includes(name), name);
+    }
     assert.match(await call("search", { ...jobs, address: "cluster://open/redis/0/job:/", text: CANARY }), /job:\d/);
   });
 
@@ -99,6 +106,34 @@ describe("an agent's tools on canaries in random stacks of encodings", () => {
     for (const query of [{}, { text: "body" }]) await assertHidden("search", { ...jobs, ...query }, /job:\d/);
     for (const field of ["value", "value.body"])
       await assertHidden("count", { ...jobs, by: [field] }, /masked|withheld/);
+  });
+
+  it("has none in entries and whole values", async () => {
+    for (const options of [{ values: true }, { entries: true }, { entries: true, values: true }]) {
+      await assertHidden("search", { ...jobs, ...options }, /\[(masked|withheld)\]/);
+      assert.doesNotMatch(await call("search", { ...jobs, ...options, text: CANARY }), /^hit /m);
+      assert.match(await call("search", { ...jobs, ...options, text: "body" }), /^hit /m);
+    }
+    for (const field of ["key", "value", "value.body"])
+      await assertHidden("count", { ...jobs, entries: true, by: [field] }, /^group /m);
+  });
+
+  it("masks an entry by its name, its key and its siblings", async () => {
+    const client = writer(redis);
+    await client.hset("entry:hash", { note: "visible", card: CANARY });
+    await client.hset("entry:pair", { name: "password", value: CANARY });
+    await client.rpush("entry:list", "password", CANARY);
+    await client.sadd("entry:set:tokens", CANARY);
+    await client.zadd("entry:sorted:tokens", 1, CANARY);
+    await client.hset("entry:hash:tokens", CANARY, "1");
+    await client.hset("entry:field", JSON.stringify({ card: CANARY }), "1");
+    await client.zadd("entry:sorted", 1, JSON.stringify({ card: CANARY }));
+    await client.xadd("entry:stream", "1-1", "card", CANARY, "card", CANARY);
+    client.disconnect();
+    const entries = { ...jobs, address: `${top}/0/entry:/`, entries: true };
+    await assertHidden("search", { ...entries, values: true }, /visible/);
+    assert.doesNotMatch(await call("search", { ...entries, text: CANARY }), /^hit /m);
+    for (const field of ["key", "value"]) await assertHidden("count", { ...entries, by: [field] }, /^group /m);
   });
 
   it("answers a right guess like a wrong one", async () => {
