@@ -75,6 +75,9 @@ describe("data files as tables", () => {
     await cell("Größe 1").waitFor();
     await frame().getByText("above the detected header").waitFor();
     await workbench.picture("data-text-detected");
+    await button("Numbers: 1.234,5").click();
+    await quickInput.pick("1,234.5");
+    await button("Numbers: 1,234.5").waitFor();
     await button("Header Row: Line 3").click();
     await quickInput.pick("None");
     await cell("Stock report").waitFor();
@@ -145,6 +148,6 @@ describe("data files as tables", () => {
     await quickInput.accept();
     await button("Remember as Rule…").waitFor({ state: "hidden" });
     await button("Header Row: None").waitFor();
-    assert.match(readFileSync(join(WORKSPACE, ".vscode", "settings.json"), "utf8"), /stock": "csv\(header=none\)"/);
+    assert.match(readFileSync(join(WORKSPACE, ".vscode", "settings.json"), "utf8"), /stock": "csv\(header=none, decimal=point\)"/);
   });
 });

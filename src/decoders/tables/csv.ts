@@ -41,7 +41,7 @@ export async function openCsv(
     isFiller: isBlank,
     toRow: (record, warn) => {
       const row = parseRow(withoutBreak(record, isBlank), layout, warn);
-      if (remarks.isMerged(row)) warn(merged);
+      if (remarks.checkMerged(row)) warn(merged);
       if (row.length > columns.length) columns = buildColumns(layout, row.length);
       return row;
     },

@@ -52,13 +52,14 @@ export class Tally {
   /** Counts the rows at these positions. Returns how many are left out because a cell could not be read. */
   async add(batch: TableBatch, all: Int32Array, signal: AbortSignal): Promise<number> {
     const rows = batch.gaps.length > 0 || batch.isIntact ? this.keepReadable(batch, all) : all;
-    const only = this.by.length === 1 && !this.sums ? getVector(batch, this.by[0] as number) : undefined;
+    const only = this.by.length === 1 ? getVector(batch, this.by[0] as number) : undefined;
+    const text = only?.values.text;
     for (let from = 0; from < rows.length; from += STEP_ROWS) {
       const step = rows.subarray(from, from + STEP_ROWS);
-      if (this.isNearlyUnique && this.rows === 0 && only?.values.text) this.addTexts(only, only.values.text, step);
+      if (this.isNearlyUnique && this.rows === 0 && text && !this.sums) this.addTexts(only, text, step);
       else this.addStep(batch, step);
       // Hardly a repeat within one step means more values than are held back.
-      const isEvidentlyUnique = only?.values.text && this.rows >= STEP_ROWS / 2 && this.found.length > 0.98 * this.rows;
+      const isEvidentlyUnique = text && this.rows >= STEP_ROWS / 2 && this.found.length > 0.98 * this.rows;
       if (!this.isFull && !isEvidentlyUnique) continue;
       this.isNearlyUnique = this.found.length > this.rows / 2;
       await inSlices(this.flush(), signal);

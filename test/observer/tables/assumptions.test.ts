@@ -53,6 +53,8 @@ describe("the number format of delimited text", () => {
     assert.equal(await summarize(GERMAN, { measure: "Menge" }), "3 4650");
     assert.equal(await summarize("Stadt;Betrag\nBonn;12,50\nBonn;1.234,50\nUlm;7", { measure: "Betrag" }), "3 1254.00");
     assert.equal(await summarize('state,n\nA,"1,200,000"\nB,950\nC,"12,000"', { measure: "n" }), "3 1212950");
+    assert.equal(await summarize("Betrag\n12,50\n1.003,10\n7", { measure: "Betrag" }), "3 1022.60");
+    assert.match(await summarize("city,n\nBonn,12,50\nUlm,3,10", { measure: "n" }), /more cells than the header/);
     assert.equal(await summarize("n;price\n1.200;2.5\n950;3", { measure: "n" }), "2 951.200");
     assert.equal(await summarize("n;price\n1.200;2,50 €\n950;3 €", { measure: "n" }), "2 2150");
   });

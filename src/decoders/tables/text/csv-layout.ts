@@ -21,6 +21,8 @@ export interface CsvLayout {
   readonly skipsTitles: boolean;
   /** the most frequent number of cells in a record */
   readonly width: number;
+  /** true: most rows have more cells than the header, and not only by a delimiter at their end */
+  readonly hasShortHeader: boolean;
   readonly numbers: NumberFormat;
   /** true: the first record is a row only because nothing speaks for a header */
   readonly mayHaveHeader: boolean;
@@ -74,6 +76,7 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
     names: hasHeader ? first : shared,
     types,
     width,
+    hasShortHeader: hasHeader && first.length < width && others.some((line) => line[width - 1]?.trim()),
     numbers,
     mayHaveHeader: evidence === "possible" && options.hasHeader === undefined && !sibling && !isHive,
     mayHaveQuotes,

@@ -1,5 +1,6 @@
 import type { TextOptions } from "../../table";
 import { isFigure } from "./cell-types";
+import { classifyNumber } from "./csv-numbers";
 import { type Cells, countFaults, endOfRecord, type Marks, splitRecord } from "./csv-records";
 import { HIVE_DELIMITER } from "./hive-cells";
 import { isMergedRow } from "./merged-rows";
@@ -45,8 +46,19 @@ export function detectMarks(file: TextFile, options: TextOptions, name: string):
     const reading = unquoted ?? (quote === undefined ? detectQuote(read, file) : read(quote));
     return { reading, score: scoreReading(reading, delimiter === usual) };
   });
-  return scored.reduce((best, next) => (next.score > best.score ? next : best)).reading;
+  const { reading } = scored.reduce((best, next) => (next.score > best.score ? next : best));
+  return !options.delimiter && splitsNumbers(reading)
+    ? readSample(file, { ...reading.marks, delimiter: ";" })
+    : reading;
 }
+
+/** Whether the text is one name above numbers with commas. A spreadsheet writes no delimiter for a single column. */
+const splitsNumbers = ({ marks, records: [first, ...rows] }: Reading): boolean =>
+  marks.delimiter === "," &&
+  first?.cells.length === 1 &&
+  first.cells.every((name) => /^\p{L}[^;]*$/u.test(name)) &&
+  rows.some(({ cells }) => cells.length > 1) &&
+  rows.every(({ cells, quoted }) => quoted === 0 && classifyNumber(cells.join()) !== "text");
 
 /** The right delimiter gives rows of one width, the first included, and leaves no other delimiter in the cells. */
 function scoreReading({ marks: { delimiter }, records, width, share }: Reading, isUsual: boolean): number {

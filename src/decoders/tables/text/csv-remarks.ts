@@ -16,15 +16,25 @@ const CASE = 0x20;
 const COLON = 0x3a;
 const BYTE_ORDER_MARK = Buffer.from("\ufeff");
 
+/** An index for two bytes, which ignores the case of the second. */
+const hashPair = (first: number, second: number): number => (first << 5) | (second & (CASE - 1));
+const PAIRS = hashPair(256, 0);
+
+const SHORT_HEADER = text("Most rows have more cells than the header, so values may be in the wrong columns.");
+
 /** Collects what is assumed about a file of delimited text, and its odd rows, while they are read. */
 export class CsvRemarks {
   readonly doubts: NumberDoubts;
   private readonly odd = new OddRows();
+  private readonly merged = new WeakSet<Row>();
   private readonly names: readonly string[];
   /** 1 for the bytes that may precede the first content of a record */
   private readonly fillers = new Uint8Array(256).fill(1, 0, SPACE + 1);
   /** how the content of odd rows begins, by its first byte in lower case */
-  private readonly beginnings: (readonly [Oddity, Buffer][] | undefined)[] = Array.from({ length: 256 });
+  private readonly beginnings = Array.from({ length: 256 }, (): { oddity: Oddity; content: Buffer }[] => []);
+  /** 1 for the `hashPair` of the first bytes that an odd record may have */
+  private readonly pairs = new Uint8Array(PAIRS);
+  private readonly quote: number;
 
   constructor(
     private readonly layout: CsvLayout,
@@ -33,6 +43,9 @@ export class CsvRemarks {
     this.doubts = new NumberDoubts(layout.numbers);
     this.names = layout.names.map((name) => name.trim());
     for (const byte of Buffer.from(layout.marks.delimiter + layout.marks.quote)) this.fillers[byte] = 1;
+    this.quote = layout.marks.quote.codePointAt(0) ?? -1;
+    for (const [byte, isFiller] of this.fillers.entries()) if (isFiller) this.addPair(byte);
+    this.addPair(BYTE_ORDER_MARK[0] as number, BYTE_ORDER_MARK[1]);
     const name = this.names.find(Boolean);
     if (!name) return;
     this.addBeginning("header", name);
@@ -41,28 +54,41 @@ export class CsvRemarks {
 
   private addBeginning(oddity: Oddity, content: string): void {
     const bytes = Buffer.from(content);
-    const first = (bytes[0] as number) | CASE;
-    this.beginnings[first] = [...(this.beginnings[first] ?? []), [oddity, bytes]];
+    this.beginnings[(bytes[0] as number) | CASE]?.push({ oddity, content: bytes });
+    this.addPair(bytes[0] as number, bytes[1]);
   }
 
-  /** Whether a scan must pass a record to `checkRow`. It usually reads one byte. */
+  /** @param second undefined: any byte */
+  private addPair(first: number, second?: number): void {
+    if (second === undefined) this.pairs.fill(1, hashPair(first, 0), hashPair(first + 1, 0));
+    else for (const byte of [first, first ^ CASE]) this.pairs[hashPair(byte, second)] = 1;
+  }
+
+  /** Whether a scan must pass a record to `checkRow`. Two bytes rule out nearly all. */
   mayBeOdd(bytes: Buffer, start: number, end: number, width: number): boolean {
+    const at = bytes[start] === this.quote ? start + 1 : start;
+    const isSuspect =
+      width !== this.layout.width || this.pairs[hashPair(bytes[at] as number, bytes[at + 1] as number)] === 1;
+    return isSuspect && this.beginsOddly(bytes, start, end, width);
+  }
+
+  private beginsOddly(bytes: Buffer, start: number, end: number, width: number): boolean {
     if (width !== this.layout.width && width !== this.names.length)
       return this.names.length > 0 && !this.odd.isFull("ragged");
     let at = start;
     if (bytes[at] === BYTE_ORDER_MARK[0] && bytes[at + 1] === BYTE_ORDER_MARK[1]) at += BYTE_ORDER_MARK.length;
     while (at < end && this.fillers[bytes[at] as number]) at++;
     if (at >= end) return width > 1 && !this.odd.isFull("empty");
-    const beginnings = this.beginnings[(bytes[at] as number) | CASE];
-    if (!beginnings) return false;
-    for (const [oddity, content] of beginnings) {
+    if (!this.pairs[hashPair(bytes[at] as number, bytes[at + 1] as number)]) return false;
+    for (const { oddity, content } of this.beginnings[(bytes[at] as number) | CASE] ?? []) {
       let same = 1;
       while (same < content.length && ((bytes[at + same] as number) | CASE) === ((content[same] as number) | CASE))
         same++;
+      if (same < content.length) continue;
       const next = bytes[at + same] as number;
       const isWhole =
         next === COLON || (this.fillers[next] && (next !== SPACE || this.fillers[bytes[at + same + 1] as number]));
-      if (same === content.length && isWhole && !this.odd.isFull(oddity)) return true;
+      if (isWhole && !this.odd.isFull(oddity)) return true;
     }
     return false;
   }
@@ -74,15 +100,17 @@ export class CsvRemarks {
   }
 
   /** Whether a detected quote seems to have joined several rows to this one. */
-  isMerged(row: Row): boolean {
-    return this.options.quote === undefined && isMergedRow(row, this.layout.marks, this.layout.width);
+  checkMerged(row: Row): boolean {
+    const isMerged = this.options.quote === undefined && isMergedRow(row, this.layout.marks, this.layout.width);
+    if (isMerged) this.merged.add(row);
+    return isMerged;
   }
 
   private findOddity(row: Row): Oddity | undefined {
     const { names, layout } = this;
     const first = row.find((cell) => typeof cell !== "string" || cell.trim() !== "");
     if (first === undefined) return row.length > 1 ? "empty" : undefined;
-    if (this.isMerged(row)) return "merged";
+    if (this.merged.has(row)) return "merged";
     // Without a header, the text may be a log or a list of words.
     if (names.length === 0) return undefined;
     if (repeatsNames(row, names)) return "header";
@@ -104,6 +132,7 @@ export class CsvRemarks {
     return [
       ...(layout.mayHaveHeader ? [{ text: header }] : []),
       ...(layout.mayHaveQuotes ? [{ text: quotes }] : []),
+      ...(layout.hasShortHeader ? [{ text: SHORT_HEADER }] : []),
       ...this.odd.listRemarks(),
       ...doubted.map((name) => ({ text: this.explainDecimal(name), numbersIn: name })),
     ];

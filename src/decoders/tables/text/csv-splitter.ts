@@ -103,26 +103,29 @@ export class CsvSplitter {
       const isQuoted = bytes[at] === quote;
       if (isQuoted) {
         start = ++at;
-        let breaks = 0;
+        let isMultiline = false;
         for (;;) {
           if (at > limit) return -1;
-          const word = view.getInt32(at, true) ^ quotes;
-          const other = word ^ quotes ^ lineBreaks;
-          const found = (word - EACH_BYTE) & ~word & HIGH_BITS;
-          // Only the bytes before a quote are in the cell.
-          breaks |= (other - EACH_BYTE) & ~other & (found ^ (found - 1));
+          const word = view.getInt32(at, true);
+          const one = word ^ quotes;
+          const other = word ^ lineBreaks;
+          const found = (((one - EACH_BYTE) & ~one) | ((other - EACH_BYTE) & ~other)) & HIGH_BITS;
           if (found === 0) {
             at += WORD_BYTES;
             continue;
           }
           at += ((31 - Math.clz32(found & (0 - found))) >> 3) + 1;
+          if (bytes[at - 1] === lineBreak) {
+            isMultiline = true;
+            continue;
+          }
           if (bytes[at] !== quote) break;
           isEscaped = true;
           cells.escaped[row] = 1;
           at++;
         }
         end = at - 1;
-        if ((breaks & HIGH_BITS) !== 0 && this.mayHoldRows(start, end, column)) return -1;
+        if (isMultiline && this.mayHoldRows(start, end, column)) return -1;
         if (bytes[at] !== delimiter && bytes[at] !== lineBreak) {
           if (bytes[at] !== CARRIAGE_RETURN || bytes[++at] !== LINE_FEED) return -1;
         }

@@ -58,10 +58,14 @@ export class Digits {
     }
     const scale = point < 0 ? 0 : end - 1 - point;
     if (begin >= end || end - begin > 2 * MAX_SCALE || scale > MAX_SCALE || point === end - 1) return false;
+    return this.setText(sign === MINUS ? -1 : 1, head, tail, tailDigits, scale);
+  }
+
+  /** Kept apart, so that `readText` is small enough to be inlined. */
+  private setText(factor: number, head: number, tail: number, tailDigits: number, scale: number): true {
     const shift = POWERS[tailDigits] as number;
     const split = POWERS[9 - tailDigits] as number;
-    const high = Math.floor(head / split);
-    const factor = sign === MINUS ? -1 : 1;
+    const high = head < split ? 0 : Math.floor(head / split);
     this.high = factor * high;
     this.low = factor * ((head - high * split) * shift + tail);
     this.scale = scale;
