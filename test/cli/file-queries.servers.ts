@@ -67,7 +67,7 @@ describe("queries of files in HDFS", () => {
     assert.equal((await run("search", "a[1].csv", "--entries", "--text", "Os*")).rows[0].row.index, 0);
     assert.equal((await run("count", "a[1].csv", "--text", "Os*")).rows[0].count, 1);
     for (const range of [[], ["--from", "1d"]])
-      assert.equal((await run("count", "a1.csv", "--as", "csv(header=0)", ...range)).rows[0].count, 2);
+      assert.equal((await run("count", "a1.csv", "--as", "csv(header=none)", ...range)).rows[0].count, 2);
   });
 
   it("mask the rows for an agent, and give it a partial count at its time limit", async () => {

@@ -175,16 +175,6 @@ describe("the table of a collection, in the single tree", () => {
     await workbench.picture("stream");
   });
 
-  it("has the system's menus in the single tree, and switches back to a view for each system", async () => {
-    const entries = await view.entries("shop", "Redis");
-    for (const entry of ["Search…", "Go to Key…", "New Key…", "Lock Status"])
-      assert.ok(entries.includes(entry), `${entries}`);
-    assert.ok(!entries.some((entry) => /Topic|Open as Table/.test(entry)), `${entries}`);
-    await workbench.runCommand("Cluster Observer: Toggle Single Tree");
-    await view.pane.waitFor({ state: "detached" });
-    await (await workbench.view("Redis")).find(["shop", "db0"]);
-  });
-
   it("searches and opens the entries of one stream", async () => {
     await client.del("events");
     for (const [at, state] of ["paid", "failed", "paid"].entries())
@@ -198,5 +188,15 @@ describe("the table of a collection, in the single tree", () => {
     await workbench.picture("entries-search");
     await firstRow().locator("td").first().dblclick();
     await workbench.editorText('"total": "30"');
+  });
+
+  it("has the system's menus in the single tree, and switches back to a view for each system", async () => {
+    const entries = await view.entries("shop", "Redis");
+    for (const entry of ["Search…", "Go to Key…", "New Key…", "Lock Status"])
+      assert.ok(entries.includes(entry), `${entries}`);
+    assert.ok(!entries.some((entry) => /Topic|Open as Table/.test(entry)), `${entries}`);
+    await workbench.runCommand("Cluster Observer: Toggle Single Tree");
+    await view.pane.waitFor({ state: "detached" });
+    await (await workbench.view("Redis")).find(["shop", "db0"]);
   });
 });

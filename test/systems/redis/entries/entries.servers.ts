@@ -141,7 +141,9 @@ for (const flavor of ["Redis", "Valkey"])
       assert.equal(Buffer.from(bytes).toString(), await client.hget("long", "blob"));
     });
 
-    it("has an address for each field and element", async () => {
+    it("has an address for each field, element and member", async () => {
+      const member = await session.read(child(keyAt(0, "tags"), "Tag-1"), RANGE, NEVER);
+      assert.deepEqual([Buffer.from(member.bytes).toString(), member.writable], ["Tag-1", undefined]);
       const element = child(keyAt(0, "queue"), "7");
       assert.equal(Buffer.from((await session.read(element, RANGE, NEVER)).bytes).toString(), "job 7");
       assert.equal((await session.find(element, NEVER))?.readable, true);
@@ -149,7 +151,7 @@ for (const flavor of ["Redis", "Valkey"])
         ["queue", "-1"],
         ["queue", "9999"],
         ["users", "nobody"],
-        ["tags", "Tag-1"],
+        ["tags", "no such tag"],
         ["none", "a"],
       ] as const)
         assert.equal(await session.find(child(keyAt(0, key), name), NEVER), undefined, `${key}/${name}`);
