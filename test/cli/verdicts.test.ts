@@ -2,8 +2,19 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BAD_LOCK_STATES, BAD_VERDICTS } from "../../src/cli/verdicts";
+import { VERDICT } from "../../src/vscode/panels/lag/group-rows";
+import { LOCK_STATE } from "../../src/vscode/panels/locks/lock-rows";
+import { isTrouble, type StateWord } from "../../src/vscode/panels/table-writer";
 
 describe("the states that fail --check", () => {
+  it("are those that the panels show as an error or a warning", () => {
+    const listBad = (words: Readonly<Record<string, StateWord>>) =>
+      new Set(Object.entries(words).flatMap(([state, { tone }]) => (isTrouble(tone) ? state : [])));
+    assert.deepEqual(listBad(VERDICT), new Set(BAD_VERDICTS));
+    // For programs, a lock that is held long has a `warning` instead of a state of its own.
+    assert.deepEqual(listBad(LOCK_STATE), new Set([...BAD_LOCK_STATES, "heldLong"]));
+  });
+
   it("are those of the manual", () => {
     const page = readFileSync(join(__dirname, "../../docs/cli.md"), "utf8");
     const listed = (command: string) =>

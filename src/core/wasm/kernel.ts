@@ -14,6 +14,11 @@ declare const WebAssembly:
     }
   | undefined;
 
+const getters: (() => Kernel | undefined)[] = [];
+
+/** Compiles the kernels of all loaded modules. The fallback hides one that does not compile, so a test asks here. */
+export const compileKernels = (): readonly (Kernel | undefined)[] => getters.map((getKernel) => getKernel());
+
 /**
  * Returns a getter that compiles the function on first use. It gives undefined where the runtime has no WebAssembly,
  * no SIMD or no address space for the memory, so every caller needs a path in JavaScript too.
@@ -25,13 +30,15 @@ export function defineKernel(
   prepare?: (memory: Uint8Array) => void,
 ): () => Kernel | undefined {
   let compiled: { readonly kernel: Kernel | undefined } | undefined;
-  return () => {
+  const getKernel = () => {
     if (!compiled) {
       compiled = { kernel: instantiate(assemble(source, memoryBytes)) };
       if (compiled.kernel) prepare?.(compiled.kernel.memory);
     }
     return compiled.kernel;
   };
+  getters.push(getKernel);
+  return getKernel;
 }
 
 function instantiate(bytes: Uint8Array): Kernel | undefined {

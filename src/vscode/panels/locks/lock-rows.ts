@@ -277,7 +277,7 @@ export const stateWord = (lock: LockStatus): StateWord => LOCK_STATE[shownState(
 /** The one sentence that says how the lock is doing. */
 export const verdictText = ({ warning, rule }: LockStatus): Text => warning ?? rule;
 
-const LOCK_STATE: Readonly<Record<ShownState, StateWord>> = {
+export const LOCK_STATE: Readonly<Record<ShownState, StateWord>> = {
   split: { word: text("SPLIT"), tone: "error" },
   notLockShaped: { word: text("NOT A LOCK"), tone: "error" },
   leaked: { word: text("LEAKED"), tone: "error" },
