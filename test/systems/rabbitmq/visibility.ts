@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import type { OwnNeighbour } from "../../../dev/servers/neighbours/neighbour";
 import { runRabbitTool } from "../../../dev/servers/neighbours/rabbitmq";
 import { callManagement } from "../../../dev/servers/neighbours/rabbitmq-shop";
+import { freePort } from "../../../dev/servers/process";
 import { child } from "../../../src/core/address";
 import type { LagSample } from "../../../src/core/contract/lag";
-import type { Session } from "../../../src/core/contract/system";
+import type { Node, Session } from "../../../src/core/contract/system";
 import { coverageWarning } from "../../../src/core/coverage";
 import { LagJudge } from "../../../src/features/lag/monitor";
 import { rabbitmq } from "../../../src/systems/rabbitmq/system";
@@ -48,13 +49,24 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
     await broker.fill("held", 3);
   });
 
-  /** Runs while a consumer of the user guest holds one of the three messages of `held`. */
-  const whileConsumed = (use: () => Promise<void>) =>
-    connected(server(), async (channel) => {
-      await channel.prefetch(1);
-      await new Promise((delivered) => channel.consume("held", delivered));
-      await use();
-    });
+  /**
+   * Runs while a consumer of the user guest holds one of the three messages of `held`. Its connection is known by its
+   * port, because the server also lists others: it opens an internal one for each HTTP publish or get, and can leave
+   * that open if the socket closes right after a rejection, as in data-loss.ts.
+   */
+  const whileConsumed = async (use: (isConsumer: (row: Node) => boolean) => Promise<void>) => {
+    const port = await freePort();
+    await connected(
+      server(),
+      async (channel) => {
+        await channel.prefetch(1);
+        await new Promise((delivered) => channel.consume("held", delivered));
+        await use(({ address }) => address.path.at(-1)?.startsWith(`127.0.0.1:${port} `) === true);
+      },
+      "/",
+      port,
+    );
+  };
 
   it("names each virtual host that a monitoring user may see but not read", () =>
     as("watcher", async (session) => {
@@ -71,7 +83,7 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
     }));
 
   it("does not take the consumers and connections of other users for none", () =>
-    whileConsumed(async () => {
+    whileConsumed(async (isConsumer) => {
       await as("tenant", async (session) => {
         const held = ({ groups }: LagSample) => groups.find(({ id }) => id === "held");
         const taken = await eventually(
@@ -93,10 +105,10 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
       await as("watcher", async (session) => {
         await eventually(
           "the connection",
-          () => rowTexts(session, CONNECTIONS),
-          (rows) => rows.some((row) => row.startsWith("test program")),
+          () => allRows(session, CONNECTIONS),
+          (rows) => rows.some((row) => isConsumer(row) && row.label === "test program"),
         );
-        assert.deepEqual(await rowTexts(session, child(TOP, "closed", "connections")), []);
+        assert.ok(!(await allRows(session, child(TOP, "closed", "connections"))).some(isConsumer));
       });
     }));
 
@@ -113,7 +125,7 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
   for (const [setting, expression] of Object.entries(SETTINGS)) {
     it(`counts messages and connections with ${setting}, and calls the rest unknown`, async () => {
       await runRabbitTool(server().dir, "rabbitmqctl", "eval", expression);
-      await whileConsumed(() =>
+      await whileConsumed((isConsumer) =>
         using(opened(server()), async (session) => {
           assert.match(facts(await session.check(NEVER)).Statistics ?? "", /turned off/);
           const { groups } = await sample(session);
@@ -132,7 +144,7 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
           assert.equal(JSON.parse(await document(session, queueAt("quorum", "closed"))).messages_ready, 2);
           const [connection = assert.fail()] = await eventually(
             "the connection",
-            () => allRows(session, CONNECTIONS),
+            async () => (await allRows(session, CONNECTIONS)).filter(isConsumer),
             (rows) => rows.length === 1,
           );
           assert.equal(facts(await session.describe(connection.address, NEVER)).TLS, "unknown");

@@ -195,14 +195,21 @@ describe("one record in a real cluster", () => {
     await admin.connect();
     try {
       await admin.setOffsets({ groupId: GROUP, topic: ABORTED, partitions: [{ partition: 0, offset: "40" }] });
-      const everything = async () => [(await admin.listGroups()).groups.length, (await admin.listTopics()).length];
+      const everything = async () => [
+        ...(await admin.listGroups()).groups.map(({ groupId }) => `group ${groupId}`),
+        ...(await admin.listTopics()),
+      ];
       const before = await everything();
       await bothWays(ABORTED, { text: NEEDLE }, ["0/52"], { from: { group: GROUP } });
       const { searched } = await find(ABORTED, {}, { from: { group: GROUP }, limit: 1_000 });
       assert.deepEqual([searched[0]?.from, searched[0]?.to, searched[0]?.of], [40n, 53n, 13n]);
       await assert.rejects(find(ABORTED, {}, { from: { group: "nobody" } }), { code: "notFound" });
       await assert.rejects(find(name("nothing"), {}), { code: "notFound" });
-      assert.deepEqual(await everything(), before);
+      // What earlier tests have left may disappear meanwhile.
+      assert.deepEqual(
+        (await everything()).filter((one) => !before.includes(one)),
+        [],
+      );
     } finally {
       await admin.deleteGroups([GROUP]);
       await admin.disconnect();

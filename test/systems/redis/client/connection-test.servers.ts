@@ -6,6 +6,7 @@ import { freePort } from "../../../../dev/servers/process";
 import { redisCli } from "../../../../dev/servers/redis";
 import { redis } from "../../../../src/systems/redis/system";
 import { fieldsOf, line, said, tested, told } from "../../../connections/connection-test/tested";
+import { eventually } from "../../../support/eventually";
 import { type OwnServer, ownServer } from "../own-server";
 
 const PASSWORD = "never-shown-secret";
@@ -119,15 +120,13 @@ describe("the way to a real Redis", () => {
   });
 
   it("leaves no connection behind", async () => {
+    const listOthers = async (): Promise<string[]> =>
+      (await redisCli(server, ["-a", PASSWORD, "--no-auth-warning", "CLIENT", "LIST"])).match(
+        /^id=\d+ (?!.*cmd=client(?:\|list)? )/gm,
+      ) ?? [];
+    const before = await listOthers();
     await tested(redis, secure(), { secrets: { password: PASSWORD } });
-    const clients = await redisCli(server, ["-a", PASSWORD, "--no-auth-warning", "CLIENT", "LIST"]);
-    assert.deepEqual(
-      clients
-        .trim()
-        .split("\n")
-        .filter((client) => !client.includes("cmd=client")),
-      [],
-    );
+    await eventually("no new connection", listOthers, (ids) => ids.every((id) => before.includes(id)));
   });
 });
 

@@ -203,10 +203,10 @@ describe("acting on locks", () => {
 
       it("leaves no connection behind", async () => {
         await client.set("g:lock", "mine");
-        const connected = async () => String(await client.client("LIST")).split("\n").length;
+        const connected = async (): Promise<string[]> => String(await client.client("LIST")).match(/^id=\d+/gm) ?? [];
         const before = await connected();
         await release(stringGuard("g:lock", "mine"));
-        await eventually("no more connections than before", async () => (await connected()) <= before);
+        await eventually("no new connection", connected, (ids) => ids.every((id) => before.includes(id)));
       });
     });
   }

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { VALUE_LIMIT } from "../../../../src/core/contract/locks";
 import type { Session } from "../../../../src/core/contract/system";
+import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
@@ -144,16 +145,19 @@ describe("reading the entries of locks", () => {
   it("tells who is connected when it is asked to, without itself", async () => {
     const client = writer(server);
     await client.client("SETNAME", "somebody");
-    const { masters, missing } = await locksOf(session).sample({ locks: [lockNamed("x")], clients: true }, NEVER);
-    assert.deepEqual(missing, []);
-    const clients = masters[0]?.clients ?? [];
-    const listed = String(await client.client("LIST"))
-      .split("\n")
-      .filter((line) => line && !line.includes("cluster-observer"));
-    assert.deepEqual(
-      clients.map(({ id, address, name = "" }) => `id=${id} addr=${address} name=${name}`).sort(),
-      listed.map((line) => line.replace(/^(id=\S+ addr=\S+).*? (name=\S*) .*$/s, "$1 $2")).sort(),
-    );
+    // The clients of earlier tests may disconnect between the two lists.
+    await eventually(async () => {
+      const { masters, missing } = await locksOf(session).sample({ locks: [lockNamed("x")], clients: true }, NEVER);
+      assert.deepEqual(missing, []);
+      const clients = masters[0]?.clients ?? [];
+      const listed = String(await client.client("LIST"))
+        .split("\n")
+        .filter((line) => line && !line.includes("cluster-observer"));
+      assert.deepEqual(
+        clients.map(({ id, address, name = "" }) => `id=${id} addr=${address} name=${name}`).sort(),
+        listed.map((line) => line.replace(/^(id=\S+ addr=\S+).*? (name=\S*) .*$/s, "$1 $2")).sort(),
+      );
+    });
     assert.equal((await sampled(session, ["x"])).masters[0]?.clients, undefined);
     client.disconnect();
   });
