@@ -1,3 +1,4 @@
+import { toWildcard } from "../core/name-patterns";
 import { verbatim } from "../core/text";
 import { checkRules, type DecodeRules } from "../decoders/rule";
 import type { Problem, Source } from "./profile";
@@ -37,7 +38,7 @@ export function patternsFor(name: string): readonly string[] {
   const exact = name.replace(/[\\*?[\]]/g, "\\$&");
   // A directory, and everything below it.
   if (name.startsWith("/") && name.endsWith("/")) return [`${exact}**`];
-  const withoutIds = exact.replace(/[\w-]*\d[\w-]*/g, "*");
+  const withoutIds = exact.replace(/[\w-]+/g, toWildcard);
   const beside = name.startsWith("/")
     ? exact.replace(/[^/]+?(\.\w+(?:\.\w+)?)?$/, (_, ending = "") => `*${ending}`)
     : exact.replace(/^(.*[:./_-])?[^:./_-]+$/s, (_, above) => (above ? `${above}*` : exact));

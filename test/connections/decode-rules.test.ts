@@ -34,6 +34,8 @@ describe("patterns for a name", () => {
   it("leave out what tells one value from the others", () => {
     assert.deepEqual(patternsFor("cart:7"), ["cart:*", "cart:7"]);
     assert.deepEqual(patternsFor(":1:user:ann"), [":*:user:ann", ":1:user:*", ":1:user:ann"]);
+    assert.equal(patternsFor("celery-task-meta-6f1c0d5e-8a52-4c0b-9d37-2b7e41a9c3f0")[0], "celery-task-meta-*");
+    assert.equal(patternsFor("user:42:cart")[0], "user:*:cart");
     assert.deepEqual(patternsFor("orders"), ["orders"]);
     assert.deepEqual(patternsFor("/logs/2026-12-17/app.log.zst"), [
       "/logs/*/app.log.zst",

@@ -1,30 +1,15 @@
 import type { UsageEntry } from "../../core/contract/usage";
+import { getOrCreate } from "../../core/group-by";
+import { PatternTree } from "./pattern-tree";
+import { addSum, emptySum, toSum, type UsageSum } from "./usage-sum";
 
 /** Max entries that are kept. The sums include all entries. */
 export const MAX_ENTRIES = 5_000_000;
-/** Max distinct patterns that are counted separately. */
-const MAX_PATTERNS = 20_000;
 const BLOCK = 1024 * 1024;
 
 /** One number for each entry; NaN where it is not known. */
 export const MEASURES = ["bytes", "length", "ttl", "idle"] as const;
 export type Measure = (typeof MEASURES)[number];
-
-/** The totals of several entries. */
-export interface UsageSum {
-  count: number;
-  /** the sum of the known sizes */
-  bytes: number;
-  /** entries whose size is known, and those whose TTL is */
-  withSize: number;
-  withTtl: number;
-  /** those that never expire */
-  lasting: number;
-  /** the longest, in milliseconds; absent if none is known */
-  idle?: number;
-}
-
-const emptySum = (): UsageSum => ({ count: 0, bytes: 0, withSize: 0, withTtl: 0, lasting: 0 });
 
 /** The upper bounds of the expiry buckets, in milliseconds. */
 export const EXPIRY = [60_000, 3_600_000, 86_400_000, 604_800_000, Number.POSITIVE_INFINITY] as const;
@@ -36,9 +21,6 @@ export const findExpiryBucket = (ttl: number | undefined): number | undefined =>
 /** The sort key of a key that never expires: longer than any TTL, and unlike Infinity valid in JSON. */
 export const LONGEST_TTL = Number.MAX_VALUE;
 
-/** The pattern of all keys whose own patterns were too many to count. */
-export const OTHER_PATTERNS = "…";
-
 /**
  * Everything that was measured, in columns: a million entries take about 60 MB, and can be sorted by any measure in some
  * milliseconds.
@@ -49,9 +31,9 @@ export class UsageTable {
   left = 0;
   readonly total = emptySum();
   readonly types = new Map<string, UsageSum>();
-  readonly patterns = new Map<string, UsageSum>();
   /** by the index in `EXPIRY`; the last one never expires */
   readonly expiry: readonly UsageSum[] = [...EXPIRY, -1].map(emptySum);
+  private readonly tree: PatternTree;
   private readonly typeNames: string[] = [];
   private typeIndexes = new Uint8Array(1024);
   private readonly numbers: Record<Measure, Float64Array> = {
@@ -63,26 +45,22 @@ export class UsageTable {
   private names = new Uint8Array(BLOCK);
   private ends = new Uint32Array(1024);
 
-  constructor(private readonly delimiter: string) {}
+  constructor(delimiter: string) {
+    this.tree = new PatternTree(delimiter);
+  }
+
+  get patterns(): ReadonlyMap<string, UsageSum> {
+    return this.tree.sums;
+  }
 
   add(entry: UsageEntry): void {
-    const { name, type = "", bytes, ttl, idle } = entry;
-    const pattern = this.derivePattern(Buffer.from(name).toString());
-    const expiry = findExpiryBucket(ttl);
-    for (const sum of [
-      this.total,
-      getOrCreateSum(this.types, type),
-      getOrCreateSum(this.patterns, pattern),
-      expiry === undefined ? undefined : this.expiry[expiry],
-    ]) {
-      if (!sum) continue;
-      sum.count++;
-      sum.bytes += bytes ?? 0;
-      if (bytes !== undefined) sum.withSize++;
-      if (ttl !== undefined) sum.withTtl++;
-      if (ttl === -1) sum.lasting++;
-      if (idle !== undefined) sum.idle = Math.max(sum.idle ?? 0, idle);
-    }
+    const { name, type = "", ttl } = entry;
+    const sum = toSum(entry);
+    const expiry = this.expiry[findExpiryBucket(ttl) ?? this.expiry.length];
+    addSum(this.total, sum);
+    addSum(getOrCreate(this.types, type, emptySum), sum);
+    if (expiry) addSum(expiry, sum);
+    this.tree.add(name, sum);
     if (this.size >= MAX_ENTRIES) this.left++;
     else this.keep(entry, type);
   }
@@ -99,24 +77,19 @@ export class UsageTable {
     return number === undefined || Number.isNaN(number) ? undefined : number;
   }
 
-  /** Derives the pattern of a name by replacing its ids: `user:42:cart` → `user:*:cart`, `user:alice` → `user:*`. */
-  derivePattern(name: string): string {
-    const { delimiter } = this;
-    const parts = delimiter ? name.split(delimiter) : [name];
-    const alike = parts.map((part, at) => (at > 0 && (at === parts.length - 1 || /\d/.test(part)) ? "*" : part));
-    if (parts.length === 1 && /\d/.test(name)) alike[0] = name.replace(/\d.*/s, "*");
-    const pattern = alike.join(delimiter);
-    return this.patterns.has(pattern) || this.patterns.size < MAX_PATTERNS ? pattern : OTHER_PATTERNS;
-  }
-
-  private keep({ name, ...entry }: UsageEntry, type: string): void {
+  private keep(entry: UsageEntry, type: string): void {
+    const { name } = entry;
     const at = this.size++;
     if (at >= this.ends.length) this.grow();
     const begin = at === 0 ? 0 : (this.ends[at - 1] ?? 0);
     if (begin + name.length > this.names.length) this.names = longer(Uint8Array, this.names, 2 * (begin + name.length));
     this.names.set(name, begin);
     this.ends[at] = begin + name.length;
-    for (const measure of MEASURES) this.numbers[measure][at] = entry[measure] ?? Number.NaN;
+    // Spelled out, since access by a variable name is much slower.
+    this.numbers.bytes[at] = entry.bytes ?? Number.NaN;
+    this.numbers.length[at] = entry.length ?? Number.NaN;
+    this.numbers.ttl[at] = entry.ttl ?? Number.NaN;
+    this.numbers.idle[at] = entry.idle ?? Number.NaN;
     let known = this.typeNames.indexOf(type);
     if (known < 0 && this.typeNames.length < 255) known = this.typeNames.push(type) - 1;
     this.typeIndexes[at] = Math.max(0, known);
@@ -128,14 +101,6 @@ export class UsageTable {
     this.typeIndexes = longer(Uint8Array, this.typeIndexes, length);
     for (const measure of MEASURES) this.numbers[measure] = longer(Float64Array, this.numbers[measure], length);
   }
-}
-
-function getOrCreateSum(sums: Map<string, UsageSum>, key: string): UsageSum {
-  const known = sums.get(key);
-  if (known) return known;
-  const sum = emptySum();
-  sums.set(key, sum);
-  return sum;
 }
 
 function longer<A extends { set(from: A): void }>(kind: new (length: number) => A, array: A, length: number): A {

@@ -48,9 +48,9 @@ describe("what was measured", () => {
   it("is summed up by patterns, where ids stand for each other", () => {
     const sums = [...table.patterns].map(([name, { count, bytes, lasting }]) => [name, count, bytes, lasting]);
     assert.deepEqual(sums, [
-      ["user:*", 2, 400, 1],
-      ["user:*:*", 1, 900, 0],
       ["session*", 1, 50, 0],
+      ["user:*", 2, 400, 1],
+      ["user:*:cart", 1, 900, 0],
     ]);
     assert.deepEqual([table.total.count, table.total.bytes], [4, 1_350]);
     assert.deepEqual(

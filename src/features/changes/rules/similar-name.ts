@@ -1,9 +1,9 @@
 import type { ItemName } from "../../../core/contract/changes";
 import { getOrCreate } from "../../../core/group-by";
+import { generalizePart } from "../../../core/name-patterns";
 import { MAX_NAME_LENGTH } from "../../../core/nearest-name";
 import { count, text } from "../../../core/text";
 import type { Change, Finding, MarkedItem } from "../change";
-import { generalizePart } from "../names";
 import { buildFinding, findLiteral, formatName, hasAny, isKey, MIN_SIBLINGS } from "./evidence";
 import { isTypo, toLetters } from "./typo";
 

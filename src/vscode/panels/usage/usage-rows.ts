@@ -13,16 +13,10 @@ import {
   text,
   verbatim,
 } from "../../../core/text";
+import { OTHER_PATTERNS } from "../../../features/usage/pattern-tree";
 import { select } from "../../../features/usage/select";
-import {
-  EXPIRY,
-  findExpiryBucket,
-  LONGEST_TTL,
-  MEASURES,
-  OTHER_PATTERNS,
-  type UsageSum,
-  type UsageTable,
-} from "../../../features/usage/usage-table";
+import type { UsageSum } from "../../../features/usage/usage-sum";
+import { EXPIRY, findExpiryBucket, LONGEST_TTL, MEASURES, type UsageTable } from "../../../features/usage/usage-table";
 import type { UsageSnapshot } from "../../../features/usage/usage-task";
 import type { Facet, Row, Sentence } from "../../../webview/panel/protocol";
 import type { FrameParts, InitialChoices, RowView, Table } from "../kind";
