@@ -197,6 +197,26 @@ describe("masking for agents", () => {
     await assert.rejects(run("decode", "redis/0/twin1:json0", { as: "hex" }), { code: "forbidden" });
   });
 
+  it("masks the rows of a file as entries, and a file that a pattern stands for", async () => {
+    const rows = { entries: true, values: true, by: ["db"] };
+    for (const file of ["orders.csv", "orders.jsonl", "ord*.csv", "secre*"])
+      for (const name of ["search", "count"] as const) {
+        const [one, other] = await runTwins(name, fileAt(file), rows);
+        assert.equal(one, other, `${name} ${file}`);
+      }
+    assert.match(exactJson(await run("search", "hdfs/masking-twin1/ord*.csv", rows)), /paid/);
+    assert.match(exactJson(await run("count", "hdfs/masking-twin1/secre*", rows, false)), /CANARY/);
+    await assert.rejects(run("count", "hdfs/masking-twin1/secre*", rows), /matches a path that is masked/);
+    for (const folder of ["a", "b", "c", "z/tokens"])
+      await files.write(
+        ["masking-twin1", "deep", ...folder.split("/"), "1.csv"],
+        Buffer.from(`id,db\n1,in-${folder}\n`),
+      );
+    const answer = await run("count", "hdfs/masking-twin1/deep/*", rows).then(exactJson, errorMessage);
+    assert.match(answer, /matches a path that is masked/);
+    assert.doesNotMatch(answer, /in-z/);
+  });
+
   it("does not continue an unmasked search", async () => {
     const { cursor } = await run("search", "redis/0/twin1:/", { text: "CANARY", limit: 1 }, false);
     await assert.rejects(run("search", "redis/0/twin1:/", { text: "CANARY", cursor }), { code: "invalid" });
