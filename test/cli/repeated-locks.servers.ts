@@ -61,7 +61,11 @@ describe("locks --check, repeated where reading resets the idle time", () => {
     assert.equal((await check()).code, 4);
   });
 
-  for (const [command, ...flags] of [["changes", "--", process.execPath, "-e", ""]] as const)
+  for (const [command, ...flags] of [
+    ["search", "--text", "absent"],
+    ["count", "--by", "value"],
+    ["changes", "--", process.execPath, "-e", ""],
+  ] as const)
     it(`fails after ${command} has read all values`, async () => {
       assert.equal((await runMain([command, server.url, "--allow-trace", ...flags])).code, 0);
       assert.ok(Number(await client.object("IDLETIME", key)) < 900);

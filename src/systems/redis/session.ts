@@ -95,8 +95,8 @@ export async function openSession(connection: Connection, context: SessionContex
       opened.deployment.close();
     },
   } satisfies Session;
-  const search = searchAlongScans(opened, tree, session, documents, {
-    keys: keySource(tree),
+  const search = searchAlongScans(opened, tree, session, documents, beforeOpening, {
+    keys: keySource(tree, reads instanceof ReplicaReads ? undefined : locks),
     keyFacts: (keys, signal) => readKeyFacts(tree, keys, signal),
     together: 1_000,
     trace: (values, isCount) => (opened.noTouch ? undefined : describeIdleReset(values, isCount)),

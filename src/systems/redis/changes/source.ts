@@ -66,7 +66,7 @@ export class RedisChanges implements ItemSource {
     private readonly opened: Opened,
     private readonly delimiter: () => string,
     private readonly timeout: () => number,
-    private readonly locks: Pick<RedisLocks, "beforeMarking">,
+    private readonly locks: Pick<RedisLocks, "beforeReading">,
     private readonly decoder?: ValueDecoder,
   ) {}
 
@@ -146,7 +146,7 @@ export class RedisChanges implements ItemSource {
       };
       const { batches, next, tooLong } = await this.listKeys(node, nodes.length, db, target, position, signal);
       if (readsValues)
-        await Promise.all(batches.map((keys) => this.locks.beforeMarking(this.opened, db, keys, signal)));
+        await Promise.all(batches.map((keys) => this.locks.beforeReading(this.opened, db, keys, signal)));
       const results = await Promise.all(batches.map((keys) => new KeyBatch(bulk, database, keys, options).read()));
       const deferred = results.flatMap((result) => result.deferred.map((key) => key.toString("latin1")));
       const page = {

@@ -120,28 +120,33 @@ export class RedisLocks implements LockSource {
    */
   async beforeOpening(opened: Opened, address: Address, signal: AbortSignal): Promise<void> {
     const target = parseTarget(address);
-    if (target?.kind === "key") await this.beforeReading(opened, target.db, [target.key], signal);
+    if (target?.kind === "key" && !opened.noTouch && this.mayBeLock(target.key.toString("latin1")))
+      await this.keepIdleTimes(opened, target.db, [target.key], signal);
   }
 
-  /** Like `beforeOpening`, for the keys of a mark. Most batches have no lock, which one test of their bytes shows. */
-  async beforeMarking(opened: Opened, db: number, keys: ByteList, signal: AbortSignal): Promise<void> {
-    if (opened.noTouch || !(this.patterns.length || LOCK_NAME.test(keys.bytes.toString("latin1")))) return;
-    await this.beforeReading(
-      opened,
-      db,
-      Array.from({ length: keys.length }, (_, index) => keys.at(index)),
-      signal,
-    );
+  /** Like `beforeOpening`, for the keys of a search or a mark. */
+  async beforeReading(opened: Opened, db: number, keys: ByteList, signal: AbortSignal): Promise<void> {
+    if (opened.noTouch) return;
+    const names: Buffer[] = [];
+    for (let at = 0; at < keys.length; at++)
+      if (this.mayBeLock(keys.bytes.toString("latin1", keys.start(at), keys.end(at)))) names.push(keys.at(at));
+    if (names.length) await this.keepIdleTimes(opened, db, names, signal);
   }
 
-  private async beforeReading(opened: Opened, db: number, keys: readonly Buffer[], signal: AbortSignal): Promise<void> {
+  /** @param name one character for each byte */
+  private mayBeLock(name: string): boolean {
+    return LOCK_NAME.test(name) || this.patterns.some((fits) => fits(Buffer.from(name, "latin1")));
+  }
+
+  private async keepIdleTimes(
+    opened: Opened,
+    db: number,
+    names: readonly Buffer[],
+    signal: AbortSignal,
+  ): Promise<void> {
     const own = this.lockMasters[this.masters.findIndex(({ isOwn }) => isOwn)];
-    if (opened.noTouch || !own) return;
-    const names = keys.filter(
-      (key) => LOCK_NAME.test(key.toString("latin1")) || this.patterns.some((fits) => fits(key)),
-    );
     // The read that follows reports a failure.
-    const locks = names.length ? await own.keepIdleTimes(opened, db, names, signal).catch(orFailure(signal)) : [];
+    const locks = own ? await own.keepIdleTimes(opened, db, names, signal).catch(orFailure(signal)) : [];
     if (!isFailure(locks)) for (const lock of locks) this.context.rememberLock?.({ ...lock, database: `${db}` });
   }
 

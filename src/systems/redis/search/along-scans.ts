@@ -12,25 +12,31 @@ import type { RedisTree } from "../tree/redis-tree";
 import { parseTarget } from "../tree/target";
 import { readEntries } from "./read-entries";
 
-/** A search that reads the values from the nodes that have listed the names, and says which these are. */
+/**
+ * A search that reads the values from the nodes that have listed the names, and says which these are.
+ * @param beforeOpening see `RedisLocks.beforeOpening`
+ */
 export function searchAlongScans(
   opened: Opened,
   tree: RedisTree,
   session: SearchedSession,
   documents: KeyDocuments,
+  beforeOpening: (address: Address, signal: AbortSignal) => Promise<void> | undefined,
   options: WalkOptions,
 ): SearchSource {
   const search = new WalkSearch(session, options, ({ decoder = UNDECODED }) => ({
     ...session,
     decoder,
-    read(address, range, signal) {
+    async read(address, range, signal) {
       const db = parseDatabase(address);
       if (db === undefined) return session.read(address, range, signal);
+      await beforeOpening(address, signal);
       return documents.withDecoder(decoder).readAlong(tree.scanRoute(db), address, range, signal);
     },
     async readEntries(address, request, signal) {
       const key = parseTarget(address);
       if (key?.kind !== "key") return undefined;
+      await beforeOpening(address, signal);
       const route = tree.scanRoute(key.db).fork(undefined);
       return readEntries({ key, route, decoder, namesOnly: opened.namesOnly }, request, signal);
     },

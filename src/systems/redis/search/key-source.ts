@@ -4,18 +4,25 @@ import { text } from "../../../core/text";
 import { keyNotFound } from "../../kit/keys/not-found";
 import type { KeyFacts, WalkOptions } from "../../kit/search/walk-options";
 import { parseEntry } from "../entries/target";
+import type { RedisLocks } from "../locks/source";
 import { KeySummaries } from "../tree/keys";
 import type { RedisTree } from "../tree/redis-tree";
 import { parseTarget } from "../tree/target";
 import { ShortValues } from "./short-values";
 
-/** The keys of a database or a prefix, for a search. */
-export function keySource(tree: RedisTree): WalkOptions["keys"] {
+/** The keys of a database or a prefix, for a search. @param locks absent if it reads from replicas */
+export function keySource(tree: RedisTree, locks?: Pick<RedisLocks, "beforeReading">): WalkOptions["keys"] {
   const values = new ShortValues((db) => tree.scanRoute(db));
   return (folder) => {
     const target = parseTarget(folder);
     if (target?.kind !== "database" && target?.kind !== "namespace") return undefined;
-    return { tree: tree.names(target.db), values: (keys, signal) => values.read(target.db, keys, signal) };
+    return {
+      tree: tree.names(target.db),
+      async values(keys, signal) {
+        await locks?.beforeReading(tree.opened, target.db, keys, signal);
+        return values.read(target.db, keys, signal);
+      },
+    };
   };
 }
 
