@@ -148,6 +148,9 @@ describe("data files as tables", () => {
     await quickInput.accept();
     await button("Remember as Rule…").waitFor({ state: "hidden" });
     await button("Header Row: None").waitFor();
-    assert.match(readFileSync(join(WORKSPACE, ".vscode", "settings.json"), "utf8"), /stock": "csv\(header=none, decimal=point\)"/);
+    assert.match(
+      readFileSync(join(WORKSPACE, ".vscode", "settings.json"), "utf8"),
+      /stock": "csv\(header=none, decimal=point\)"/,
+    );
   });
 });

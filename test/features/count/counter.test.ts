@@ -103,6 +103,16 @@ describe("a count of records", () => {
   });
 });
 
+describe("the time of records as a measure", () => {
+  it("gives the earliest and the latest", async () => {
+    const counter = new Counter({ by: [], measure: "time" }, {});
+    await searchAll(topicWith(["a", "b"]), TOPIC, requestFor(counter));
+    const { groups, gaps } = await counter.groups.list(1, 1, NEVER);
+    assert.deepEqual([groups[0]?.sum, gaps], [undefined, []]);
+    assert.match(`${groups[0]?.min} ${groups[0]?.max}`, /^\d{4}-\S+Z \d{4}-\S+Z$/);
+  });
+});
+
 describe("a record without the counted field", () => {
   const countBeside = (value: string) => count(['{"level":"info"}', value], ["value.level"]);
 

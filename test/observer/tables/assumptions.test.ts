@@ -6,7 +6,10 @@ import { openTable } from "../../../src/decoders/open-table";
 import { bytesSource, type Table } from "../../../src/decoders/table";
 import { openDirectory } from "../../../src/decoders/tables/directory";
 import { Counter, type CountQuery } from "../../../src/features/count/counter";
+import { compileMask } from "../../../src/features/masking/mask";
 import { countRows } from "../../../src/observer/count/count-rows";
+import { decodeEmbedded } from "../../../src/observer/masking/decode-embedded";
+import { maskTable } from "../../../src/observer/masking/mask-table";
 import { Digits } from "../../../src/observer/tables/columns/digits";
 import { findRows } from "../../../src/observer/tables/find-rows";
 import { ALL_ROWS } from "../../../src/observer/tables/row-filter";
@@ -84,6 +87,15 @@ describe("the number format of delimited text", () => {
     assert.equal(await summarize("id;n\n1;1.200\n2;950", { measure: "n", as: "csv(decimal=comma)" }), "2 2150");
     assert.match(await summarize("ip;n\n192.168.100.200;1.200\n", { measure: "n" }), assumed);
     assert.match(await summarize("ids;n\n1,2;1.250\n3,4;0.5\n", { measure: "n" }), /^2 1\.750/);
+  });
+
+  it("holds behind a mask, which also hides the example of a value that is no number", async () => {
+    const table = maskTable(
+      await open("n;price;password\n1.200;0,5;CANARY\n"),
+      compileMask({ mask: [] }, decodeEmbedded),
+    );
+    assert.equal((await countTable(table, { measure: "n" })).sum, "1200");
+    assert.match((await countTable(table, { measure: "password" })).warning, /One of them is "\[masked\]"\.$/);
   });
 
   it("is shared by the files of a directory", async () => {
