@@ -49,8 +49,8 @@ export async function* readPages<P extends Page>(
     }
     yield page;
     const rows = getRows(operation, page).length;
-    // A search that returns early has paused, at a failure or at its budget.
-    if (page.cursor === undefined || page.cursor === cursor || (operation === "search" && rows === 0)) return;
+    // A search that returns early has paused, at a failure or at its budget. One of keys or files keeps its cursor.
+    if (page.cursor === undefined || (operation === "search" ? rows === 0 : page.cursor === cursor)) return;
     cursor = page.cursor;
     left -= rows;
   }

@@ -12,7 +12,8 @@ import { countGroups, runJson } from "./run-main";
 
 const DAY = 86_400_000;
 const START = Date.UTC(2026, 2, 1);
-const NUMBERS = Array.from({ length: 2_500 }, (_, n) => n);
+/** more than two pages */
+const NUMBERS = Array.from({ length: 4_500 }, (_, n) => n);
 const DB = "cluster://shop/redis/0";
 
 describe("queries of Redis", () => {
@@ -107,7 +108,7 @@ describe("queries of Redis", () => {
         "--by",
         "key",
         "--expression",
-        "score < 3 or field = f7 or index >= 2498",
+        "score < 3 or field = f7 or index >= 4498",
       );
       assert.deepEqual(countGroups(found), { "big:zset": 3, "big:list": 2, "big:hash": 1 });
     });
