@@ -1,4 +1,4 @@
-import { root, segmentBytes } from "../../core/address";
+import { root } from "../../core/address";
 import type { Connection, Fact, Page, Session, SessionContext } from "../../core/contract/system";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, hasCode, isFailure, nothingAt } from "../../core/failure";
@@ -9,6 +9,7 @@ import { fieldText } from "../kit/fields";
 import { keyNotFound } from "../kit/keys/not-found";
 import { NameTree } from "../kit/names/name-tree";
 import { describeIdleReset } from "../kit/search/trace";
+import { NO_KEY_FACTS } from "../kit/search/walk-options";
 import { WalkSearch } from "../kit/search/walk-search";
 import { MemcachedChanges } from "./changes/source";
 import { Client } from "./client/client";
@@ -140,15 +141,14 @@ export async function openSession(connection: Connection, context: SessionContex
   const search = new WalkSearch(session, {
     keys: (folder) =>
       ["top", "namespace"].includes(parseTarget(folder)?.kind ?? "") ? { tree, unreadable } : undefined,
-    async keyFacts(addresses, signal) {
-      const keys = addresses.map(({ path }) => segmentBytes(path[0] ?? ""));
+    async keyFacts(keys, _first, signal) {
       return (await items.lookAt(keys, signal)).map((item, at) => {
         if (item === "gone") return keyNotFound(keys[at] as Uint8Array);
         return item?.ttl !== undefined
           ? { type: "string", ttlMs: item.ttl < 0 ? null : item.ttl }
           : new Failure({
               code: "unsupported",
-              what: text("The server does not report the time to live of these keys."),
+              what: NO_KEY_FACTS,
             });
       });
     },

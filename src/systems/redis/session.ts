@@ -23,7 +23,7 @@ import { ReplicaReads } from "./replicas/replica-reads";
 import { describeReport, readReport } from "./reports/document";
 import { reportAt, reportNode, withReports } from "./reports/rows";
 import { searchAlongScans } from "./search/along-scans";
-import { keySource, readKeyFacts } from "./search/key-source";
+import { keySource } from "./search/key-source";
 import { RedisTree } from "./tree/redis-tree";
 import { RedisUsage } from "./usage/source";
 
@@ -96,8 +96,7 @@ export async function openSession(connection: Connection, context: SessionContex
     },
   } satisfies Session;
   const search = searchAlongScans(opened, tree, session, documents, beforeOpening, {
-    keys: keySource(tree, reads instanceof ReplicaReads ? undefined : locks),
-    keyFacts: (keys, signal) => readKeyFacts(tree, keys, signal),
+    ...keySource(tree, reads instanceof ReplicaReads ? undefined : locks),
     together: 1_000,
     trace: (values, isCount) => (opened.noTouch ? undefined : describeIdleReset(values, isCount)),
   });

@@ -4,6 +4,7 @@ import type { Node } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/decoded";
 import type { Failure } from "../../../core/failure";
 import type { Text } from "../../../core/text";
+import { text } from "../../../core/text";
 import type { ByteList } from "../names/byte-list";
 import type { NameTree } from "../names/name-tree";
 import type { ReadBulkPage } from "./bulk-count";
@@ -38,8 +39,16 @@ export interface WalkOptions {
   /** The bulk source of a folder's keys; undefined if the folder is listed by `children`. */
   readonly keys?: (folder: Address) => KeySource | undefined;
   /** Reads the `KEY_FACTS` of keys in one folder. A key that is gone, or may not be read, has a failure. */
-  readonly keyFacts?: (keys: readonly Address[], signal: AbortSignal) => Promise<readonly (KeyFacts | Failure)[]>;
+  readonly keyFacts?: (
+    keys: readonly Uint8Array[],
+    first: Address,
+    signal: AbortSignal,
+  ) => Promise<readonly (KeyFacts | Failure)[]>;
 }
+
+export const NO_KEY_FACTS: Text = text(
+  "The server did not report the type or time to live. Check the user's permissions.",
+);
 
 export interface KeyFacts {
   readonly type: string;

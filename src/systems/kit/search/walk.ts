@@ -395,10 +395,13 @@ export class Walk {
 
   private async readKeyFacts(contents: readonly (ContentSearch | BulkCount)[], signal: AbortSignal): Promise<void> {
     const keys = contents.filter((content) => content instanceof ContentSearch).filter(({ keyFacts }) => !keyFacts);
-    const all = await this.options.keyFacts?.(
-      keys.map(({ node }) => node.address),
-      signal,
-    );
+    const all =
+      keys[0] &&
+      (await this.options.keyFacts?.(
+        keys.map(({ name }) => name),
+        keys[0].node.address,
+        signal,
+      ));
     for (const [at, key] of keys.entries()) {
       const facts = all?.[at];
       if (isFailure(facts)) key.abandon(explainError(facts, signal));

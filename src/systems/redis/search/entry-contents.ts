@@ -8,7 +8,6 @@ import { INCOMPLETE_MARK } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import type { Content, DecodedContent } from "../../kit/search/items";
 import { MAX_VALUE_BYTES, rawContent } from "../../kit/search/read-value";
-import { pairsIn } from "../client/replies";
 import type { KeyReader } from "../documents/key-reader";
 import { readLongField } from "../entries/document";
 import { NO_BYTES, type StoredEntry } from "../entries/stored-entry";
@@ -34,6 +33,8 @@ const TOO_LARGE: Content = {
 export class EntryContents {
   private readonly valueSource: ValueSource;
   private readonly nameSource: ValueSource;
+  /** the field names of the last stream entry, which most entries share */
+  private readonly names: { readonly bytes: Buffer; readonly decoded: Decoded }[] = [];
 
   constructor(
     private readonly key: KeyTarget,
@@ -65,7 +66,7 @@ export class EntryContents {
       const facts =
         type === "hash" ? new Map([["field", await this.decodeName(stored.name, signal)]]) : listFacts(type, stored);
       const locate = () => ({ address: entryAddress(key, stored.name), ...(type === "stream" && parseId(stored)) });
-      contents.push({ ...content, entry: { facts, locate } });
+      contents.push({ bytes: content.bytes, text: content.text, decode: content.decode, entry: { facts, locate } });
     }
     return mask ? maskEntries(contents, key, mask, signal) : contents;
   }
@@ -86,11 +87,18 @@ export class EntryContents {
     const decode = async (signal: AbortSignal): Promise<DecodedContent> => {
       const pairs: (readonly [Decoded, Decoded])[] = [];
       let problem: Text | undefined;
-      for (const [name, bytes] of pairsIn(fields)) {
+      for (let at = 0; 2 * at + 1 < fields.length; at++) {
+        const bytes = fields[2 * at + 1] as Buffer;
+        const stored = fields[2 * at] as Buffer;
+        const last = this.names[at];
+        const name = last?.bytes.equals(stored)
+          ? last
+          : { bytes: stored, decoded: await this.decodeName(stored, signal) };
+        this.names[at] = name;
         const decoded = await this.toContent(bytes).decode(signal);
         // A format that was chosen for a stream is meant for its payload, and not for the text beside it.
         if (typeof decoded.value !== "string") problem ??= decoded.problem;
-        pairs.push([await this.decodeName(name, signal), decoded.value]);
+        pairs.push([name.decoded, decoded.value]);
       }
       const named = new Map(pairs);
       const toPair = ([name, value]: readonly [Decoded, Decoded]) =>

@@ -4,7 +4,7 @@ import { SHORT_VALUE_BYTES } from "../../kit/search/walk";
 import { aboutKey, type Command } from "../allowed";
 import type { KeyAccess } from "../client/deployment";
 import { KeyPipeline } from "../client/key-pipeline";
-import { bytesIn } from "../client/replies";
+import { bigIn, bytesIn } from "../client/replies";
 
 const STRING = Buffer.from("string");
 
@@ -34,6 +34,15 @@ export class ShortValues {
     return values;
   }
 
+  /** The type and the milliseconds to live of each key, as text. Neither command counts as a use. Empty if it failed. */
+  async readFacts(
+    db: number,
+    keys: ByteList,
+    signal: AbortSignal,
+  ): Promise<readonly [types: ByteList, ttls: ByteList]> {
+    return [await this.send(db, ["TYPE"], keys, signal), await this.send(db, ["PTTL"], keys, signal)];
+  }
+
   private async send(db: number, command: Command, keys: ByteList, signal: AbortSignal): Promise<ByteList> {
     if (keys.length === 0) return ByteList.of([]);
     const { accepted } = this;
@@ -56,7 +65,13 @@ export class ShortValues {
     );
     if (!outcomes.every(isFailure)) this.accepted.add(command[0]);
     return ByteList.of(
-      outcomes.map((outcome) => (outcome === null || isFailure(outcome) ? undefined : bytesIn(outcome))),
+      outcomes.map((outcome) =>
+        outcome === null || isFailure(outcome)
+          ? undefined
+          : command[0] === "PTTL"
+            ? Buffer.from(`${bigIn(outcome)}`)
+            : bytesIn(outcome),
+      ),
     );
   }
 }
