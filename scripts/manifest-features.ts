@@ -87,6 +87,7 @@ export const featureRowItems = (): Entry[] =>
 
 /** A feature of whole profiles is on every connection. The row has a button while it is in trouble. */
 function connectionItems({ id, show, menuOrder, watches }: Feature): Entry[] {
+  const onMarkedRows = system.offers?.[id]?.onMarkedRows;
   const on = (pattern: string) => `view =~ /^${ID}\\./ && viewItem =~ /^connection\\.${pattern}/`;
   return [
     item(show, on(`.*\\b${id}:trouble\\b`), "inline@2"),
@@ -119,8 +120,10 @@ export function rowItems(feature: Feature, system: System): Entry[] {
   return [
     ...(row && list ? [item(showRow, on(`node ${rowPattern([row, list])}\\b`), "inline@2")] : []),
     ...(needsRow ? [] : [item(showRow, opening, `1_panel@${menuOrder}`)]),
-    ...(system.offers?.[id]?.onMarkedRows
-      ? ["inline@2", `1_panel@${menuOrder}`].map((group) => item(showRow, on(`node .*\\b${id}:offered\\b`), group))
+    ...(onMarkedRows
+      ? [...(onMarkedRows === "menu" ? [] : ["inline@2"]), `1_panel@${menuOrder}`].map((group) =>
+          item(showRow, on(`node .*\\b${id}:offered\\b`), group),
+        )
       : []),
     ...(inline ? [item(showRow, opening, "inline@1")] : []),
     ...(polling ? [item(showRow, profileConnection, `2_panel@${menuOrder}`)] : []),

@@ -175,7 +175,7 @@ describe("the table of a collection, in the single tree", () => {
     await workbench.picture("stream");
   });
 
-  it("searches and opens the entries of one stream", async () => {
+  it("searches, opens and counts the entries of one stream", async () => {
     await client.del("events");
     for (const [at, state] of ["paid", "failed", "paid"].entries())
       await client.xadd("events", `170000000${at}000-0`, "state", state, "total", 10 * (at + 1));
@@ -188,6 +188,11 @@ describe("the table of a collection, in the single tree", () => {
     await workbench.picture("entries-search");
     await firstRow().locator("td").first().dblclick();
     await workbench.editorText('"total": "30"');
+    await workbench.runCommand("View: Close Editor");
+    await panel.button("Count").click();
+    await panel.frame.getByRole("combobox", { name: "Count by" }).fill("value.state");
+    await panel.frame.getByRole("dialog").getByRole("button").click();
+    await panel.says("Groups: 1 · Counted: 2 · Entries searched: 3");
   });
 
   it("has the system's menus in the single tree, and switches back to a view for each system", async () => {

@@ -371,8 +371,8 @@ export type FeatureId = keyof Offers;
 export interface Offer {
   /** the kinds of rows (`Node.kind`) whose menu opens the panel; the menu of the connection does too, unless the feature `needsRow` */
   readonly menu: readonly string[];
-  /** true: so does the menu of each row that names the feature in `Node.offers` */
-  readonly onMarkedRows?: boolean;
+  /** true: so do the menu and a button of each row that names the feature in `Node.offers` · "menu": without the button */
+  readonly onMarkedRows?: boolean | "menu";
   readonly shortcuts?: readonly Shortcut[];
 }
 

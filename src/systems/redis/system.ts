@@ -29,7 +29,7 @@ export const redis: System = {
     search: {
       menu: ["redis.database", "redis.namespace"],
       shortcuts: [{ id: "search", title: text("Search Keys…") }, listenShortcut],
-      onMarkedRows: true,
+      onMarkedRows: "menu",
       hasEntries: (address) => parseTarget(address)?.kind === "key",
       follows: (address) => parseChannel(address) !== undefined,
       titleAt: (address) => parseChannel(address) && text("Channel"),
