@@ -87,7 +87,6 @@ export const featureRowItems = (): Entry[] =>
 
 /** A feature of whole profiles is on every connection. The row has a button while it is in trouble. */
 function connectionItems({ id, show, menuOrder, watches }: Feature): Entry[] {
-  const onMarkedRows = system.offers?.[id]?.onMarkedRows;
   const on = (pattern: string) => `view =~ /^${ID}\\./ && viewItem =~ /^connection\\.${pattern}/`;
   return [
     item(show, on(`.*\\b${id}:trouble\\b`), "inline@2"),
@@ -111,6 +110,7 @@ export const featureProfileItems = (when: string): Entry[] =>
 export function rowItems(feature: Feature, system: System): Entry[] {
   const { id, show, showRow = show, menuOrder, needsRow, inline, polling, watches, edits = {} } = feature;
   const { row, list } = findTreeRows(feature, system) ?? {};
+  const onMarkedRows = system.offers?.[id]?.onMarkedRows;
   const on = (pattern: string) => `${rowOfSystem(system)} && viewItem =~ /^${pattern}/`;
   const kinds = [row, list, ...(system.offers?.[id]?.menu ?? [])].filter((kind) => kind !== undefined);
   const opening = on(kinds.length ? `(connection|node ${rowPattern(kinds)})\\b` : "connection\\b");
