@@ -63,12 +63,12 @@ export function parseConnectionAddress(input: string, systemFlag?: string): Conn
   };
 }
 
-/** In a key or path, a `?` is a wildcard unless an option or only a number follows it. */
+/** In a key or path, a `?` is a wildcard unless it begins an option, or a number after a plain name. */
 function escapeWildcards(input: string): string {
   const [, head, rest = ""] =
     /^((?:(?:redis|valkey)s?:\/\/[^/?#]+\/\d+|(?:memcached|zookeeper|\w*hdfs):\/\/[^/?#]+)\/)([^@]*)$/s.exec(input) ??
     [];
-  const end = rest.search(/\?(?:\d+$|[\w.-]+[=&])|$/);
+  const end = rest.search(/\?[\w.-]+[=&]|(?<=^[^*?[]+)\?\d+$|$/);
   return head ? head + rest.slice(0, end).replaceAll("?", "%3F") + rest.slice(end) : input;
 }
 

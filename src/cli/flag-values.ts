@@ -58,6 +58,8 @@ export function parsePosition(flag: string, typed: string, zone: TimeZone, now: 
     const offset = BigInt(number.replaceAll(",", ""));
     if (offset < 2n ** 63n) return { offset };
   }
+  const [, idTime] = /^(\d{13})-\d+$/.exec(input) ?? [];
+  if (idTime) throw new UsageError(`${flag} takes the time of a stream ID, without its sequence number: ${idTime}.`);
   if (input.toLowerCase() === "now") return now;
   const ago = /\p{L}/u.test(input) && parseDuration(input.replace(/^-|\s*ago$/gi, ""));
   if (typeof ago === "number") return now - ago;

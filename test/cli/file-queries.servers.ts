@@ -47,6 +47,10 @@ describe("queries of files in HDFS", () => {
     }
   });
 
+  it("say that the filter of a list keeps all directories", async () => {
+    assert.match((await run("list", "logs", "--filter", "day=04")).stderr, /Directories are listed/);
+  });
+
   it("give one hit for a file with its exact name, and its rows on request", async () => {
     const search = (...flags: string[]) => run("search", "a[1].csv", "--expression", "total > 0", ...flags);
     const whole = await search();

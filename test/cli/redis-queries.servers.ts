@@ -149,7 +149,7 @@ describe("queries of Redis", () => {
   });
 
   it("list the keys of a pattern as SCAN does, wherever it is written", async () => {
-    for (const pattern of ["session:*", "session:?", "[sS]ession:[^1]", "*:1*", "page:/*/y"]) {
+    for (const pattern of ["session:*", "session:?", "[sS]ession:[^1]", "*:1*", "?ession?1", "page:/*/y"]) {
       const expected = Object.fromEntries((await redis.keys(pattern)).map((key) => [key, 1]));
       for (const [path = "", ...flags] of [
         [`0/${pattern}`],
@@ -172,6 +172,7 @@ describe("queries of Redis", () => {
 
   it("say what to type where a pattern is taken literally", async () => {
     assert.match((await run("read", "0/session:*")).stderr, /taken literally/);
+    assert.match((await entries("count", "events", "--from", `${START}-5`)).stderr, /time of a stream ID/);
     assert.match((await run("count", "0/session:")).stderr, /end it with \*/);
     assert.match((await entries("count", "events", "--where", "status=pa*")).stderr, /status contains "pa"/);
   });

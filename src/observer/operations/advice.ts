@@ -125,6 +125,7 @@ const REWORDINGS: readonly Rewording[] = [
   ["Refresh the list: it", "It"],
   ["Refresh the list: a", "A"],
   [/Refresh the (list|group)\./g, "Try again."],
+  ["It may have been deleted. Refresh the view.", "Check the address: list and search give the exact ones."],
   ["Refresh the view.", "Check the address."],
 ];
 

@@ -1,13 +1,12 @@
 import type { ApiCompleteness, ApiContent, ApiFact, ApiPage } from "../../api";
-import type { Fact, PageRequest, Range } from "../../core/contract/system";
+import type { Fact, Node, PageRequest, Range } from "../../core/contract/system";
 import { gap, missingGap } from "../../core/coverage";
 import { Failure } from "../../core/failure";
-import { english, render, renderAll, text } from "../../core/text";
+import { matcher } from "../../core/matcher";
+import { english, render, renderAll, type Text, text } from "../../core/text";
 import { listScreened, screenFacts } from "../masking/screen-rows";
 import type { Call } from "./call";
 import { apiCompleteness, apiCoverage, apiOrigin, listOmissions } from "./completeness";
-
-const NO_SETS = text("A filter has only the wildcards * and ?. The address of a search or count also takes [a-z].");
 
 export async function list<Link>(
   { observer, address, signal, frontEnd, screen }: Call<Link>,
@@ -17,6 +16,7 @@ export async function list<Link>(
     ? listScreened(observer, screen, address, request, signal)
     : observer.children(address, request, signal));
   const locale = english();
+  const hint = request.filter && explainFilter(request.filter, page.nodes);
   return {
     nodes: page.nodes.map(({ address: child, label, kind, detail, expandable }) => ({
       uri: frontEnd.toLink(child),
@@ -26,9 +26,18 @@ export async function list<Link>(
       expandable,
     })),
     cursor: page.next,
-    ...(!page.nodes.length && /^[^{]*\[.+\]/.test(request.filter ?? "") && { hint: render(NO_SETS, locale) }),
+    ...(hint && { hint: render(hint, locale) }),
     ...apiCoverage(page.coverage),
   };
+}
+
+/** Why the rows may not be those that the filter was meant to select. */
+function explainFilter(filter: string, nodes: readonly Node[]): Text | undefined {
+  const matches = matcher(filter);
+  if (nodes.some(({ tabular, expandable, label }) => tabular && expandable && !matches(label)))
+    return text("Directories are listed whatever their names, since their files may match the filter.");
+  if (nodes.length || !/^[^{[]*\[.+\]/.test(filter)) return undefined;
+  return text("A filter has only the wildcards * and ?. The address of a search or count also takes [a-z].");
 }
 
 export async function read({ observer, address, signal, mask }: Call, range: Range): Promise<ApiContent> {
