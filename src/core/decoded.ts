@@ -40,3 +40,9 @@ export class Tagged {
 /** A number where it is exact, else a bigint. */
 export const exactInteger = (value: bigint): number | bigint =>
   value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
+
+/** Whether a text certainly decodes to itself: it begins neither like JSON nor like a value of PHP. */
+export const decodesToItself = (text: string): boolean => /^[\w-](?![:;])/.test(text);
+
+/** The last millisecond of the year 9999, after which ISO 8601 needs a sign and more digits. */
+export const MAX_ISO_TIME_MS = 253_402_300_799_999;

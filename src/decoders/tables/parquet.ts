@@ -8,8 +8,7 @@ import { Budget, DecodeError, metadataTooLarge, withDecodeErrors } from "../budg
 import { cachedSource } from "../cached-source";
 import type { Batch, ScanRequest } from "../column-scan";
 import { Reader } from "../reader";
-import type { ByteSource, Column, Rows, Table } from "../table";
-import { rowPage } from "../table";
+import { type ByteSource, type Column, type Rows, rowPage, type Table } from "../table";
 import type { Row } from "./blocks";
 import { parquetFields } from "./lake/stored-fields";
 import { detectDialect } from "./parquet/dialect";

@@ -1,7 +1,12 @@
 import { utf8 } from "../../core/bytes";
-import type { SearchedItem, SearchLiteral, Undecided } from "../../core/contract/search";
-import { ENTRY_FACTS, KEY_FACTS } from "../../core/contract/search";
-import { type Decoded, Tagged } from "../../core/decoded";
+import {
+  ENTRY_FACTS,
+  KEY_FACTS,
+  type SearchedItem,
+  type SearchLiteral,
+  type Undecided,
+} from "../../core/contract/search";
+import { type Decoded, decodesToItself, Tagged } from "../../core/decoded";
 import { isNotJsonRow } from "../../core/not-json";
 import { isTextRow } from "../../core/number-format";
 import { count, text } from "../../core/text";
@@ -121,9 +126,6 @@ const withTrimmedNames = (row: Decoded): Decoded =>
     ? new Map([...row].map(([name, cell]) => [typeof name === "string" ? name.trim() : name, cell]))
     : row;
 
-/** Text that decodes to itself: it begins neither like JSON nor like a value of PHP. */
-const PLAIN_TEXT = /^[\w-](?![:;])/;
-
 export interface OneValue {
   readonly value: Decoded;
   /** set if the value is unknown */
@@ -149,7 +151,7 @@ export function peekOneValue({ part, isWhole, inValue }: Field, item: SearchedIt
   // The text of a binary name has lost bytes, so different names would be one group.
   const bytes = plain?.includes("\ufffd") && item[part];
   if (bytes && utf8(bytes) === undefined) return { value: bytes };
-  return plain !== undefined && PLAIN_TEXT.test(plain) ? { value: plain } : undefined;
+  return plain !== undefined && decodesToItself(plain) ? { value: plain } : undefined;
 }
 
 function toOneValue({ values, unread, isRepeated }: FieldValues): OneValue {

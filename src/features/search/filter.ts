@@ -1,14 +1,14 @@
 import { shown } from "../../core/bytes";
-import type {
-  FieldCondition,
-  MatchResult,
-  SearchedItem,
-  SearchFilter,
-  SearchLiteral,
-  SearchQuery,
-  Undecided,
+import {
+  type FieldCondition,
+  KEY_FACTS,
+  type MatchResult,
+  type SearchedItem,
+  type SearchFilter,
+  type SearchLiteral,
+  type SearchQuery,
+  type Undecided,
 } from "../../core/contract/search";
-import { KEY_FACTS } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
 import { trackAbsentFields } from "./absent-fields";
 import { equalsByValue, toComparedField } from "./compared-field";

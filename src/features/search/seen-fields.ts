@@ -1,5 +1,4 @@
-import type { SearchedItem } from "../../core/contract/search";
-import { ENTRY_FACTS } from "../../core/contract/search";
+import { ENTRY_FACTS, type SearchedItem } from "../../core/contract/search";
 import { type Decoded, Tagged } from "../../core/decoded";
 import { isTextRow } from "../../core/number-format";
 import { readList } from "./members";

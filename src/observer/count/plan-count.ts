@@ -1,8 +1,7 @@
 import type { SearchedItem, Undecided } from "../../core/contract/search";
 import { TimeSlice } from "../../core/deadline";
 import type { Text } from "../../core/text";
-import type { Table } from "../../decoders/table";
-import { findRowShape } from "../../decoders/table";
+import { findRowShape, type Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import { parseExpression } from "../../features/search/expression";
 import type { parseField } from "../../features/search/fields";

@@ -33,8 +33,7 @@ import {
 } from "../tables/row-filter";
 import { formatValue, toNamedRow } from "../tables/rows";
 import { isDataName } from "../tables/table-rule";
-import type { Call } from "./call";
-import { chooseExport } from "./call";
+import { type Call, chooseExport } from "./call";
 import { addHints, apiCoverage } from "./completeness";
 import type { SearchInput } from "./query-input";
 

@@ -1,6 +1,5 @@
 import * as v from "valibot";
-import type { Coverage, Gap } from "../../core/contract/coverage";
-import { UNITS } from "../../core/contract/coverage";
+import { type Coverage, type Gap, UNITS } from "../../core/contract/coverage";
 import type { ReadSource } from "../../core/contract/read-source";
 import type { SearchedRange, SearchHit, SearchStep } from "../../core/contract/search";
 import { addCoverage, coverageOf, gap, IN_PROGRESS } from "../../core/coverage";

@@ -1,6 +1,5 @@
 import type { Decoded } from "../../core/decoded";
-import type { Table } from "../../decoders/table";
-import { findRowShape } from "../../decoders/table";
+import { findRowShape, type Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
 import { readValues } from "../../features/count/counter";
 import { GroupKey, identifyGroup } from "../../features/count/group-key";

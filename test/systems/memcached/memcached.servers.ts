@@ -330,6 +330,7 @@ describe("a real Memcached", () => {
     await withCount([{ system: "memcached", server: `127.0.0.1:${server.port}` }], async (count) => {
       const before = await hits();
       assert.deepEqual(listGroups(await count("memcached/counted:/")), [[3]]);
+      assert.deepEqual(listGroups(await count("memcached/c*ted:*", { by: ["key.expires"] })), [[false, 3]]);
       assert.match((await count("memcached/counted:/", { by: ["n"] })).why ?? "", /^Keys skipped: 3\. Each value/);
       assert.equal(await hits(), before);
       assert.deepEqual(listGroups(await count("memcached/counted:/", { by: ["n"], allowTrace: true })), [

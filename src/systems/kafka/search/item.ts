@@ -1,16 +1,13 @@
 import { utf8 } from "../../../core/bytes";
 import type { ValueSource } from "../../../core/contract/decoding";
 import type { ProjectedValue, SearchedItem } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
+import { type Decoded, MAX_ISO_TIME_MS } from "../../../core/decoded";
 import type { Text } from "../../../core/text";
 import { plainText, searchedValue } from "../../kit/decoded-value";
 import type { PartitionName } from "../client/metadata";
 import type { LogRecord } from "../client/records/batch";
 import { isInternalTopic } from "../records/internal-topics";
 import { MAX_HEADERS, type RecordDecoder, recordValueSource } from "../records/record-decoder";
-
-/** The end of the year 9999. */
-const MAX_TIMESTAMP_MS = 253_402_300_799_999n;
 
 type Role = "key" | "value";
 
@@ -62,7 +59,7 @@ class RecordItem implements SearchedItem {
   get facts(): ReadonlyMap<string, Decoded> {
     const { offset, timestamp } = this.record;
     // Some producers write microseconds or nanoseconds, which conditions recognize by their number of digits.
-    const time = timestamp > MAX_TIMESTAMP_MS ? timestamp : new Date(Number(timestamp)).toJSON();
+    const time = timestamp > MAX_ISO_TIME_MS ? timestamp : new Date(Number(timestamp)).toJSON();
     return new Map<string, Decoded>([
       ["topic", this.name.topic],
       ["partition", this.name.partition],

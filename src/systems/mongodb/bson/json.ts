@@ -1,3 +1,4 @@
+import { MAX_ISO_TIME_MS } from "../../../core/decoded";
 import { formatUuid } from "../../../core/uuid";
 import { decimalText } from "./decimal";
 import { type BsonValue, damaged, eachOffset, MAX_VALUES, TYPE, tooManyValues } from "./elements";
@@ -116,11 +117,8 @@ function double(value: number): string {
   return /[.e]/.test(digits) ? digits : `${digits}.0`;
 }
 
-/** the last millisecond of the year 9999 */
-const LAST_DATE = 253_402_300_799_999n;
-
 const date = (value: bigint): string =>
-  value >= 0n && value <= LAST_DATE
+  value >= 0n && value <= MAX_ISO_TIME_MS
     ? tagged("date", new Date(Number(value)).toISOString())
     : `{"$date":${tagged("numberLong", value.toString())}}`;
 

@@ -1,18 +1,18 @@
 import { type Address, child, root } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { ActionResult, ExtendPlan, Guard, LockActions, ReleasePlan } from "../../../core/contract/lock-actions";
-import type {
-  DiscoverRequest,
-  Discovery,
-  LockName,
-  LockRequest,
-  LockSample,
-  LockSettings,
-  LockSource,
-  Master,
-  Notice,
+import {
+  type DiscoverRequest,
+  type Discovery,
+  type LockName,
+  type LockRequest,
+  type LockSample,
+  type LockSettings,
+  type LockSource,
+  type Master,
+  type Notice,
+  VALUE_LIMIT,
 } from "../../../core/contract/locks";
-import { VALUE_LIMIT } from "../../../core/contract/locks";
 import type { Access, Connection, SessionContext, Values } from "../../../core/contract/system";
 import { decodedLine } from "../../../core/decoded-json";
 import { Failure, hasCode, isFailure, isOutcomeUnknown, orFailure } from "../../../core/failure";

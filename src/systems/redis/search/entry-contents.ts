@@ -2,7 +2,7 @@ import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding"
 import type { CollectionType } from "../../../core/contract/entries";
 import type { SearchMask } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
-import { type Decoded, Tagged } from "../../../core/decoded";
+import { type Decoded, decodesToItself, MAX_ISO_TIME_MS, Tagged } from "../../../core/decoded";
 import { type Text, text } from "../../../core/text";
 import { INCOMPLETE_MARK } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
@@ -14,9 +14,6 @@ import { NO_BYTES, type StoredEntry } from "../entries/stored-entry";
 import { entryAddress } from "../entries/target";
 import type { KeyTarget } from "../tree/target";
 import { maskEntries } from "./mask-entries";
-
-/** Text that decodes to itself: it begins neither like JSON nor like a value of PHP. */
-const PLAIN_TEXT = /^[\w-](?![:;])/;
 
 /** Max bytes of the long fields of one batch, each of which takes a request of its own. */
 const MAX_LONG_BYTES = 4 * MAX_VALUE_BYTES;
@@ -74,7 +71,7 @@ export class EntryContents {
   private toContent(bytes: Buffer): Content {
     const content = rawContent(bytes, this.valueSource, this.decoder);
     const { text: value } = content;
-    if (value !== undefined && PLAIN_TEXT.test(value)) return { bytes, text: value, decode: async () => ({ value }) };
+    if (value !== undefined && decodesToItself(value)) return { bytes, text: value, decode: async () => ({ value }) };
     return this.mask ? { bytes, decode: async (signal) => tagFormat(await content.decode(signal)) } : content;
   }
 
@@ -141,10 +138,7 @@ function listFacts(type: CollectionType, stored: StoredEntry): ReadonlyMap<strin
   return facts;
 }
 
-/** The end of the year 9999. A producer that chooses its IDs may count beyond it. */
-const MAX_TIME_MS = 253_402_300_799_999;
-
 function parseId({ name }: StoredEntry): { readonly time?: number; readonly sequence: bigint } {
   const [time = "", sequence = "0"] = name.toString().split("-");
-  return { ...(Number(time) <= MAX_TIME_MS && { time: Number(time) }), sequence: BigInt(sequence) };
+  return { ...(Number(time) <= MAX_ISO_TIME_MS && { time: Number(time) }), sequence: BigInt(sequence) };
 }
