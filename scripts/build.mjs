@@ -1,5 +1,5 @@
 // Builds the extension into dist/. `--production` minifies and leaves out the source maps; `--watch` builds on change.
-import { readdirSync, rmSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import * as esbuild from "esbuild";
@@ -26,6 +26,15 @@ const alias = {
   "buffer-stream-reader": neverCalled,
   // Its main file is UMD, whose imports esbuild cannot follow.
   "jsonc-parser": "jsonc-parser/lib/esm/main.js",
+};
+
+/** seek-bzip calls `new Buffer(size)`, for which Node prints a warning once the code is outside node_modules. */
+const allocateBuffers = {
+  name: "allocate-buffers",
+  setup: (build) =>
+    build.onLoad({ filter: /seek-bzip[\\/]lib[\\/].*\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8").replaceAll("new Buffer(", "Buffer.alloc("),
+    })),
 };
 
 const shared = {
@@ -56,6 +65,7 @@ const host = {
   minify: false,
   sourcemap: production ? false : "inline",
   plugins: [
+    allocateBuffers,
     {
       name: "link-chunks",
       setup: (build) =>

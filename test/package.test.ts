@@ -63,6 +63,13 @@ describe("the vsix", () => {
     }
   });
 
+  it("decompresses bzip2 without the deprecated Buffer constructor", async () => {
+    const scripts = await readZip(vsix, (path) => path.endsWith(".js"));
+    const copies = [...scripts].filter(([, code]) => code.includes("Not bzip data"));
+    assert.ok(copies.length > 0);
+    for (const [name, code] of copies) assert.ok(!code.includes("new Buffer("), name);
+  });
+
   it("holds no source, no test, no map, and nothing of the workshop", () => {
     const foreign = names.filter((name) =>
       /\.(ts|map|vsix)$|(^|\/)(src|test|scripts|node_modules|examples|\.local|\.ci)\//.test(name),
