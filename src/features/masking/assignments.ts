@@ -49,9 +49,12 @@ function findDelimitedEnd(text: string, start: number, isJson: boolean): number 
   return scalar === undefined ? undefined : start + scalar.length;
 }
 
-/** Finds what follows `name:`, `name=`, `name =>` and `name ->`. A value without delimiters takes the rest of its line. */
+/**
+ * Finds what follows `name:`, `name=`, `name =>`, `name ->` and EDN's `:name`, and the block of Protobuf's `name {`.
+ * A value without delimiters takes the rest of its line.
+ */
 export function findAssignments(text: string, mask: Names): readonly Span[] {
-  const separators = /=>| ->|[:=：＝]/g;
+  const separators = /=>| ->|[:=：＝]| (?=\{)(?<=\w )|\s(?<=[\s{,]:[\w./-]{1,100}\s)(?! *=)/g;
   const spans: Span[] = [];
   /** the end of the last span */
   let done = 0;

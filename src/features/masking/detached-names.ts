@@ -1,5 +1,6 @@
 import { MAX_NAME_WORDS } from "./assignments";
 import { MASKED, type Mask } from "./mask";
+import { listPrintedColumns } from "./printed-tables";
 import { listMatches } from "./spans";
 
 /** Forms in which a field's name is itself a value. The name is the first group. */
@@ -14,6 +15,10 @@ const DETACHED_NAMES: readonly RegExp[] = [
   /(?:(?!\s)\p{Cc}|[¡-¿])([\w-]{3,100})/gu,
   // PHP's `s:8:"password";`
   /s:\d{1,3}:\\{0,63}"([^"]{1,200})";/g,
+  // Protocol 0 of Python's pickle: `sVpassword`, and the next opcode in the next line
+  /(?:^|\(d)[(a-zNR]{0,40}(?:V|S')([^\n']{1,100})'?\n(?=[pg]\d+\n|[VSIFL(])/gm,
+  // One row that is printed downward, by psql's `\x` or as a series of pandas
+  /(?:^|")(?:[|│] )?([\w.]{1,100})(?: {1,99}[|│] | {4,99}[^\s:=])/gm,
 ];
 /** The column list of an SQL INSERT. */
 const INSERT_COLUMNS = /\(([^()]+)\)\s*values\s*\(/gi;
@@ -33,6 +38,7 @@ export function hasDetachedName(text: string, mask: Mask, isUnescaped: boolean):
     return isRow && cells.some((cell) => isName(cell) && isHidden(cell));
   };
   if (text.includes("\n") && listMatches(text, INNER_LINES).some(isInnerHeader)) return true;
+  if (text.includes("\n") && listPrintedColumns(text).some((cell) => isName(cell) && isHidden(cell))) return true;
   // The first line of unescaped JSON is more often that of a stack trace.
   if (
     !(isUnescaped && header.includes('"')) &&

@@ -91,7 +91,7 @@ async function hidesUnknownBytes(bytes: Uint8Array, isAmbiguous: boolean, reader
   if (!isAmbiguous && text.match(/[\w @.-]{10,100}/g)?.some(isText)) return true;
   if (text.match(/[\w-]{4,100}/g)?.some((word) => /[A-Za-z][a-z]{3}|[A-Z]{4}/.test(word) && reader.hidesName(word)))
     return true;
-  const texts = text.match(/[^\p{Cc}\ufffd]{10,10000}/gu);
+  const texts = text.match(/(?:[^\p{Cc}\ufffd]|\n){10,10000}/gu);
   const worded = texts?.filter((part) => /[a-z]{3}|[A-Z]{4}|[^ -~]{2}|.{24}/.test(part)) ?? [];
   return worded.length > 0 && reader.isAffected(worded);
 }

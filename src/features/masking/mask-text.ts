@@ -1,10 +1,13 @@
 import { findAssignments, findElements } from "./assignments";
+import { findLoggedParameters, hasMaskedStatement, PARAMETERS_MEMBER } from "./bound-parameters";
 import { hasDetachedName } from "./detached-names";
 import type { Inspection } from "./inspection";
 import { MASKED, type Mask, WITHHELD } from "./mask";
 import { BYTE_NOTATIONS, listEscapeNotations } from "./notations";
 import { listValueMembers, MESSAGE_MEMBER, MIN_QUOTED_LENGTH } from "./pairs";
 import { findPhrases } from "./phrases";
+import { isQueueBinding } from "./queue-binding";
+import { quotesMaskedReference } from "./reference-lists";
 import { isCovered, listMatches, mergeSpans, replaceSpans, type Span, touches, withholdSpan } from "./spans";
 import { unescapeText } from "./unescape";
 
@@ -19,7 +22,7 @@ export function replaceInText(text: string, mask: Mask, inspection: Inspection):
   if (mask.hidesAll) return MASKED;
   if (/^[\w .-]{0,10}$/.test(text) && !text.includes("--")) return text;
   // Binary formats such as Protobuf are often valid UTF-8.
-  if (CONTROL.test(text)) return WITHHELD;
+  if (CONTROL.test(text)) return isQueueBinding(text, mask) ? text : WITHHELD;
   try {
     const spans = findSpans(text, mask.withoutPaths(), inspection, new Set());
     return spans ? replaceSpans(text, spans) : WITHHELD;
@@ -41,6 +44,7 @@ function findSpans(
   readings: Set<string>,
 ): readonly Span[] | undefined {
   if (readings.size > MAX_READINGS || !inspection.spend(text.length)) return undefined;
+  if (quotesMaskedReference(text, mask)) return undefined;
   const named = findNamedValues(text, mask);
   if (hasDetachedName(replaceSpans(text, named), mask, readings.size > 0)) return undefined;
   const spans = [...named];
@@ -64,11 +68,17 @@ function findSpans(
 }
 
 function findNamedValues(text: string, mask: Mask): readonly Span[] {
-  const members = listValueMembers(text, mask);
+  const members = [...listValueMembers(text, mask), ...(hasMaskedStatement(text, mask) ? [PARAMETERS_MEMBER] : [])];
   const names = { hides: (name: string) => mask.hides(name) || members.some((member) => member.test(name)) };
   const values = findAssignments(text, names);
   const messages = members.length ? findQuotingMessages(text, values) : [];
-  return mergeSpans([...values, ...messages, ...findElements(text, names), ...findPhrases(text, mask)]);
+  return mergeSpans([
+    ...values,
+    ...messages,
+    ...findElements(text, names),
+    ...findPhrases(text, mask),
+    ...findLoggedParameters(text, mask),
+  ]);
 }
 
 /** The messages of validation errors that repeat the masked value before or after them. */

@@ -4,12 +4,15 @@ import { Decimal, type Decoded, Tagged } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
+import { hasMaskedStatement, PARAMETERS_MEMBER } from "./bound-parameters";
 import { Inspection } from "./inspection";
 import { MASKED, type Mask, WITHHELD } from "./mask";
 import { replaceInText } from "./mask-text";
 import { lacksNames } from "./nameless";
 import { BYTE_LIST, isByte, MIN_RUN_BYTES } from "./notations";
 import { enterValue, MESSAGE_MEMBER, MIN_QUOTED_LENGTH, NAMES_MEMBER, PAIRS, ROWS_MEMBER } from "./pairs";
+import { isQueueBinding } from "./queue-binding";
+import { hasMaskedReference } from "./reference-lists";
 
 const MAX_DEPTH = 200;
 /** Max members of a map that name a masked field. Each is compared with all members. */
@@ -33,13 +36,11 @@ function isAffected(value: Decoded, mask: Mask, inspection: Inspection): boolean
 }
 
 export const UNDECODED = text(
-  "A value is withheld: it cannot be decoded with field names, so it may contain a masked field. The user can add a decoding rule for it.",
+  "A value is withheld: it may contain a masked field that cannot be located. If it is binary, the user can add a decoding rule for it.",
 );
 
 export const IN_PARTS = text("A value that can only be read in parts is withheld, since it cannot be masked.");
-export const PARTLY_WITHHELD = text(
-  "Parts that cannot be decoded are withheld, since they may contain a masked field.",
-);
+export const PARTLY_WITHHELD = text("Some parts are withheld: they may contain a masked field that cannot be located.");
 
 /** Whether a masked value has a part that is withheld, or was too large to be masked. */
 export const hasWithheldPart = (masked: Decoded): boolean => /\[withheld\]|"\$omitted"/.test(decodedLine(masked));
@@ -118,6 +119,7 @@ class ValueMasker {
   }
 
   private maskBytes(bytes: Uint8Array, mask: Mask): Decoded {
+    if (isQueueBinding(utf8(bytes), mask)) return bytes;
     const content = bytes.length === 0 || isReadable(bytes) ? utf8(bytes) : undefined;
     return content === undefined ? this.hide(WITHHELD) : encodeUtf8(this.maskString(content, mask));
   }
@@ -135,11 +137,13 @@ class ValueMasker {
       return new Tagged(withoutVariant(value.tag), this.mask(value.value, mask.enter(value.tag), depth));
     }
     if (value instanceof Map) return this.maskMap(value, mask, depth);
-    if (this.hidesBytes(value, mask)) return this.hide(WITHHELD);
+    const list = value as readonly Decoded[];
+    if (this.hidesBytes(list, mask) || hasMaskedReference(list, mask)) return this.hide(WITHHELD);
     // In `["password", "x"]`, and in a flat list of names and values, an item is named by the one before it.
     let next = mask;
-    return (value as readonly Decoded[]).map((item) => {
-      const copy = this.mask(item, next, depth);
+    return list.map((item, at) => {
+      const isBound = Array.isArray(item) && isMaskedStatement(list[at - 1], mask);
+      const copy = isBound ? this.hide(WITHHELD) : this.mask(item, next, depth);
       next = next.hidesAll || typeof copy !== "string" || copy !== item ? mask : enterValue(mask, copy);
       return copy;
     });
@@ -152,6 +156,8 @@ class ValueMasker {
       if (lacksNames(first.slice(1), content)) return this.hide(WITHHELD);
       return new Map([[withoutVariant(first), this.mask(content, mask.enter(first), depth)]]);
     }
+    const isBytes = map.size === 1 && first === "base64" && typeof content === "string";
+    if (isBytes && isQueueBinding(utf8(Buffer.from(content, "base64")), mask)) return map;
     if (first === "clipped" && map.has("bytes")) return this.hide(WITHHELD);
     // JSON has a Uint8Array as an object, by index.
     if (first === "0" && this.hidesBytes([...map.values()], mask)) return this.hide(WITHHELD);
@@ -159,6 +165,7 @@ class ValueMasker {
     if (pairs.length > MAX_PAIRS) return this.hide(WITHHELD);
     const quoted = pairs.length ? listPairedTexts(map, pairs, mask) : [];
     const hidesRows = listsMaskedColumn(map, mask);
+    const hidesParameters = bindsMaskedColumn(map, mask);
     const copy = new Map<Decoded, Decoded>();
     for (const [key, value] of map) {
       const name = readName(key);
@@ -168,6 +175,7 @@ class ValueMasker {
         // Binary data that a document has written as Base64.
         ((name === "base64" && typeof value === "string") ||
           (hidesRows && ROWS_MEMBER.test(name) && Array.isArray(value)) ||
+          (hidesParameters && PARAMETERS_MEMBER.test(name)) ||
           (name === "data" && isGridFsChunk(map)) ||
           (name === "data" && map.get("type") === "Buffer" && this.hidesBytes(value, inner, "Buffer")) ||
           (typeof value === "string" && MESSAGE_MEMBER.test(name) && quoted.some((one) => value.includes(one))));
@@ -176,6 +184,13 @@ class ValueMasker {
     return copy;
   }
 }
+
+const isMaskedStatement = (value: Decoded | undefined, mask: Mask): boolean =>
+  typeof value === "string" && hasMaskedStatement(value, mask.withoutPaths());
+
+const bindsMaskedColumn = (map: ReadonlyMap<Decoded, Decoded>, mask: Mask): boolean =>
+  [...map.keys()].some((key) => PARAMETERS_MEMBER.test(readName(key))) &&
+  [...map].some(([key, value]) => !mask.hides(readName(key)) && isMaskedStatement(value, mask));
 
 /** A chunk is cut from its file at any byte, so its values lack their names. A change stream copies it to other systems. */
 const isGridFsChunk = (map: ReadonlyMap<Decoded, Decoded>): boolean => map.has("files_id") && map.has("n");

@@ -24,6 +24,8 @@ const PHRASES: readonly RegExp[] = [
   /\bDuplicate entry '(?<value>.{0,500}?)' for key '(?<names>[^']{1,200})/dg,
   /\bvalue: '(?<value>.{0,500}?)' for column (?<names>\S{1,200})/dg,
   /\b(?:constraint|index) '(?<names>[^']{1,200})'.{0,300}? duplicate key value is \((?<value>.*)/dg,
+  // SQL's comparisons without an equals sign
+  / (?:i?like|in|<>|!=) ?(?=\(?')(?<=(?<names>\w{1,100})["`\])]{0,2}(?: not)? \S{2,5} ?)(?=(?<value>.{1,20000}))/dgi,
   // pydantic, which also cuts the middle out of a long object, with the names in it
   /^(?<names>\S{1,200})\r?\n {2}.{0,500}? input_value=(?<value>.*)/dgm,
   /\binput_value=(?<unnamed>[{[].{0,30}\.\.\..*)/dg,

@@ -68,6 +68,8 @@ export async function runQuery<Result extends ApiCompleteness>(
     result,
     isEmpty && explainWildcards(literal.conditions),
     isEmpty && explainEmptyRange(input),
+    // It is said whatever the data has, so it tells nothing about a masked value.
+    isEmpty && !!wanted && call.mask && text("Masked values are not searched, so the text may still be in one."),
     !entries && node && pointToEntries(node, hasRows),
   );
 }

@@ -11,6 +11,7 @@ import cacheClients from "../../decoders/vectors/cache-clients.json";
 import { CANARY } from "../../safety/fixtures/canaries";
 import { drawStack } from "./encoding-stacks";
 import libraries from "./vectors/libraries.json";
+import printed from "./vectors/printed.json";
 
 const mask = compileMask({ mask: ["card", "*.email"] }, decodeEmbedded);
 const show = async (value: Decoded) => decodedLine(await maskValue(value, mask));
@@ -36,7 +37,7 @@ async function assertKept(text: string): Promise<void> {
 }
 
 describe("masking of encoded and quoted values", () => {
-  for (const [name, { secret, harmless }] of Object.entries(libraries))
+  for (const [name, { secret, harmless }] of Object.entries({ ...libraries, ...printed }))
     it(`hides a password, and keeps another field: ${name}`, async () => {
       await assertHidden(secret);
       await assertKept(harmless);
@@ -119,6 +120,23 @@ describe("masking of encoded and quoted values", () => {
     '{"files_id":1,"n":1,"data":"7,…"}',
     "- name: DB_PASSWORD\n  value: …",
     '<input type="password" value="…">',
+    '{"sql":"UPDATE u SET email=$1","parameters":["…"]}',
+    '{"bindings":["…"],"query":"select * from `u` where `email` like ?"}',
+    '{"call":["update u set email = ?",["…"]]}',
+    '{"message":"execute a: select 1 from u where email = $1","detail":"Parameters: $1 = \'…\'"}',
+    "LOG:  execute a: select 1 from u where email = $1\nDETAIL:  parameters: $1 = '…'",
+    "==>  Preparing: update u set email = ?\n==> Parameters: …(String)",
+    "==> Parameters: …(String)",
+    "binding parameter [1] as [VARCHAR] - […]",
+    'query failed: SELECT 1 FROM u WHERE email IN ($1) -- PARAMETERS: ["…"]',
+    "(0.001) UPDATE u SET email = 'x' WHERE id = 1; args=('…', 1); alias=default",
+    'User Load (0.3ms)  SELECT 1 FROM u WHERE (email LIKE $1)  [[nil, "…"]]',
+    'User Load (0.3ms)  SELECT 1 FROM u WHERE email IN ($1)  [["email", "…"]]',
+    "select 1 from u where lower(email) like '…'",
+    '{:id 1, :user/email "…"}',
+    '{:card\n {:number "…"}}',
+    "rows:\n id | card\n----+------\n  1 | …\n(1 row)",
+    "-[ RECORD 1 ]--\nid   | 1\ncard | …",
     "Key (email)=(…) already exists",
     "Failing row contains (7, …, null).",
     "Duplicate entry '…' for key 'users.users_email_unique'",
@@ -141,6 +159,11 @@ describe("masking of encoded and quoted values", () => {
       "Key (order_id)=(7) already exists",
       JSON.stringify(["Error: invalid token\n    at run (job.js:1)"]),
       `sent ${JSON.stringify({ subject: "Hello, password reset\nBye" })}`,
+      '[{"id":1,"n":2},"card"]',
+      '{"sql":"select id from u where id = ?","params":[7]}',
+      "start\nINFO  sending email\nINFO  done",
+      "start\n12:00 | INFO | email | sent\n12:01 | INFO | email | sent",
+      'Traceback:\n  File "a.py", line 1\n    return token\n  File "b.py", line 2',
       "100% of a+b",
       "a".repeat(1_000),
     ])

@@ -118,6 +118,28 @@ describe("an agent's tools on canaries in random stacks of encodings", () => {
       await assertHidden("count", { ...jobs, entries: true, by: [field] }, /^group /m);
   });
 
+  it("says that masked values are not searched, whether or not one has the text", async () => {
+    const client = writer(redis);
+    await client.set("methods", '["card","cash"]');
+    client.disconnect();
+    for (const tool of ["search", "count"])
+      for (const text of ["cash", "absent"])
+        assert.match(
+          await call(tool, { ...jobs, address: `${top}/0/methods`, text }),
+          /Masked values are not searched/,
+        );
+  });
+
+  it("shows the bindings of Celery", async () => {
+    const client = writer(redis);
+    await client.sadd("_kombu.binding.celery", "celery\x06\x16\x06\x16celery");
+    client.disconnect();
+    const address = `${top}/0/_kombu.binding.celery`;
+    assert.doesNotMatch(await call("read", { address }), /withheld/);
+    for (const entries of [false, true])
+      assert.doesNotMatch(await call("search", { ...jobs, address, entries, text: "absent" }), /withheld/);
+  });
+
   it("masks an entry by its name, its key and its siblings", async () => {
     const client = writer(redis);
     await client.hset("entry:hash", { note: "visible", card: CANARY });
