@@ -236,6 +236,8 @@ export interface TableRemark {
   readonly text: Text;
   /** Set if it matters only where this column is read as numbers. */
   readonly numbersIn?: string;
+  /** true: those numbers are misread, so a result that uses them has a gap */
+  readonly isGap?: boolean;
 }
 
 /** The compiled conditions of a search. `compileFilter` in src/features/search makes it; a source only calls it. */

@@ -16,9 +16,6 @@ import { createBlankTest, TextRows, withoutBreak } from "./text/text-rows";
 const BAD_QUOTES = text(
   "Some quotes are not closed at the end of a cell, so cells or rows may be merged or split. Check the quote and escape options.",
 );
-const TITLES = text(
-  "The lines above the detected header are not shown. Choose the header row to confirm or change it.",
-);
 
 /** Opens text with a delimiter between its cells. Every cell keeps its exact text; the types only say how to sort. */
 export async function openCsv(
@@ -32,16 +29,12 @@ export async function openCsv(
   let columns = buildColumns(layout, layout.types.length);
   const isBlank = createBlankTest(layout.marks.delimiter);
   const remarks = new CsvRemarks(layout, options);
-  const merged = text(
-    "A quoted cell seems to contain whole rows. If the file does not quote its cells, read it as “{0}”.",
-    suggestCsv(options, { quote: "none" }),
-  );
   const records = new TextRows(file, layout.begin, {
     findEnd: endOfRecord(layout.marks),
     isFiller: isBlank,
     toRow: (record, warn) => {
       const row = parseRow(withoutBreak(record, isBlank), layout, warn);
-      if (remarks.checkMerged(row)) warn(merged);
+      remarks.checkMerged(row, warn);
       if (row.length > columns.length) columns = buildColumns(layout, row.length);
       return row;
     },
@@ -50,7 +43,11 @@ export async function openCsv(
   // The header is the first record, so that it may have several lines, too.
   const skip = layout.detected.hasHeader ? 1 : 0;
   const headerGaps = skip ? (await records.rows(0, 1, signal)).coverage.gaps : [];
-  const gaps = layout.skipsTitles ? [gap(TITLES), ...headerGaps] : headerGaps;
+  const titles = text(
+    "The lines above the detected header are not shown. To confirm the header row, read it as “{0}”.",
+    suggestCsv(options, { header: `${layout.detected.headerLine}` }),
+  );
+  const gaps = layout.skipsTitles ? [gap(titles), ...headerGaps] : headerGaps;
   const csv = { file, layout, records, remarks, gaps, width: () => columns.length };
   return {
     format: ["csv"],

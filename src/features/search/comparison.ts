@@ -135,7 +135,8 @@ const ordered =
       if (actualTime) return accepts(time.compare(actualTime));
       if (isNumeric(value) || value instanceof Uint8Array || readTime(actual)) return incomparable;
       // A word does not come before or after a number, but `1,50` may be one in another notation.
-      if (number !== undefined) return /^(?:[\p{Sc}+−(-]+\s?)?\p{Nd}/u.test(actual) && incomparable;
+      if (number !== undefined)
+        return /^(?:[\p{Sc}+−-]*\p{Nd}|[\p{Sc}+−(-]+\s?\p{Nd}\P{L}*$)/u.test(actual) && incomparable;
       if (time) return actual !== "" && incomparable;
       return accepts(compareTexts(actual, operand.text));
     };

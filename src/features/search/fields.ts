@@ -29,11 +29,15 @@ const ARRAY_START = /^\s*\[[\s[]*(?:"|-?[\d.]+\s*,)/;
 const resemblesJson = (value: string): boolean =>
   OBJECT_START.test(value) || BARE_OBJECT_START.test(value) || ARRAY_START.test(value);
 
+/** The start of a URL, HTML or SQL. Caches keep them beside records, and the names in them are not fields. */
+const NO_RECORD =
+  /^\s*(?:(?:[a-z]+:\/)?\/\S*$|<(?:!doctype html|html|div|span|section|form|table|ul|li|img|h\d|a|p)[\s>]|select\s.{1,500}\sfrom\s)/is;
+
 /** Whether text has a name as logfmt, XML or JSON after a prefix write it: `level=`, `<level>`, `"level":`. */
 function mayHoldField(value: string, name: string): boolean {
   for (let at = name ? value.indexOf(name) : -1; at >= 0; at = value.indexOf(name, at + name.length)) {
     const around = `${value[at - 1] ?? " "}${value.slice(at + name.length, at + name.length + 4)}`;
-    if (/^(?:[\s,;&?([]=|<[ >]|["']\\?["'] ?:)/.test(around)) return true;
+    if (/^(?:[\s,;&?([]=|<[ >]|["']\\?["'] ?:)/.test(around)) return !NO_RECORD.test(value);
   }
   return false;
 }

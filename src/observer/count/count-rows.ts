@@ -5,7 +5,7 @@ import { type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import { joinHints } from "../../features/search/remarks";
-import { explainAssumptions } from "../tables/assumptions";
+import { explainAssumptions, listNumberGaps } from "../tables/assumptions";
 import { readBatches } from "../tables/read-batches";
 import { ALL_ROWS, type RowFilter } from "../tables/row-filter";
 import { selectRows } from "../tables/select-rows";
@@ -60,13 +60,14 @@ export async function countRows(
     onProgress?.(coverage);
     if (isLate) break;
   }
+  const query = { ...counter.conditions, ...counter.query };
   const hint = joinHints([
     plan.explainAbsentFields?.(),
-    explainAssumptions(table, { ...counter.conditions, ...counter.query }, filter.used),
+    explainAssumptions(table, query, filter.used),
     await explainTotalRow(table, counter, coverage.read, signal),
   ]);
   if (hint) onHint?.(hint);
-  return coverage;
+  return { ...coverage, gaps: mergeGaps([...listNumberGaps(table, query, filter.used), ...coverage.gaps]) };
 }
 
 /** @param reasons one for each row that was left out */

@@ -7,8 +7,8 @@ import { parseExpression } from "../../features/search/expression";
 import type { parseField } from "../../features/search/fields";
 import { compileQuery } from "../../features/search/filter";
 import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "../tables/column-names";
-import { mayHaveUnreadCells, readSparseRow, type TableBatch } from "../tables/read-batches";
-import { bothFilters, conditionFilter, type RowFilter, toRowItem, UNREAD_CELL } from "../tables/row-filter";
+import { explainUnreadCell, mayHaveUnreadCells, readSparseRow, type TableBatch } from "../tables/read-batches";
+import { bothFilters, conditionFilter, type RowFilter, toRowItem } from "../tables/row-filter";
 import { toNamedRow } from "../tables/rows";
 import { Tally } from "./tally";
 
@@ -57,7 +57,8 @@ export function planCount(table: Table, counter: Counter, filter: RowFilter): Co
   return {
     filter: condition ? bothFilters(filter, condition) : filter,
     columns,
-    add: async (batch, rows, signal) => Array<Text>(await tally.add(batch, rows, signal)).fill(UNREAD_CELL),
+    add: async (batch, rows, signal) =>
+      Array<Text>(await tally.add(batch, rows, signal)).fill(explainUnreadCell(table)),
     flush: () => tally.flush(),
   };
 }
@@ -77,7 +78,7 @@ function planRowCount(table: Table, counter: Counter, filter: RowFilter, columns
     const named = columns
       ? new Map(columns.flatMap((column) => (row[column] === undefined ? [] : [[names[column] ?? "", row[column]]])))
       : toNamedRow(table, row);
-    return toRowItem(named, shape, isUnread ? UNREAD_CELL : undefined);
+    return toRowItem(named, shape, isUnread ? explainUnreadCell(table) : undefined);
   };
   const count = async (item: SearchedItem): Promise<Undecided | undefined> => {
     const match = await conditions.matches(item);

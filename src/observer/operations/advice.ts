@@ -90,11 +90,6 @@ const REWORDINGS: readonly Rewording[] = [
     "Choose the file's encoding, as in --as 'gb18030 > csv'.",
     `A ${RULE} can name the file's encoding.`,
   ],
-  [
-    "Choose the header row to confirm or change it.",
-    "Confirm or change the header row, as in --as 'csv(header=1)'.",
-    `A ${RULE} can confirm or change the header row.`,
-  ],
 
   // commands of the editor
   ["Use “Test Connection” to find the cause.", "Check the address and the login of the connection."],

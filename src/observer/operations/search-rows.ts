@@ -18,19 +18,12 @@ import { isLocalAddress, shortenPath, toLocalPath } from "../local-files/address
 import { maskAt } from "../masking/mask-at";
 import { openQueriedTable } from "../search/queried-table";
 import type { Query } from "../search/query";
-import { explainAssumptions } from "../tables/assumptions";
+import { explainAssumptions, listNumberGaps } from "../tables/assumptions";
 import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "../tables/column-names";
 import { ASK } from "../tables/columns/judge";
 import { findRows } from "../tables/find-rows";
-import {
-  ALL_ROWS,
-  bothFilters,
-  conditionFilter,
-  type RowFilter,
-  textFilter,
-  toRowItem,
-  UNREAD_CELL,
-} from "../tables/row-filter";
+import { explainUnreadCell } from "../tables/read-batches";
+import { ALL_ROWS, bothFilters, conditionFilter, type RowFilter, textFilter, toRowItem } from "../tables/row-filter";
 import { formatValue, toNamedRow } from "../tables/rows";
 import { isDataName } from "../tables/table-rule";
 import { type Call, chooseExport } from "./call";
@@ -96,7 +89,7 @@ export async function searchRows<Link>(
   if (unfinished.length) paused.set(owner, { key: toKey(searched), table, gaps });
   else paused.delete(owner);
   const of = total === undefined ? {} : { of: total };
-  const coverage = { ...coverageOf(searched, ...gaps, ...unfinished), ...of };
+  const coverage = { ...coverageOf(searched, ...listNumberGaps(table, conditions), ...gaps, ...unfinished), ...of };
   const what = isLocalAddress(address) ? shortenPath(toLocalPath(address)) : shownPath(address.path);
   const result = {
     hits,
@@ -174,7 +167,9 @@ function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
     judge: (_batch, verdicts) => verdicts.fill(ASK),
     async test(row, hasGaps) {
       const isUnread = hasGaps && (needsRows ? row : columns.map((column) => row[column])).includes(undefined);
-      const match = await matches(toRowItem(toNamedRow(table, row), shape, isUnread ? UNREAD_CELL : undefined));
+      const match = await matches(
+        toRowItem(toNamedRow(table, row), shape, isUnread ? explainUnreadCell(table) : undefined),
+      );
       return typeof match === "string" || (match ?? false);
     },
   };

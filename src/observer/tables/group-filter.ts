@@ -5,8 +5,8 @@ import { readValues } from "../../features/count/counter";
 import { GroupKey, identifyGroup } from "../../features/count/group-key";
 import { listColumnNames, locateCounted, parseRowField } from "./column-names";
 import { ASK, CellJudge, combineJudges, type Judge, NO, OPEN, replaceOpen, YES } from "./columns/judge";
-import { getVector, mayHaveUnreadCells, readSparseRow } from "./read-batches";
-import { bothFilters, type RowFilter, toRowItem, UNREAD_CELL } from "./row-filter";
+import { explainUnreadCell, getVector, mayHaveUnreadCells, readSparseRow } from "./read-batches";
+import { bothFilters, type RowFilter, toRowItem } from "./row-filter";
 import { toNamedRow } from "./rows";
 
 /**
@@ -28,7 +28,7 @@ export function narrowToRowGroup(
   const columns = [...new Set(counted)];
   const key = new GroupKey();
   const test = (row: Row, hasGaps: boolean) => {
-    if (hasGaps && columns.some((column) => row[column] === undefined)) return { why: UNREAD_CELL };
+    if (hasGaps && columns.some((column) => row[column] === undefined)) return { why: explainUnreadCell(table) };
     const values = counted.map((column) => row[column] ?? null);
     return identifyGroup(values, key) === id;
   };
@@ -65,7 +65,7 @@ function compilePathFilter(table: Pick<Table, "columns" | "format">, by: readonl
     needsRows: true,
     judge: (_, verdicts) => replaceOpen(verdicts, ASK),
     async test(row, hasGaps) {
-      const problem = hasGaps && row.includes(undefined) ? UNREAD_CELL : undefined;
+      const problem = hasGaps && row.includes(undefined) ? explainUnreadCell(table) : undefined;
       const item = toRowItem(toNamedRow(table, row), findRowShape(table), problem);
       const values = await readValues(fields, item);
       return Array.isArray(values) ? identifyGroup(values, key) === id : values;

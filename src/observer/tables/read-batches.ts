@@ -2,6 +2,7 @@ import type { Gap } from "../../core/contract/coverage";
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
 import type { Decoded } from "../../core/decoded";
 import { isNotJson } from "../../core/not-json";
+import { type Text, text } from "../../core/text";
 import { type Batch, NULL_SLOT, type ScanRequest, type Vector } from "../../decoders/column-scan";
 import type { Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
@@ -71,10 +72,17 @@ async function readPage(table: Table, request: BatchRequest, signal: AbortSignal
   }));
   const row = isWhole ? (at: number) => rows[at] ?? [] : undefined;
   const last = end ? "end" : count === 0 ? "stopped" : undefined;
-  const isJson = table.format.includes("jsonl") || table.format.includes("json");
-  const isIntact = isJson ? (at: number) => !rows[at]?.some(isNotJson) : undefined;
+  const isIntact = isJson(table) ? (at: number) => !rows[at]?.some(isNotJson) : undefined;
   return { first, columns, count, vectors, gaps: coverage.gaps, row, last, isIntact };
 }
+
+const isJson = ({ format }: Pick<Table, "format">): boolean => format.includes("jsonl") || format.includes("json");
+
+const UNREAD_CELL = text("A cell could not be read.");
+const NOT_JSON = text("A row is not valid JSON, so its fields are unknown.");
+
+/** The cause for the rows of `mayHaveUnreadCells`. */
+export const explainUnreadCell = (table: Pick<Table, "format">): Text => (isJson(table) ? NOT_JSON : UNREAD_CELL);
 
 /** Whether a cell that a row lacks may have a value that could not be read. */
 export const mayHaveUnreadCells = ({ gaps, isIntact }: TableBatch, at: number): boolean =>

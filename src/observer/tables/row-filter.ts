@@ -17,6 +17,7 @@ import { type ColumnPath, listColumnNames, locate } from "./column-names";
 import { combineJudges, type Judge, NO } from "./columns/judge";
 import { judgeCondition } from "./columns/judge-condition";
 import { findFixedText, judgeText } from "./columns/judge-text";
+import { explainUnreadCell } from "./read-batches";
 import { formatValue } from "./rows";
 
 export interface RowFilter {
@@ -44,7 +45,6 @@ const FIRST_NAME =
 
 export const ALL_ROWS: RowFilter = { kind: "text", columns: [], test: () => true };
 
-export const UNREAD_CELL = text("A cell could not be read.");
 const NO_BYTES = new Uint8Array();
 const NO_FACTS: SearchedItem["facts"] = new Map();
 
@@ -114,7 +114,9 @@ export function conditionFilter(
     test(row, hasGaps) {
       const cells = new Map<string, Decoded>();
       for (const column of used) if (row[column] !== undefined) cells.set(`c${column}`, row[column]);
-      return condition.holds(toRowItem(cells, shape, hasGaps && cells.size < used.size ? UNREAD_CELL : undefined));
+      return condition.holds(
+        toRowItem(cells, shape, hasGaps && cells.size < used.size ? explainUnreadCell(table) : undefined),
+      );
     },
   };
 }

@@ -1,7 +1,7 @@
 import { count, type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import { joinHints } from "../../features/search/remarks";
-import { explainAssumptions } from "../../observer/tables/assumptions";
+import { explainAssumptions, listNumberGaps } from "../../observer/tables/assumptions";
 import { findRows } from "../../observer/tables/find-rows";
 import type { RowFilter } from "../../observer/tables/row-filter";
 import type { SeenGaps } from "../../observer/tables/seen-gaps";
@@ -39,13 +39,12 @@ export class RowSearch {
   get hint(): Text | undefined {
     const { table, filter, sort } = this;
     const sorted = sort ? [{ name: table.columns[sort.column]?.name ?? "", asNumber: "" }] : [];
+    const used = [...(filter.used ?? []), ...sorted];
     const listRemarks = () => table.listRemarks?.().filter(({ numbersIn }) => numbersIn !== undefined) ?? [];
     return joinHints([
       filter.hint && text("Searched as text. {0}", filter.hint),
-      explainAssumptions({ columns: table.columns, decimal: table.decimal, listRemarks }, {}, [
-        ...(filter.used ?? []),
-        ...sorted,
-      ]),
+      ...listNumberGaps(table, {}, used).map(({ why }) => why),
+      explainAssumptions({ columns: table.columns, decimal: table.decimal, listRemarks }, {}, used),
     ]);
   }
 

@@ -79,7 +79,7 @@ describe("text tables", () => {
   it("warns of skipped titles until the header row is chosen", async () => {
     const content = "Stock report,\n\nn,s\n1,a\n";
     const detected = await read(content);
-    assert.match(detected.warning, /above the detected header/);
+    assert.match(detected.warning, /above the detected header.*“csv\(header=3\)”/);
     assert.deepEqual(await read(content, "csv(header=3)"), { ...detected, names: "n,s", warning: "" });
     assert.equal((await read(content, "csv(header=none)")).rows.length, 3);
     await assert.rejects(read(content, "csv(header=9)"), /has no line/);

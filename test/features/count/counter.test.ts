@@ -124,6 +124,11 @@ describe("a record without the counted field", () => {
     }
   });
 
+  it("is no gap if it is a URL, HTML or SQL", async () => {
+    for (const value of ["https://example.com/?level=1", '<div level="1">a</div>', "SELECT a FROM b WHERE level=1"])
+      assert.equal((await countBeside(value)).groups.length, 2, value);
+  });
+
   it("is explained if it is plain text, or spells the name in another way", async () => {
     assert.match((await countBeside("the sea level rises")).hint, /plain text/);
     assert.match((await countBeside('{"Level":"error"}')).hint, /but have “Level”/);

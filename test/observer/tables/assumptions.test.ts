@@ -58,7 +58,6 @@ describe("the number format of delimited text", () => {
     assert.equal(await summarize('state,n\nA,"1,200,000"\nB,950\nC,"12,000"', { measure: "n" }), "3 1212950");
     assert.equal(await summarize("Betrag\n12,50\n1.003,10\n7", { measure: "Betrag" }), "3 1022.60");
     assert.match(await summarize("city,n\nBonn,12,50\nUlm,3,10", { measure: "n" }), /more cells than the header/);
-    assert.equal(await summarize("n;price\n1.200;2.5\n950;3", { measure: "n" }), "2 951.200");
     assert.equal(await summarize("n;price\n1.200;2,50 €\n950;3 €", { measure: "n" }), "2 2150");
   });
 
@@ -89,6 +88,45 @@ describe("the number format of delimited text", () => {
     assert.match(await summarize("ids;n\n1,2;1.250\n3,4;0.5\n", { measure: "n" }), /^2 1\.750/);
   });
 
+  it("stays in doubt beside days and coordinates, but not beside ordinary prices", async () => {
+    for (const file of ["day;n\n01.03;1.200\n02.03;950", "n;lat\n1.200;50.7374\n950;48.4011"])
+      for (const delimiter of ";,\t")
+        assert.match(await summarize(file.replaceAll(";", delimiter), { measure: "n" }), /^2 951\.200 .*decimal=comma/);
+    assert.equal(await summarize("price,kg\n9.99,1.250\n12.50,2.500\n3.00,2", { measure: "kg" }), "3 5.750");
+  });
+
+  it("is not taken from lists and versions", async () => {
+    for (const file of [
+      'sizes,kg\n"38,40",1.250\n"42,44",2.500',
+      'ids,kg\n"7,12",1.250\n"9,3",2.500',
+      "sizes\tkg\n38,40\t1.250\n42,44\t2.500",
+      "version\tkg\n1.100.200\t1.250\n2.300.400\t2.500",
+    ])
+      assert.equal((await count(file, { measure: "kg" })).sum, "3.750", file);
+    assert.match(await summarize('ids,price\n"101,102",1.5', { measure: "ids" }), /was assumed/);
+    assert.match(await summarize("sizes;kg\n38,40;1.250\n42,44;2.500", { measure: "kg" }), /decimal=point/);
+    assert.equal((await count('price,n\n"1.234,50",1.200\n"3,10",950', { measure: "n" })).sum, "2150");
+  });
+
+  it("is a gap in a file that contradicts its directory, if those numbers are used", async () => {
+    const [comma, point] = ["n;price\n1.200;0,5\n", "n;price\n1.200;2.5\n"];
+    for (const [a, b] of [
+      [comma, point],
+      [point, comma],
+      [comma, "n,price\n1.200,2\n"],
+    ] as const) {
+      const files = { a, b, c: a, d: a, e: a };
+      for (const query of [{ measure: "n" }, { expression: "n > 5" }])
+        assert.match((await count(files, query)).warning, /^\/data\/b: Its decimal mark differs.*“n”[^/]*$/);
+      assert.equal(await summarize(files, { by: ["n"] }), "5");
+    }
+    assert.equal(await summarize({ a: comma, b: point }, { measure: "price" }), "2 3.0");
+  });
+
+  it("makes a gap of an amount in parentheses, but not of a note", async () => {
+    assert.match(await summarize("id,n\n1,5\n2,(3 left)\n3,(7)\n", { expression: "n > 1" }), /^1 Rows skipped: 1\./);
+  });
+
   it("holds behind a mask, which also hides the example of a value that is no number", async () => {
     const table = maskTable(
       await open("n;price;password\n1.200;0,5;CANARY\n"),
@@ -102,7 +140,7 @@ describe("the number format of delimited text", () => {
     const [open, proven] = ["id;n\n1;1.200\n", "id;n\n2;0,5\n"];
     assert.equal(await summarize({ a: proven, b: open }, { measure: "n" }), "2 1200.5");
     assert.equal(await summarize({ a: open, b: proven }, { measure: "n" }), "2 1200.5");
-    assert.match(await summarize({ a: "id;n\n1;0.5\n", b: proven }, { measure: "n" }), /decimal=comma.*is "0,5"/);
+    assert.match(await summarize({ a: "id;n\n1;0.5\n", b: proven }, { measure: "n" }), /\/data\/b: .*is "0,5"/);
   });
 
   it("gives the sum, matches and order of what Intl has formatted", async () => {
@@ -156,7 +194,19 @@ describe("a quote in text that is not quoted", () => {
     assert.equal(await summarize(writeTitles(",", 1_000), { as: "csv(quote=double)" }), "700");
   });
 
+  it("is named if it is never closed", async () => {
+    for (const delimiter of ",\t")
+      assert.match(await summarize('id,city\n1,a\n2,"b\n3,c\n4,d'.replaceAll(",", delimiter)), /^4 A quote in line 3/);
+  });
+
+  it("is only a hint where an address looks like rows", async () => {
+    const { total, hint, warning } = await count('id,address\n1,"Flat *2\n12, Main St"\n2,somewhere\n');
+    assert.deepEqual([total, warning], [2, ""]);
+    assert.match(hint, /row 1\..*quote=none/);
+  });
+
   it("is not seen in cells with several lines", async () => {
+    assert.equal(await summarize('name\tnote\nAnn\t"list:\n\titem"\nBo\tok\nCy\tfine\n'), "3");
     assert.equal(await summarize('id,address\n1,"Main St\nOslo, Norway"\n2,somewhere\n'), "2");
     assert.equal(await summarize('id\tcode\n1\t"if a:\n\tb"\n2\tsomething\n'), "2");
   });
@@ -196,7 +246,7 @@ describe("the odd rows of a count", () => {
   it("have no fields if they are not JSON", async () => {
     const log = '{"level":"info"}\nTraceback (most recent call last):\n{"n":1}\n';
     for (const query of [{ by: ["level"] }, { by: ["level.x"] }, { by: ["late"] }, { expression: "not level = x" }])
-      assert.match(await summarize(log, query), /^2 .*not JSON: row 2\. Rows skipped: 1\./);
+      assert.match(await summarize(log, query), /^2 .*not JSON: row 2\. Rows skipped: 1\. .*not valid JSON/);
     assert.equal(await summarize(log, { text: "info" }), "1 Rows that are not JSON: row 2.");
   });
 
@@ -208,6 +258,16 @@ describe("the odd rows of a count", () => {
 describe("the header of a small file", () => {
   it("is detected above abbreviations", async () => {
     assert.equal(await summarize("carrier,origin,dest\nUA,EWR,IAH\nAA,JFK,MIA\nUA,LGA,IAH", { by: ["carrier"] }), "3");
+  });
+
+  it("is not assumed for one column of abbreviations", async () => {
+    assert.equal((await count("eBay,Auctions\nIBM,Computers\nHP,Printers\n")).total, 3);
+  });
+
+  it("is suggested for years above numbers that look like years", async () => {
+    for (const file of ["land,2023,2024\nDE,1900,2100\nFR,1800,2200", "land,2023,2024\nDE,1900,2000\nFR,1950,2010"])
+      assert.match(await summarize(file), /^3 No header was detected/);
+    assert.equal(await summarize("Ann,1950,2020\nBo,1931,1999"), "2");
   });
 
   it("is suggested if nothing decides", async () => {

@@ -42,7 +42,13 @@ export function headerEvidence(first: Line, below: readonly Line[]): HeaderEvide
     const isPivot =
       (figures.length > 1 || known.length > 0) &&
       figures.every(({ name, values }) => PERIOD.test(name) && values.length > 0 && !mostly(values, isPeriod, 0.2));
-    return isPivot || labels.length > figures.length || isPandasRange(first, body) ? "likely" : "none";
+    if (isPivot || labels.length > figures.length || isPandasRange(first, body)) return "likely";
+    // The values below years may look like years themselves.
+    const mayBePivot =
+      figures.every(({ name }) => isPeriod(name)) &&
+      !words.some(({ name, values }) => values.includes(name)) &&
+      (isSeries(figures.map(({ name }) => Number(name))) || figures.some(({ values }) => !values.every(isPeriod)));
+    return mayBePivot ? "possible" : "none";
   }
   if (labels.length > 0) return "certain";
   if (new Set(words.map(({ name }) => name)).size < words.length) return "none";
@@ -51,10 +57,14 @@ export function headerEvidence(first: Line, below: readonly Line[]): HeaderEvide
   const differs = words.some(
     ({ name, values }) =>
       (areIdentifiers && mostly(values, (cell) => !IDENTIFIER.test(cell), 1)) ||
-      (values.length > 1 && !hasCode(name) && values.every(hasCode)) ||
-      (values.length > 1 && /\p{Ll}/u.test(name) && values.every(isAbbreviation)),
+      (values.length > 1 && !hasCode(name) && values.every(hasCode)),
   );
-  const isLikely = differs || known.length * 2 >= words.length || words.every(({ values }) => isCategory(values));
+  // One such column may be data: `eBay` above `IBM` and `HP`.
+  const coded = words.filter(
+    ({ name, values }) => values.length > 1 && /\p{Ll}/u.test(name) && values.every(isAbbreviation),
+  );
+  const isLikely =
+    differs || coded.length > 1 || known.length * 2 >= words.length || words.every(({ values }) => isCategory(values));
   return isLikely ? "likely" : "possible";
 }
 
@@ -62,6 +72,8 @@ const mostly = (cells: Line, test: (cell: string) => boolean, share = 0.8): bool
   cells.length > 0 && cells.filter(test).length >= cells.length * share;
 
 const isPeriod = (cell: string): boolean => PERIOD.test(cell);
+const isSeries = ([first = 0, ...others]: readonly number[]): boolean =>
+  others.length > 0 && others.every((year, at) => Math.abs(year - first) === at + 1);
 const hasCode = (cell: string): boolean => /[\d@]/.test(cell);
 const isAbbreviation = (cell: string): boolean => /^[A-Z]{1,5}$/.test(cell);
 const isCategory = (values: Line): boolean => values.length >= 20 && new Set(values).size <= values.length / 10;

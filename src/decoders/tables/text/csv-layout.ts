@@ -28,6 +28,8 @@ export interface CsvLayout {
   readonly mayHaveHeader: boolean;
   /** true: quotes are text, although the file would be valid with them */
   readonly mayHaveQuotes: boolean;
+  /** the line whose unclosed quote has ruled out quoting */
+  readonly unclosedLine: number | undefined;
   readonly detected: DetectedText;
 }
 
@@ -49,6 +51,7 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
     records,
     width,
     mayHaveQuotes = false,
+    unclosedAt,
   } = detectMarks({ ...file, begin: start }, { ...options, delimiter }, name);
 
   const lines = records.map(({ cells }) => cells);
@@ -69,6 +72,7 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
   const plain = lines.slice(skipped).map((line) => line.map((cell) => toPlainNumber(cell, numbers.decimal)));
   const types = inferColumnTypes(plain, hasHeader, isHive, sibling?.types);
   const lineBreak = String.fromCharCode(marks.lineBreak);
+  const findLine = (offset: number) => sample.toString("latin1", 0, offset).split(lineBreak).length;
   const preview = sample.toString("utf8", file.begin).split(lineBreak, PREVIEW_LINES);
   return {
     marks,
@@ -80,6 +84,7 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
     numbers,
     mayHaveHeader: evidence === "possible" && options.hasHeader === undefined && !sibling && !isHive,
     mayHaveQuotes,
+    unclosedLine: unclosedAt === undefined ? undefined : findLine(unclosedAt),
     skipsTitles: lines.slice(0, skipped).some((line) => line.some(Boolean)),
     detected: {
       ...marks,
@@ -87,7 +92,7 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
       decimal: numbers.decimal,
       isDecimalAssumed: numbers.isAssumed,
       hasHeader,
-      headerLine: hasHeader ? sample.toString("latin1", 0, begin).split(lineBreak).length : undefined,
+      headerLine: hasHeader ? findLine(begin) : undefined,
       firstRecord: first.length > 0 ? { cells: first, evidence } : undefined,
       types,
       lines: preview.map((line) => line.slice(0, PREVIEW_CHARACTERS).trimEnd()),

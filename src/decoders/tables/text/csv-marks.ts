@@ -28,6 +28,8 @@ export interface Reading {
   readonly share: number;
   /** see `CsvLayout` */
   readonly mayHaveQuotes?: boolean;
+  /** the offset of the record whose unclosed quote has ruled out quoting */
+  readonly unclosedAt?: number;
 }
 
 /** Detects the delimiter, quote and escaping that `options` leave open, from `file.begin` on. */
@@ -95,8 +97,10 @@ function detectUnquoted(
   const quoted = records.filter((record) => record.quoted > 0);
   const broken = quoted.filter(({ malformed, isOpen }) => malformed > 0 || (isOpen && file.isWhole));
   if (lines.share < 1 || (quoted.length - broken.length) * 2 > lines.records.length) return undefined;
-  if (broken.length > 0 || MAPREDUCE_PART.test(name) || detected?.quote === "") return none;
-  return quoted.some(({ cells }) => isMergedRow(cells, marks, none.width))
+  if (MAPREDUCE_PART.test(name) || detected?.quote === "") return none;
+  if (broken.length > 0) return { ...none, unclosedAt: broken.find(({ isOpen }) => isOpen)?.begin };
+  const hasEscapes = quoted.some(({ cells, stray }) => stray === 0 && cells.some((cell) => cell.includes('"')));
+  return !hasEscapes && quoted.some(({ cells }) => isMergedRow(cells, marks, none.width))
     ? { ...none, mayHaveQuotes: true }
     : undefined;
 }
@@ -107,7 +111,7 @@ function detectQuote(read: (quote: string) => Reading, { sample, isWhole }: Text
   const quoted = double.records.filter((record) => record.quoted > 0);
   if (mean(quoted, isBroken) > 0.5) {
     const none = read("");
-    return none.share >= double.share ? none : double;
+    return none.share >= double.share ? { ...none, unclosedAt: quoted.find(isBroken)?.begin } : double;
   }
   if (quoted.length > 0 || !sample.includes("'")) return double;
   const single = read("'");

@@ -10,6 +10,8 @@ export interface NumberFormat {
   readonly decimal: DecimalMark;
   /** true: neither the user nor the sample has settled it */
   readonly isAssumed: boolean;
+  /** true: `decimal` is that of the directory, and this file has the other mark */
+  readonly isContradicted?: boolean;
   /** the indexes of the columns of numbers, or of nothing yet, that may have the other mark */
   readonly columns: readonly number[];
 }
@@ -17,6 +19,10 @@ export interface NumberFormat {
 /** Min share of numbers in a column that counts as evidence. A total or a repeated header may be among them. */
 const MIN_NUMBER_SHARE = 0.75;
 const MAX_CELL_LENGTH = 100;
+const DAY = /^[0-3]\d\.[0-3]\d$/;
+const LIST = /^\d+(?:,\d+){2,}$/;
+/** `1.234,50`, `2,50 €`: what cannot be a list */
+const COMMA_AMOUNT = /\.\d{3},\d|[\p{Sc}%]/u;
 const IP_ADDRESS = /^(?:[12]?\d?\d\.){3}[12]?\d?\d$/;
 
 export function classifyNumber(cell: string): NumberEvidence {
@@ -35,28 +41,75 @@ export function detectNumberFormat(
   { decimal: chosen, detected: sibling }: TextOptions,
 ): NumberFormat {
   if (chosen || delimiter === HIVE_DELIMITER) return { decimal: chosen ?? "point", isAssumed: false, columns: [] };
-  const numeric = Array.from({ length: Math.max(0, ...rows.map(({ length }) => length)) }, (_, index) => {
+  const numeric = listNumberColumns(rows);
+  const own = suggestsComma(numeric, delimiter) ? "comma" : "point";
+  const decimal = sibling?.decimal ?? own;
+  const isShown = (mark: DecimalMark) => numeric.some((column) => proves(column, mark));
+  const isRefuted = numeric.some(({ kinds }) => kinds.includes(decimal === "point" ? "comma" : "point"));
+  const isOtherDialect = delimiter === "," && (sibling?.delimiter ?? delimiter) !== delimiter;
+  if (own !== decimal && !isShown(decimal) && (own === "comma" ? isRefuted : isShown(own) || isOtherDialect))
+    return { decimal, isAssumed: true, isContradicted: true, columns: numeric.map(({ index }) => index) };
+
+  // Between commas, `"2,1"` may as well be a list.
+  const isProven = isShown(decimal) && !(decimal === "comma" && delimiter === ",");
+  const isAssumed = isRefuted || !(isProven || sibling?.isDecimalAssumed === false);
+  // One column speaks for the others only if the delimiter agrees: semicolons go with a decimal comma.
+  const fitsDelimiter = (decimal === "comma") === (delimiter === ";");
+  const isDoubted = (column: NumberColumn) =>
+    proves(column, decimal)
+      ? isAssumed && column.kinds.includes("comma")
+      : isAssumed ||
+        !fitsDelimiter ||
+        (decimal === "point" && (resemblesThousands(column.cells) || column.cells.some(isRisingPair)));
+  return { decimal, isAssumed, columns: numeric.filter(isDoubted).map(({ index }) => index) };
+}
+
+interface NumberColumn {
+  readonly index: number;
+  readonly cells: readonly string[];
+  readonly kinds: readonly NumberEvidence[];
+}
+
+const listNumberColumns = (rows: readonly (readonly string[])[]): readonly NumberColumn[] =>
+  Array.from({ length: Math.max(0, ...rows.map(({ length }) => length)) }, (_, index) => {
     const cells = rows.map((row) => row[index]?.trim() ?? "").filter((cell) => !isMissing(cell));
     return { index, cells, kinds: cells.map(classifyNumber) };
   }).filter(
     ({ kinds }) => kinds.filter((kind) => kind !== "text").length >= Math.round(kinds.length * MIN_NUMBER_SHARE),
   );
-  const proving = (mark: DecimalMark) => numeric.filter(({ kinds }) => kinds.includes(mark));
-  const proofs = { point: proving("point"), comma: proving("comma") };
-  const ambiguous = numeric.flatMap(({ cells, kinds }) => cells.filter((_, at) => kinds[at] === "ambiguous"));
+
+/** Whether a column has numbers that need this mark, and that do not look like days, lists or versions. */
+function proves({ cells, kinds }: NumberColumn, mark: DecimalMark): boolean {
+  const marked = cells.filter((_, at) => kinds[at] === mark);
+  if (marked.length === 0) return false;
+  if (mark === "point") return !(marked.every((cell) => DAY.test(cell)) && marked.some((cell) => cell.startsWith("0")));
+  if (kinds.includes("ambiguous")) return true;
+  return !cells.some((cell) => LIST.test(cell)) && marked.some((cell) => cell.includes(",") && !isRisingPair(cell));
+}
+
+/** `38,40` */
+function isRisingPair(cell: string): boolean {
+  const [, first = "", second = ""] = /^([1-9]\d*),(\d+)$/.exec(cell) ?? [];
+  return first.length === second.length && first < second;
+}
+
+/** `1.200` beside `950`: a writer that pads fractions with zeros would have written `950.000`. */
+const resemblesThousands = (cells: readonly string[]): boolean =>
+  cells.some((cell) => /\.\d\d0$/.test(cell)) && cells.some((cell) => /^-?\d{2,3}$/.test(cell));
+
+function suggestsComma(columns: readonly NumberColumn[], delimiter: string): boolean {
+  const isAmbiguous = ({ kinds }: NumberColumn) => kinds.includes("ambiguous");
+  const points = columns.filter((column) => proves(column, "point"));
+  const commas = columns.filter((column) =>
+    delimiter === ";" ? column.kinds.includes("comma") : proves(column, "comma"),
+  );
   // Where columns disagree, a comma must not change the numbers of a column with a point.
-  const fitsComma =
-    proofs.comma.length >= proofs.point.length && !proofs.point.some(({ kinds }) => kinds.includes("ambiguous"));
-  const suggestsComma = delimiter === ";" && ambiguous.length > 0 && ambiguous.every((cell) => cell.includes(","));
-  const decimal = sibling?.decimal ?? (fitsComma && (proofs.comma.length > 0 || suggestsComma) ? "comma" : "point");
-  // Between commas, `"1,2"` may as well be a list.
-  const isProven = proofs[decimal].length > 0 && !(decimal === "comma" && delimiter === ",");
-  const isRefuted = proofs[decimal === "point" ? "comma" : "point"].length > 0;
-  return {
-    decimal,
-    isAssumed: isRefuted || !(isProven || sibling?.isDecimalAssumed === false),
-    columns: numeric
-      .filter(({ kinds }) => decimal === "comma" || !kinds.includes("point") || kinds.includes("comma"))
-      .map(({ index }) => index),
-  };
+  if (commas.length < points.length || points.some(isAmbiguous)) return false;
+  if (commas.length === 0) {
+    const ambiguous = columns.flatMap(({ cells, kinds }) => cells.filter((_, at) => kinds[at] === "ambiguous"));
+    return delimiter === ";" && ambiguous.length > 0 && ambiguous.every((cell) => cell.includes(","));
+  }
+  if (delimiter === ";" || commas.some(({ cells }) => cells.some((cell) => COMMA_AMOUNT.test(cell)))) return true;
+  const changesOthers = columns.some((column) => isAmbiguous(column) && !commas.includes(column));
+  return points.length === 0 && !(delimiter === "," && changesOthers);
 }

@@ -6,7 +6,7 @@ import type { Row } from "../blocks";
 import { isTotalLabel, TOTAL_LABELS } from "./cell-types";
 import { repeatsNames } from "./csv-header";
 import type { CsvLayout } from "./csv-layout";
-import { isMergedRow } from "./merged-rows";
+import { isLongMerge, isMergedRow } from "./merged-rows";
 import { NumberDoubts } from "./number-doubts";
 import { type Oddity, OddRows } from "./odd-rows";
 
@@ -27,13 +27,14 @@ export class CsvRemarks {
   readonly doubts: NumberDoubts;
   private readonly odd = new OddRows();
   private readonly merged = new WeakSet<Row>();
+  private shortMerge: Text | undefined;
   private readonly names: readonly string[];
   /** 1 for the bytes that may precede the first content of a record */
   private readonly fillers = new Uint8Array(256).fill(1, 0, SPACE + 1);
   /** how the content of odd rows begins, by its first byte in lower case */
   private readonly beginnings = Array.from({ length: 256 }, (): { oddity: Oddity; content: Buffer }[] => []);
-  /** 1 for the `hashPair` of the first bytes that an odd record may have */
-  private readonly pairs = new Uint8Array(PAIRS);
+  /** By the `hashPair` of the first bytes that an odd record may have: a bit for each third byte, modulo 32. */
+  private readonly pairs = new Int32Array(PAIRS);
   private readonly quote: number;
 
   constructor(
@@ -55,20 +56,25 @@ export class CsvRemarks {
   private addBeginning(oddity: Oddity, content: string): void {
     const bytes = Buffer.from(content);
     this.beginnings[(bytes[0] as number) | CASE]?.push({ oddity, content: bytes });
-    this.addPair(bytes[0] as number, bytes[1]);
+    this.addPair(bytes[0] as number, bytes[1], bytes[2]);
   }
 
-  /** @param second undefined: any byte */
-  private addPair(first: number, second?: number): void {
-    if (second === undefined) this.pairs.fill(1, hashPair(first, 0), hashPair(first + 1, 0));
-    else for (const byte of [first, first ^ CASE]) this.pairs[hashPair(byte, second)] = 1;
+  /** An absent byte stands for any. */
+  private addPair(first: number, second?: number, third?: number): void {
+    if (second === undefined) this.pairs.fill(-1, hashPair(first, 0), hashPair(first + 1, 0));
+    else
+      for (const byte of [first, first ^ CASE]) {
+        const pair = hashPair(byte, second);
+        this.pairs[pair] = (this.pairs[pair] as number) | (third === undefined ? -1 : 1 << third);
+      }
   }
 
-  /** Whether a scan must pass a record to `checkRow`. Two bytes rule out nearly all. */
+  /** Whether a scan must pass a record to `checkRow`. Three bytes rule out nearly all. */
   mayBeOdd(bytes: Buffer, start: number, end: number, width: number): boolean {
     const at = bytes[start] === this.quote ? start + 1 : start;
+    const thirds = this.pairs[hashPair(bytes[at] as number, bytes[at + 1] as number)] as number;
     const isSuspect =
-      width !== this.layout.width || this.pairs[hashPair(bytes[at] as number, bytes[at + 1] as number)] === 1;
+      width !== this.layout.width || (thirds !== 0 && (thirds & (1 << (bytes[at + 2] as number))) !== 0);
     return isSuspect && this.beginsOddly(bytes, start, end, width);
   }
 
@@ -99,11 +105,17 @@ export class CsvRemarks {
     this.odd.add(this.findOddity(row), record - Number(this.layout.detected.hasHeader));
   }
 
-  /** Whether a detected quote seems to have joined several rows to this one. */
-  checkMerged(row: Row): boolean {
-    const isMerged = this.options.quote === undefined && isMergedRow(row, this.layout.marks, this.layout.width);
-    if (isMerged) this.merged.add(row);
-    return isMerged;
+  /** Checks whether a detected quote seems to have joined several rows to this one. A few lines are only a remark. */
+  checkMerged(row: Row, warn: (why: Text) => void): void {
+    const { marks, width } = this.layout;
+    if (this.options.quote !== undefined || !isMergedRow(row, marks, width)) return;
+    this.merged.add(row);
+    const why = text(
+      "A quoted cell seems to contain whole rows. If the file does not quote its cells, read it as “{0}”.",
+      suggestCsv(this.options, { quote: "none" }),
+    );
+    if (isLongMerge(row, marks)) warn(why);
+    else this.shortMerge = why;
   }
 
   private findOddity(row: Row): Oddity | undefined {
@@ -128,17 +140,33 @@ export class CsvRemarks {
       "Quotes are taken as text, because every line has the same number of tabs. If the file quotes its cells, read it as “{0}”.",
       suggestCsv(options, { quote: "double" }),
     );
+    const unclosed = text(
+      "A quote in line {0} is not closed at the end of its cell, so all quotes are taken as text. To confirm that, read it as “{1}”.",
+      `${layout.unclosedLine}`,
+      suggestCsv(options, { quote: "none" }),
+    );
     const doubted = [...this.doubts.columns].flatMap((at) => columns[at]?.name ?? []);
     return [
       ...(layout.mayHaveHeader ? [{ text: header }] : []),
       ...(layout.mayHaveQuotes ? [{ text: quotes }] : []),
+      ...(layout.unclosedLine ? [{ text: unclosed }] : []),
       ...(layout.hasShortHeader ? [{ text: SHORT_HEADER }] : []),
       ...this.odd.listRemarks(),
-      ...doubted.map((name) => ({ text: this.explainDecimal(name), numbersIn: name })),
+      ...(this.shortMerge ? [{ text: this.shortMerge }] : []),
+      ...doubted.map((name) => ({
+        text: this.explainDecimal(name),
+        numbersIn: name,
+        isGap: layout.numbers.isContradicted,
+      })),
     ];
   }
 
   private explainDecimal(name: string): Text {
+    if (this.layout.numbers.isContradicted)
+      return text(
+        "Its decimal mark differs from that of the table, so numbers in “{0}” are misread. Read this file separately.",
+        name,
+      );
     return this.layout.numbers.decimal === "point"
       ? text(
           "A decimal point was assumed for “{0}”: 1.200 is 1.2, and 1,200 is 1200. If the file has a decimal comma, read it as “{1}”.",

@@ -89,7 +89,9 @@ export class CsvSplitter {
   split(from: number, cells: CellRanges, row: number): number {
     const { bytes, view, delimiter, quote, lineBreak, wanted } = this;
     const delimiters = Math.imul(delimiter, EACH_BYTE);
-    const quotes = Math.imul(quote, EACH_BYTE);
+    // Ignoring the bits in which a quote and a line break differ, one test finds both, and a few other bytes.
+    const ignored = Math.imul(quote ^ lineBreak, EACH_BYTE);
+    const stops = Math.imul(quote | lineBreak, EACH_BYTE);
     const lineBreaks = Math.imul(lineBreak, EACH_BYTE);
     // Leaves room for a word, and for CRLF behind a quote in its last byte.
     const limit = bytes.length - WORD_BYTES - 2;
@@ -106,17 +108,15 @@ export class CsvSplitter {
         let isMultiline = false;
         for (;;) {
           if (at > limit) return -1;
-          const word = view.getInt32(at, true);
-          const one = word ^ quotes;
-          const other = word ^ lineBreaks;
-          const found = (((one - EACH_BYTE) & ~one) | ((other - EACH_BYTE) & ~other)) & HIGH_BITS;
+          const word = (view.getInt32(at, true) | ignored) ^ stops;
+          const found = (word - EACH_BYTE) & ~word & HIGH_BITS;
           if (found === 0) {
             at += WORD_BYTES;
             continue;
           }
           at += ((31 - Math.clz32(found & (0 - found))) >> 3) + 1;
-          if (bytes[at - 1] === lineBreak) {
-            isMultiline = true;
+          if (bytes[at - 1] !== quote) {
+            isMultiline ||= bytes[at - 1] === lineBreak;
             continue;
           }
           if (bytes[at] !== quote) break;

@@ -4,6 +4,12 @@ import type { Marks } from "./csv-records";
 
 /** Lines of equal width that are no chance, even if all their cells are text. */
 const MIN_TEXT_LINES = 5;
+/** Max lines of an address or a note, which may look like rows by chance. */
+const MAX_CHANCE_LINES = 8;
+
+/** Whether a merged row has too many lines to be a coincidence. */
+export const isLongMerge = (row: Row, { lineBreak }: Marks): boolean =>
+  row.join().split(String.fromCharCode(lineBreak)).length > MAX_CHANCE_LINES;
 
 /**
  * Whether a row would be several whole rows without its quotes. That happens if a writer never quotes, one cell begins
@@ -23,6 +29,6 @@ export function isMergedRow(row: Row, { delimiter, lineBreak }: Marks, width: nu
   if (lines.length >= MIN_TEXT_LINES) return true;
   // The lines of an address may have commas, but not figures in the same columns.
   const figures = row.flatMap((cell, at) => (typeof cell === "string" && isFigure(cell) ? at : []));
-  if (figures.length === 0) return delimiter === "\t";
+  if (figures.length === 0) return delimiter === "\t" && lines.every(([first]) => first !== "");
   return figures.every((at) => lines.every(({ [at]: cell = "" }) => isFigure(cell)));
 }

@@ -1,3 +1,4 @@
+import { toPlainNumber } from "../../../core/number-format";
 import type { TextRanges } from "../../column-scan";
 import type { Row } from "../blocks";
 import { classifyNumber, type NumberFormat } from "./csv-numbers";
@@ -14,7 +15,7 @@ export class NumberDoubts {
   private readonly open: Set<number>;
 
   constructor(private readonly format: NumberFormat) {
-    this.open = new Set(format.isAssumed ? format.columns : []);
+    this.open = new Set(format.columns);
   }
 
   checkRow(row: Row): void {
@@ -36,9 +37,11 @@ export class NumberDoubts {
 
   /** Returns whether the cell decides. */
   private checkCell(column: number, cell: string): boolean {
+    const { decimal, isContradicted } = this.format;
+    if (isContradicted && toPlainNumber(cell, "point") === toPlainNumber(cell, "comma")) return false;
     const evidence = classifyNumber(cell);
     if (evidence === "text") return false;
-    if (evidence !== this.format.decimal || evidence === "comma") this.columns.add(column);
+    if (evidence !== decimal || evidence === "comma") this.columns.add(column);
     return this.open.delete(column);
   }
 }
