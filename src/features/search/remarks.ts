@@ -44,18 +44,22 @@ export function selectRemarks(
 export function trackRemarks(filter: SearchFilter, fields: readonly Field[]): SearchFilter {
   const used = fields.map(({ inValue, asNumber }) => ({ name: inValue?.id ?? "", asNumber }));
   const sentences = new Map<string, Text>();
-  let last: readonly TableRemark[] | undefined;
+  const seen = new WeakSet<readonly TableRemark[]>();
+  // Files are read concurrently, so the order of their arrival differs from run to run.
+  const listSorted = () => [...sentences.keys()].sort();
   return {
     ...filter,
     matches(item) {
-      if (item.remarks && item.remarks !== last && sentences.size <= MAX_SENTENCES) {
-        last = item.remarks;
-        for (const one of selectRemarks(last, used, findDecimalMark(item.shape)))
+      if (item.remarks && !seen.has(item.remarks)) {
+        seen.add(item.remarks);
+        for (const one of selectRemarks(item.remarks, used, findDecimalMark(item.shape)))
           sentences.set(render(one, english()), one);
+        for (const surplus of listSorted().slice(MAX_SENTENCES + 1)) sentences.delete(surplus);
       }
       return filter.matches(item);
     },
-    explainAbsentFields: (hasHits) => joinHints([filter.explainAbsentFields?.(hasHits), ...sentences.values()]),
+    explainAbsentFields: (hasHits) =>
+      joinHints([filter.explainAbsentFields?.(hasHits), ...listSorted().map((key) => sentences.get(key))]),
   };
 }
 
