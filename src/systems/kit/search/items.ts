@@ -53,6 +53,7 @@ export class NamedItem implements SearchedItem {
   readonly shape: SearchedItem["shape"];
   readonly projected: SearchedItem["projected"];
   readonly headers = [];
+  readonly facts: SearchedItem["facts"];
   private decoding: Promise<DecodedContent> | undefined;
   private result: DecodedContent | undefined;
 
@@ -68,6 +69,8 @@ export class NamedItem implements SearchedItem {
     this.isPart = content.isPart;
     this.shape = content.shape;
     this.projected = content.projected;
+    const ofEntry = content.entry?.facts;
+    this.facts = named.facts && ofEntry ? new Map([...named.facts, ...ofEntry]) : (named.facts ?? ofEntry ?? NO_FACTS);
   }
 
   get key(): Uint8Array {
@@ -84,11 +87,6 @@ export class NamedItem implements SearchedItem {
 
   get isEntry(): boolean | undefined {
     return this.named.isEntry;
-  }
-
-  get facts(): SearchedItem["facts"] {
-    const [ofKey, ofEntry] = [this.named.facts, this.content.entry?.facts];
-    return ofKey && ofEntry ? new Map([...ofKey, ...ofEntry]) : (ofKey ?? ofEntry ?? NO_FACTS);
   }
 
   get format(): string | undefined {

@@ -22,7 +22,8 @@ export class Listener {
     choices: Partial<SearchChoices> = {},
   ) {
     const run: SessionPool["run"] = (_, signal, call) => call(this.session, signal);
-    this.panel = new PanelSearch(new Sessions({ run } as SessionPool), address, () => [], {
+    const connection: SessionPool["connection"] = () => undefined;
+    this.panel = new PanelSearch(new Sessions({ run, connection } as SessionPool), address, () => [], {
       intervalMs: 1_000,
       listener: () => {},
       notify: (failure) => this.notifications.push(failure?.message ?? "match"),
