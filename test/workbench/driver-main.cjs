@@ -26,10 +26,15 @@ exports.activate = async (context) => {
   const loaded = await import(pathToFileURL(context.asAbsolutePath(main)).href);
   const extension = loaded.default ?? loaded;
   const subscriptions = [];
+  const start = () => extension.activate(Object.create(context, { subscriptions: { value: subscriptions } }));
 
   const requests = {
     execute: executeCommand,
-    activate: () => extension.activate(Object.create(context, { subscriptions: { value: subscriptions } })),
+    async activate() {
+      await start();
+      // The window learns of the new commands asynchronously. It answers this request after it has them all.
+      await commands.getCommands();
+    },
     async deactivate() {
       for (const view of treeViews) Object.assign(view, { badge: undefined, description: undefined });
       treeViews.clear();
@@ -57,7 +62,7 @@ exports.activate = async (context) => {
     },
   };
 
-  const api = await requests.activate();
+  const api = await start();
   exports.deactivate = requests.deactivate;
   const test = connect(socket);
   createInterface(test).on("line", async (line) => {
