@@ -2,6 +2,7 @@ import type { Address } from "../../core/address";
 import type { ItemName, ItemState } from "../../core/contract/changes";
 import type { Coverage } from "../../core/contract/coverage";
 import type { Text } from "../../core/text";
+import type { Finding } from "./finding";
 
 export type ChangeKind = "added" | "changed" | "deleted";
 
@@ -38,19 +39,6 @@ export interface RecordFacts {
 }
 
 export type Side = "before" | "after";
-
-export type RuleId = "lock-left" | "no-expiry" | "similar-name" | "duplicate-record" | "undecodable" | "unconsumed";
-
-/** Something that looks wrong. */
-export interface Finding {
-  readonly rule: RuleId;
-  /** one sentence */
-  readonly text: Text;
-  /** the rows that it is about, as in `Change.address` */
-  readonly addresses: readonly Address[];
-  /** text that the faulty code probably contains: a prefix, a topic or a directory */
-  readonly searchText?: string;
-}
 
 /** The result of one comparison with a mark. */
 export interface ChangeReport {

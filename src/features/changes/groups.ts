@@ -1,6 +1,7 @@
 import type { Address } from "../../core/address";
 import { getOrCreate } from "../../core/group-by";
-import type { Change, ChangeKind, ChangeReport, Finding } from "./change";
+import type { Change, ChangeKind, ChangeReport } from "./change";
+import type { Finding } from "./finding";
 import { findGroupName } from "./names";
 
 /** The kind of a change in lists and counts, which keep scheduled expiry apart from deletions. */

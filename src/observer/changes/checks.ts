@@ -1,5 +1,6 @@
 import type { Gap } from "../../core/contract/coverage";
-import type { Change, Finding } from "../../features/changes/change";
+import type { Change } from "../../features/changes/change";
+import type { Finding } from "../../features/changes/finding";
 import type { Observer } from "../observer";
 import type { LocationMark } from "./location-mark";
 

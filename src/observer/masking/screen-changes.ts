@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ApiChange } from "../../api";
 import { mapStrings, type Text, text } from "../../core/text";
-import type { Change, Finding, RuleId, Side } from "../../features/changes/change";
+import type { Change, Side } from "../../features/changes/change";
+import type { Finding, RuleId } from "../../features/changes/finding";
 import { WITHHELD } from "../../features/masking/mask";
 import type { Observer } from "../observer";
 import type { Screen } from "./screen";

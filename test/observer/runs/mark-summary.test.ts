@@ -12,7 +12,7 @@ describe("the mark in the status bar", () => {
   const buildReport = (...kinds: ChangeKind[]) => ({
     comparedAt: 0,
     changes: kinds.map((kind) => ({ kind, address: root("local", "redis"), name: { path: "key" } })),
-    findings: [{ rule: "no-expiry" as const, text: text("No time to live."), addresses: [] }],
+    findings: [{ rule: "no-expiry" as const, subject: "cart:*", text: text("No time to live."), addresses: [] }],
     coverage: coverageOf(1),
   });
 

@@ -3,7 +3,8 @@ import { root, segment } from "../../../src/core/address";
 import { coverageOf, gap } from "../../../src/core/coverage";
 import { english, text } from "../../../src/core/text";
 import { parseJson } from "../../../src/decoders/values/json";
-import type { Change, ChangeReport, Finding } from "../../../src/features/changes/change";
+import type { Change, ChangeReport } from "../../../src/features/changes/change";
+import type { Finding } from "../../../src/features/changes/finding";
 import type { ChangeValues } from "../../../src/observer/changes/change-values";
 import type { MarkState } from "../../../src/observer/changes/current-mark";
 import type { ShownState } from "../../../src/vscode/panels/changes/change-overview";
@@ -79,6 +80,7 @@ describe("the Changes panel", () => {
   const lock = createChange("lock:7", undefined, '"owner"');
   const finding: Finding = {
     rule: "lock-left",
+    subject: "lock:*",
     text: text("Still held."),
     addresses: [{ ...lock.address }],
     searchText: "lock:",

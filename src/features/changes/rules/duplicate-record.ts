@@ -1,6 +1,7 @@
 import { getOrCreate } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
-import type { Change, Finding, RecordFacts } from "../change";
+import type { Change, RecordFacts } from "../change";
+import type { Finding } from "../finding";
 
 /** Topics that repeat records by design: the state and shuffle topics of Kafka Streams, heartbeats, and Kafka's own. */
 const REPEATING_TOPIC =
@@ -37,7 +38,7 @@ export function* findDuplicateRecords(changes: readonly Change[]): Generator<voi
     if (!sets.length) continue;
     const addresses = sets.flatMap((copies) => copies.map(({ address }) => address));
     const sentence = describe(topic, addresses.length - sets.length, sets[0]?.[0] as RecordChange);
-    findings.push({ rule: "duplicate-record", text: sentence, addresses, searchText: topic });
+    findings.push({ rule: "duplicate-record", subject: topic, text: sentence, addresses, searchText: topic });
   }
   return findings;
 }

@@ -2,7 +2,8 @@
 import { clip, shown } from "../../../core/bytes";
 import type { ItemName } from "../../../core/contract/changes";
 import { count, type Text, text, verbatim } from "../../../core/text";
-import type { Change, Finding, RuleId } from "../change";
+import type { Change } from "../change";
+import type { Finding, RuleId } from "../finding";
 import { findStablePart, toPattern } from "../names";
 
 /** Fewer siblings can be alike by chance. */
@@ -44,6 +45,7 @@ export const buildFinding = (
   sentence: Text,
   changes: Culprits,
   searchText: string | undefined = findStablePart(changes[0].name),
-): Finding => ({ rule, text: sentence, addresses: changes.map(({ address }) => address), searchText });
+  subject = toPattern(changes[0].name),
+): Finding => ({ rule, subject, text: sentence, addresses: changes.map(({ address }) => address), searchText });
 
 export const hasAny = (changes: readonly Change[]): changes is Culprits => changes.length > 0;

@@ -7,8 +7,9 @@ import { binary, type HeldLock } from "../../locks/convention";
 import { entriesFor, selectConventions } from "../../locks/conventions";
 import { isLockName, suggestsElection, suggestsLock } from "../../locks/names";
 import { asRequest, formatLockId, type Tracked, Tracker } from "../../locks/tracker";
-import type { Change, Finding } from "../change";
+import type { Change } from "../change";
 import { isContentChanged } from "../compare";
+import type { Finding } from "../finding";
 import { buildFinding, formatItem, hasAny, nameItems, toSiblingKey } from "./evidence";
 
 /** How long a lock is watched at least, so that a holder that is about to release it can do so. */

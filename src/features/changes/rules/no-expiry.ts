@@ -1,7 +1,8 @@
 import type { ItemName, ItemState } from "../../../core/contract/changes";
 import { getOrCreate } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
-import type { Change, Finding, MarkedItem } from "../change";
+import type { Change, MarkedItem } from "../change";
+import type { Finding } from "../finding";
 import { findStablePart, toPattern } from "../names";
 import { buildFinding, formatName, hasAny, isNearlyAll, nameItems, toSiblingKey } from "./evidence";
 import { describeStart, MIN_NAMED_SIBLINGS, toNamedPattern, toNeighborPattern, toOwnerPattern } from "./named-siblings";
@@ -112,8 +113,14 @@ function judgeFamily({ pattern, isNamed, suspects, marked, added }: Family): Fin
       formatName(pattern),
     );
     const searchText = isNamed ? pattern.slice(0, pattern.indexOf("*")) : findStablePart(suspects[0].name);
-    return buildFinding("no-expiry", sentence, suspects, searchText);
+    return buildFinding("no-expiry", sentence, suspects, searchText, pattern);
   }
   if (!hasAny(lost)) return undefined;
-  return buildFinding("no-expiry", text("The time to live was removed from {0}.", nameItems(lost)), lost);
+  return buildFinding(
+    "no-expiry",
+    text("The time to live was removed from {0}.", nameItems(lost)),
+    lost,
+    undefined,
+    pattern,
+  );
 }

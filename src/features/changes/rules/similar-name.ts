@@ -3,7 +3,8 @@ import { getOrCreate } from "../../../core/group-by";
 import { generalizePart } from "../../../core/name-patterns";
 import { MAX_NAME_LENGTH } from "../../../core/nearest-name";
 import { count, text } from "../../../core/text";
-import type { Change, Finding, MarkedItem } from "../change";
+import type { Change, MarkedItem } from "../change";
+import type { Finding } from "../finding";
 import { buildFinding, findLiteral, formatName, hasAny, isKey, MIN_SIBLINGS } from "./evidence";
 import { isTypo, toLetters } from "./typo";
 
@@ -153,7 +154,8 @@ function describeTypo(level: Level, meant: Level): readonly Finding[] {
   const parts = splitName(example);
   const literal = findLiteral(level.name);
   const isPrefix = isKey(example) && depth < parts.length - 1 && literal === parts[depth];
-  return [buildFinding("similar-name", sentence, added, isPrefix ? `${literal}${example.delimiter}` : literal)];
+  const searchText = isPrefix ? `${literal}${example.delimiter}` : literal;
+  return [buildFinding("similar-name", sentence, added, searchText, formatLevel(level))];
 }
 
 function formatLevel({ example, depth }: Level): string {

@@ -1,7 +1,8 @@
 import type { GroupSample, LagSample, PartitionSample, Position } from "../../../core/contract/lag";
 import { getOrCreate, groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
-import type { Change, Finding, RecordFacts } from "../change";
+import type { Change, RecordFacts } from "../change";
+import type { Finding } from "../finding";
 
 type RecordChange = Change & { readonly record: RecordFacts };
 
@@ -154,5 +155,11 @@ export function reportUnconsumed({ group, topic, unread }: Laggard): Finding {
           topic,
           where,
         );
-  return { rule: "unconsumed", text: sentence, addresses: changes.map(({ address }) => address), searchText: topic };
+  return {
+    rule: "unconsumed",
+    subject: group.id,
+    text: sentence,
+    addresses: changes.map(({ address }) => address),
+    searchText: topic,
+  };
 }

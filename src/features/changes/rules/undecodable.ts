@@ -1,7 +1,8 @@
 import type { ItemName } from "../../../core/contract/changes";
 import { groupBy, largestGroup } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
-import type { Change, Finding } from "../change";
+import type { Change } from "../change";
+import type { Finding } from "../finding";
 import { buildFinding, hasAny, isNearlyAll, nameItems } from "./evidence";
 
 /** What the decoders have found out about a value. */

@@ -9,8 +9,9 @@ import { formatReason, isFailure, orFailure } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import { namedSchema } from "../../../decoders/schemas/wire-format";
-import type { Change, Finding, Side } from "../../../features/changes/change";
+import type { Change, Side } from "../../../features/changes/change";
 import { isContentChanged } from "../../../features/changes/compare";
+import type { Finding } from "../../../features/changes/finding";
 import { isKey, toSiblingKey } from "../../../features/changes/rules/evidence";
 import {
   areRecords,

@@ -1,5 +1,6 @@
 import { inSlices } from "../../../core/deadline";
-import type { Change, Finding, MarkedItem } from "../../../features/changes/change";
+import type { Change, MarkedItem } from "../../../features/changes/change";
+import type { Finding } from "../../../features/changes/finding";
 import { findMissingExpiry } from "../../../features/changes/rules/no-expiry";
 import { findSimilarNames } from "../../../features/changes/rules/similar-name";
 import type { Check } from "../checks";

@@ -1,7 +1,8 @@
 import { clip } from "../../../core/bytes";
 import { count, duration, size, type Text, text, verbatim } from "../../../core/text";
-import type { Change, Finding, Side } from "../../../features/changes/change";
+import type { Change, Side } from "../../../features/changes/change";
 import { diffFields, type FieldSummary } from "../../../features/changes/fields";
+import type { Finding } from "../../../features/changes/finding";
 import { getListedKind } from "../../../features/changes/groups";
 import type { Outlier } from "../../../features/changes/outliers";
 import { type ChangeValues, hasValue } from "../../../observer/changes/change-values";

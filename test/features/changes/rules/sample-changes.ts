@@ -1,7 +1,8 @@
 import { child, root } from "../../../../src/core/address";
 import type { ItemName, ItemState } from "../../../../src/core/contract/changes";
 import { english, render } from "../../../../src/core/text";
-import type { Change, Finding, MarkedItem } from "../../../../src/features/changes/change";
+import type { Change, MarkedItem } from "../../../../src/features/changes/change";
+import type { Finding } from "../../../../src/features/changes/finding";
 
 export type Item = MarkedItem & { readonly state: ItemState };
 

@@ -1,0 +1,17 @@
+import type { Address } from "../../core/address";
+import type { Text } from "../../core/text";
+
+export type RuleId = "lock-left" | "no-expiry" | "similar-name" | "duplicate-record" | "undecodable" | "unconsumed";
+
+/** Something that looks wrong. */
+export interface Finding {
+  readonly rule: RuleId;
+  /** The key pattern, topic or group that it is about, which is the same in each run. */
+  readonly subject: string;
+  /** one sentence */
+  readonly text: Text;
+  /** the rows that it is about, as in `Change.address` */
+  readonly addresses: readonly Address[];
+  /** text that the faulty code probably contains: a prefix, a topic or a directory */
+  readonly searchText?: string;
+}
