@@ -320,6 +320,8 @@ export interface ApiGroupLag {
   readonly verdict: {
     /** `OK`, `STALLED`, …: one of `VERDICTS` in lag/snapshot.ts */
     readonly state: string;
+    /** absent if the state is no known problem */
+    readonly severity?: "error" | "warning";
     readonly rule: string;
     readonly inputs: Readonly<Record<string, string | number | boolean | null>>;
     readonly text: string;
@@ -399,6 +401,8 @@ export interface ApiLock {
   readonly confidence: "pattern" | "shape" | "guess";
   /** `held`, `leaked`, `split`, …: one of `LOCK_STATES` in locks/snapshot.ts */
   readonly state: string;
+  /** absent if the state is no known problem */
+  readonly severity?: "error" | "warning";
   /** one sentence, if the lock has been held long without a renewal; `state` does not change */
   readonly warning?: string;
   /** a lower bound for how long its holder has held it; absent if nobody holds the lock */

@@ -59,7 +59,13 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
     const { groups, missing: _inWhy, ...result } = await run("lag", options);
     return buildReport({ groups: groups.length, ...result }, [
       ...groups.map(({ partitions, verdict, ...group }) =>
-        dataLine("group", { ...group, verdict: verdict.state, text: verdict.text, partitions: partitions.length }),
+        dataLine("group", {
+          ...group,
+          verdict: verdict.state,
+          severity: verdict.severity,
+          text: verdict.text,
+          partitions: partitions.length,
+        }),
       ),
       ...groups.flatMap(({ group, partitions }) => partitions.map((one) => dataLine("partition", { group, ...one }))),
     ]);

@@ -40,13 +40,13 @@ function printAll(s: string, terminal: Terminal): void {
     printResult("search", { ...base, searched: [], hits: [{ uri: s, found: s, time: 0, row }] }, terminal);
   const groups = [{ values: [s], count: 1, sum: s }];
   printResult("count", { ...base, groups, total: 1, distinct: 1 }, terminal, { by: [s], measure: s });
-  const verdict = { state: "STALLED", rule: s, inputs: {}, text: s };
+  const verdict = { state: "STALLED", severity: "error" as const, rule: s, inputs: {}, text: s };
   const group = { group: s, type: s, state: s, verdict, lag: "7", complete: true, partitions: [] };
   printResult("lag", { ...base, groups: [group] }, terminal);
   const lock = { name: s, convention: s, state: "leaked", warning: s, holder: s, ttlMs: null, evidence: [s] };
   printResult(
     "locks",
-    { ...base, coverage: null, locks: [{ ...lock, confidence: "guess", waiters: "unknown" }] },
+    { ...base, coverage: null, locks: [{ ...lock, confidence: "guess", severity: "error", waiters: "unknown" }] },
     terminal,
   );
   const quorums = [{ name: s, protocol: s, leader: s, members: [{ id: s, role: s, up: false }] }];

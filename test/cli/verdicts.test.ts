@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { BAD_LOCK_STATES, BAD_VERDICTS } from "../../src/cli/verdicts";
+import { LAG_RULES, LOCK_RULES } from "../../src/features/rules/catalog";
 import { VERDICT } from "../../src/vscode/panels/lag/group-rows";
 import { LOCK_STATE } from "../../src/vscode/panels/locks/lock-rows";
 import { isTrouble, type StateWord } from "../../src/vscode/panels/table-writer";
@@ -10,15 +10,16 @@ describe("the states that fail --check", () => {
   it("are those that the panels show as an error or a warning", () => {
     const listBad = (words: Readonly<Record<string, StateWord>>) =>
       new Set(Object.entries(words).flatMap(([state, { tone }]) => (isTrouble(tone) ? state : [])));
-    assert.deepEqual(listBad(VERDICT), new Set(BAD_VERDICTS));
-    // For programs, a lock that is held long has a `warning` instead of a state of its own.
-    assert.deepEqual(listBad(LOCK_STATE), new Set([...BAD_LOCK_STATES, "heldLong"]));
+    assert.deepEqual(listBad(VERDICT), new Set(Object.keys(LAG_RULES)));
+    assert.deepEqual(listBad(LOCK_STATE), new Set(Object.keys(LOCK_RULES)));
   });
 
   it("are those of the manual", () => {
     const page = readFileSync(join(__dirname, "../../docs/cli.md"), "utf8");
     const listed = (command: string) =>
       new RegExp(`^\\| \`${command}\` \\| (\`.*)`, "m").exec(page)?.[1]?.match(/\w+(?=`)/g);
-    assert.deepEqual([listed("lag"), listed("locks")], [BAD_VERDICTS, BAD_LOCK_STATES]);
+    // For programs, a lock that is held long has a `warning` instead of a state of its own.
+    const { heldLong: _, ...states } = LOCK_RULES;
+    assert.deepEqual([listed("lag"), listed("locks")], [Object.keys(LAG_RULES), Object.keys(states)]);
   });
 });

@@ -1,38 +1,17 @@
 import type { ApiGroupLag, ApiHealth, ApiLag, ApiLock, ApiLocks, ApiQuorum, ApiQuorumMember } from "../../api";
 import { duration, size } from "../../core/text";
 import type { VerdictState } from "../../features/lag/snapshot";
-import type { LockState } from "../../features/locks/snapshot";
+import type { Severity } from "../../features/rules/catalog";
 import { printNote } from "./messages";
 import { type Column, formatLabeled, formatParagraph, formatTable } from "./table";
-import type { Style, Terminal } from "./terminal";
+import { SEVERITY_STYLES, type Style, type Terminal } from "./terminal";
 import { formatAmount, formatCount, formatFigure } from "./values";
 
-type Styles<State extends string> = Readonly<Partial<Record<State, Style>>>;
+/** Verdicts that say neither that a group is well nor that it is not. Like problems, they are explained below their rows. */
+const OPEN_VERDICTS: readonly string[] = ["SILENT", "REBALANCING", "NO_COMMIT", "UNKNOWN"] satisfies VerdictState[];
 
-/** A state that has a style is explained below its row. */
-const VERDICT_STYLES: Styles<string> = {
-  DATA_LOSS: "red",
-  STOPPED: "red",
-  STALLED: "red",
-  TXN_BLOCKED: "yellow",
-  FALLING_BEHIND: "yellow",
-  REWOUND: "yellow",
-  SILENT: "cyan",
-  REBALANCING: "cyan",
-  NO_COMMIT: "cyan",
-  UNKNOWN: "cyan",
-} satisfies Styles<VerdictState>;
-
-const LOCK_STYLES: Styles<string> = {
-  split: "red",
-  notLockShaped: "red",
-  leaked: "red",
-  stuck: "yellow",
-  stalled: "yellow",
-  fragile: "yellow",
-  residue: "yellow",
-  unknown: "cyan",
-} satisfies Styles<LockState>;
+const chooseStyle = (severity: Severity | undefined, isOpen: boolean): Style | undefined =>
+  severity ? SEVERITY_STYLES[severity] : isOpen ? SEVERITY_STYLES.info : undefined;
 
 const formatDuration = (ms: number | undefined): string => (ms === undefined ? "" : formatFigure(duration(ms)));
 
@@ -49,7 +28,7 @@ function printVerdict(styles: readonly (Style | undefined)[], noun: string, comp
 
 export function printLag({ groups, complete }: ApiLag, terminal: Terminal): void {
   const { out } = terminal;
-  const style = ({ verdict }: ApiGroupLag) => VERDICT_STYLES[verdict.state];
+  const style = ({ verdict }: ApiGroupLag) => chooseStyle(verdict.severity, OPEN_VERDICTS.includes(verdict.state));
   const formatLag = ({ lag, complete }: ApiGroupLag) =>
     lag === null ? "unknown" : `${complete ? "" : "≥"}${out.isTerminal ? formatCount(lag) : lag}`;
   const columns: Column<ApiGroupLag>[] = [
@@ -74,7 +53,7 @@ function formatTimeLag({ partitions }: ApiGroupLag): string {
 
 export function printLocks({ locks, coverage, complete }: ApiLocks, terminal: Terminal): void {
   const { out } = terminal;
-  const style = ({ state, warning }: ApiLock) => LOCK_STYLES[state] ?? (warning ? "yellow" : undefined);
+  const style = ({ state, severity }: ApiLock) => chooseStyle(severity, state === "unknown");
   const hasDatabases = locks.some(({ database }) => database);
   const columns: Column<ApiLock>[] = [
     { title: "LOCK", cell: ({ name }) => name },
@@ -107,7 +86,7 @@ export function printLocks({ locks, coverage, complete }: ApiLocks, terminal: Te
     { title: "KIND", cell: ({ convention, confidence }) => `${convention}${confidence === "guess" ? " (guess)" : ""}` },
   ];
   const explain = (lock: ApiLock) =>
-    [LOCK_STYLES[lock.state] && lock.evidence[0], lock.warning].flatMap((sentence) =>
+    [!lock.warning && style(lock) && lock.evidence[0], lock.warning].flatMap((sentence) =>
       sentence ? formatParagraph(sentence, 2, out, "dim") : [],
     );
   out.writeLines(formatTable(columns, locks, out, explain));
@@ -121,7 +100,6 @@ function formatHolder({ holder, holders = [] }: ApiLock): string | undefined {
 }
 
 const STATE_STYLES = { available: "green", degraded: "yellow", unavailable: "red", unknown: "cyan" } as const;
-const SEVERITY_STYLES = { error: "red", warning: "yellow", info: "cyan" } as const;
 
 export function printHealth({ state, summary, findings, quorums }: ApiHealth<string>, { out }: Terminal): void {
   const members = quorums.flatMap((quorum) => quorum.members.map((member) => ({ quorum, ...member })));

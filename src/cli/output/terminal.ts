@@ -56,3 +56,5 @@ export const createTerminal = (stdout: OutputStream, stderr: OutputStream, envir
   out: new Channel(stdout, environment),
   err: new Channel(stderr, environment),
 });
+
+export const SEVERITY_STYLES = { error: "red", warning: "yellow", info: "cyan" } as const;

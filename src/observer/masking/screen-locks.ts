@@ -83,6 +83,7 @@ function screenLock(lock: LockStatus, database: string | undefined, sealed: Addr
     convention,
     confidence,
     state,
+    severity: own.severity,
     warning: lock.warning && say(lock.warning),
     heldForMs,
     holder: lock.holders[0] && nameHolder(lock.holders[0]),

@@ -5,6 +5,7 @@ import type { MemberSample, StreamFigures } from "../../core/contract/lag";
 import { missingGap } from "../../core/coverage";
 import { english, render, text, verbatim } from "../../core/text";
 import { type GroupLag, type LagSnapshot, type PartitionLag, streamFigures } from "../../features/lag/snapshot";
+import { findLagSeverity } from "../../features/rules/catalog";
 import { apiCompleteness, apiMissing } from "./completeness";
 
 /**
@@ -35,12 +36,14 @@ function groupGaps({ sample, lag }: GroupLag): readonly Gap[] {
 function apiGroup({ sample, verdict, lag, partitions }: GroupLag): ApiGroupLag {
   const reader = english();
   const stream = streamFigures(sample);
+  const severity = findLagSeverity(verdict.state);
   return {
     group: sample.id,
     type: sample.type ?? null,
     state: sample.state ?? null,
     verdict: {
       state: verdict.state,
+      ...(severity && { severity }),
       rule: render(verdict.rule, reader),
       inputs: verdict.inputs,
       text: render(verdict.text, reader),

@@ -4,6 +4,7 @@ import { isComplete, missingGap } from "../../core/coverage";
 import { english, render } from "../../core/text";
 import { listHolders } from "../../features/locks/labels";
 import type { Holder, LockSnapshot, LockStatus } from "../../features/locks/snapshot";
+import { findLockSeverity } from "../../features/rules/catalog";
 import { apiCompleteness, apiMissing } from "./completeness";
 
 /** A snapshot for programs: in English, with exact numbers, and null for what does not exist. */
@@ -28,12 +29,14 @@ export function apiLock(lock: LockStatus, database: string | undefined): ApiLock
   const reader = english();
   const holders = listHolders(lock).map(apiHolder);
   const [holder] = lock.holders;
+  const severity = findLockSeverity(lock);
   return {
     name: shown(lock.name),
     ...(database === undefined ? {} : { database: Number(database) }),
     convention: lock.convention.id,
     confidence: lock.confidence,
     state: lock.state,
+    ...(severity && { severity }),
     ...(warning ? { warning: render(warning, reader) } : {}),
     ...(heldForMs === undefined ? {} : { heldForMs }),
     ...(holder ? { holder: holder.decoded ?? shown(holder.id) } : {}),

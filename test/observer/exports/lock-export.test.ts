@@ -45,6 +45,7 @@ describe("the exports of locks", () => {
   it("have no holder where nobody has a quorum, but whose values are there", () => {
     const [one] = apiLocks(snapshot(split("a"))).locks;
     assert.equal(one?.holder, undefined);
+    assert.equal(one?.severity, "error");
     assert.deepEqual(one?.holders, [{ id: "one" }, { id: "two" }]);
     assert.deepEqual(one?.quorum, { have: 1, need: 2, of: 3, unreachable: 1 });
   });

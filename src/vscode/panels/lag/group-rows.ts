@@ -14,6 +14,7 @@ import {
   type Verdict,
   type VerdictState,
 } from "../../../features/lag/snapshot";
+import { LAG_RULES } from "../../../features/rules/catalog";
 import type { Cell, Facet, Row } from "../../../webview/panel/protocol";
 import type { Table } from "../kind";
 import { formatLowerBound, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
@@ -246,12 +247,12 @@ function members(sample: GroupSample): Text {
 }
 
 export const VERDICT: Readonly<Record<VerdictState, StateWord>> = {
-  DATA_LOSS: { word: text("DATA LOSS"), tone: "error" },
-  STOPPED: { word: text("STOPPED"), tone: "error" },
-  STALLED: { word: text("STALLED"), tone: "error" },
-  TXN_BLOCKED: { word: text("TXN BLOCKED"), tone: "warning" },
-  FALLING_BEHIND: { word: text("FALLING BEHIND"), tone: "warning" },
-  REWOUND: { word: text("REWOUND"), tone: "warning" },
+  DATA_LOSS: { word: text("DATA LOSS"), tone: LAG_RULES.DATA_LOSS },
+  STOPPED: { word: text("STOPPED"), tone: LAG_RULES.STOPPED },
+  STALLED: { word: text("STALLED"), tone: LAG_RULES.STALLED },
+  TXN_BLOCKED: { word: text("TXN BLOCKED"), tone: LAG_RULES.TXN_BLOCKED },
+  FALLING_BEHIND: { word: text("FALLING BEHIND"), tone: LAG_RULES.FALLING_BEHIND },
+  REWOUND: { word: text("REWOUND"), tone: LAG_RULES.REWOUND },
   SILENT: { word: text("SILENT"), tone: "info" },
   REBALANCING: { word: text("REBALANCING"), tone: "info" },
   NO_COMMIT: { word: text("NO COMMIT"), tone: "muted" },

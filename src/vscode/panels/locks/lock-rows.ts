@@ -9,6 +9,7 @@ import {
   rankLock,
   type ScanCoverage,
 } from "../../../features/locks/snapshot";
+import { LOCK_RULES } from "../../../features/rules/catalog";
 import type { Cell, Facet, Row, Scan } from "../../../webview/panel/protocol";
 import type { FrameParts, Table } from "../kind";
 import { formatLowerBound, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
@@ -278,14 +279,14 @@ export const stateWord = (lock: LockStatus): StateWord => LOCK_STATE[shownState(
 export const verdictText = ({ warning, rule }: LockStatus): Text => warning ?? rule;
 
 export const LOCK_STATE: Readonly<Record<ShownState, StateWord>> = {
-  split: { word: text("SPLIT"), tone: "error" },
-  notLockShaped: { word: text("NOT A LOCK"), tone: "error" },
-  leaked: { word: text("LEAKED"), tone: "error" },
-  stuck: { word: text("STUCK"), tone: "warning" },
-  heldLong: { word: text("HELD LONG"), tone: "warning" },
-  stalled: { word: text("STALLED"), tone: "warning" },
-  fragile: { word: text("FRAGILE"), tone: "warning" },
-  residue: { word: text("RESIDUE"), tone: "warning" },
+  split: { word: text("SPLIT"), tone: LOCK_RULES.split },
+  notLockShaped: { word: text("NOT A LOCK"), tone: LOCK_RULES.notLockShaped },
+  leaked: { word: text("LEAKED"), tone: LOCK_RULES.leaked },
+  stuck: { word: text("STUCK"), tone: LOCK_RULES.stuck },
+  heldLong: { word: text("HELD LONG"), tone: LOCK_RULES.heldLong },
+  stalled: { word: text("STALLED"), tone: LOCK_RULES.stalled },
+  fragile: { word: text("FRAGILE"), tone: LOCK_RULES.fragile },
+  residue: { word: text("RESIDUE"), tone: LOCK_RULES.residue },
   unknown: { word: text("UNKNOWN"), tone: "muted" },
   expiring: { word: text("EXPIRING"), tone: "info" },
   handedOver: { word: text("HANDED OVER"), tone: "info" },
