@@ -6,6 +6,8 @@ import { decodeSchema, PROFILE_FIELDS } from "../src/connections/profile-fields"
 import type { Field, System, SystemSetting } from "../src/core/contract/system";
 import { type LocaleContext, render, type Text } from "../src/core/text";
 import { features, MAX_SECONDS } from "../src/features/features";
+import { CHANGE_RULES } from "../src/features/rules/catalog";
+import { RULE_LEVELS } from "../src/features/rules/policy";
 import { systems } from "../src/systems/index";
 import { ROUTE_FIELDS } from "../src/systems/kit/connection/route-fields";
 import { type Entry, ID, type Json } from "./manifest-entry";
@@ -171,6 +173,24 @@ function systemSetting(key: string, { fallback, range, options }: SystemSetting)
   };
 }
 
+function findingsSchema(): Entry {
+  const object = (properties: Entry): Entry => ({ type: "object", additionalProperties: false, properties });
+  const filled = { type: "string", minLength: 1 };
+  const levels = Object.entries(CHANGE_RULES).map(([rule, { severity }]) => [
+    rule,
+    { type: "string", enum: [...RULE_LEVELS], default: severity },
+  ]);
+  const entry = object({ rule: { type: "string", enum: Object.keys(CHANGE_RULES) }, subject: filled, reason: filled });
+  return {
+    ...object({
+      rules: object(Object.fromEntries(levels)),
+      ignore: { type: "array", items: { ...entry, required: ["rule", "reason"] } },
+    }),
+    default: {},
+    markdownDescription: "%setting.findings%",
+  };
+}
+
 export function configuration(): Entry {
   const settings: [string, Entry][] = [
     ["timeout", number("timeout", 10, 1, 600)],
@@ -182,6 +202,7 @@ export function configuration(): Entry {
       "changes.markOnDebug",
       { type: "array", items: { type: "string" }, default: [], markdownDescription: "%setting.changes.markOnDebug%" },
     ],
+    ["findings", findingsSchema()],
     ...systems.flatMap(({ id, settings: own = [] }) =>
       own.map((setting): [string, Entry] => [`${id}.${setting.name}`, systemSetting(`${id}.${setting.name}`, setting)]),
     ),

@@ -528,6 +528,16 @@ export interface ApiChanges<Link = Uri> extends ApiCompleteness {
   readonly total: number;
   /** about all changes, and the same on every page */
   readonly findings: readonly ApiChangeFinding<Link>[];
+  /** The findings of rules and cases that were added after 0.3.0. Any release may add more. */
+  readonly warnings: readonly ApiChangeFinding<Link>[];
+  /** The number of findings and warnings that the setting `clusterObserver.findings` leaves out. */
+  readonly ignored: number;
+  /** The rules that were applied to some changes. */
+  readonly checked: readonly ApiChangeFinding["rule"][];
+  /** What could not be checked for `warnings`. It does not affect `complete`. */
+  readonly unchecked: readonly string[];
+  /** Names the invalid entries of that setting, which were not applied. */
+  readonly hint?: string;
   readonly coverage: ApiCoverage;
   /** absent on the last page */
   readonly cursor?: string;
@@ -549,6 +559,10 @@ export interface ApiChange<Link = Uri> {
 
 export interface ApiChangeFinding<Link = Uri> {
   readonly rule: "lock-left" | "no-expiry" | "similar-name" | "duplicate-record" | "undecodable" | "unconsumed";
+  readonly severity: "error" | "warning" | "info";
+  /** The key pattern, topic or group that it is about, which is the same in each run. */
+  readonly subject: string;
+  readonly fix: string;
   readonly text: string;
   readonly uris: readonly Link[];
 }

@@ -178,17 +178,24 @@ async function read({ run, options, address }: ToolCall): Promise<Report> {
 }
 
 async function changes({ run, options }: ToolCall): Promise<Report> {
-  const { changes: page, findings, ...result } = await run("changes", options);
+  const { changes: page, findings, warnings, unchecked, ...result } = await run("changes", options);
+  const all = [...findings, ...warnings];
   // Every page of the operation has all findings. They open the first one, and their other addresses end the last one.
-  const opening = (options.cursor === undefined ? findings : []).map(({ rule, text, uris }, index) =>
-    dataLine("finding", { number: index + 1, rule, text, count: uris.length, uris: uris.slice(0, MAX_LEADING) }),
+  const opening = (options.cursor === undefined ? all : []).map(({ uris, ...finding }, index) =>
+    dataLine(index < findings.length ? "finding" : "warning", {
+      number: index + 1,
+      ...finding,
+      count: uris.length,
+      uris: uris.slice(0, MAX_LEADING),
+    }),
   );
-  const ending = (result.cursor === undefined ? findings : []).flatMap(({ uris }, index) =>
+  const ending = (result.cursor === undefined ? all : []).flatMap(({ uris }, index) =>
     uris.slice(MAX_LEADING).map((uri) => dataLine("affected", { finding: index + 1, uri })),
   );
   const lines = page.map(({ kind, ...change }) => dataLine(kind, change));
-  return buildReport({ id: options.id, findings: findings.length, ...result }, [
+  return buildReport({ id: options.id, findings: findings.length, warnings: warnings.length, ...result }, [
     ...opening,
+    ...toLines("unchecked", options.cursor === undefined ? unchecked : []),
     ...lines.filter(({ length }) => length <= MAX_CHANGE_LENGTH),
     ...lines.filter(({ length }) => length > MAX_CHANGE_LENGTH),
     ...ending,

@@ -2,10 +2,19 @@ import { parseArgs } from "node:util";
 import * as v from "valibot";
 import { withoutLogin } from "../core/known-secrets";
 import { findNearestName } from "../core/nearest-name";
+import type { IgnoreEntry } from "../features/rules/policy";
 import { InvalidOption, parseInput } from "../observer/operations/input";
 import { OPERATIONS, type OperationName } from "../observer/operations/operations";
 import { COMMANDS, type CommandName, isCommand } from "./commands";
-import { checkTimeZone, parseCondition, parseCount, parseList, parsePosition, parseTimeSpan } from "./flag-values";
+import {
+  checkTimeZone,
+  parseCondition,
+  parseCount,
+  parseIgnore,
+  parseList,
+  parsePosition,
+  parseTimeSpan,
+} from "./flag-values";
 import { UsageError } from "./usage-error";
 
 /** A command line that has been checked. */
@@ -17,6 +26,8 @@ export interface Invocation {
   readonly format: "table" | "json" | "jsonl";
   readonly isRaw: boolean;
   readonly isCheck: boolean;
+  readonly isStrict: boolean;
+  readonly ignore: readonly IgnoreEntry[];
   readonly profiles?: string;
   readonly system?: string;
   readonly timeoutMs?: number;
@@ -33,6 +44,8 @@ const OWN_FLAGS: Readonly<Record<string, FlagType>> = {
   jsonl: "boolean",
   raw: "boolean",
   check: "boolean",
+  strict: "boolean",
+  ignore: "array",
   profiles: "string",
   system: "string",
   timeout: "string",
@@ -70,6 +83,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
   const zone = checkTimeZone(given.get("timeZone")?.[0]);
   const parseValue = (name: string, values: readonly string[]): unknown => {
     const [flag, type, [value = ""]] = [toFlag(name), types.get(name), values];
+    if (name === "ignore") return values;
     if (name === "where") return values.map((one) => parseCondition(flag, one));
     if (type === "array") return values.flatMap((one) => parseList(flag, one));
     if (values.length > 1) throw new UsageError(`${flag} is given more than once.`);
@@ -82,6 +96,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
   const options = Object.fromEntries(Object.entries(parsed).filter(([name]) => !Object.hasOwn(OWN_FLAGS, name)));
   for (const operation of operations) checkOptions(operation, options);
   if (parsed.json && parsed.jsonl) throw new UsageError("Use either --json or --jsonl.");
+  if (parsed.strict && !parsed.check) throw new UsageError("--strict needs --check.");
   if (command === "read") checkReadFlags(parsed);
   const [profiles, system, timeout, sample] = ["profiles", "system", "timeout", "for"].map(
     (name) => given.get(name)?.[0],
@@ -94,6 +109,8 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
     format: parsed.json ? "json" : parsed.jsonl ? "jsonl" : "table",
     isRaw: parsed.raw === true,
     isCheck: parsed.check === true,
+    isStrict: parsed.strict === true,
+    ignore: (given.get("ignore") ?? []).map(parseIgnore),
     profiles,
     system,
     timeoutMs: timeout === undefined ? undefined : parseTimeSpan("--timeout", timeout, { ms: 600_000, text: "10m" }),

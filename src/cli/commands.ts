@@ -147,6 +147,8 @@ const TABLE = {
       ...TRACE,
       ...limit("changes", 500),
       check: "list all changes, and exit with 4 if there is a finding",
+      strict: "with --check: exit with 4 for a warning too",
+      "ignore RULE[:SUBJECT]": "accept findings, such as 'no-expiry:cart:*'; repeatable",
       ...COMMON,
     },
     examples: [

@@ -2,7 +2,8 @@ import type { ApiCompleteness, ApiDecoded } from "../api";
 import { parseAddress } from "../core/address";
 import { throwIfAborted } from "../core/deadline";
 import { Failure } from "../core/failure";
-import { verbatim } from "../core/text";
+import { english, render, verbatim } from "../core/text";
+import { FindingPolicy } from "../features/rules/policy";
 import { HoldsFolder } from "../observer/monitors/holds-folder";
 import { collectHistory } from "../observer/monitors/sample";
 import { exactJson } from "../observer/operations/exact-json";
@@ -12,12 +13,14 @@ import { getDefaultLimit, type Invocation } from "./arguments";
 import { EXIT } from "./exit-codes";
 import { flush, type Io } from "./io";
 import type { Target } from "./open-target";
+import { printFindingNotes } from "./output/changes";
 import { escapeJson, printError, printJson, printWarning } from "./output/messages";
 import { type Printable, printCaveats, printResult } from "./output/print-result";
 import type { ProgressLine } from "./output/progress";
 import type { Terminal } from "./output/terminal";
 import { getRows, mergePages, mergeStatus, type Paged, readPages } from "./pages";
 import { runProgram } from "./run-program";
+import { UsageError } from "./usage-error";
 import { checkChanges, checkHealth, checkLag, checkLocks } from "./verdicts";
 
 /** Rows for each call while following cursors. It bounds the memory of `--jsonl`. */
@@ -210,8 +213,10 @@ export class Execution {
   }
 
   private async runChanges(): Promise<number> {
-    const { program, format, isCheck } = this.invocation;
+    const { program, format, isCheck, isStrict } = this.invocation;
     const { io, terminal, progress } = this;
+    const { problems } = new FindingPolicy(this.target.observer.readFindingSettings());
+    if (problems.length) throw new UsageError(problems.map((problem) => render(problem, english())).join(" "));
     progress.update("Marking…");
     const { id, hint } = await this.call("mark");
     progress.clear();
@@ -224,9 +229,10 @@ export class Execution {
       if (!hasStarted) return EXIT.failure;
       progress.update("Comparing…");
       const result = await this.printPages("changes", { id });
-      if (format === "jsonl" && !isCheck)
-        for (const { text } of result.findings) printWarning("warning", text, terminal);
-      const code = this.judge(result, checkChanges(result));
+      const reasons = isCheck ? checkChanges(result, isStrict) : [];
+      if (format === "jsonl") printFindingNotes(result, reasons, terminal);
+      for (const why of result.unchecked) printWarning(isStrict ? "partial" : "note", why, terminal);
+      const code = this.judge(isStrict && result.unchecked.length ? { complete: false } : result, reasons);
       return failure ? EXIT.failure : code;
     } finally {
       progress.clear();

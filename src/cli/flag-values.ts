@@ -1,8 +1,10 @@
 // Parsers of the values of flags. Each takes the flag as it was typed, for its error.
+
 import type { ApiFieldCondition, ApiPosition } from "../api";
 import { halfWidth } from "../core/input/punctuation";
 import { DAY_MS, offsetAt, parseTime, type TimeZone } from "../core/input/time";
 import { english, render } from "../core/text";
+import { checkRuleId, type IgnoreEntry } from "../features/rules/policy";
 import { parseDuration } from "../systems/kit/keys/ttl";
 import { UsageError } from "./usage-error";
 
@@ -69,4 +71,14 @@ export function parsePosition(flag: string, typed: string, zone: TimeZone, now: 
   if (typeof time === "number") return time;
   const others = "Other positions look like today, 10m, offset:1042 or group:billing.";
   throw new UsageError(`${flag} “${typed}” ${render(time, english())}. ${others}`);
+}
+
+/** Reads `RULE[:SUBJECT]`. The subject may have colons and commas of its own. */
+export function parseIgnore(value: string): IgnoreEntry {
+  const [, rule = "", subject] = /^([^:]*)(?::(.*))?$/s.exec(value) ?? [];
+  const problem = checkRuleId(rule);
+  if (problem) throw new UsageError(`--ignore needs a rule. ${render(problem, english())}`);
+  if (subject?.trim() === "")
+    throw new UsageError("--ignore needs a subject after the colon. Without the colon, it ignores the whole rule.");
+  return { rule, subject, reason: "--ignore" };
 }

@@ -36,12 +36,13 @@ const PASSWORD_VARIABLE = "CLUSTER_OBSERVER_PASSWORD";
 
 /** Connects to nothing yet. */
 export async function openTarget(invocation: Invocation, environment: Environment): Promise<Target> {
-  const { address, profiles, system, timeoutMs } = invocation;
+  const { address, profiles, system, timeoutMs, ignore } = invocation;
   const file = profiles === undefined ? undefined : await readProfilesFile(profiles, process.cwd());
   const host = {
     profiles: [],
     schemaFolder: process.cwd(),
     ...file,
+    ignore,
     environment,
     timeoutMs: timeoutMs ?? file?.timeoutMs,
   };

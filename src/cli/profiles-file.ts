@@ -37,7 +37,8 @@ export async function readProfilesFile(path: string, cwd: string): Promise<Profi
   if (bytes.length > MAX_BYTES) throw invalid("The file is larger than 16 MB.");
   const root = parseJson(decodeText(bytes), invalid);
   const found = Array.isArray(root) ? { profiles: root } : findSettings(root);
-  const { profiles, decode, timeout } = found;
+  // A project that connects by connection strings may have only accepted findings.
+  const { findings, profiles = findings === undefined ? undefined : [], decode, timeout } = found;
   if (!Array.isArray(profiles))
     throw invalid(`It must be a list of profiles, or settings in which "${PREFIX}.profiles" is one.`);
   // Comments and the settings of other extensions may have any encoding.

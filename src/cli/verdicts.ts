@@ -1,6 +1,6 @@
 // What `--check` counts as bad: whatever has the severity of an error or a warning.
 import type { ApiChanges, ApiHealth, ApiLag, ApiLocks } from "../api";
-import { isProblem } from "../features/rules/catalog";
+import { isProblem, LOCK_RULES } from "../features/rules/catalog";
 
 /** Each of these returns one line for each reason to fail the check. */
 export const checkLag = ({ groups }: ApiLag): readonly string[] =>
@@ -11,11 +11,12 @@ export const checkLag = ({ groups }: ApiLag): readonly string[] =>
 export const checkLocks = ({ locks }: ApiLocks): readonly string[] =>
   locks
     .filter(({ severity }) => isProblem(severity))
-    .map(({ name, state, warning }) => `${name} is ${warning ? "held long" : state}.`);
+    .map(({ name, state }) => `${name} is ${state in LOCK_RULES ? state : "held long"}.`);
 
 export const checkHealth = ({ state, findings }: ApiHealth<string>): readonly string[] => [
   ...(state === "degraded" || state === "unavailable" ? [`The cluster is ${state}.`] : []),
   ...findings.filter(({ severity }) => isProblem(severity)).map(({ text }) => text),
 ];
 
-export const checkChanges = ({ findings }: ApiChanges<string>): readonly string[] => findings.map(({ text }) => text);
+export const checkChanges = ({ findings, warnings }: ApiChanges<string>, isStrict: boolean): readonly string[] =>
+  [...findings, ...(isStrict ? warnings : [])].filter(({ severity }) => isProblem(severity)).map(({ text }) => text);

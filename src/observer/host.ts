@@ -11,7 +11,7 @@ import type { SchemaFiles } from "../decoders/schemas/schema-file";
  */
 export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "loadKerberos"> {
   /** The raw values of a setting, by the scope that defines them. Call `profiles.reload` after a change. */
-  sources(setting: "profiles" | "decode"): readonly Source[];
+  sources(setting: "profiles" | "decode" | "findings"): readonly Source[];
   /** the variables that `${env:NAME}` can name */
   readonly environment: Environment;
   /** Writes one line, from which known secrets are already removed. */

@@ -83,6 +83,11 @@ export class Observer extends Sessions {
     return option ?? this.allowsTrace(address);
   }
 
+  /** The raw value of `clusterObserver.findings` in each scope, the most specific last. */
+  readFindingSettings(): readonly unknown[] {
+    return this.host.sources("findings").map(({ value }) => value);
+  }
+
   codeNames(connection: Connection): CodeNames | undefined {
     return this.systems.find(({ id }) => id === connection.system)?.names;
   }

@@ -1,5 +1,6 @@
 import type { Environment } from "../connections/profile";
 import { formatAddress, splitUri } from "../core/address";
+import type { IgnoreEntry } from "../features/rules/policy";
 import { FolderSchemas } from "./decoding/folder-schemas";
 import { createObserver, type Observer } from "./observer";
 import type { FrontEnd } from "./operations/call";
@@ -10,6 +11,8 @@ export interface StandaloneOptions {
   readonly profiles: unknown;
   /** the value of `clusterObserver.decode` */
   readonly decode?: unknown;
+  /** the value of `clusterObserver.findings` */
+  readonly findings?: unknown;
   /** the folder with the schema files that decoding rules name */
   readonly schemaFolder?: string;
   /** for `${env:NAME}`; default: that of the process */
@@ -22,11 +25,13 @@ export interface StandaloneOptions {
 export interface PlainHostOptions extends StandaloneOptions {
   /**
    * The content of a settings.json. It supplies the settings of systems, such as `clusterObserver.redis.delimiter`, and
-   * the defaults of `profiles`, `decode` and `timeoutMs`.
+   * the defaults of `profiles`, `decode`, `findings` and `timeoutMs`.
    */
   readonly settings?: Readonly<Record<string, unknown>>;
   /** true: the files of this machine have addresses; see `local-files/addresses.ts`. Only for the command line. */
   readonly hasLocalFiles?: boolean;
+  /** Findings to ignore beside those of the settings. */
+  readonly ignore?: readonly IgnoreEntry[];
 }
 
 /** the same as for the setting `clusterObserver.timeout` */
@@ -42,10 +47,13 @@ export function createPlainObserver(options: PlainHostOptions): Observer {
   const { timeoutMs = readTimeout(settings["clusterObserver.timeout"]) } = options;
   if (!(timeoutMs >= 1 && timeoutMs <= MAX_TIMEOUT_MS))
     throw new InvalidOption(`timeoutMs must be from 1 to ${MAX_TIMEOUT_MS}, not ${timeoutMs}`);
-  const readSource = (name: "profiles" | "decode") =>
+  const readSource = (name: "profiles" | "decode" | "findings") =>
     options[name] === undefined ? settings[`clusterObserver.${name}`] : options[name];
   return createObserver({
-    sources: (setting) => [{ origin: "user", value: readSource(setting) }],
+    sources: (setting) => [
+      { origin: "user", value: readSource(setting) },
+      ...(setting === "findings" ? [{ origin: "user", value: { ignore: options.ignore } } as const] : []),
+    ],
     environment,
     hasLocalFiles,
     sharesLockHolds: true,

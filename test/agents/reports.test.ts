@@ -14,7 +14,13 @@ const callWith = (options: ToolCall["options"], ...results: object[]): ToolCall 
 describe("the report of a tool", () => {
   it("begins with the findings, and ends with the rest of their 100,000 addresses", async () => {
     const uris = Array.from({ length: 100_000 }, (_, index) => `cluster://p/c/${index}`);
-    const result = { ...COMPLETE, total: 3, findings: [{ rule: "no-expiry", text: "No TTL.", uris }] };
+    const result = {
+      ...COMPLETE,
+      total: 3,
+      warnings: [{ rule: "unconsumed", uris: [] }],
+      unchecked: ["Denied."],
+      findings: [{ rule: "no-expiry", text: "No TTL.", uris }],
+    };
     const changes = [
       { uri: "large", kind: "added", after: "x".repeat(5_000) },
       { uri: "small", kind: "deleted" },
@@ -23,7 +29,7 @@ describe("the report of a tool", () => {
     const last = await REPORTS.changes(callWith({ cursor: "1:2" }, { ...result, changes: [] }));
     assert.deepEqual(
       first.lines.map((line) => line.split(" ", 1)[0]),
-      ["result", "finding", "deleted", "added"],
+      ["result", "finding", "warning", "unchecked", "deleted", "added"],
     );
     const lines = [...first.lines, ...last.lines];
     const leading = pickLines<{ uris: string[] }>(lines, "finding").flatMap((finding) => finding.uris);

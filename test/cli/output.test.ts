@@ -56,10 +56,11 @@ function printAll(s: string, terminal: Terminal): void {
     { ...base, ...health, findings: [{ rule: s, severity: "error", text: s, fix: s, uri: s }] },
     terminal,
   );
+  const findings = [{ rule: "no-expiry", severity: "warning", subject: s, text: s, fix: s, uris: [s] }] as const;
   const changes = [{ uri: s, kind: "changed", before: { [s]: 1 }, after: { [s]: s }, note: s }] as const;
   printResult(
     "changes",
-    { ...base, changes, total: 1, findings: [{ rule: "no-expiry", text: s, uris: [s] }] },
+    { ...base, changes, total: 1, findings, warnings: findings, ignored: 1, checked: [], unchecked: [] },
     terminal,
   );
   printError(s, terminal);
@@ -113,11 +114,20 @@ describe("the output of the command line", () => {
     assert.equal(hasColor(undefined, {}), false);
   });
 
-  it("is calm only about a complete result", () => {
-    const none = { ...WHOLE, changes: [], total: 0, findings: [] };
+  it("claims no more than was compared", () => {
+    const none = {
+      ...WHOLE,
+      changes: [],
+      total: 0,
+      findings: [],
+      warnings: [],
+      ignored: 0,
+      checked: [],
+      unchecked: [],
+    };
     assert.deepEqual(
       capture((terminal) => printResult("changes", none, terminal)),
-      { out: "", err: "✓ No changes, no findings.\n" },
+      { out: "", err: "No changes, no findings.\n" },
     );
     const partial = { ...none, complete: false, why: "A node is down." };
     assert.equal(

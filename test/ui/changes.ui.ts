@@ -126,6 +126,17 @@ describe("the Changes panel", () => {
     );
   });
 
+  it("ignores a finding with a reason, and counts it", async () => {
+    await panel.button("Ignore…").click();
+    await workbench.quickInput.asks("Ignore Findings of no-expiry");
+    assert.equal(await workbench.quickInput.text(), "session:*");
+    await workbench.quickInput.accept();
+    await workbench.quickInput.says("Why is this intended?");
+    await workbench.quickInput.answer("Sessions end at logout.");
+    await heading("305 changes · 1 ignored");
+    await workbench.picture("changes-ignored");
+  });
+
   it("marks again without asking, and forgets the mark on request", async () => {
     await panel.button("Mark Again").click();
     await heading(/^Marked$/);

@@ -1,8 +1,10 @@
-import type { ApiChange, ApiChanges } from "../../api";
+import type { ApiChange, ApiChangeFinding, ApiChanges } from "../../api";
 import { shown } from "../../core/bytes";
-import { printNote } from "./messages";
+import { english, render } from "../../core/text";
+import { describeChecked } from "../../features/changes/judge";
+import { printNote, printWarning } from "./messages";
 import { formatLabeled, formatParagraph } from "./table";
-import type { Channel, Terminal } from "./terminal";
+import { type Channel, SEVERITY_STYLES, type Terminal } from "./terminal";
 import { truncate } from "./text-width";
 import { formatAmount, formatJson, isPlainObject } from "./values";
 
@@ -10,22 +12,49 @@ const MARKS = { added: ["+", "green"], changed: ["~", "yellow"], deleted: ["-", 
 /** Max lines below a change or a finding in a terminal. */
 const MAX_DETAILS = 8;
 
-export function printChanges({ changes, total, findings, complete }: ApiChanges<string>, terminal: Terminal): void {
-  const { out, err } = terminal;
-  const culprits = new Set(findings.flatMap(({ uris }) => uris));
+export function printChanges(result: ApiChanges<string>, terminal: Terminal): void {
+  const { changes, total, findings, warnings, ignored, checked, complete } = result;
+  const { out } = terminal;
+  const all = [...findings, ...warnings];
+  const culprits = new Set(all.flatMap(({ uris }) => uris));
   const sorted = changes.toSorted((one, other) => Number(culprits.has(other.uri)) - Number(culprits.has(one.uri)));
   out.writeLines([
-    ...findings.flatMap(({ rule, text, uris }) => [
-      ...formatLabeled(`${rule}:`, "yellow", text, out),
-      ...limitDetails(uris, out).flatMap((uri) => formatParagraph(uri, 2, out, "dim")),
-      "",
-    ]),
+    ...findings.flatMap((finding) => formatFinding(finding.rule, finding, out)),
+    ...warnings.flatMap((finding) => formatFinding(`${finding.rule} (warning)`, finding, out)),
     ...sorted.flatMap((change) => formatChange(change, out)),
   ]);
-  const changed = total ? formatAmount(total, "change") : "No changes";
-  const summary = `${changed}, ${findings.length ? formatAmount(findings.length, "finding") : "no findings"}`;
-  if (complete && !findings.length) err.writeLines(formatLabeled("✓", "green", `${summary}.`, err));
-  else printNote(`${summary}${complete ? "" : " in the part that was compared"}.`, terminal);
+  const counts = [
+    total ? formatAmount(total, "change") : "No changes",
+    findings.length ? formatAmount(findings.length, "finding") : "no findings",
+    warnings.length && formatAmount(warnings.length, "warning"),
+    ignored && `${ignored} ignored`,
+  ];
+  printNote(`${counts.filter(Boolean).join(", ")}${complete ? "" : " in the part that was compared"}.`, terminal);
+  if (total && !all.length) printNote(render(describeChecked(checked), english()), terminal);
+}
+
+/**
+ * Prints the findings beside `--jsonl`, whose lines are the changes.
+ * @param failing the sentences that a failed check prints
+ */
+export function printFindingNotes(
+  { findings, warnings, ignored }: ApiChanges<string>,
+  failing: readonly string[],
+  terminal: Terminal,
+): void {
+  const printed = new Set(failing);
+  for (const { text } of [...findings, ...warnings]) if (!printed.has(text)) printWarning("warning", text, terminal);
+  if (ignored) printNote(`${formatAmount(ignored, "finding")} ignored.`, terminal);
+}
+
+function formatFinding(label: string, finding: ApiChangeFinding<string>, out: Channel): readonly string[] {
+  const { severity, subject, text, fix, uris } = finding;
+  const details = [fix, `Subject: ${shown(subject)}`, ...limitDetails(uris, out)];
+  return [
+    ...formatLabeled(`${label}:`, SEVERITY_STYLES[severity], text, out),
+    ...details.flatMap((line) => formatParagraph(line, 2, out, "dim")),
+    "",
+  ];
 }
 
 function formatChange(change: ApiChange<string>, out: Channel): readonly string[] {

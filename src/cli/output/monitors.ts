@@ -2,6 +2,7 @@ import type { ApiGroupLag, ApiHealth, ApiLag, ApiLock, ApiLocks, ApiQuorum, ApiQ
 import { duration, size } from "../../core/text";
 import type { VerdictState } from "../../features/lag/snapshot";
 import type { Severity } from "../../features/rules/catalog";
+import { LOCK_RULES } from "../../features/rules/catalog";
 import { printNote } from "./messages";
 import { type Column, formatLabeled, formatParagraph, formatTable } from "./table";
 import { SEVERITY_STYLES, type Style, type Terminal } from "./terminal";
@@ -86,7 +87,7 @@ export function printLocks({ locks, coverage, complete }: ApiLocks, terminal: Te
     { title: "KIND", cell: ({ convention, confidence }) => `${convention}${confidence === "guess" ? " (guess)" : ""}` },
   ];
   const explain = (lock: ApiLock) =>
-    [!lock.warning && style(lock) && lock.evidence[0], lock.warning].flatMap((sentence) =>
+    [(lock.state in LOCK_RULES || lock.state === "unknown") && lock.evidence[0], lock.warning].flatMap((sentence) =>
       sentence ? formatParagraph(sentence, 2, out, "dim") : [],
     );
   out.writeLines(formatTable(columns, locks, out, explain));

@@ -1,7 +1,8 @@
 import type { Address } from "../../core/address";
 import type { Text } from "../../core/text";
+import type { CHANGE_RULES } from "../rules/catalog";
 
-export type RuleId = "lock-left" | "no-expiry" | "similar-name" | "duplicate-record" | "undecodable" | "unconsumed";
+export type RuleId = keyof typeof CHANGE_RULES;
 
 /** Something that looks wrong. */
 export interface Finding {
@@ -14,4 +15,6 @@ export interface Finding {
   readonly addresses: readonly Address[];
   /** text that the faulty code probably contains: a prefix, a topic or a directory */
   readonly searchText?: string;
+  /** true: programs get it in `warnings`, and it fails only a strict check */
+  readonly isWarning?: boolean;
 }

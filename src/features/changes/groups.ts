@@ -1,7 +1,7 @@
 import type { Address } from "../../core/address";
 import { getOrCreate } from "../../core/group-by";
-import type { Change, ChangeKind, ChangeReport } from "./change";
-import type { Finding } from "./finding";
+import type { Change, ChangeKind } from "./change";
+import type { JudgedFinding, JudgedReport } from "./judge";
 import { findGroupName } from "./names";
 
 /** The kind of a change in lists and counts, which keep scheduled expiry apart from deletions. */
@@ -34,9 +34,9 @@ export interface GroupedReport {
   readonly groups: readonly ChangeGroup[];
   readonly counts: KindCounts;
   /** by an ID that is the same in each comparison */
-  readonly findings: ReadonlyMap<string, Finding>;
+  readonly findings: ReadonlyMap<string, JudgedFinding>;
   /** the findings about each change that has any */
-  readonly flagged: ReadonlyMap<Change, readonly Finding[]>;
+  readonly flagged: ReadonlyMap<Change, readonly JudgedFinding[]>;
 }
 
 const toKey = ({ profile, connection, path }: Address): string => `${profile}/${connection}/${path.join("/")}`;
@@ -48,12 +48,12 @@ const MAX_SORTED_NAMES = 10_000;
 const STEP = 1_000;
 
 /** Run it with `inSlices`: there may be millions of changes. */
-export function* groupChanges(report: ChangeReport): Generator<void, GroupedReport> {
-  const findings = new Map<string, Finding>();
-  const byAddress = new Map<string, Finding[]>();
+export function* groupChanges(report: JudgedReport): Generator<void, GroupedReport> {
+  const findings = new Map<string, JudgedFinding>();
+  const byAddress = new Map<string, JudgedFinding[]>();
   let steps = 0;
   for (const finding of report.findings) {
-    let id = `${finding.rule} ${finding.searchText?.slice(0, 200) ?? ""}`;
+    let id = `${finding.rule} ${finding.subject.slice(0, 200)}`;
     while (findings.has(id)) id += "+";
     findings.set(id, finding);
     for (const address of finding.addresses) {
@@ -62,7 +62,7 @@ export function* groupChanges(report: ChangeReport): Generator<void, GroupedRepo
     }
   }
   const groups = new Map<string, ChangeGroup>();
-  const flagged = new Map<Change, readonly Finding[]>();
+  const flagged = new Map<Change, readonly JudgedFinding[]>();
   const counts = createCounts();
   for (const change of report.changes) {
     const { address } = change;

@@ -1,6 +1,6 @@
 import { type Failure, hasCode, isFailure, unexpected } from "../../core/failure";
 import { Listeners } from "../../core/listeners";
-import type { ChangeReport } from "../../features/changes/change";
+import { type JudgedReport, judgeReport } from "../../features/changes/judge";
 import type { Mark } from "./mark";
 
 /** The mark of a window. Immutable: each change creates a new state. */
@@ -12,7 +12,7 @@ export interface MarkState<M = Mark> {
   /** number of items read so far, while marking or comparing */
   readonly progress?: number;
   /** the last comparison with `mark`, also while the next one runs */
-  readonly report?: ChangeReport;
+  readonly report?: JudgedReport;
   /** true: `report` may lack findings, since its rules are still being checked or were stopped */
   readonly isPartial?: boolean;
   /** true: `report` was made at a breakpoint */
@@ -47,17 +47,23 @@ export class CurrentMark<M extends Pick<Mark, "compare"> = Mark> {
    * Compares with the mark. It waits for one that is being taken, since that is the one the caller means.
    * Resolves with undefined if there is no mark, or if it is canceled.
    */
-  async compare({ isPaused = false }: { readonly isPaused?: boolean } = {}): Promise<ChangeReport | undefined> {
+  async compare({ isPaused = false }: { readonly isPaused?: boolean } = {}): Promise<JudgedReport | undefined> {
     while (this.state.phase === "marking") await this.marking;
     const { mark } = this.state;
     if (!mark) return undefined;
     return this.run("comparing", async (update, signal) => {
       const onProgress = (progress: number) => update({ progress });
-      const onPartial = (report: ChangeReport) =>
+      const onPartial = (report: JudgedReport) =>
         update({ phase: "checking", progress: undefined, report, isPartial: true, isPaused });
       const report = await mark.compare({ isPaused, onProgress, onPartial }, signal);
       return { result: report, state: { phase: "marked", mark, report, isPaused } };
     });
+  }
+
+  /** Applies new values of `clusterObserver.findings` to the last comparison, without reading again. */
+  applySettings(settings: readonly unknown[]): void {
+    const { report } = this.state;
+    if (report) this.set({ ...this.state, report: judgeReport(report, settings) });
   }
 
   /** Cancels the running request. */

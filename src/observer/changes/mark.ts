@@ -7,12 +7,15 @@ import type { LogSource } from "../../core/contract/log-changes";
 import { coverageOf, gap, uniteGaps } from "../../core/coverage";
 import { throwIfAborted } from "../../core/deadline";
 import { Failure, formatReason, isFailure, orFailure } from "../../core/failure";
+import { same } from "../../core/same";
 import { duration, type Text, text } from "../../core/text";
-import type { Change, ChangeReport, Side } from "../../features/changes/change";
+import type { Change, Side } from "../../features/changes/change";
 import { MAX_CHANGES, MAX_MARKED_ITEMS, MarkBudget } from "../../features/changes/copy";
+import { type JudgedReport, judgeReport } from "../../features/changes/judge";
+import { findSystem } from "../../systems/index";
 import type { NameRecorder } from "../names/known-names";
 import type { Observer } from "../observer";
-import { CHECKS } from "./check-list";
+import { CHECKS, type LocationContent } from "./check-list";
 import type { CheckResult, RunCheck } from "./checks";
 import { takeCopyMark } from "./copy-mark";
 import type { LocationMark, Reading } from "./location-mark";
@@ -37,13 +40,14 @@ export interface CompareOptions extends Pick<MarkOptions, "onProgress"> {
   /** true: the program is stopped at a breakpoint */
   readonly isPaused?: boolean;
   /** Gets the report before it has all findings, since some rules wait for a few seconds. */
-  onPartial?(report: ChangeReport): void;
+  onPartial?(report: JudgedReport): void;
 }
 
 interface Marked {
   readonly mark: LocationMark;
   readonly checks: readonly (RunCheck | Failure)[];
   readonly names?: NameRecorder;
+  readonly has: Readonly<Record<LocationContent, boolean>>;
 }
 
 /** Marks all locations at once. Of several, or with a time limit, one that fails is a gap. */
@@ -70,7 +74,7 @@ export async function takeMark(
   if (results.length === 1 && timeLimit === undefined && isFailure(results[0])) throw results[0];
   const coverages = results.map((result) => (isFailure(result) ? failedCoverage(result) : result.mark.coverage));
   const marked = results.flatMap((result) => (isFailure(result) ? [] : result));
-  return new Mark(takenAt, locations, sumCoverage(locations, coverages), marked);
+  return new Mark(takenAt, locations, sumCoverage(locations, coverages), marked, () => observer.readFindingSettings());
 }
 
 async function markLocation(
@@ -92,7 +96,7 @@ async function markLocation(
           traceFix,
         );
   names?.addMarked(mark.listMarked(), mark.takenAt);
-  const checks = CHECKS.map(async (check) => {
+  const checks = CHECKS.map(async ({ check }) => {
     try {
       return await check.start(observer, mark, reading.signal);
     } catch (error) {
@@ -100,7 +104,9 @@ async function markLocation(
       throw error;
     }
   });
-  return { mark, names, checks: await Promise.all(checks) };
+  const system = findSystem(observer.connection(location)?.system ?? "");
+  const has = { items: kind !== "log", records: kind === "log", locks: system?.offers?.locks !== undefined };
+  return { mark, names, has, checks: await Promise.all(checks) };
 }
 
 /** Runs calls on the source of a location. Its kind differs only if the settings now give the connection another system. */
@@ -123,10 +129,11 @@ export class Mark {
     readonly locations: readonly Address[],
     readonly coverage: Coverage,
     private readonly marked: readonly Marked[],
+    private readonly readSettings: () => readonly unknown[],
   ) {}
 
   /** Reads what has changed since the mark, by anyone, and applies the rules. A location that fails is a gap. */
-  async compare(options: CompareOptions, signal: AbortSignal): Promise<ChangeReport> {
+  async compare(options: CompareOptions, signal: AbortSignal): Promise<JudgedReport> {
     const { marked } = this;
     const { isPaused = false } = options;
     const comparedAt = Date.now();
@@ -141,20 +148,34 @@ export class Mark {
     throwIfAborted(signal);
     const changes = comparisons.flatMap((comparison) => comparison.changes);
     const results: CheckResult[][] = marked.map(() => []);
-    const buildReport = (): ChangeReport => {
-      const coverages = comparisons.map(({ coverage }, at) =>
-        coverageOf(coverage.read, ...coverage.gaps, ...(results[at] ?? []).flatMap(({ gaps = [] }) => gaps)),
-      );
-      const { read, gaps } = sumCoverage(
+    const applied = new Set<number>();
+    const listGaps = (at: number, ofWarnings: boolean) =>
+      CHECKS.flatMap(({ isWarning = false }, check) => (isWarning === ofWarnings && results[at]?.[check]?.gaps) || []);
+    const sum = (coverages: readonly Coverage[]) =>
+      sumCoverage(
         marked.map(({ mark }) => mark.address),
         coverages,
         this.locations.length > 1,
       );
-      const findings = CHECKS.flatMap((_, check) => results.flatMap((own) => own[check]?.findings ?? []));
-      return { comparedAt, changes, findings, coverage: coverageOf(read, ...uniteGaps(this.coverage.gaps, gaps)) };
+    const buildReport = (): JudgedReport => {
+      const { read, gaps } = sum(
+        comparisons.map(({ coverage }, at) => coverageOf(coverage.read, ...coverage.gaps, ...listGaps(at, false))),
+      );
+      const ofWarnings = sum(marked.map((_, at) => coverageOf(0, ...listGaps(at, true))));
+      const report = {
+        comparedAt,
+        changes,
+        coverage: coverageOf(read, ...uniteGaps(this.coverage.gaps, gaps)),
+        found: CHECKS.flatMap(({ isWarning }, check) =>
+          results.flatMap((own) => own[check]?.findings ?? []).map((finding) => ({ isWarning, ...finding })),
+        ),
+        checked: [...new Set(CHECKS.filter((_, check) => applied.has(check)).map(({ rule }) => rule))],
+        unchecked: ofWarnings.gaps.filter(({ why }) => !gaps.some((other) => same(other.why, why))),
+      };
+      return judgeReport(report, this.readSettings());
     };
     options.onPartial?.(buildReport());
-    const running = marked.flatMap(({ checks }, at) =>
+    const running = marked.flatMap(({ checks, has }, at) =>
       checks.map(async (check, index) => {
         const own = comparisons[at]?.changes ?? [];
         if (!own.length) return;
@@ -164,7 +185,10 @@ export class Mark {
         (results[at] as CheckResult[])[index] = isFailure(result)
           ? { findings: [], gaps: [unchecked(result)] }
           : result;
-        if (!isFailure(result) && result.findings.length) options.onPartial?.(buildReport());
+        if (isFailure(result)) return;
+        const needs = CHECKS[index]?.needs;
+        if (!needs || has[needs]) applied.add(index);
+        if (result.findings.length) options.onPartial?.(buildReport());
       }),
     );
     await Promise.all(running);

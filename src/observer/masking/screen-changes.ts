@@ -2,26 +2,20 @@ import { isDeepStrictEqual } from "node:util";
 import type { ApiChange } from "../../api";
 import { mapStrings, type Text, text } from "../../core/text";
 import type { Change, Side } from "../../features/changes/change";
-import type { Finding, RuleId } from "../../features/changes/finding";
+import type { Finding } from "../../features/changes/finding";
 import { WITHHELD } from "../../features/masking/mask";
+import { CHANGE_RULES } from "../../features/rules/catalog";
 import type { Observer } from "../observer";
 import type { Screen } from "./screen";
 import { withoutQuotes, withoutStrings } from "./screen-texts";
 
-/** Whether the sentence of a rule has only names of items and formats. That of a duplicate quotes the record's key. */
-const HAS_ONLY_NAMES: Readonly<Record<RuleId, boolean>> = {
-  "lock-left": true,
-  "no-expiry": true,
-  "similar-name": true,
-  undecodable: true,
-  unconsumed: true,
-  "duplicate-record": false,
-};
-
 /** The addresses of the finding must have been prepared. */
-export function screenFinding(screen: Screen, { rule, text: sentence, addresses, searchText }: Finding): Text {
-  if (HAS_ONLY_NAMES[rule] && !addresses.some((address) => screen.isHidden(address))) return withoutQuotes(sentence);
-  return mapStrings(sentence, (part) => (rule === "duplicate-record" && part === searchText ? part : WITHHELD));
+export function screenFinding(screen: Pick<Screen, "isHidden">, finding: Finding): Pick<Finding, "text" | "subject"> {
+  const { rule, subject, text: sentence, addresses } = finding;
+  if (addresses.some((address) => screen.isHidden(address)))
+    return { text: withoutStrings(sentence), subject: WITHHELD };
+  if (!CHANGE_RULES[rule].quotesData) return { text: withoutQuotes(sentence), subject };
+  return { text: mapStrings(sentence, (part) => (part === subject ? part : WITHHELD)), subject };
 }
 
 const ONLY_MASKED = text("It differs only in what is masked or withheld.");

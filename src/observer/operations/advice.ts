@@ -151,7 +151,7 @@ export function rewordFailure(failure: Failure, audience: Audience): Failure {
 
 /** The members of results that explain something, or that contain such members. Data is never among them. */
 const EXPLANATIONS: ReadonlySet<string> = new Set(
-  "why hint problem fix summary text evidence coverage gaps missing findings searched groups partitions verdict locks".split(
+  "why hint problem fix summary text evidence coverage gaps missing findings warnings unchecked searched groups partitions verdict locks".split(
     " ",
   ),
 );

@@ -1,4 +1,4 @@
-import type { ApiChange, ApiChanges, ApiMark } from "../../api";
+import type { ApiChange, ApiChangeFinding, ApiChanges, ApiMark } from "../../api";
 import { type Address, formatAddress } from "../../core/address";
 import type { Gap } from "../../core/contract/coverage";
 import { coverageOf, gap } from "../../core/coverage";
@@ -6,10 +6,12 @@ import { TimeSlice } from "../../core/deadline";
 import { Failure, formatReason, isFailure, orFailure } from "../../core/failure";
 import { getOrCreate } from "../../core/group-by";
 import { english, render, text } from "../../core/text";
-import type { Change, ChangeReport, Side } from "../../features/changes/change";
+import type { Change, Side } from "../../features/changes/change";
 import { MAX_CHANGES } from "../../features/changes/copy";
+import type { JudgedFinding, JudgedReport } from "../../features/changes/judge";
 import { WITHHELD } from "../../features/masking/mask";
 import { PARTLY_WITHHELD } from "../../features/masking/mask-value";
+import { CHANGE_RULES } from "../../features/rules/catalog";
 import { listMarkedLocations } from "../changes/locations";
 import { type Mark, takeMark } from "../changes/mark";
 import { maskAt } from "../masking/mask-at";
@@ -29,7 +31,7 @@ const MAX_REPORTS = 16;
 /** The marks of one observer by their IDs, and its reports by the beginning of their cursors. The oldest come first. */
 interface Kept {
   readonly marks: Map<string, Mark>;
-  readonly reports: Map<string, ChangeReport>;
+  readonly reports: Map<string, JudgedReport>;
   comparisons: number;
 }
 
@@ -95,7 +97,7 @@ export async function changes<Link>(
   call: Call<Link>,
   { id, cursor, limit }: { readonly id: string; readonly cursor?: string; readonly limit: number },
 ): Promise<ApiChanges<Link>> {
-  const { observer, frontEnd, signal, screen } = call;
+  const { observer, signal, screen } = call;
   const kept = getKept(observer);
   const taken = findMark(observer, id);
   const { number, report, first } =
@@ -119,16 +121,33 @@ export async function changes<Link>(
   }
   const locale = english();
   const coverage = coverageOf(report.coverage.read, ...report.coverage.gaps, ...gaps);
+  const unchecked = coverageOf(0, ...report.unchecked);
+  const hint = report.settingProblems.map((problem) => render(problem, locale)).join("\n");
   return {
     changes: page,
     total: report.changes.length,
-    findings: report.findings.map((finding) => ({
-      rule: finding.rule,
-      text: render(screen ? screenFinding(screen, finding) : finding.text, locale),
-      uris: finding.addresses.map((address) => frontEnd.toLink(address)),
-    })),
+    findings: report.findings.filter(({ isWarning }) => !isWarning).map((one) => exportFinding(call, one)),
+    warnings: report.findings.filter(({ isWarning }) => isWarning).map((one) => exportFinding(call, one)),
+    ignored: report.ignored,
+    checked: report.checked,
+    unchecked: (screen?.screenCoverage(unchecked) ?? unchecked).gaps.map(({ why }) => render(why, locale)),
+    ...(hint && { hint }),
     ...apiCoverage(screen?.screenCoverage(coverage) ?? coverage),
     ...(hasMore && { cursor: `${number}:${first + limit}` }),
+  };
+}
+
+function exportFinding<Link>({ frontEnd, screen }: Call<Link>, finding: JudgedFinding): ApiChangeFinding<Link> {
+  const { rule, severity, addresses } = finding;
+  const { subject, text: sentence } = screen ? screenFinding(screen, finding) : finding;
+  const locale = english();
+  return {
+    rule,
+    severity,
+    subject,
+    text: render(sentence, locale),
+    fix: render(CHANGE_RULES[rule].fix, locale),
+    uris: addresses.map((address) => frontEnd.toLink(address)),
   };
 }
 

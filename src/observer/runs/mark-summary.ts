@@ -47,6 +47,7 @@ export function summarizeMark(
       marked,
       isPaused ? text("Compared {0}, at a breakpoint", compared) : text("Compared {0}", compared),
       text("Findings: {0}", count(report.findings.length)),
+      ...(report.ignored ? [text("{0} ignored", count(report.ignored))] : []),
     ],
   };
 }

@@ -9,7 +9,7 @@ import { SECTION } from "../settings";
 export type RawProfile = Readonly<Record<string, unknown>>;
 
 /** The values of a setting, by the scope that defines them. */
-export const readSources = (setting: "profiles" | "decode"): readonly Source[] =>
+export const readSources = (setting: "profiles" | "decode" | "findings"): readonly Source[] =>
   splitByScope(workspace.getConfiguration(SECTION).inspect<unknown>(setting) ?? {}, env.remoteName !== undefined);
 
 export const readRawProfile = ({ name, origin }: Profile): RawProfile | undefined =>

@@ -33,15 +33,15 @@ export function OverviewSection({ model, overview, chosen }: OverviewProps) {
         <ul class="findings" aria-label={words.findings}>
           {findings.map((finding) => (
             <li key={finding.value}>
-              <button class="finding" title={words.showRows} {...toToggle(finding)}>
-                <Icon name="warning" />
+              <button class="finding" title={`${finding.fix}\n${words.showRows}`} {...toToggle(finding)}>
+                <Icon name={finding.tone} />
                 <span>{finding.label}</span>
               </button>
-              {finding.action ? (
-                <button type="button" class="link" onClick={() => act(finding.action ?? "", finding.value)}>
-                  {actions.get(finding.action)?.label}
+              {finding.actions.map((id) => (
+                <button key={id} type="button" class="link" onClick={() => act(id, finding.value)}>
+                  {actions.get(id)?.label}
                 </button>
-              ) : null}
+              ))}
             </li>
           ))}
         </ul>

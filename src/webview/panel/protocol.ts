@@ -223,8 +223,12 @@ export interface Overview {
   readonly note: string;
   /** present if there is no table yet: the next step, which sends "action" with an empty row id */
   readonly button?: Action;
-  /** what looks wrong; `action` is the id of an action, which is sent with `value` as its row */
-  readonly findings: readonly (Selector & { readonly action?: string })[];
+  /** what looks wrong; `actions` are ids, which are sent with `value` as their row */
+  readonly findings: readonly (Selector & {
+    readonly tone: Tone;
+    readonly fix: string;
+    readonly actions: readonly string[];
+  })[];
   /** whether the findings are complete; without a tone, it is still open */
   readonly verdict?: Sentence;
   readonly totals: readonly (Selector & { readonly counts: string; readonly title: string; readonly tone?: Tone })[];

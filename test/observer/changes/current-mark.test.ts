@@ -1,18 +1,16 @@
 import assert from "node:assert/strict";
-import { coverageOf } from "../../../src/core/coverage";
 import { Failure } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
-import type { ChangeReport } from "../../../src/features/changes/change";
+import type { JudgedReport } from "../../../src/features/changes/judge";
 import { CurrentMark } from "../../../src/observer/changes/current-mark";
 import type { CompareOptions } from "../../../src/observer/changes/mark";
-
-const createReport = (): ChangeReport => ({ comparedAt: 1, changes: [], findings: [], coverage: coverageOf(0) });
+import { createReport } from "../../features/changes/sample-report";
 
 /** A mark whose comparisons end when the test says so. */
 class ManualMark {
-  readonly calls: { options: CompareOptions; signal: AbortSignal; finish(report: ChangeReport): void }[] = [];
+  readonly calls: { options: CompareOptions; signal: AbortSignal; finish(report: JudgedReport): void }[] = [];
 
-  compare(options: CompareOptions, signal: AbortSignal): Promise<ChangeReport> {
+  compare(options: CompareOptions, signal: AbortSignal): Promise<JudgedReport> {
     return new Promise((finish) => this.calls.push({ options, signal, finish }));
   }
 }

@@ -4,17 +4,19 @@ import { coverageOf, gap } from "../../../src/core/coverage";
 import { english, renderAll, text } from "../../../src/core/text";
 import type { ChangeKind } from "../../../src/features/changes/change";
 import { summarizeMark } from "../../../src/observer/runs/mark-summary";
+import { createReport } from "../../features/changes/sample-report";
 
 describe("the mark in the status bar", () => {
   const mark = { takenAt: 0, coverage: coverageOf(1) };
   const describeAt = (now: number, state: Parameters<typeof summarizeMark>[0]) =>
     renderAll(summarizeMark(state, now)?.parts, { ...english(), now });
-  const buildReport = (...kinds: ChangeKind[]) => ({
-    comparedAt: 0,
-    changes: kinds.map((kind) => ({ kind, address: root("local", "redis"), name: { path: "key" } })),
-    findings: [{ rule: "no-expiry" as const, subject: "cart:*", text: text("No time to live."), addresses: [] }],
-    coverage: coverageOf(1),
-  });
+  const buildReport = (...kinds: ChangeKind[]) =>
+    createReport({
+      comparedAt: 0,
+      changes: kinds.map((kind) => ({ kind, address: root("local", "redis"), name: { path: "key" } })),
+      found: [{ rule: "no-expiry" as const, subject: "cart:*", text: text("No time to live."), addresses: [] }],
+      coverage: coverageOf(1),
+    });
 
   it("is hidden without a mark, and then shows its age", () => {
     assert.equal(summarizeMark({ phase: "none" }, 0), undefined);

@@ -3,14 +3,16 @@ import { root, segment } from "../../../src/core/address";
 import { coverageOf, gap } from "../../../src/core/coverage";
 import { english, text } from "../../../src/core/text";
 import { parseJson } from "../../../src/decoders/values/json";
-import type { Change, ChangeReport } from "../../../src/features/changes/change";
+import type { Change } from "../../../src/features/changes/change";
 import type { Finding } from "../../../src/features/changes/finding";
+import type { JudgedReport } from "../../../src/features/changes/judge";
 import type { ChangeValues } from "../../../src/observer/changes/change-values";
 import type { MarkState } from "../../../src/observer/changes/current-mark";
 import type { ShownState } from "../../../src/vscode/panels/changes/change-overview";
 import { ChangesPanel } from "../../../src/vscode/panels/changes/changes-panel";
 import { cellText } from "../../../src/webview/panel/lines";
 import type { Choices } from "../../../src/webview/panel/protocol";
+import { createReport } from "../../features/changes/sample-report";
 import { eventually } from "../../support/eventually";
 
 const REDIS = root("local", "redis");
@@ -33,8 +35,8 @@ function createChange(key: string, before?: string | null, after?: string | null
 const createOrders = (length: number): Change[] =>
   Array.from({ length }, (_, n) => createChange(`order:${n}`, undefined, `{"id":${n},"total":${n === 77 ? null : 5}}`));
 
-function openPanel(changes: readonly Change[], more: Partial<ChangeReport> = {}, given: Partial<ShownState> = {}) {
-  const report = { comparedAt: 1_000, changes, findings: [], coverage: coverageOf(0), ...more };
+function openPanel(changes: readonly Change[], more: Partial<JudgedReport> = {}, given: Partial<ShownState> = {}) {
+  const report = createReport({ changes, checked: ["lock-left", "no-expiry"], ...more });
   const state: MarkState<typeof MARK> = { phase: "marked", mark: MARK, report, ...given };
   const calls: unknown[] = [];
   const record = async (...args: unknown[]) => void calls.push(args.at(-1));
@@ -54,6 +56,7 @@ function openPanel(changes: readonly Change[], more: Partial<ChangeReport> = {},
     mark: record,
     refresh: record,
     narrow: record,
+    ignoreFinding: record,
     findInWorkspace: record,
     showDocuments: record,
     actOnChange: record,
@@ -90,7 +93,7 @@ describe("the Changes panel", () => {
   const run = [...createOrders(301), expired, paid, lock];
 
   it("shows the groups with findings first, and the first rows of each", async () => {
-    const { table, shows } = openPanel(run, { findings: [finding] });
+    const { table, shows } = openPanel(run, { found: [finding] });
     await shows([
       "lock: | +1 | redis › db0",
       "lock:7 | added | owner",
@@ -112,7 +115,7 @@ describe("the Changes panel", () => {
   });
 
   it("narrows to a finding or a group, and ignores those of another run", async () => {
-    const { table, act, calls } = openPanel(run, { findings: [finding] });
+    const { table, act, calls } = openPanel(run, { found: [finding] });
     const { overview, rows } = await table();
     const id = overview?.findings[0]?.value ?? "";
     await act("find", id);
@@ -194,7 +197,7 @@ describe("the Changes panel", () => {
   });
 
   it("exports all changes of a group, also those without a row", async () => {
-    const { panel, state, table } = openPanel(run, { findings: [finding] });
+    const { panel, state, table } = openPanel(run, { found: [finding] });
     const ids = (await table()).rows.map(({ id }) => id);
     const { lines, jsonLines, coverage } = await panel.exported(state, ids);
     assert.deepEqual([lines.length, coverage?.gaps], [304, []]);
@@ -223,17 +226,20 @@ describe("the Changes panel", () => {
   });
 
   it("calls a run clean only if everything was read and checked", async () => {
-    const read = async (more: Partial<ChangeReport>, state: Partial<ShownState>) => {
+    const read = async (more: Partial<JudgedReport>, state: Partial<ShownState>) => {
       const { summary, overview } = await openPanel([paid], more, state).table();
       return `${summary} | ${overview?.verdict?.text} | ${overview?.verdict?.tone}`;
     };
-    assert.equal(await read({}, {}), "1 change | No findings. | ok");
+    assert.equal(
+      await read({}, {}),
+      "1 change | No findings. The changes were checked only for: forgotten locks, missing expiry. | info",
+    );
     assert.equal(await read({}, { phase: "checking", isPartial: true }), "1 change | Checking the rules… | undefined");
     assert.match(await read({}, { isPartial: true }), /Not all rules were checked.* info$/);
     assert.match(await read({}, { isPaused: true }), /is paused.* info$/);
     assert.equal(
       await read({ coverage: coverageOf(1, gap(text("Refused."))) }, {}),
-      "1 change · partial result | No findings in what could be read. | info",
+      "1 change · partial result | No findings in what could be read. The changes were checked only for: forgotten locks, missing expiry. | info",
     );
   });
 
@@ -244,5 +250,21 @@ describe("the Changes panel", () => {
       { phase: "none", mark: undefined, report: undefined },
     ).table();
     assert.deepEqual([summary, overview?.button?.label], ["There is no mark", "Mark Now"]);
+  });
+
+  it("draws the user's level, counts what is ignored, and names an invalid setting", async () => {
+    const found: Finding[] = [
+      { ...finding, isWarning: true },
+      { ...finding, rule: "no-expiry" },
+    ];
+    const rules = { "lock-left": "error", "no-expiry": "off", typo: "off" };
+    const { summary, overview, missing } = await openPanel(
+      [],
+      {},
+      { report: createReport({ changes: [lock], found }, { rules }) },
+    ).table();
+    assert.equal(summary, "1 change · 1 finding · 1 ignored");
+    assert.equal(overview?.findings[0]?.tone, "error");
+    assert.match(missing?.[0]?.text ?? "", /findings\.rules\.typo/);
   });
 });

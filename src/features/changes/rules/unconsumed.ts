@@ -1,5 +1,6 @@
 import type { GroupSample, LagSample, PartitionSample, Position } from "../../../core/contract/lag";
 import { getOrCreate, groupBy } from "../../../core/group-by";
+import { generalizePart } from "../../../core/name-patterns";
 import { count, text } from "../../../core/text";
 import type { Change, RecordFacts } from "../change";
 import type { Finding } from "../finding";
@@ -23,6 +24,8 @@ export interface Laggard {
   readonly unread: readonly { readonly records: readonly RecordChange[]; readonly from: number; readonly to: number }[];
   /** If one of these has a record, the group had not kept up, and is not reported. */
   readonly backlogs: readonly Backlog[];
+  /** true: it first committed in the topic after the mark, finished no partition, and has no members */
+  readonly hasLeftEarly: boolean;
 }
 
 /** A backlog of more offsets is taken to have records, which saves reading it. */
@@ -96,16 +99,18 @@ function judgeTopic(
   // A group that is evidently at work may also have caught up since the mark, or be new. Any other must have kept up.
   const marked = then?.partitions.filter((row) => row.topic === topic) ?? [];
   const isAtWork = hasMembers(group) || hasFinishedOne;
-  if (!isAtWork && marked.every(({ committed }) => committed === undefined)) return undefined;
+  const hasLeftEarly = !isAtWork && marked.every(({ committed }) => committed === undefined);
+  // Offsets that a tool has only set up show no consumer.
+  if (hasLeftEarly && unread.every(({ from }) => from === 0)) return undefined;
   const markedEnds = new Map(marked.map(({ partition, lastStable, end }) => [partition, lastStable ?? end]));
-  const backlogs = (isAtWork ? rows : marked).flatMap(({ partition, committed }): Backlog[] => {
+  const backlogs = (isAtWork || hasLeftEarly ? rows : marked).flatMap(({ partition, committed }): Backlog[] => {
     const end = partitions.get(partition)?.[0]?.record.offset ?? markedEnds.get(partition);
     const start = current.get(partition)?.logStart ?? 0n;
     if (committed === undefined || end === undefined || end <= committed || end <= start) return [];
     return [{ topic, partition, offset: committed < start ? start : committed, end }];
   });
   if (backlogs.some(({ offset, end }) => end - offset > MAX_MARKER_OFFSETS)) return undefined;
-  return { group, topic, unread, backlogs };
+  return { group, topic, unread, backlogs, hasLeftEarly };
 }
 
 /** The offset that a group reads next; undefined if that is unknown, or if it does not read the partition. */
@@ -157,7 +162,7 @@ export function reportUnconsumed({ group, topic, unread }: Laggard): Finding {
         );
   return {
     rule: "unconsumed",
-    subject: group.id,
+    subject: generalizePart(group.id),
     text: sentence,
     addresses: changes.map(({ address }) => address),
     searchText: topic,

@@ -32,7 +32,10 @@ export interface GroupReader {
 
 const ALL_GROUPS: LagRequest = { describe: new Set() };
 
-export const unconsumed: Check = {
+/** The groups at each mark, which both checks share. */
+const markedGroups = new WeakMap<LogMark, Promise<LagSample>>();
+
+const createCheck = (reportsEarlyLeavers: boolean): Check => ({
   async start(observer, mark, markSignal) {
     if (!(mark instanceof LogMark)) return async () => ({ findings: [] });
     const { lag } = await observer.monitors();
@@ -42,16 +45,20 @@ export const unconsumed: Check = {
       now: () => performance.now(),
       sleep: (ms) => sleep(ms, undefined, { signal }).catch(() => throwIfAborted(signal)),
     });
-    const marked = await createReader(markSignal).sample(ALL_GROUPS);
-    return (comparison) => checkConsumers(comparison, marked, createReader(comparison.signal));
+    const marked = await getOrCreate(markedGroups, mark, () => createReader(markSignal).sample(ALL_GROUPS));
+    return (comparison) => checkConsumers(comparison, marked, createReader(comparison.signal), reportsEarlyLeavers);
   },
-};
+});
+
+export const unconsumed = createCheck(false);
+export const unconsumedByNewGroup = createCheck(true);
 
 /** Waits while a group that should read the new records is behind, and reports those that make no progress. */
 export async function checkConsumers(
   { changes, isPaused, signal }: CheckedComparison,
   marked: LagSample,
   reader: GroupReader,
+  reportsEarlyLeavers: boolean,
 ): Promise<CheckResult> {
   if (isPaused) return { findings: [] };
   const records = await inSlices(indexNewRecords(changes), signal);
@@ -60,8 +67,13 @@ export async function checkConsumers(
   const first = await reader.sample(ALL_GROUPS);
   const backlogs = new Backlogs(reader);
   const progress = new Progress(records);
+  // A group that is still at work may yet leave, so the check for those that have left follows it too.
+  const follow = ({ groups }: LagSample) =>
+    backlogs.filter(
+      listLaggards(records, marked, groups).filter(({ hasLeftEarly }) => reportsEarlyLeavers || !hasLeftEarly),
+    );
   let sample = first;
-  let laggards = await backlogs.filter(listLaggards(records, marked, first.groups));
+  let laggards = await follow(first);
   const asked = new Map<string, GroupSample>();
   while (laggards.length) {
     // Unlike the first sample, these have the members.
@@ -69,7 +81,7 @@ export async function checkConsumers(
     sample = await reader.sample({ groups, describe: "all" });
     for (const group of sample.groups) asked.set(group.id, group);
     const now = reader.now();
-    laggards = await backlogs.filter(listLaggards(records, marked, sample.groups));
+    laggards = await follow(sample);
     const stalled = laggards.filter(({ group }) => now - progress.lastMovedAt(group, now) >= STALL_TIME);
     if (stalled.length === laggards.length || now - startedAt >= MAX_WAIT) {
       laggards = stalled;
@@ -81,7 +93,8 @@ export async function checkConsumers(
   const unknown = [...marked.groups, ...first.groups, ...asked.values()].flatMap(({ id, problem }) =>
     problem ? [gap(text("The group {0} was not checked for unread records: {1}", id, problem.why))] : [],
   );
-  return { findings: laggards.map(reportUnconsumed), gaps: [...missing, ...unknown] };
+  const reported = laggards.filter(({ hasLeftEarly }) => hasLeftEarly === reportsEarlyLeavers);
+  return { findings: reported.map(reportUnconsumed), gaps: [...missing, ...unknown] };
 }
 
 class Progress {

@@ -2,9 +2,10 @@ import { clip } from "../../../core/bytes";
 import { count, duration, size, type Text, text, verbatim } from "../../../core/text";
 import type { Change, Side } from "../../../features/changes/change";
 import { diffFields, type FieldSummary } from "../../../features/changes/fields";
-import type { Finding } from "../../../features/changes/finding";
 import { getListedKind } from "../../../features/changes/groups";
+import type { JudgedFinding } from "../../../features/changes/judge";
 import type { Outlier } from "../../../features/changes/outliers";
+import { CHANGE_RULES } from "../../../features/rules/catalog";
 import { type ChangeValues, hasValue } from "../../../observer/changes/change-values";
 import type { Section, Sentence } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
@@ -29,7 +30,7 @@ const MAX_FIELD_ROWS = 500;
 const MAX_CELL_LENGTH = 500;
 
 interface ChangeParts {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly JudgedFinding[];
   readonly times: SideTimes;
   /** absent while they are decoded */
   readonly values: ChangeValues | undefined;
@@ -40,7 +41,11 @@ export function buildChangeDetails(change: Change, parts: ChangeParts, write: Ta
   const sides = [values.before, values.after];
   const notes = [change.note, ...sides.flatMap((side) => (hasValue(side) ? side.notes : side?.why))];
   const lines: Sentence[] = [
-    ...findings.map((finding) => ({ text: write.say(finding.text), tone: "warning" as const })),
+    ...findings.map((finding) => ({
+      text: write.say(finding.text),
+      tone: finding.severity,
+      note: write.say(CHANGE_RULES[finding.rule].fix),
+    })),
     ...[...new Set(notes.flatMap((note) => (note ? write.say(note) : [])))].map((note) => ({ text: note })),
   ];
   const both = (format: (side: Side) => Text | undefined) => {

@@ -1,9 +1,12 @@
 // What stands above the table: the heading, the note, the findings and the totals.
+
 import { shownPath } from "../../../core/address";
 import { isComplete } from "../../../core/coverage";
 import { countBy } from "../../../core/group-by";
 import { count, joinSentences, type Text, text, time } from "../../../core/text";
 import { type ChangeGroup, countMade, type GroupedReport } from "../../../features/changes/groups";
+import { describeChecked } from "../../../features/changes/judge";
+import { CHANGE_RULES } from "../../../features/rules/catalog";
 import type { MarkState } from "../../../observer/changes/current-mark";
 import type { Mark } from "../../../observer/changes/mark";
 import type { Overview, Sentence } from "../../../webview/panel/protocol";
@@ -28,6 +31,7 @@ export function formatHeading(state: ShownState, grouped: GroupedReport | undefi
   const parts = [
     made === 0 ? text("No changes") : made === 1 ? text("1 change") : text("{0} changes", count(made)),
     ...(findings ? [findings === 1 ? text("1 finding") : text("{0} findings", count(findings))] : []),
+    ...(report.ignored ? [text("{0} ignored", count(report.ignored))] : []),
     ...(isComplete(report.coverage) ? [] : [text("partial result")]),
   ];
   return parts.reduce((first, second) => text("{0} · {1}", first, second));
@@ -72,7 +76,9 @@ export function buildOverview(state: ShownState, grouped: GroupedReport, write: 
       facet: "finding",
       value,
       label: write.say(finding.text),
-      ...(finding.searchText && { action: "find" }),
+      tone: finding.severity,
+      fix: write.say(CHANGE_RULES[finding.rule].fix),
+      actions: finding.searchText ? ["find", "ignore"] : ["ignore"],
     })),
     verdict: buildVerdict(state, grouped, write),
     totals: groups.map((group) => {
@@ -109,10 +115,9 @@ function buildVerdict(
   if (findings.size > MAX_FINDINGS) return say(text("Only the first {0} findings are listed.", MAX_FINDINGS), "info");
   if (countMade(counts) === 0) return undefined;
   if (isPaused) return say(text("The program is paused, so held locks and unread records are not reported."), "info");
-  if (findings.size) return undefined;
-  return report && isComplete(report.coverage)
-    ? say(text("No findings."), "ok")
-    : say(text("No findings in what could be read."), "info");
+  if (findings.size || !report) return undefined;
+  const none = isComplete(report.coverage) ? text("No findings.") : text("No findings in what could be read.");
+  return say(joinSentences(none, describeChecked(report.checked)), "info");
 }
 
 /** `local`, or `local › redis/2/lock:` for a single location. */

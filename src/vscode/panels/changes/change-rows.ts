@@ -54,6 +54,7 @@ export function buildFrame(reader: LocaleContext, state: ShownState | undefined)
       { ...action("diff", text("Compare Before and After"), "diff"), isDefault: true },
       { ...action("value", text("Show Value"), "eye"), isDefault: true },
       action("find", text("Find in Workspace"), "search"),
+      action("ignore", text("Ignore…"), "eye-closed"),
       action("open", text("Open Document"), "go-to-file"),
       action("reveal", text("Show in Tree"), "list-tree"),
       action("copyName", text("Copy Name"), "copy"),
@@ -112,17 +113,18 @@ function buildChangeRow(change: Change, { grouped, comparedAt, write }: RowConte
   const tone = change.isExpired ? "muted" : undefined;
   const ttl = formatExpiry(change.after, comparedAt, true);
   const name = formatShortName(change);
+  const severity = findings?.[0]?.severity;
   const title = findings?.map((finding) => write.say(finding.text)).join("\n");
   return {
     cells: {
       name: findings
-        ? { text: name, tone: "warning", badge: true, title: `${formatName(change)}\n${title}` }
+        ? { text: name, tone: severity, badge: true, title: `${formatName(change)}\n${title}` }
         : write.cell(verbatim(name), { tone }),
       kind: write.cell(KINDS[getListedKind(change)].word, { tone }),
       preview: change.note ? write.cell(change.note, { tone }) : "",
       ...(ttl && { ttl: write.muted(ttl) }),
     },
-    ...(findings && { tone: "warning" }),
+    ...(severity && { tone: severity }),
     actions: listActions(change),
   };
 }

@@ -2,6 +2,7 @@ import { warningLines } from "../../../core/coverage";
 import { Listeners } from "../../../core/listeners";
 import { type LocaleContext, type Text, text } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
+import type { Finding } from "../../../features/changes/finding";
 import { findStablePart } from "../../../features/changes/names";
 import { isKey } from "../../../features/changes/rules/evidence";
 import { MIN_NAMED_SIBLINGS, toNamedPattern } from "../../../features/changes/rules/named-siblings";
@@ -30,6 +31,7 @@ export interface ChangesHost<M extends ShownMark> {
   refresh(): Promise<void>;
   narrow(choices: InitialChoices): void;
   findInWorkspace(name: string): Promise<void>;
+  ignoreFinding(finding: Finding): Promise<void>;
   showDocuments(change: Change, documents: ReturnType<typeof buildDocuments>): Promise<void>;
   /** Runs "open", "reveal" or "copyName". */
   actOnChange(action: string, change: Change): Promise<void>;
@@ -99,7 +101,11 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     const write = new TableWriter(reader);
     const { mark, report } = state;
     const coverage = (report ?? mark)?.coverage;
-    const missing = (coverage ? warningLines(coverage) : []).map((line) => ({ text: write.say(line) }));
+    const missing = [
+      ...(coverage ? warningLines(coverage) : []),
+      ...(report?.unchecked.map(({ why }) => why) ?? []),
+      ...(report?.settingProblems ?? []),
+    ].map((line) => ({ text: write.say(line) }));
     if (mark && report && this.view?.report !== report) {
       this.closeView();
       this.view = new ReportView(report, (change, signal) => this.host.readValues(mark, change, signal), this.previews);
@@ -145,8 +151,9 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     if (action === "mark") return host.mark();
     if (action === "compare") return host.refresh();
     if (action === "stop") return host.current.stop();
-    const searchText = view?.selected?.grouped.findings.get(id)?.searchText;
-    if (action === "find" && searchText) return host.findInWorkspace(searchText);
+    const finding = view?.selected?.grouped.findings.get(id);
+    if (action === "find" && finding?.searchText) return host.findInWorkspace(finding.searchText);
+    if (action === "ignore" && finding) return host.ignoreFinding(finding);
     const target = view?.find(id);
     if (!view || !target || !state) return;
     const { change, group } = target;

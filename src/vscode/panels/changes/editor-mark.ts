@@ -1,8 +1,8 @@
-import { DebugStackFrame, type Disposable, debug, l10n, type Uri, type WebviewPanel, window } from "vscode";
+import { DebugStackFrame, type Disposable, debug, l10n, type Uri, type WebviewPanel, window, workspace } from "vscode";
 import { type Address, root } from "../../../core/address";
 import { coverageWarning } from "../../../core/coverage";
 import { text } from "../../../core/text";
-import type { ChangeReport } from "../../../features/changes/change";
+import type { JudgedReport } from "../../../features/changes/judge";
 import { readValues } from "../../../observer/changes/change-values";
 import { CurrentMark, type MarkState } from "../../../observer/changes/current-mark";
 import { listMarkedLocations } from "../../../observer/changes/locations";
@@ -13,10 +13,12 @@ import { escapeMarkup } from "../../escape-markup";
 import { findInWorkspace } from "../../links/find-in-workspace";
 import { localize } from "../../localize";
 import { confirmDone, report } from "../../notifications";
+import { SECTION } from "../../settings";
 import type { FeatureHost } from "../context";
 import { Panels } from "../panels";
 import { actOnChange, showDocuments } from "./change-actions";
 import { ChangesPanel } from "./changes-panel";
+import { ignoreFinding } from "./ignore-finding";
 import { pickMarkedProfile, toMarkedAddress } from "./mark-target";
 import { TraceQuestions } from "./trace-questions";
 
@@ -49,6 +51,7 @@ const INTERVAL = 1_000;
 export class EditorMark implements Disposable {
   readonly current = new CurrentMark();
   private readonly traces: TraceQuestions;
+  private readonly settingsListener: Disposable;
   private readonly panels: Panels<MarkState>;
   /** what was marked last, or was to be marked */
   private addresses?: readonly Address[];
@@ -72,11 +75,15 @@ export class EditorMark implements Disposable {
         this.showFailureInPanel(this.wasMarking && this.current.state.failure ? this.markAgain() : this.showChanges()),
       narrow: (choices) => this.panels.show(PANEL, choices),
       findInWorkspace,
+      ignoreFinding,
       showDocuments: (change, documents) => showDocuments(reports, change, documents),
       actOnChange: (action, change) => actOnChange(host, action, change),
       report: reportError,
     });
     this.panels = new Panels(panel, { ...host, report: reportError }, () => INTERVAL);
+    this.settingsListener = workspace.onDidChangeConfiguration((event) => {
+      if (event.affectsConfiguration(`${SECTION}.findings`)) this.current.applySettings(observer.readFindingSettings());
+    });
   }
 
   /** Marks profiles, connections or places. Resolves with undefined if it is canceled; rejects with a `Failure`. */
@@ -121,7 +128,7 @@ export class EditorMark implements Disposable {
   }
 
   /** Opens the panel and compares. Resolves with undefined if there is no mark, or if it is canceled. */
-  showChanges(options: ShowChangesOptions = {}): Promise<ChangeReport | undefined> {
+  showChanges(options: ShowChangesOptions = {}): Promise<JudgedReport | undefined> {
     const { isPaused = debug.activeStackItem instanceof DebugStackFrame, preserveFocus } = options;
     const { mark, phase } = this.current.state;
     // A filter from the last run would hide the changes of this one.
@@ -151,6 +158,7 @@ export class EditorMark implements Disposable {
 
   dispose(): void {
     this.current.stop();
+    this.settingsListener.dispose();
     this.panels.dispose();
   }
 

@@ -3,9 +3,10 @@ import { clip } from "../../../core/bytes";
 import { inSlices, TimeSlice } from "../../../core/deadline";
 import { hasCode } from "../../../core/failure";
 import type { Text } from "../../../core/text";
-import type { Change, ChangeReport } from "../../../features/changes/change";
+import type { Change } from "../../../features/changes/change";
 import { summarizeFields } from "../../../features/changes/fields";
 import { type GroupedReport, groupChanges } from "../../../features/changes/groups";
+import type { JudgedReport } from "../../../features/changes/judge";
 import { findOutliers, type Sample } from "../../../features/changes/outliers";
 import { type ChangeValues, hasValue, type ReadValues } from "../../../observer/changes/change-values";
 import type { Choices } from "../../../webview/panel/protocol";
@@ -44,7 +45,7 @@ export class ReportView {
 
   /** @param previews shared with the other reports of the same comparison */
   constructor(
-    readonly report: ChangeReport,
+    readonly report: JudgedReport,
     readonly readValues: ReadValues,
     readonly previews: WeakMap<Change, Text>,
   ) {}

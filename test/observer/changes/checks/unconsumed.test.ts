@@ -29,13 +29,10 @@ interface Scenario {
   readonly marker?: bigint;
 }
 
-async function check({
-  marked = [group([10, 10])],
-  now,
-  changes = listRecords(10),
-  isPaused = false,
-  marker,
-}: Scenario) {
+async function check(
+  { marked = [group([10, 10])], now, changes = listRecords(10), isPaused = false, marker }: Scenario,
+  reportsEarlyLeavers = false,
+) {
   let waited = 0;
   const toSample = (groups: readonly GroupSample[]): LagSample => ({ takenAt: 0, groups, missing: [] });
   const reader: GroupReader = {
@@ -46,7 +43,12 @@ async function check({
       waited += ms;
     },
   };
-  const { findings, gaps = [] } = await checkConsumers({ changes, isPaused, signal: NEVER }, toSample(marked), reader);
+  const { findings, gaps = [] } = await checkConsumers(
+    { changes, isPaused, signal: NEVER },
+    toSample(marked),
+    reader,
+    reportsEarlyLeavers,
+  );
   const rows = findings.map(({ addresses }) => addresses.map(({ path }) => path.slice(2).join("@")).join());
   return { rows, waited, texts: [...findings.map((one) => say(one.text)), ...gaps.map(({ why }) => say(why))] };
 }
@@ -118,4 +120,24 @@ describe("the rule unconsumed", () => {
     const { texts } = await check({ now: () => [group([], { problem })] });
     assert.match(texts.join(), /^The group billing was not checked/);
   });
+
+  it("warns of a new group that commits a part and leaves, also while it is watched", async () => {
+    for (const leavesAt of [0, 2_000]) {
+      const scenario = { marked: [], now: (ms: number) => [group([14, 14], ms < leavesAt ? LIVE : {})] };
+      assert.deepEqual([(await check(scenario)).rows, (await check(scenario, true)).rows], [[], ["0@14,1@14"]]);
+    }
+  });
+
+  const NO_WARNING: Record<string, Scenario> = {
+    ...STALLED,
+    "offsets that were only set up": { marked: [], now: () => [group([10, 10])] },
+    "a new group that is still at older records": { marked: [], now: () => [group([11, 3])] },
+    "a consumer without membership that goes on": {
+      marked: [],
+      now: (ms) => [group(ms < 5_000 ? [11, 10] : [15, 15])],
+    },
+    "a console consumer": { marked: [], now: () => [group([11, 10], { id: "console-consumer-7" })] },
+  };
+  for (const [name, scenario] of Object.entries(NO_WARNING))
+    it(`adds no warning for ${name}`, async () => assert.deepEqual((await check(scenario, true)).rows, []));
 });

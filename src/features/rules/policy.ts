@@ -1,0 +1,92 @@
+// The setting `clusterObserver.findings`: the user's levels of rules, and the findings that they have accepted.
+import { isRecord } from "../../core/is-record";
+import { globber } from "../../core/matcher";
+import { findNearestName } from "../../core/nearest-name";
+import { type Text, text } from "../../core/text";
+import type { Finding } from "../changes/finding";
+import { CHANGE_RULES, type Severity } from "./catalog";
+
+export type RuleLevel = Severity | "off";
+
+export const RULE_LEVELS: readonly RuleLevel[] = ["error", "warning", "info", "off"];
+
+export interface IgnoreEntry {
+  readonly rule: string;
+  /** A subject or a glob of subjects. Without it, the entry covers the whole rule. */
+  readonly subject?: string;
+  readonly reason: string;
+}
+
+const toCodePoints = (name: string): number[] => Array.from(name, (letter) => letter.codePointAt(0) ?? 0);
+
+/** The error for a name that is not among the known ones. */
+function checkName(name: unknown, known: readonly string[]): Text | undefined {
+  if (typeof name === "string" && known.includes(name)) return undefined;
+  const nearest = typeof name === "string" && findNearestName(name, known);
+  return nearest
+    ? text("“{0}” is unknown. Did you mean {1}?", name, nearest)
+    : text("It must be one of {0}.", known.join(", "));
+}
+
+export const checkRuleId = (rule: unknown): Text | undefined => checkName(rule, Object.keys(CHANGE_RULES));
+
+const checkText = (value: unknown): Text | undefined =>
+  typeof value === "string" && value.trim() ? undefined : text("It must be a text that is not empty.");
+
+export class FindingPolicy {
+  /** Errors in the setting. An entry that has one is not applied, so a mistake hides no finding. */
+  readonly problems: Text[] = [];
+  private readonly levels = new Map<string, RuleLevel>();
+  private readonly ignores: { readonly rule: string; matches(subject: string): boolean }[] = [];
+
+  /** @param values the raw setting in each scope. The last level of a rule wins, and all ignores apply. */
+  constructor(values: readonly unknown[]) {
+    for (const value of values) {
+      if (value === undefined || !this.checkObject("", value)) continue;
+      this.checkMembers("", value, ["rules", "ignore"]);
+      const { rules = {}, ignore = [] } = value;
+      if (this.checkObject(".rules", rules))
+        for (const [rule, level] of Object.entries(rules)) this.addLevel(rule, level);
+      if (Array.isArray(ignore)) for (const [at, entry] of ignore.entries()) this.addIgnore(`.ignore[${at}]`, entry);
+      else this.check(".ignore", text("It must be a list."));
+    }
+  }
+
+  findLevel({ rule, subject }: Pick<Finding, "rule" | "subject">): RuleLevel {
+    if (this.ignores.some((entry) => entry.rule === rule && entry.matches(subject))) return "off";
+    return this.levels.get(rule) ?? CHANGE_RULES[rule].severity;
+  }
+
+  private addLevel(rule: string, level: unknown): void {
+    if (this.check(`.rules.${rule}`, checkRuleId(rule) ?? checkName(level, RULE_LEVELS)))
+      this.levels.set(rule, level as RuleLevel);
+  }
+
+  private addIgnore(path: string, entry: unknown): void {
+    if (!this.checkObject(path, entry) || !this.checkMembers(path, entry, ["rule", "subject", "reason"])) return;
+    const { rule, subject = "*", reason } = entry;
+    const isValid =
+      this.check(`${path}.rule`, checkRuleId(rule)) &&
+      this.check(`${path}.subject`, checkText(subject)) &&
+      this.check(`${path}.reason`, checkText(reason));
+    if (!isValid) return;
+    const glob = globber(toCodePoints(String(subject)));
+    // A subject that is copied from a finding may have brackets or backslashes, and must match without escapes.
+    this.ignores.push({ rule: String(rule), matches: (other) => other === subject || glob(toCodePoints(other)) });
+  }
+
+  private checkObject(path: string, value: unknown): value is Readonly<Record<string, unknown>> {
+    return isRecord(value) || this.check(path, text("It must be an object."));
+  }
+
+  private checkMembers(path: string, value: object, known: readonly string[]): boolean {
+    return Object.keys(value).every((name) => this.check(`${path}.${name}`, checkName(name, known)));
+  }
+
+  /** Records a problem, and returns true if there is none. */
+  private check(path: string, problem: Text | undefined): boolean {
+    if (problem)
+      this.problems.push(text("The setting {0} is invalid. {1}", `clusterObserver.findings${path}`, problem));
+    return !problem;
+  }
+}

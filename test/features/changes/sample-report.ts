@@ -1,0 +1,8 @@
+import { coverageOf } from "../../../src/core/coverage";
+import { type CheckedReport, type JudgedReport, judgeReport } from "../../../src/features/changes/judge";
+
+export const createReport = (parts: Partial<CheckedReport> = {}, ...settings: unknown[]): JudgedReport =>
+  judgeReport(
+    { comparedAt: 1_000, changes: [], found: [], checked: [], unchecked: [], coverage: coverageOf(0), ...parts },
+    settings,
+  );
