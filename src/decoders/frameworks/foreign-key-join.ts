@@ -1,8 +1,6 @@
+import { findJoinRole } from "../../core/frameworks/kafka-streams";
 import type { Reader } from "../reader";
 import { type Frame, type ReadFrame, record } from "./frame";
-
-/** with a generated name, or with that of `TableJoined` */
-const TOPIC = /-subscription-(registration|response|(?:state-)?store)(?:-\d+)?-(?:topic|changelog)$/i;
 
 /** `SubscriptionWrapper.Instruction`, by its byte */
 const INSTRUCTIONS = [
@@ -17,7 +15,7 @@ const NO_HASH = 0x80;
 
 /** The internal topics of a foreign-key join in Kafka Streams. */
 export const subscriptionFrame: ReadFrame = (reader, { name, role }) => {
-  const kind = TOPIC.exec(name)?.[1]?.toLowerCase();
+  const kind = findJoinRole(name);
   if (!kind || role === "header") return undefined;
   if (role === "value") return kind === "response" ? response(reader) : subscription(reader);
   if (!kind.endsWith("store")) return undefined;

@@ -1,6 +1,7 @@
 import { toDataView, utf8 } from "../../core/bytes";
 import type { ValueSource } from "../../core/contract/decoding";
 import type { Decoded } from "../../core/decoded";
+import { isChangelog, isOuterJoinStore, isRepartition } from "../../core/frameworks/kafka-streams";
 import { isoTime } from "../times";
 import { type Frame, type ReadFrame, record, repeat, sizedBytes } from "./frame";
 import { guessScalar } from "./kafka-client";
@@ -17,7 +18,6 @@ function timeAt(bytes: Uint8Array, at: number): number | undefined {
 }
 
 const iso = (time: number | bigint): string => isoTime(time, 3);
-const isChangelog = (topic: string): boolean => topic.endsWith("-changelog");
 
 const keyFrame = (format: string, key: Uint8Array, fields: Readonly<Record<string, Decoded>>): Frame => ({
   format,
@@ -52,12 +52,11 @@ export const isWindowedLong = (bytes: Uint8Array, { role }: ValueSource): boolea
   bytes.subarray(0, 5).every((byte) => byte === 0) &&
   timeAt(bytes, 8) !== undefined;
 
-const OUTER_JOIN = /(OUTERSHARED-\d+|-shared-join)-store-changelog$/;
 const SIDES = ["right", "left"] as const;
 
 /** Records of a left or outer join that wait for a partner. Keys, and each item of a value, name their side. */
 export const joinFrame: ReadFrame = (reader, { name, role }) => {
-  if (role === "header" || !OUTER_JOIN.test(name)) return undefined;
+  if (role === "header" || !isOuterJoinStore(name)) return undefined;
   if (role === "key") {
     const [time, side] = [iso(reader.int64()), SIDES[reader.uint8()]];
     return side && keyFrame("streams-join", reader.take(reader.left), { time, side });
@@ -79,7 +78,7 @@ export const joinFrame: ReadFrame = (reader, { name, role }) => {
 /** An update of a regrouped table. The last byte tells whether it has the old value, the new one, or both. */
 export const changeFrame: ReadFrame = (reader, { name, role }) => {
   const flag = reader.bytes.at(-1) ?? 0;
-  if (role !== "value" || !name.endsWith("-repartition") || flag > 2 || reader.left < 2) return undefined;
+  if (role !== "value" || !isRepartition(name) || flag > 2 || reader.left < 2) return undefined;
   // Repartitioned streams have no flag, and their numbers may end with the same bytes.
   if ((reader.bytes[0] ?? 0) <= 1 && guessScalar(reader.bytes, role)) return undefined;
   const first = flag === 2 ? reader.take(reader.size(reader.zigzag())) : null;

@@ -1,5 +1,6 @@
 import { isReadable } from "../../core/bytes";
 import { exactInteger } from "../../core/decoded";
+import { SPRING_NUMBER_HEADER } from "../../core/frameworks/spring-kafka";
 import { formatUuid } from "../../core/uuid";
 import type { Content } from "../detect";
 import { isoTime, signedInteger } from "../times";
@@ -7,14 +8,11 @@ import { type Entries, withEntry } from "../values/entries";
 import { decodeJson } from "../values/json";
 import { type ReadFrame, record } from "./frame";
 
-/** `kafka_dlt-original-offset`, `retry_topic-attempts`, and Spring Cloud Stream's `x-original-partition` */
-const NUMBER_HEADER = /^(kafka_|retry_topic-|x-original-)\S{0,48}(offset|partition|timestamp|attempts?)$/i;
-
 /** The binary headers of retries, dead letters and replies, which are known by their names. */
 export function springHeader(bytes: Uint8Array, name: string): Content | undefined {
   if (bytes.length > 16 || isReadable(bytes)) return undefined;
   if (name === "kafka_correlationId" && bytes.length === 16) return { format: ["uuid"], value: formatUuid(bytes) };
-  if (bytes.length > 8 || !NUMBER_HEADER.test(name)) return undefined;
+  if (bytes.length > 8 || !SPRING_NUMBER_HEADER.test(name)) return undefined;
   const number = signedInteger(bytes);
   // A record without a timestamp has -1.
   const isTime = /timestamp$/i.test(name) && number >= 0n;

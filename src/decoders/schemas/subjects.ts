@@ -1,5 +1,6 @@
 import { utf8 } from "../../core/bytes";
 import type { RegisteredSchema, ValueSource } from "../../core/contract/decoding";
+import { ORIGIN_HEADERS, toMainTopic } from "../../core/frameworks/dead-letters";
 import { headerValue } from "./wire-format";
 
 /** The subject under the default TopicNameStrategy. */
@@ -22,16 +23,6 @@ export function subjectFit({ subjects }: RegisteredSchema, { name, role }: Value
   return fit;
 }
 
-/** Of Spring Kafka, Spring Cloud Stream, Kafka Connect, Kafka Streams and SmallRye. */
-const ORIGIN_HEADERS = [
-  "kafka_dlt-original-topic",
-  "kafka_original-topic",
-  "x-original-topic",
-  "__connect.errors.topic",
-  "__streams.errors.topic",
-  "dead-letter-topic",
-];
-
 /** The topic that a dead-letter or retry record came from, according to its headers. */
 export function originTopic({ headers }: ValueSource): string | undefined {
   for (const name of ORIGIN_HEADERS) {
@@ -42,11 +33,11 @@ export function originTopic({ headers }: ValueSource): string | undefined {
 }
 
 const MAX_TOPIC_LENGTH = 249;
-const COPY_AFFIX = /^(dlq|dlt)[._-]|[._-](dlq|dlt|dead[._-]?letters?|errors?|retry([._-]\d+)*|replica)$/i;
 
 /** Topics that this record may have been copied from, the likeliest first. */
 export function sourceTopics(source: ValueSource): readonly string[] {
-  const base = source.name.replace(COPY_AFFIX, "");
+  const main = toMainTopic(source.name);
+  const base = main === source.name ? main.replace(/[._-]replica$/i, "") : main;
   // MirrorMaker prepends the alias of the source cluster at each hop.
   const unmirrored = [1, 2].map((hops) => base.split(".").slice(hops).join("."));
   return [...new Set([originTopic(source) ?? "", base, ...unmirrored])].filter(

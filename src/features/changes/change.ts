@@ -33,6 +33,8 @@ export interface RecordFacts {
   readonly key?: string;
   /** equal for records with the same key and value */
   readonly fingerprint: string;
+  /** Tells the retries of one record apart; absent if its headers count no attempts. */
+  readonly attempt?: string;
   readonly isTombstone: boolean;
   /** true: its transaction is still open and may be aborted, so no rule counts it */
   readonly isUncommitted: boolean;

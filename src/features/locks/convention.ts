@@ -15,6 +15,11 @@ export interface Convention {
   readonly quorum?: boolean;
   /** true if its locks are held long by design, as in a leader election */
   readonly isHeldLong?: boolean;
+  /**
+   * Present if the library releases its locks itself, so that a program cannot forget to. `hasUsualName` recognizes
+   * them where values are not read.
+   */
+  readonly releasedByLibrary?: { hasUsualName(name: string): boolean };
   /** true if a program stores a value of its own choice, which may have to be decoded */
   readonly isPlain?: boolean;
   /**

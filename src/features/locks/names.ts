@@ -1,4 +1,5 @@
-/** What the name of a key or znode suggests. Names are binary text. */
+// What the name of a key or znode suggests. Names are binary text.
+import { mentionsElection, mentionsLock } from "../../core/frameworks/lock-names";
 
 /** The header of a string that Java has serialized, as Spring writes keys by default. */
 const JAVA_STRING = /^\xac\xed..t../s;
@@ -30,11 +31,11 @@ export const suggestsLock = (name: string): boolean =>
 
 /** Whether the name alone makes a string a lock, whatever its value is. */
 export const isLockName = (name: string): boolean =>
-  /lock|mutex/i.test(name) && hasWord(name, LOCK) && !hasWord(name, ABOUT_LOCKS);
+  mentionsLock(name) && hasWord(name, LOCK) && !hasWord(name, ABOUT_LOCKS);
 
 /** Whether the holder is meant to keep the lock for as long as it runs. */
 export function suggestsElection(name: string): boolean {
-  if (!/leader|elect|master|primary|singleton/i.test(name)) return false;
+  if (!mentionsElection(name) && !/primary|singleton/i.test(name)) return false;
   const words = splitWords(name).filter((word) => word && !LOCK.test(word));
   return words.some((word) => ELECTION.test(word)) || ROLE.test(words.at(-1) ?? "");
 }

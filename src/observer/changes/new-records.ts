@@ -13,6 +13,7 @@ import type {
 import { gap, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { formatReason, isFailure, orFailure } from "../../core/failure";
+import { readAttempt } from "../../core/frameworks/dead-letters";
 import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
 import type { Change, RecordFacts } from "../../features/changes/change";
@@ -123,6 +124,7 @@ function buildChange(
       timestamp,
       key: key ? clip(shown(key.subarray(0, 4 * MAX_KEY_LENGTH)), MAX_KEY_LENGTH) : undefined,
       fingerprint: hashRecord(record),
+      attempt: readAttempt(topic, record.headers),
       isTombstone: value === null,
       isUncommitted,
     },

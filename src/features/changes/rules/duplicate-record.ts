@@ -1,11 +1,12 @@
-import { getOrCreate } from "../../../core/group-by";
+import { isConnectRecord } from "../../../core/frameworks/kafka-connect";
+import { isStreamsTopic } from "../../../core/frameworks/kafka-streams";
+import { getOrCreate, groupBy } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import type { Change, RecordFacts } from "../change";
 import type { Finding } from "../finding";
 
-/** Topics that repeat records by design: the state and shuffle topics of Kafka Streams, heartbeats, and Kafka's own. */
-const REPEATING_TOPIC =
-  /-(changelog|repartition)$|-subscription-(registration|response)(-\d+)?-topic$|^_|(^|[._-])(heart[_-]?beats?|keep[_-]?alives?|health[_-]?checks?|pings?|ticks?)$/i;
+/** Topics that repeat records by design: heartbeats and Kafka's own. */
+const REPEATING_TOPIC = /^_|(^|[._-])(heart[_-]?beats?|keep[_-]?alives?|health[_-]?checks?|pings?|ticks?)$/i;
 /** Values that are a signal rather than data. */
 const SIGNAL = /^\s*("?(ping|pong|tick|heartbeat|alive|keep-?alive|null)"?|\{\s*\}|\[\s*\]|"")?\s*$/i;
 const MAX_SIGNAL_BYTES = 16;
@@ -29,11 +30,12 @@ export function* findDuplicateRecords(changes: readonly Change[]): Generator<voi
   }
   const findings: Finding[] = [];
   for (const [topic, { repeated }] of topics) {
-    if (REPEATING_TOPIC.test(topic)) continue;
+    if (REPEATING_TOPIC.test(topic) || isStreamsTopic(topic)) continue;
     const sets: (readonly RecordChange[])[] = [];
-    for (const copies of repeated.values()) {
-      if (!isSignal(copies) && !isPeriodic(copies)) sets.push(copies);
+    for (const [{ record, after }, copies] of repeated) {
       yield;
+      if (isSignal(copies) || isPeriodic(copies) || isConnectRecord(record.key ?? "", after?.value)) continue;
+      for (const same of groupBy(copies, (copy) => copy.record.attempt).values()) if (same.length > 1) sets.push(same);
     }
     if (!sets.length) continue;
     const addresses = sets.flatMap((copies) => copies.map(({ address }) => address));

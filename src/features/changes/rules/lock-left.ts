@@ -1,10 +1,13 @@
 import { encodeUtf8 } from "../../../core/bytes";
 import type { Entry, LockName, LockReads, LockSource, MasterSample } from "../../../core/contract/locks";
+import { mentionsLockOrLease } from "../../../core/frameworks/lock-names";
+import { isRateCounter } from "../../../core/frameworks/rate-limiters";
 import { groupBy } from "../../../core/group-by";
 import { globber } from "../../../core/matcher";
 import { count, duration, type Text, text } from "../../../core/text";
 import { binary, type HeldLock } from "../../locks/convention";
-import { entriesFor, selectConventions } from "../../locks/conventions";
+import { CONVENTIONS, entriesFor, selectConventions } from "../../locks/conventions";
+import { hasRedissonHolder } from "../../locks/conventions/redisson";
 import { isLockName, suggestsElection, suggestsLock } from "../../locks/names";
 import { asRequest, formatLockId, type Tracked, Tracker } from "../../locks/tracker";
 import type { Change } from "../change";
@@ -27,15 +30,8 @@ const chooseWatchTime = (ttl: number | null): number =>
     ? MIN_WATCH_MS
     : Math.min(MAX_WATCH_MS, Math.max(MIN_WATCH_MS, ttl / 2 + 500));
 
-/** Libraries that release their locks themselves. ShedLock keeps one on purpose after its job (`lockAtLeastFor`). */
-const MANAGED: ReadonlySet<string> = new Set(["bullmq", "shedlock"]);
-/** The usual names of such locks, and of RedBeat's, for when values are not read. */
-const MANAGED_NAME = /^\{?bull.*:lock$|^job-lock:[^:]+:|redbeat::lock$/s;
 /** Names of data about a door or an account, such as `door:7:lock_state`. In contrast, `lock:state` locks the state. */
 const LOCK_PROPERTY = /lock[_-]?(?:state|status|reason|type|mode|code)$/i;
-/** `<uuid>:<thread>`, by which Redisson's locks are recognized under any name. */
-const REDISSON_HOLDER = /-[\da-f]{12}:\d/;
-const MAX_REDISSON_BYTES = 512;
 
 type Source = Pick<LockSource, "settings" | "entryTypes">;
 
@@ -72,13 +68,12 @@ export class LockWatch {
     if (!after || (before && (this.hasQueues || !isContentChanged(before, after)))) return undefined;
     const isKey = after.type === "string" || after.type === "hash";
     const isProperty = after.expiresAt === null && LOCK_PROPERTY.test(name.path);
-    const isSuggested = (isKey || this.hasQueues) && !isProperty && /lock|mutex|lease/i.test(name.path);
+    const isSuggested = (isKey || this.hasQueues) && !isProperty && mentionsLockOrLease(name.path);
     const isRedisson =
       after.type === "hash" &&
       after.value !== undefined &&
-      after.value.length <= MAX_REDISSON_BYTES &&
       typeof after.expiresAt === "number" &&
-      REDISSON_HOLDER.test(binary(after.value));
+      hasRedissonHolder(after.value);
     const own = isSuggested || isRedisson || this.globs.length ? locate() : undefined;
     if (!own) return undefined;
     const lock = this.hasQueues ? { name: own.name.subarray(0, own.name.lastIndexOf(0x2f)) } : own;
@@ -177,7 +172,7 @@ export class LockWatch {
     this.tracker.recognise(own, [byKey]);
     const { by, name, confidence } = own;
     const held = by?.read(name, entriesFor(by, name, byKey), { subscribers: [], now: receivedAt });
-    if (!by || held?.state !== "held" || by.isHeldLong || held.isHeldLong || MANAGED.has(by.id)) return undefined;
+    if (!by || held?.state !== "held" || by.isHeldLong || held.isHeldLong || by.releasedByLibrary) return undefined;
     const [entry] = entries;
     if (entry?.type === "children")
       return entry.children[0] && binary(entry.children[0].name) === node ? held : undefined;
@@ -194,8 +189,10 @@ function guessLock(
   { name, confidence }: Tracked,
   entry: Entry | undefined,
 ): Pick<HeldLock, "token" | "ttl"> | undefined {
-  if (entry?.type !== "other" || (entry.is !== "string" && entry.is !== "hash") || MANAGED_NAME.test(name))
-    return undefined;
-  const isLock = confidence === "pattern" || (isLockName(name) && (entry.is === "string" || entry.ttl !== null));
+  if (entry?.type !== "other" || (entry.is !== "string" && entry.is !== "hash")) return undefined;
+  if (CONVENTIONS.some((by) => by.releasedByLibrary?.hasUsualName(name))) return undefined;
+  const isCounter = entry.is === "string" && isRateCounter(name, entry.ttl);
+  const isLock =
+    confidence === "pattern" || (isLockName(name) && !isCounter && (entry.is === "string" || entry.ttl !== null));
   return isLock ? { token: "", ttl: entry.ttl } : undefined;
 }

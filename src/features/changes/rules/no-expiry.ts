@@ -1,4 +1,5 @@
 import type { ItemName, ItemState } from "../../../core/contract/changes";
+import { expiresAfterJob } from "../../../core/frameworks/job-queues";
 import { getOrCreate } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
 import type { Change, MarkedItem } from "../change";
@@ -31,7 +32,7 @@ export function* findMissingExpiry(
   let steps = 0;
   for (const change of changes) {
     if (++steps % 500 === 0) yield;
-    if (change.after?.expiresAt !== null) continue;
+    if (change.after?.expiresAt !== null || expiresAfterJob(change.name.path)) continue;
     for (const { key, ...kind } of classify(change, change.after)) {
       const create = () => ({ ...kind, suspects: [], marked: newTally(), added: newTally() });
       getOrCreate(families, key, create).suspects.push(change);

@@ -1,4 +1,3 @@
-import type { ItemName } from "../../../core/contract/changes";
 import { groupBy, largestGroup } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import type { Change } from "../change";
@@ -31,13 +30,6 @@ export interface WrittenValue {
   /** of the value at the mark */
   readonly previous?: ValueFormat;
 }
-
-const DEAD_LETTERS =
-  /(?:^|[^a-z])(?:dl[qtx]|dead[^a-z]?letters?|poison|quarantine|malformed|invalid|unparsable)(?![a-z])/i;
-
-/** Whether a name says that malformed values are collected there on purpose. */
-export const holdsDeadLetters = ({ path }: ItemName): boolean =>
-  DEAD_LETTERS.test(path.replace(/([a-z])([A-Z])/g, "$1-$2"));
 
 /**
  * Judges the new values of one topic or name pattern.

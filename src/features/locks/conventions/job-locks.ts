@@ -26,6 +26,7 @@ const TOKEN = /^[0-9a-f]{8}-[0-9a-f-]{27}:\d+$/;
 export const bullmq: Convention = {
   id: "bullmq",
   title: verbatim("BullMQ"),
+  releasedByLibrary: { hasUsualName: (name) => /^\{?bull.*:lock$/s.test(name) },
   parseLockName: (name) => (NAME.test(name) ? name : undefined),
   reads: (name) => ({ entries: [{ key: name, as: "string" }] }),
   recognise(name, [entry]) {
@@ -92,6 +93,7 @@ const SHEDLOCK = /^ADDED:(\d{4}-\d\d-\d\dT[0-9:.]+Z)@(.*?)(?::([0-9a-f]{8}-[0-9a
 export const shedLock: Convention = {
   id: "shedlock",
   title: verbatim("ShedLock"),
+  releasedByLibrary: { hasUsualName: (name) => /^job-lock:[^:]+:/.test(name) },
   parseLockName: (name) => (name.startsWith("job-lock:") ? name : undefined),
   reads: (name) => ({ entries: [{ key: name, as: "string" }] }),
   recognise(_, [entry]) {

@@ -1,4 +1,5 @@
 import type { Entry } from "../../../core/contract/locks";
+import { mentionsElection, mentionsLockOrLease } from "../../../core/frameworks/lock-names";
 import { text, verbatim } from "../../../core/text";
 import {
   binary,
@@ -73,8 +74,8 @@ const RECIPES: readonly Recipe[] = [
   },
 ];
 
-/** Names that suggest a lock or an election, for nodes that no known library has named. */
-const SUGGESTIVE = /lock|mutex|lease|leader|elect|master/i;
+/** Whether a name suggests a lock or an election, for nodes that no known library has named. */
+const isSuggestive = (name: string): boolean => mentionsLockOrLease(name) || mentionsElection(name);
 
 const otherQueue: Recipe = {
   id: "node-queue",
@@ -95,7 +96,7 @@ function queueLock(recipe: Recipe): Convention {
     recognise(name, [entry, leases]) {
       const isQueue = entry?.type === "children" && entry.children.length > 0;
       if (!isQueue || !entry.children.every((child) => node.test(binary(child.name)))) return undefined;
-      if (recipe === otherQueue && !(SUGGESTIVE.test(name) && entry.children.every(({ session }) => session)))
+      if (recipe === otherQueue && !(isSuggestive(name) && entry.children.every(({ session }) => session)))
         return undefined;
       // The queue of a semaphore is shown with its permits.
       const isSemaphore = leases?.type === "children" && leases.children.some(isLease);

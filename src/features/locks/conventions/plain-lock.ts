@@ -1,3 +1,4 @@
+import { isRateCounter } from "../../../core/frameworks/rate-limiters";
 import { DAY_MS } from "../../../core/input/time";
 import { type Text, text } from "../../../core/text";
 import {
@@ -31,7 +32,7 @@ export const casLock: Convention = {
   reads: (name): Reads => ({ entries: [{ key: name, as: "string" }] }),
   recognise(name, [entry]) {
     const value = wholeString(entry);
-    if (value === undefined || entry?.type !== "string") return undefined;
+    if (value === undefined || entry?.type !== "string" || isRateCounter(name, entry.ttl, value)) return undefined;
     if (suggestsLock(name) && /^[\x21-\x7e]{8,200}$/.test(value) && !OFF.test(value))
       return guess("Its name suggests a lock, and its value looks like an ID.");
     const isShort =

@@ -29,6 +29,12 @@ const HOLDER = /^([0-9a-f]{8}-[0-9a-f-]{27}):(\d+)$/;
 const channelName = (name: string): string => prefixed("redisson_lock__channel", name);
 const tokenKey = (name: string): string => prefixed("redisson_lock_token", name);
 
+const MAX_HASH_BYTES = 512;
+
+/** Whether the bytes of a whole hash contain a holder, by which Redisson's locks are found under any name. */
+export const hasRedissonHolder = (hash: Uint8Array): boolean =>
+  hash.length <= MAX_HASH_BYTES && /-[\da-f]{12}:\d/.test(binary(hash));
+
 const wakeBy = (channel: string, message: string) =>
   ({ how: "publish", channel: bytesOfBinary(channel), message: bytesOfBinary(message) }) as const;
 

@@ -1,3 +1,4 @@
+import { mentionsLock, mentionsLockOrLease } from "../../../core/frameworks/lock-names";
 import { text, verbatim } from "../../../core/text";
 import {
   bytesOfBinary,
@@ -73,7 +74,7 @@ export const laravel = stringLock({
     if (/laravel|_cache_?:/i.test(name)) {
       return shape("Its name has the prefix of a Laravel cache, and its value is an owner of 16 letters and digits.");
     }
-    if (!/lock|mutex/i.test(name)) return undefined;
+    if (!mentionsLock(name)) return undefined;
     return guess(
       "The value is 16 letters and digits, as written by {0}; other libraries may use the same format.",
       "Laravel",
@@ -141,7 +142,7 @@ export const upstash = stringLock({
   title: SET_NX_LOCK,
   recognise: (value, name, ttl) =>
     // Sessions hold bare UUIDs too, so the name must suggest a lock.
-    UUID.test(value) && ttl !== null && /lock|mutex|lease/i.test(name)
+    UUID.test(value) && ttl !== null && mentionsLockOrLease(name)
       ? guess("Its name suggests a lock, and its value is a UUID that expires.")
       : undefined,
   parts: uuidPart,
@@ -218,15 +219,18 @@ export const redisPy: Convention = {
   },
 };
 
+const isRedBeatName = (name: string): boolean => name.endsWith("redbeat::lock");
+
 /** RedBeat's one lock: redis-py's, held by the scheduler that runs. */
 export const redBeat: Convention = {
   ...redisPyLock,
   id: "redbeat",
+  releasedByLibrary: { hasUsualName: isRedBeatName },
   isHeldLong: true,
   title: verbatim("RedBeat"),
-  parseLockName: (name) => (name.endsWith("redbeat::lock") ? name : undefined),
+  parseLockName: (name) => (isRedBeatName(name) ? name : undefined),
   recognise: (name, [entry]) =>
-    name.endsWith("redbeat::lock") && entry?.type === "string"
+    isRedBeatName(name) && entry?.type === "string"
       ? shape("RedBeat's scheduler always keeps its lock under this name.")
       : undefined,
 };

@@ -6,6 +6,7 @@ import type { SearchRequest } from "../../../core/contract/search";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { formatReason, isFailure, orFailure } from "../../../core/failure";
+import { holdsDeadLetters } from "../../../core/frameworks/dead-letters";
 import { getOrCreate } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import { namedSchema } from "../../../decoders/schemas/wire-format";
@@ -19,12 +20,7 @@ import {
   toNamedPattern,
   toNeighborPattern,
 } from "../../../features/changes/rules/named-siblings";
-import {
-  findUndecodable,
-  holdsDeadLetters,
-  type ValueFormat,
-  type WrittenValue,
-} from "../../../features/changes/rules/undecodable";
+import { findUndecodable, type ValueFormat, type WrittenValue } from "../../../features/changes/rules/undecodable";
 import { MAX_NEIGHBORS } from "../../../systems/kit/usual-format";
 import type { Observer } from "../../observer";
 import type { Check, CheckResult } from "../checks";

@@ -1,5 +1,6 @@
 import type { EditInput } from "../../../core/contract/edit";
 import { NO_LOSS } from "../../../core/edit-plan";
+import { findSinglePartitionOwner } from "../../../core/frameworks/kafka-services";
 import { count, type Text, text } from "../../../core/text";
 import { allDone, checked, invalid } from "../../kit/edits";
 import { addressIn } from "../call-context";
@@ -24,7 +25,7 @@ import {
   validationFailed,
 } from "./planned-topic";
 import { topicGroups } from "./topic-groups";
-import { describeOwners, findSinglePartitionOwner, nameStreamsApplications } from "./topic-owner";
+import { describeOwners, nameStreamsApplications } from "./topic-owner";
 
 /** Raises the partition count of a topic, after the brokers have validated it. */
 export const partitionAddition: KafkaEditKind = {

@@ -1,6 +1,7 @@
 import type { EditInput, EditOutcome } from "../../../core/contract/edit";
 import { NO_LOSS } from "../../../core/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
+import { findSinglePartitionOwner } from "../../../core/frameworks/kafka-services";
 import { count, type Text, text } from "../../../core/text";
 import { checked } from "../../kit/edits";
 import { arePairs, type Pair, parsePairs } from "../../kit/pairs";
@@ -18,7 +19,6 @@ import {
   type Verdict,
   waitUntilVisible,
 } from "./context";
-import { findSinglePartitionOwner } from "./topic-owner";
 import { mixesMarks, newNameProblem } from "./typed";
 
 /** Creates a topic, after the brokers have validated it. */

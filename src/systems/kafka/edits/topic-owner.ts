@@ -1,4 +1,6 @@
 import { shown } from "../../../core/bytes";
+import { findOwningService } from "../../../core/frameworks/kafka-services";
+import { isStreamsTopic, listApplicationIds } from "../../../core/frameworks/kafka-streams";
 import { type Text, text, verbatim } from "../../../core/text";
 import { listGroups } from "../client/groups";
 import { fetchUnsortedMetadata } from "../client/metadata";
@@ -6,29 +8,12 @@ import type { KafkaEditContext } from "./context";
 import { optionalRead } from "./produce/topic-sample";
 import { abbreviateNames } from "./topic-groups";
 
-/** Services that keep their state in ordinary topics, by the default and the usual names of those topics. */
-const SERVICES: readonly { readonly name: string; readonly topics: RegExp; readonly singlePartition?: RegExp }[] = [
-  { name: "Schema Registry", topics: /^_schemas$/, singlePartition: /^/ },
-  {
-    name: "Kafka Connect",
-    topics: /(^|[._-])connect([._-]cluster)?[._-](configs?|offsets?|status|statuses)$/,
-    singlePartition: /configs?$/,
-  },
-  { name: "MirrorMaker", topics: /^mm2-.+\.internal$|\.checkpoints\.internal$/, singlePartition: /^mm2-configs\./ },
-  { name: "Debezium", topics: /^(schema-?history|dbhistory)\./ },
-  { name: "Confluent Platform", topics: /^_confluent[_-]/ },
-];
-
-/** The service that does not start if this topic has more than one partition. */
-export const findSinglePartitionOwner = (topic: string): string | undefined =>
-  SERVICES.find(({ topics, singlePartition }) => topics.test(topic) && singlePartition?.test(topic))?.name;
-
 /** Warnings for the topics that belong to a service or an application. They are no refusal: repairs need these edits. */
 export async function describeOwners(context: KafkaEditContext, names: readonly string[]): Promise<readonly Text[]> {
   const applications = await findStreamsTopics(context, names);
   const owners = new Map<string, { readonly owner: Text; readonly topics: string[] }>();
   for (const name of names) {
-    const [service, id] = [SERVICES.find(({ topics }) => topics.test(name))?.name, applications.get(name)];
+    const [service, id] = [findOwningService(name), applications.get(name)];
     const key = service ?? id;
     if (key === undefined) continue;
     const owner = service ? verbatim(service) : text("the Kafka Streams application {0}", shown(key));
@@ -74,23 +59,18 @@ export async function describeStreamsState(
   ];
 }
 
-const STREAMS_SUFFIX = /-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$/;
-
-/** Application IDs by topic. An internal topic is called `<ID>-<operator>-<suffix>`, and the ID is also that of a group. */
+/** Application IDs by internal topic. Such an ID is also that of a group. */
 async function findStreamsTopics(
   context: KafkaEditContext,
   names: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
-  const candidates = names.filter((name) => STREAMS_SUFFIX.test(name));
+  const candidates = names.filter(isStreamsTopic);
   const listed = candidates[0] === undefined ? undefined : await optionalRead(context, candidates[0], listGroups);
   const ids = new Set(listed?.groups.map(({ id }) => id));
   return new Map(
     candidates.flatMap((name) => {
-      const words = name.replace(STREAMS_SUFFIX, "").split("-");
       // The longest ID wins: `shop-v2` is not `shop`.
-      const id = words
-        .map((_, length) => words.slice(0, length).join("-"))
-        .findLast((prefix) => prefix && ids.has(prefix));
+      const id = listApplicationIds(name).findLast((prefix) => ids.has(prefix));
       return id ? [[name, id] as const] : [];
     }),
   );

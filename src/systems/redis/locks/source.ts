@@ -16,6 +16,7 @@ import {
 import type { Access, Connection, SessionContext, Values } from "../../../core/contract/system";
 import { decodedLine } from "../../../core/decoded-json";
 import { Failure, hasCode, isFailure, isOutcomeUnknown, orFailure } from "../../../core/failure";
+import { mentionsLockOrLease } from "../../../core/frameworks/lock-names";
 import { readLockSettings } from "../../../core/lock-settings";
 import { globber } from "../../../core/matcher";
 import { count, text } from "../../../core/text";
@@ -35,7 +36,6 @@ import { LockMaster } from "./master";
 
 /** Timeout in milliseconds for one request to one master, so that a hanging one does not delay the others. */
 const TIMEOUT_MS = 5_000;
-const LOCK_NAME = /lock|mutex|lease/i;
 
 /** The locks of a Redis connection: on its own server, or on the masters that its profile names. */
 export class RedisLocks implements LockSource {
@@ -135,7 +135,7 @@ export class RedisLocks implements LockSource {
 
   /** @param name one character for each byte */
   private mayBeLock(name: string): boolean {
-    return LOCK_NAME.test(name) || this.patterns.some((fits) => fits(Buffer.from(name, "latin1")));
+    return mentionsLockOrLease(name) || this.patterns.some((fits) => fits(Buffer.from(name, "latin1")));
   }
 
   private async keepIdleTimes(

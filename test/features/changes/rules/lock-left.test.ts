@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import type { Entry, EntryType } from "../../../../src/core/contract/locks";
 import type { Change } from "../../../../src/features/changes/change";
 import { LockWatch } from "../../../../src/features/changes/rules/lock-left";
+import { CONVENTIONS, recogniseAmong } from "../../../../src/features/locks/conventions";
+import { loadKeys } from "../../../core/frameworks/recording/recorded";
 import { added, changed, item, key, toSentences } from "./sample-changes";
 
 const UUID = "6f1c0c1e-52d4-4f0b-9d0e-3a7b1c2d4e5f";
@@ -13,7 +15,7 @@ type Timeline = (now: number) => Entry;
 const string = (value: string, ttl: number | null): Entry =>
   ttl !== null && ttl <= 0
     ? { type: "none" }
-    : { type: "string", value: Buffer.from(value), length: value.length, ttl };
+    : { type: "string", value: Buffer.from(value, "latin1"), length: value.length, ttl };
 const held =
   (value: string, ttl: number | null): Timeline =>
   (now) =>
@@ -80,6 +82,25 @@ describe("the rule lock-left", () => {
     assert.deepEqual([sentences.length, requested], [1, ["children"]]);
     for (const name of ["job-lock:default:report", "bull:mail:7:lock", "redbeat::lock", "lock:stats"])
       assert.deepEqual(watch(added(key(name)), held(UUID, HOUR)).sentences, [], name);
+  });
+
+  for (const program of ["flask_limiter", "rest_framework", "node_limiters"])
+    it(`takes no counter of ${program} for a lock, unless the profile says so`, () => {
+      for (const [name, , ttl, value] of loadKeys(program)) {
+        const counter = held(value ?? assert.fail(name), ttl);
+        assert.ok(!isLeft(name, counter), name);
+        assert.deepEqual(watch(added(key(name)), counter).sentences, [], name);
+        // Lock Status asks the same conventions.
+        assert.equal(recogniseAmong(CONVENTIONS, name, new Map([[name, counter(0)]])), undefined, name);
+        assert.ok(isLeft(name, counter, { patterns: ["*"] }), name);
+        assert.ok(isLeft(name, held("worker-3", ttl)), name);
+        assert.ok(isLeft(name, held("1", null)), name);
+      }
+    });
+
+  it("finds locks whose names resemble those of counters", () => {
+    for (const name of ["lock_card:7", "lock:rate-limit:7", "lock/report/5/day", "url:lock:7", ":1:throttle_lock"])
+      assert.ok(isLeft(name, held("1", HOUR)), name);
   });
 
   it("waits for the watchdog of Redisson", () => {

@@ -1,22 +1,13 @@
 import { utf8 } from "../../../../core/bytes";
 import type { SendTarget, SentRecord } from "../../../../core/contract/edit";
 import { Failure, orFailure } from "../../../../core/failure";
+import { ORIGIN_HEADERS } from "../../../../core/frameworks/dead-letters";
 import { groupBy } from "../../../../core/group-by";
 import { type Text, text } from "../../../../core/text";
 import type { Topic } from "../../client/metadata";
 import type { KafkaEditContext } from "../context";
 import { keyPlacer } from "./key-placement";
 import type { SampledRecord } from "./topic-sample";
-
-/** Headers in which libraries keep the topic that a dead letter comes from: Spring, Kafka Connect, SmallRye, and others. */
-const ORIGINAL_TOPIC = [
-  "kafka_dlt-original-topic",
-  "kafka_original-topic",
-  "__connect.errors.topic",
-  "dead-letter-topic",
-  "x-original-topic",
-  "original-topic",
-];
 
 /** Each source partition by ascending offset, and each record once. Partitions are interleaved by time. */
 export function inLogOrder(records: readonly SentRecord[]): readonly SentRecord[] {
@@ -44,12 +35,12 @@ export function targetTopic(record: SentRecord, target: SendTarget): string {
   throw new Failure({
     code: "invalid",
     what: text("No header of {0} identifies its original topic.", record.name),
-    fix: text("Choose a topic instead. Known headers are: {0}.", ORIGINAL_TOPIC.join(", ")),
+    fix: text("Choose a topic instead. Known headers are: {0}.", ORIGIN_HEADERS.join(", ")),
   });
 }
 
 function deadLetterSource({ headers }: SentRecord): { readonly topic?: string; readonly partition?: number } {
-  const header = headers.find(({ key }) => ORIGINAL_TOPIC.includes(utf8(key) ?? ""));
+  const header = headers.find(({ key }) => ORIGIN_HEADERS.includes(utf8(key) ?? ""));
   if (!header?.value) return {};
   const name = utf8(header.key)?.replace(/topic$/, "partition");
   const value = Buffer.from(headers.find(({ key }) => utf8(key) === name)?.value ?? []);

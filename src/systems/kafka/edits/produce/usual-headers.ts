@@ -1,4 +1,5 @@
 import { shown } from "../../../../core/bytes";
+import { isDiagnosticHeader } from "../../../../core/frameworks/dead-letters";
 import { groupBy } from "../../../../core/group-by";
 import { type Text, text } from "../../../../core/text";
 import type { NewRecord } from "./record-batch";
@@ -22,9 +23,7 @@ const namesSchema = (name: string, role: Role): boolean =>
 const TYPE =
   /^(__(Content|Key)?TypeId__|__Key_(Content|Key)?TypeId__|spring_json_header_types|content.?type|ce_(type|specversion|source|dataschema))$/i;
 const KEY_TYPE = /^__Key_/;
-/** Tracing and the diagnostics of dead letters, which consumers do not need. */
-const OPTIONAL =
-  /trace|span.?id|^b3$|^x-b3-|^x-request-id$|baggage|^x-datadog-|^dd-pathway|^newrelic$|^sw8|^kafka_dlt-|^__\w+\.errors\./i;
+const TRACING = /trace|span.?id|^b3$|^x-b3-|^x-request-id$|baggage|^x-datadog-|^dd-pathway|^newrelic$|^sw8/i;
 /** IDs by which consumers recognize a record that they have already processed. */
 const RECORD_ID = /^(x.)?(ce.|event.?|message.?|msg.?)?id$|idempoten/i;
 /** These differ between records, even if a burst of records shares them. */
@@ -32,6 +31,9 @@ const PER_RECORD = /correlat|causation|request.?id|time|date|seq|signature|check
 /** A draft is saved unencrypted, and its record must not act in another's name. */
 const CREDENTIAL = /auth|token|secret|passw|pwd|credential|(api|access|private).?key|cookie|session|jwt|bearer/i;
 const CREDENTIAL_VALUE = /^(Bearer |Basic |eyJ[\w-]+\.)/;
+
+/** Whether consumers do not need a header. */
+const isOptional = (name: string): boolean => TRACING.test(name) || isDiagnosticHeader(name);
 
 const headerName = ({ key }: Header): string => shown(key.subarray(0, 200));
 
@@ -52,7 +54,7 @@ export function describeRepeatedIds(records: readonly RecordContent[]): readonly
 function groupUsualHeaders(records: readonly RecordContent[]): readonly (readonly [string, readonly Header[]])[] {
   const all = records.flatMap(({ headers }) => [...new Map(headers.map((one) => [headerName(one), one])).values()]);
   return [...groupBy(all, headerName)].filter(
-    ([name, headers]) => headers.length >= records.length * USUAL_SHARE && !OPTIONAL.test(name),
+    ([name, headers]) => headers.length >= records.length * USUAL_SHARE && !isOptional(name),
   );
 }
 

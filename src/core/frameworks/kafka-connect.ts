@@ -1,0 +1,32 @@
+// The internal topics and the headers of Kafka Connect.
+
+/** The header with the topic that a dead letter comes from. */
+export const CONNECT_ORIGIN_HEADER = "__connect.errors.topic";
+
+/** The usual names of the internal topics. They are settings, so only the records tell for certain. */
+export const CONNECT_TOPICS = /(^|[._-])connect([._-]cluster)?[._-](configs?|offsets?|status|statuses)$/;
+
+/** How the keys and values of internal records begin. Applications have keys such as `task-7` too. */
+const INTERNAL_RECORDS: readonly (readonly [key: RegExp, value: RegExp])[] = [
+  // status.storage.topic
+  [/^status-(connector|task)-/, /^\{"state":"[A-Z]+","trace":/],
+  [/^status-topic-/, /^\{"topic":\{/],
+  // config.storage.topic
+  [/^(connector|task)-/, /^\{"properties":\{.*"(connector|task)\.class":/s],
+  [/^commit-/, /^\{"tasks":\d+\}/],
+  [/^tasks-fencing-/, /^\{"task-count":\d+\}/],
+  [/^target-state-/, /^\{"state":"(STARTED|PAUSED)"/],
+  [/^restart-connector-/, /^\{"(include-tasks|only-failed)":/],
+  [/^logger-cluster-/, /^\{"level":"/],
+  // offset.storage.topic: the connector's name and its source partition
+  [/^\["[^"]+",\{/, /^\{/],
+];
+
+/**
+ * Whether a record has the state of Connect's workers, which they write again at each rebalance or reconfiguration.
+ * @param value undefined if it was not kept; then only the keys of the status topic are distinctive enough
+ */
+export function isConnectRecord(key: string, value: Uint8Array | undefined): boolean {
+  const shape = INTERNAL_RECORDS.find(([start]) => start.test(key))?.[1];
+  return shape !== undefined && (value ? shape.test(Buffer.from(value).toString("latin1")) : key.startsWith("status-"));
+}
