@@ -6,8 +6,8 @@ import { decodeSchema, PROFILE_FIELDS } from "../src/connections/profile-fields"
 import type { Field, System, SystemSetting } from "../src/core/contract/system";
 import { type LocaleContext, render, type Text } from "../src/core/text";
 import { features, MAX_SECONDS } from "../src/features/features";
-import { CHANGE_RULES } from "../src/features/rules/catalog";
-import { RULE_LEVELS } from "../src/features/rules/policy";
+import { RULE_IDS } from "../src/features/rules/catalog";
+import { RULE_LEVELS } from "../src/features/rules/level";
 import { systems } from "../src/systems/index";
 import { ROUTE_FIELDS } from "../src/systems/kit/connection/route-fields";
 import { type Entry, ID, type Json } from "./manifest-entry";
@@ -176,14 +176,11 @@ function systemSetting(key: string, { fallback, range, options }: SystemSetting)
 function findingsSchema(): Entry {
   const object = (properties: Entry): Entry => ({ type: "object", additionalProperties: false, properties });
   const filled = { type: "string", minLength: 1 };
-  const levels = Object.entries(CHANGE_RULES).map(([rule, { severity }]) => [
-    rule,
-    { type: "string", enum: [...RULE_LEVELS], default: severity },
-  ]);
-  const entry = object({ rule: { type: "string", enum: Object.keys(CHANGE_RULES) }, subject: filled, reason: filled });
+  const rule = { type: "string", enum: [...RULE_IDS] };
+  const entry = object({ rule, subject: filled, reason: filled });
   return {
     ...object({
-      rules: object(Object.fromEntries(levels)),
+      rules: { type: "object", propertyNames: rule, additionalProperties: { type: "string", enum: [...RULE_LEVELS] } },
       ignore: { type: "array", items: { ...entry, required: ["rule", "reason"] } },
     }),
     default: {},

@@ -237,7 +237,7 @@ export interface ApiFact {
 }
 
 /** Nodes are named by their id in Kafka and ZooKeeper, and elsewhere by `host:port`. */
-export interface ApiHealth<Link = Uri> extends ApiCompleteness {
+export interface ApiHealth<Link = Uri> extends ApiCompleteness, ApiIgnored {
   /** milliseconds since 1970 */
   readonly takenAt: number;
   /** "degraded": all data can be read and written, but a member is down or behind · "unavailable": some reads or writes fail */
@@ -285,12 +285,26 @@ export interface ApiQuorumMember {
 }
 
 export interface ApiFinding<Link = Uri> {
+  /** The path of `uri`, for the setting `clusterObserver.findings`. */
+  readonly subject?: string;
   readonly rule: string;
   readonly severity: "error" | "warning" | "info";
   readonly text: string;
   /** what to do */
   readonly fix: string;
   readonly uri?: Link;
+}
+
+export interface ApiIgnored {
+  /** The number of problems that the setting `clusterObserver.findings` ignores; absent if there is none. */
+  readonly ignored?: number;
+}
+
+export interface ApiLevel {
+  /** absent if the state is no known problem, or is ignored */
+  readonly severity?: "error" | "warning" | "info";
+  /** true: the state is a problem that the user has accepted */
+  readonly ignored?: boolean;
 }
 
 export interface LagOptions {
@@ -302,7 +316,7 @@ export interface LagOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface ApiLag extends ApiCompleteness {
+export interface ApiLag extends ApiCompleteness, ApiIgnored {
   /** when the committed offsets were read, in milliseconds since 1970; the end offsets were read afterwards */
   readonly takenAt: number;
   /** worst first */
@@ -317,11 +331,9 @@ export interface ApiGroupLag {
   readonly type: string | null;
   /** the group's state in Kafka's words: `Stable`, `Empty` */
   readonly state: string | null;
-  readonly verdict: {
+  readonly verdict: ApiLevel & {
     /** `OK`, `STALLED`, …: one of `VERDICTS` in lag/snapshot.ts */
     readonly state: string;
-    /** absent if the state is no known problem */
-    readonly severity?: "error" | "warning";
     readonly rule: string;
     readonly inputs: Readonly<Record<string, string | number | boolean | null>>;
     readonly text: string;
@@ -381,7 +393,7 @@ export interface LocksOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface ApiLocks extends ApiCompleteness {
+export interface ApiLocks extends ApiCompleteness, ApiIgnored {
   /** milliseconds since 1970, before the first request was sent */
   readonly takenAt: number;
   /** the progress of the scan for names; null if nothing was scanned */
@@ -392,7 +404,7 @@ export interface ApiLocks extends ApiCompleteness {
   readonly missing: readonly ApiMissing[];
 }
 
-export interface ApiLock {
+export interface ApiLock extends ApiLevel {
   readonly name: string;
   /** the number of its Redis database; absent in other systems */
   readonly database?: number;
@@ -401,8 +413,6 @@ export interface ApiLock {
   readonly confidence: "pattern" | "shape" | "guess";
   /** `held`, `leaked`, `split`, …: one of `LOCK_STATES` in locks/snapshot.ts */
   readonly state: string;
-  /** absent if the state is no known problem */
-  readonly severity?: "error" | "warning";
   /** one sentence, if the lock has been held long without a renewal; `state` does not change */
   readonly warning?: string;
   /** a lower bound for how long its holder has held it; absent if nobody holds the lock */

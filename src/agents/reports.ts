@@ -63,6 +63,7 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
           ...group,
           verdict: verdict.state,
           severity: verdict.severity,
+          ignored: verdict.ignored,
           text: verdict.text,
           partitions: partitions.length,
         }),

@@ -22,6 +22,7 @@ const TRACE = { "allow-trace": "read values even where that resets their idle ti
 const FORMAT = { "as FORMAT": "as in a decoding rule, such as 'gzip > csv(header=1)'" };
 const CURSOR = { "cursor CURSOR": "continue at the cursor of an earlier result" };
 const SAMPLE = { "for DURATION": "sample first, for verdicts that need history" };
+const ignore = (example: string) => ({ "ignore RULE[:SUBJECT]": `accept findings, such as '${example}'` });
 const limit = (rows: string, fallback: number) => ({
   "limit N|all": `max ${rows}; default ${fallback}, and all with --jsonl`,
 });
@@ -117,7 +118,13 @@ const TABLE = {
     operations: ["lag"],
     operands: "ADDRESS",
     summary: "Show the lag and verdict of consumer groups and queues",
-    flags: { "groups A,B": "only these groups", ...SAMPLE, check: "exit with 4 if a verdict is bad", ...COMMON },
+    flags: {
+      "groups A,B": "only these groups",
+      ...SAMPLE,
+      check: "exit with 4 if a verdict is bad",
+      ...ignore("lag-stopped:nightly-*"),
+      ...COMMON,
+    },
     examples: ["lag kafka://localhost:9092", "lag kafka://localhost:9092 --groups billing --for 30s --check"],
   },
   locks: {
@@ -128,6 +135,7 @@ const TABLE = {
       "patterns A,B": "globs of the names to scan for",
       ...SAMPLE,
       check: "exit with 4 if a lock is in a bad state",
+      ...ignore("lock-leaked:leader"),
       ...COMMON,
     },
     examples: ["locks redis://localhost --check", "locks redis://localhost/2 --patterns 'job:*' --for 30s"],
@@ -136,7 +144,7 @@ const TABLE = {
     operations: ["health"],
     operands: "ADDRESS",
     summary: "Show whether a cluster works, and how many nodes may still fail",
-    flags: { check: "exit with 4 if it is degraded, unavailable or has a warning", ...COMMON },
+    flags: { check: "exit with 4 if it is degraded, unavailable or has a warning", ...ignore("evictions"), ...COMMON },
     examples: ["health kafka://localhost:9092", "health cluster://staging/redis --profiles profiles.json --check"],
   },
   changes: {
@@ -148,7 +156,7 @@ const TABLE = {
       ...limit("changes", 500),
       check: "list all changes, and exit with 4 if there is a finding",
       strict: "with --check: exit with 4 for a warning too",
-      "ignore RULE[:SUBJECT]": "accept findings, such as 'no-expiry:cart:*'; repeatable",
+      ...ignore("no-expiry:cart:*"),
       ...COMMON,
     },
     examples: [

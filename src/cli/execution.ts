@@ -1,4 +1,4 @@
-import type { ApiCompleteness, ApiDecoded } from "../api";
+import type { ApiCompleteness, ApiDecoded, ApiIgnored } from "../api";
 import { parseAddress } from "../core/address";
 import { throwIfAborted } from "../core/deadline";
 import { Failure } from "../core/failure";
@@ -9,15 +9,16 @@ import { collectHistory } from "../observer/monitors/sample";
 import { exactJson } from "../observer/operations/exact-json";
 import type { OperationName, Results } from "../observer/operations/operations";
 import { runOperation } from "../observer/operations/run";
-import { getDefaultLimit, type Invocation } from "./arguments";
+import { getDefaultLimit, type Invocation, listFlags } from "./arguments";
 import { EXIT } from "./exit-codes";
 import { flush, type Io } from "./io";
 import type { Target } from "./open-target";
 import { printFindingNotes } from "./output/changes";
-import { escapeJson, printError, printJson, printWarning } from "./output/messages";
+import { escapeJson, printError, printJson, printNote, printWarning } from "./output/messages";
 import { type Printable, printCaveats, printResult } from "./output/print-result";
 import type { ProgressLine } from "./output/progress";
 import type { Terminal } from "./output/terminal";
+import { formatAmount } from "./output/values";
 import { getRows, mergePages, mergeStatus, type Paged, readPages } from "./pages";
 import { runProgram } from "./run-program";
 import { UsageError } from "./usage-error";
@@ -45,6 +46,7 @@ export class Execution {
 
   async run(): Promise<number> {
     const { command, isRaw } = this.invocation;
+    if (listFlags(command).has("ignore")) this.checkFindingSettings();
     this.progress.update("Reading…");
     switch (command) {
       case "read":
@@ -71,6 +73,11 @@ export class Execution {
       default:
         return this.judge(this.target.profile === undefined ? await this.printList() : await this.printProfiles());
     }
+  }
+
+  private checkFindingSettings(): void {
+    const { problems } = new FindingPolicy(this.target.observer.readFindingSettings());
+    if (problems.length) throw new UsageError(problems.map((problem) => render(problem, english())).join(" "));
   }
 
   private async call<Name extends OperationName>(name: Name, more?: object): Promise<Results<string>[Name]> {
@@ -106,6 +113,10 @@ export class Execution {
       else this.printLines(rows);
       printCaveats(result, this.terminal);
     }
+    // The summary of changes has this number already.
+    const { ignored } = result as ApiIgnored;
+    if (ignored && format !== "json" && !(name === "changes" && format === "table"))
+      printNote(`${formatAmount(ignored, "finding")} ignored.`, this.terminal);
     return result;
   }
 
@@ -215,8 +226,6 @@ export class Execution {
   private async runChanges(): Promise<number> {
     const { program, format, isCheck, isStrict } = this.invocation;
     const { io, terminal, progress } = this;
-    const { problems } = new FindingPolicy(this.target.observer.readFindingSettings());
-    if (problems.length) throw new UsageError(problems.map((problem) => render(problem, english())).join(" "));
     progress.update("Marking…");
     const { id, hint } = await this.call("mark");
     progress.clear();

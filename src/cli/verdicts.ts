@@ -1,6 +1,8 @@
 // What `--check` counts as bad: whatever has the severity of an error or a warning.
+
 import type { ApiChanges, ApiHealth, ApiLag, ApiLocks } from "../api";
-import { isProblem, LOCK_RULES } from "../features/rules/catalog";
+import { LOCK_RULES } from "../features/rules/catalog";
+import { isProblem } from "../features/rules/level";
 
 /** Each of these returns one line for each reason to fail the check. */
 export const checkLag = ({ groups }: ApiLag): readonly string[] =>

@@ -40,6 +40,8 @@ interface Subscriber<S> extends SubscribeOptions<S> {
  * subscribers, a running read is cancelled. Only the monitor keeps the last good snapshot.
  */
 export class Monitor<S> {
+  /** Applies the user's settings to each new snapshot. */
+  adjust = (snapshot: S): S => snapshot;
   private readonly subscribers = new Set<Subscriber<S>>();
   private readonly clock: Clock;
   /** callers of `once`: they wait for a read to begin, and then for its end */
@@ -288,7 +290,7 @@ export class Monitor<S> {
       outcome();
     };
     new Promise<S>((resolve) => resolve(this.parts.read(controller.signal))).then(
-      (snapshot) => end(() => this.succeed(snapshot)),
+      (snapshot) => end(() => this.succeed(this.adjust(snapshot))),
       (error: unknown) => end(() => this.fail(isFailure(error) ? error : unexpected(error, UNEXPECTED))),
     );
   }

@@ -15,7 +15,35 @@ import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { runMain } from "./run-main";
 
 const check = (address: string, script: string, flags: readonly string[]) =>
-  runMain(["changes", address, "--check", "--timeout", "2m", ...flags, "--", process.execPath, "-e", script]);
+  runMain([
+    "changes",
+    address,
+    "--check",
+    "--timeout",
+    "2m",
+    ...flags,
+    "--",
+    process.execPath,
+    "--no-warnings",
+    "-e",
+    script,
+  ]);
+
+/** The exit code of a check, the number of ignored problems, and the state of the first row. */
+async function monitor(command: string, address: string, ignore: string) {
+  const { code, stdout } = await runMain([
+    command,
+    address,
+    "--check",
+    "--json",
+    "--timeout",
+    "2m",
+    "--ignore",
+    ignore,
+  ]);
+  const result = JSON.parse(stdout);
+  return [code, result.ignored, (result.locks?.[0] ?? result.groups?.[0].verdict ?? result).state];
+}
 
 describe("accepted findings in the command line", () => {
   let folder: string;
@@ -80,6 +108,26 @@ describe("accepted findings in the command line", () => {
     }
   });
 
+  it("accepts a lock and a finding of health, whose states stay", async () => {
+    const address = `redis://127.0.0.1:${server.port}`;
+    await redis.set("lock:leader", "a3f1c2d4e5b6a7988776655443322110");
+    assert.deepEqual(await monitor("locks", address, "lock-leaked:other"), [4, undefined, "leaked"]);
+    assert.deepEqual(await monitor("locks", address, "lock-leaked:lock:l*"), [0, 1, "leaked"]);
+    // The large value keeps the usage near the limit, whatever the clients allocate.
+    await redis.setrange("large", 50_000_000, "x");
+    await redis.config(
+      "SET",
+      "maxmemory",
+      Math.round(Number(/used_memory:(\d+)/.exec(await redis.info("memory"))?.[1]) / 0.95),
+    );
+    try {
+      assert.deepEqual(await monitor("health", address, "evictions"), [4, undefined, "available"]);
+      assert.deepEqual(await monitor("health", address, "memory-near-limit"), [0, 1, "available"]);
+    } finally {
+      await redis.flushdb();
+    }
+  });
+
   it("is partial for what a new rule could not check only with --strict", async () => {
     const { start } = unconsumedByNewGroup;
     unconsumedByNewGroup.start = () => Promise.reject(new Failure({ code: "denied", what: verbatim("No access.") }));
@@ -129,5 +177,14 @@ describe("the first run of a KafkaJS consumer", () => {
       await Promise.all([run("plain", 3), run("strict", 1, "--strict"), run("correct", undefined, "--strict")]),
       [[0, "unconsumed billing-* 17"], [4, "unconsumed billing-* 19"], [0]],
     );
+  });
+
+  it("fails the check of lag once it has stopped, unless that is accepted", async () => {
+    const topic = await createTopic("stopped");
+    await tools.produce(topic, [{ value: "a" }, { value: "b" }]);
+    await tools.commit(topic, topic, [1]);
+    const address = `kafka://${tools.bootstrap}/groups/${topic}`;
+    assert.deepEqual(await monitor("lag", address, "lag-stalled"), [4, undefined, "STOPPED"]);
+    assert.deepEqual(await monitor("lag", address, "lag-stopped:cli.*"), [0, 1, "STOPPED"]);
   });
 });

@@ -38,13 +38,12 @@ export function printChanges(result: ApiChanges<string>, terminal: Terminal): vo
  * @param failing the sentences that a failed check prints
  */
 export function printFindingNotes(
-  { findings, warnings, ignored }: ApiChanges<string>,
+  { findings, warnings }: ApiChanges<string>,
   failing: readonly string[],
   terminal: Terminal,
 ): void {
   const printed = new Set(failing);
   for (const { text } of [...findings, ...warnings]) if (!printed.has(text)) printWarning("warning", text, terminal);
-  if (ignored) printNote(`${formatAmount(ignored, "finding")} ignored.`, terminal);
 }
 
 function formatFinding(label: string, finding: ApiChangeFinding<string>, out: Channel): readonly string[] {

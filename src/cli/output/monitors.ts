@@ -1,7 +1,15 @@
-import type { ApiGroupLag, ApiHealth, ApiLag, ApiLock, ApiLocks, ApiQuorum, ApiQuorumMember } from "../../api";
+import type {
+  ApiGroupLag,
+  ApiHealth,
+  ApiLag,
+  ApiLevel,
+  ApiLock,
+  ApiLocks,
+  ApiQuorum,
+  ApiQuorumMember,
+} from "../../api";
 import { duration, size } from "../../core/text";
 import type { VerdictState } from "../../features/lag/snapshot";
-import type { Severity } from "../../features/rules/catalog";
 import { LOCK_RULES } from "../../features/rules/catalog";
 import { printNote } from "./messages";
 import { type Column, formatLabeled, formatParagraph, formatTable } from "./table";
@@ -11,8 +19,8 @@ import { formatAmount, formatCount, formatFigure } from "./values";
 /** Verdicts that say neither that a group is well nor that it is not. Like problems, they are explained below their rows. */
 const OPEN_VERDICTS: readonly string[] = ["SILENT", "REBALANCING", "NO_COMMIT", "UNKNOWN"] satisfies VerdictState[];
 
-const chooseStyle = (severity: Severity | undefined, isOpen: boolean): Style | undefined =>
-  severity ? SEVERITY_STYLES[severity] : isOpen ? SEVERITY_STYLES.info : undefined;
+const chooseStyle = ({ severity, ignored }: ApiLevel, isOpen: boolean): Style | undefined =>
+  severity ? SEVERITY_STYLES[severity] : ignored ? "dim" : isOpen ? SEVERITY_STYLES.info : undefined;
 
 const formatDuration = (ms: number | undefined): string => (ms === undefined ? "" : formatFigure(duration(ms)));
 
@@ -23,13 +31,14 @@ function printVerdict(styles: readonly (Style | undefined)[], noun: string, comp
   const bad = styles.filter((style) => style === "red" || style === "yellow").length;
   const some = bad < styles.length ? `${formatCount(bad)} of ${all}` : all;
   if (bad) printNote(`${some} ${bad === 1 ? "needs" : "need"} attention.`, terminal);
+  else if (styles.includes("dim")) printNote(`${all}.`, terminal);
   else if (!complete || styles.some(Boolean)) printNote(`${all}, no known problem.`, terminal);
   else err.writeLines(formatLabeled("✓", "green", `${all}, no problems.`, err));
 }
 
 export function printLag({ groups, complete }: ApiLag, terminal: Terminal): void {
   const { out } = terminal;
-  const style = ({ verdict }: ApiGroupLag) => chooseStyle(verdict.severity, OPEN_VERDICTS.includes(verdict.state));
+  const style = ({ verdict }: ApiGroupLag) => chooseStyle(verdict, OPEN_VERDICTS.includes(verdict.state));
   const formatLag = ({ lag, complete }: ApiGroupLag) =>
     lag === null ? "unknown" : `${complete ? "" : "≥"}${out.isTerminal ? formatCount(lag) : lag}`;
   const columns: Column<ApiGroupLag>[] = [
@@ -54,7 +63,7 @@ function formatTimeLag({ partitions }: ApiGroupLag): string {
 
 export function printLocks({ locks, coverage, complete }: ApiLocks, terminal: Terminal): void {
   const { out } = terminal;
-  const style = ({ state, severity }: ApiLock) => chooseStyle(severity, state === "unknown");
+  const style = (lock: ApiLock) => chooseStyle(lock, lock.state === "unknown");
   const hasDatabases = locks.some(({ database }) => database);
   const columns: Column<ApiLock>[] = [
     { title: "LOCK", cell: ({ name }) => name },

@@ -1,7 +1,8 @@
 import type { Gap } from "../../core/contract/coverage";
 import { type Text, text } from "../../core/text";
-import { CHANGE_RULES, type Severity } from "../rules/catalog";
-import { FindingPolicy, RULE_LEVELS } from "../rules/policy";
+import { CHANGE_RULES } from "../rules/catalog";
+import type { Severity } from "../rules/level";
+import { FindingPolicy } from "../rules/policy";
 import type { ChangeReport } from "./change";
 import type { Finding, RuleId } from "./finding";
 
@@ -30,12 +31,9 @@ export interface JudgedReport extends CheckedReport {
 /** @param settings the raw value of `clusterObserver.findings` in each scope */
 export function judgeReport(report: CheckedReport, settings: readonly unknown[]): JudgedReport {
   const policy = new FindingPolicy(settings);
-  const findings = report.found
-    .flatMap((finding) => {
-      const severity = policy.findLevel(finding);
-      return severity === "off" ? [] : { ...finding, severity };
-    })
-    .sort((one, other) => RULE_LEVELS.indexOf(one.severity) - RULE_LEVELS.indexOf(other.severity));
+  const findings = policy.apply<JudgedFinding>(
+    report.found.map((finding) => ({ ...finding, severity: CHANGE_RULES[finding.rule].severity })),
+  );
   return { ...report, findings, ignored: report.found.length - findings.length, settingProblems: policy.problems };
 }
 

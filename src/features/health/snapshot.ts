@@ -41,6 +41,8 @@ export interface Health extends Pick<HealthSample, "takenAt" | "quorums" | "miss
   readonly nodes: readonly NodeHealth[];
   /** the most severe first */
   readonly findings: readonly Finding[];
+  /** The number of findings that the user's settings leave out. */
+  readonly ignored?: number;
   readonly balance: readonly JudgedBalance[];
 }
 

@@ -1,5 +1,6 @@
 import type { GroupSample, Missing, PartitionSample, StreamFigures } from "../../core/contract/lag";
 import type { Text } from "../../core/text";
+import type { Leveled } from "../rules/level";
 
 /** The possible verdicts, worst first. Only a partition can be LEFT, never a group. */
 export const VERDICTS = [
@@ -59,7 +60,7 @@ export interface LagSnapshot {
   readonly missing: readonly Missing[];
 }
 
-export interface GroupLag {
+export interface GroupLag extends Leveled {
   readonly sample: GroupSample;
   /** that of its worst partition outside of the topics that it has left, or of the group as a whole */
   readonly verdict: Verdict;

@@ -2,6 +2,7 @@ import type { Missing, Problem } from "../../core/contract/lag";
 import type { ExtendPlan, ReleasePlan } from "../../core/contract/lock-actions";
 import type { DiscoveryCoverage, LockClient } from "../../core/contract/locks";
 import type { Text } from "../../core/text";
+import type { Leveled } from "../rules/level";
 
 /** The states of a lock, worst first. A "whole" quorum is not among them: then the lock's own state applies. */
 export const LOCK_STATES = [
@@ -76,7 +77,7 @@ export interface MasterStatus {
   readonly clock?: { readonly offset: number; readonly error: number };
 }
 
-export interface LockStatus {
+export interface LockStatus extends Leveled {
   /** unique in the snapshot, the same from one to the next: the name's segment, with `@<master>` where it is that master's alone */
   readonly id: string;
   readonly name: Uint8Array;

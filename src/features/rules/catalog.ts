@@ -1,14 +1,9 @@
 // The rules and their severities. A health rule states its own, since that depends on the evidence.
 
-import type { Finding as HealthFinding } from "../../core/contract/health";
 import { type Text, text } from "../../core/text";
-import type { VerdictState } from "../lag/snapshot";
+import type { GroupLag, VerdictState } from "../lag/snapshot";
 import type { LockState, LockStatus } from "../locks/snapshot";
-
-export type Severity = HealthFinding["severity"];
-
-/** Whether something of this severity needs attention, and fails a check. */
-export const isProblem = (severity: Severity | undefined): boolean => severity === "error" || severity === "warning";
+import type { Severity } from "./level";
 
 interface ChangeRule {
   /** The default, which the user's settings can change. */
@@ -83,7 +78,51 @@ export const LOCK_RULES = {
   heldLong: "warning",
 } as const satisfies Problems<LockState | "heldLong">;
 
-export const findLagSeverity = (state: VerdictState) => (LAG_RULES as Problems<VerdictState>)[state];
+/** The rules of health, in all systems. A cluster that cannot be read is a gap, which no setting hides. */
+export const HEALTH_RULES: readonly string[] = `
+  address-unreachable at-min-isr at-quorum broker-unreachable busy-script clients-at-limit clients-near-limit
+  cluster-down connected-to-replica connection-limit connections-near-limit connections-rejected corrupt-replicas
+  datanodes-full decommissioning disk-alarm evictions failed-name-directory failed-volumes file-descriptors
+  file-with-missing-blocks fsync-lock last-replica loading log-dir-offline low-auth-replication low-replication
+  low-space maintenance master-down master-is-replica master-suspected member-behind members-not-synced memory-alarm
+  memory-allocated memory-near-limit min-isr-capped min-isr-unreachable missing-blocks namenode-not-in-profile
+  network-partition no-active-namenode no-automatic-failover no-config-primary no-controller no-primary
+  no-promotable-replica no-quorum no-redundancy no-replica-set-config no-write-majority node-down node-gone
+  node-in-maintenance node-unreachable not-accepting offsets-topic-impossible out-of-memory outstanding-requests
+  partition-offline persistence-failed queue-at-risk queue-down queue-minority queue-no-leader queues-unreplicated
+  quorum-impossible quorum-lost read-only reassigning replica-link-down replication-exceeds-nodes resource-alarm
+  safe-mode schema-disagreement sentinel-no-quorum several-active-namenodes shared-machine slots-migrating
+  slots-unassigned slots-unserved slots-without-replica split-view too-few-datanodes too-few-masters
+  too-few-replicas unbalanced-bytes unbalanced-connections unbalanced-keys unbalanced-leaders unbalanced-ownership
+  unbalanced-queues unbalanced-slots unbalanced-space under-min-isr under-replicated unidentified-node-down
+  user-writes-blocked vhost-down writes-refused`
+  .trim()
+  .split(/\s+/);
 
-export const findLockSeverity = ({ state, warning }: Pick<LockStatus, "state" | "warning">) =>
-  (LOCK_RULES as Problems<LockState>)[state] ?? (warning && LOCK_RULES.heldLong);
+export interface StateRule {
+  readonly rule: string;
+  readonly severity: Severity;
+}
+
+/** Gives each state the ID of its rule: `lag-data-loss`, `lock-held-long`. */
+const indexRules = (prefix: string, states: Readonly<Record<string, Severity>>): ReadonlyMap<string, StateRule> =>
+  new Map(
+    Object.entries(states).map(([state, severity]) => [
+      state,
+      { rule: `${prefix}-${state.replace(/_|(?<=[a-z])(?=[A-Z])/g, "-").toLowerCase()}`, severity },
+    ]),
+  );
+
+const lagRules = indexRules("lag", LAG_RULES);
+const lockRules = indexRules("lock", LOCK_RULES);
+
+export const RULE_IDS: readonly string[] = [
+  ...Object.keys(CHANGE_RULES),
+  ...[...lagRules.values(), ...lockRules.values()].map(({ rule }) => rule),
+  ...HEALTH_RULES,
+];
+
+export const listLagRules = ({ verdict }: GroupLag): readonly StateRule[] => [lagRules.get(verdict.state) ?? []].flat();
+
+export const listLockRules = ({ state, warning }: LockStatus): readonly StateRule[] =>
+  (warning ? [state, "heldLong"] : [state]).flatMap((one) => lockRules.get(one) ?? []);

@@ -3,12 +3,8 @@ import { isRecord } from "../../core/is-record";
 import { globber } from "../../core/matcher";
 import { findNearestName } from "../../core/nearest-name";
 import { type Text, text } from "../../core/text";
-import type { Finding } from "../changes/finding";
-import { CHANGE_RULES, type Severity } from "./catalog";
-
-export type RuleLevel = Severity | "off";
-
-export const RULE_LEVELS: readonly RuleLevel[] = ["error", "warning", "info", "off"];
+import { RULE_IDS } from "./catalog";
+import { RULE_LEVELS, type RuleLevel, type Severity } from "./level";
 
 export interface IgnoreEntry {
   readonly rule: string;
@@ -17,18 +13,31 @@ export interface IgnoreEntry {
   readonly reason: string;
 }
 
+interface RuledFinding {
+  readonly rule: string;
+  readonly subject?: string;
+  readonly severity: Severity;
+}
+
 const toCodePoints = (name: string): number[] => Array.from(name, (letter) => letter.codePointAt(0) ?? 0);
 
 /** The error for a name that is not among the known ones. */
-function checkName(name: unknown, known: readonly string[]): Text | undefined {
+function checkName(
+  name: unknown,
+  known: readonly string[],
+  otherwise = text("It must be one of {0}.", known.join(", ")),
+): Text | undefined {
   if (typeof name === "string" && known.includes(name)) return undefined;
   const nearest = typeof name === "string" && findNearestName(name, known);
-  return nearest
-    ? text("“{0}” is unknown. Did you mean {1}?", name, nearest)
-    : text("It must be one of {0}.", known.join(", "));
+  return nearest ? text("“{0}” is unknown. Did you mean {1}?", name, nearest) : otherwise;
 }
 
-export const checkRuleId = (rule: unknown): Text | undefined => checkName(rule, Object.keys(CHANGE_RULES));
+export const checkRuleId = (rule: unknown): Text | undefined =>
+  checkName(
+    rule,
+    RULE_IDS,
+    text("It must be the ID of a rule, such as no-expiry, lag-stopped, lock-leaked or evictions."),
+  );
 
 const checkText = (value: unknown): Text | undefined =>
   typeof value === "string" && value.trim() ? undefined : text("It must be a text that is not empty.");
@@ -52,9 +61,23 @@ export class FindingPolicy {
     }
   }
 
-  findLevel({ rule, subject }: Pick<Finding, "rule" | "subject">): RuleLevel {
+  /** Replaces the severity of each finding with its level, drops those that are off, and puts the most severe first. */
+  apply<F extends RuledFinding>(findings: readonly F[]): readonly F[] {
+    return findings
+      .flatMap((finding) => {
+        const severity = this.findLevel(finding);
+        return severity === "off" ? [] : [{ ...finding, severity }];
+      })
+      .sort((one, other) => RULE_LEVELS.indexOf(one.severity) - RULE_LEVELS.indexOf(other.severity));
+  }
+
+  get isEmpty(): boolean {
+    return this.levels.size + this.ignores.length === 0;
+  }
+
+  findLevel({ rule, subject = "", severity }: RuledFinding): RuleLevel {
     if (this.ignores.some((entry) => entry.rule === rule && entry.matches(subject))) return "off";
-    return this.levels.get(rule) ?? CHANGE_RULES[rule].severity;
+    return this.levels.get(rule) ?? severity;
   }
 
   private addLevel(rule: string, level: unknown): void {

@@ -6,7 +6,9 @@ import { binary, shownToken } from "../../features/locks/convention";
 import { listHolders, masterName } from "../../features/locks/labels";
 import type { Holder, LockStatus } from "../../features/locks/snapshot";
 import { WITHHELD } from "../../features/masking/mask";
+import { countIgnored } from "../../features/rules/level";
 import type { Call } from "../operations/call";
+import { apiIgnored } from "../operations/levels";
 import { apiLock, apiLocks } from "../operations/locks";
 import { refuse, type Screen } from "./screen";
 import { listStrings, withoutQuotes } from "./screen-texts";
@@ -39,7 +41,7 @@ export async function readScreenedLocks(
     coverage: coverage && { ...coverage, ...screen.screenCoverage(coverage) },
     missing: missing.map(({ what, why }) => ({ what, why: withoutQuotes(why) })),
   });
-  return { ...summary, locks: screened };
+  return { ...summary, ...apiIgnored(countIgnored(locks)), locks: screened };
 }
 
 const nameHolder = ({ id, decoded }: Pick<Holder, "id" | "decoded">): string => pseudonym(decoded ?? id);
@@ -84,6 +86,7 @@ function screenLock(lock: LockStatus, database: string | undefined, sealed: Addr
     confidence,
     state,
     severity: own.severity,
+    ignored: own.ignored,
     warning: lock.warning && say(lock.warning),
     heldForMs,
     holder: lock.holders[0] && nameHolder(lock.holders[0]),

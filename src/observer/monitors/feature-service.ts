@@ -40,6 +40,8 @@ interface Entry<K extends FeatureId, M> {
  * API. After "Disconnect", nothing reconnects by itself.
  */
 export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
+  /** Applies the user's settings to each new snapshot of all monitors. */
+  adjust = (snapshot: S): S => snapshot;
   private readonly entries = new Map<string, Entry<K, M>>();
   private readonly listeners = new Listeners<[connection: Address]>();
   /** Called when `current` may have changed. Returns a function that removes the listener. */
@@ -157,6 +159,7 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
     const connection = pool.connection(address);
     const { state } = connection ? pool.state(connection) : { state: "closed" };
     const entry: Entry<K, M> = { address, monitor, connection, state };
+    entry.monitor.adjust = (snapshot) => this.adjust(snapshot);
     this.entries.set(key, entry);
     return entry;
   }

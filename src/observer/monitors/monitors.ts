@@ -1,5 +1,7 @@
 import type { SessionPool } from "../../connections/session-pool";
 import { connectionAddress } from "../../core/address";
+import { applyToHealth, applyToLag, applyToLocks } from "../../features/rules/apply-policy";
+import { FindingPolicy } from "../../features/rules/policy";
 import type { Consent } from "../consent";
 import type { ObserverHost } from "../host";
 import type { Profiles } from "../profiles";
@@ -32,6 +34,10 @@ export function createMonitors({ host, pool, profiles, consent, report }: Monito
     lag: new LagService(pool, report),
     locks: new LockService(pool, report, host),
   };
+  const readPolicy = () => new FindingPolicy(host.sources("findings").map(({ value }) => value));
+  services.health.adjust = (snapshot) => applyToHealth(snapshot, readPolicy());
+  services.lag.adjust = (snapshot) => applyToLag(snapshot, readPolicy());
+  services.locks.adjust = (snapshot) => applyToLocks(snapshot, readPolicy());
   const lockEvents = new LockEvents(services.locks, report);
   const listening = [
     profiles.onDidChange(() => {

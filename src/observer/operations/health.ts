@@ -4,7 +4,9 @@ import type { NodeSample } from "../../core/contract/health";
 import { missingGap } from "../../core/coverage";
 import { english, render } from "../../core/text";
 import type { Health } from "../../features/health/snapshot";
+import { findHealthSubject } from "../../features/rules/apply-policy";
 import { apiCompleteness, apiMissing } from "./completeness";
+import { apiIgnored } from "./levels";
 
 const IS_UP: Readonly<Record<NodeSample["status"], boolean | null>> = {
   up: true,
@@ -39,10 +41,12 @@ export function apiHealth<Link>(health: Health, linkTo: (address: Address) => Li
     findings: health.findings.map(({ rule, severity, text, fix, address }) => ({
       rule,
       severity,
+      ...(address?.path.length ? { subject: findHealthSubject({ address }) } : {}),
       text: render(text, reader),
       fix: render(fix, reader),
       ...(address && { uri: linkTo(address) }),
     })),
+    ...apiIgnored(health.ignored),
     balance: health.balance.map(({ what, shares }) => ({ what, shares })),
     missing: apiMissing(health.missing),
     ...apiCompleteness(health.missing.map(missingGap)),

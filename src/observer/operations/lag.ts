@@ -5,8 +5,10 @@ import type { MemberSample, StreamFigures } from "../../core/contract/lag";
 import { missingGap } from "../../core/coverage";
 import { english, render, text, verbatim } from "../../core/text";
 import { type GroupLag, type LagSnapshot, type PartitionLag, streamFigures } from "../../features/lag/snapshot";
-import { findLagSeverity } from "../../features/rules/catalog";
+import { listLagRules } from "../../features/rules/catalog";
+import { countIgnored } from "../../features/rules/level";
 import { apiCompleteness, apiMissing } from "./completeness";
+import { apiIgnored, apiLevel } from "./levels";
 
 /**
  * A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist.
@@ -20,6 +22,7 @@ export function apiLag({ takenAt, groups, missing }: LagSnapshot, requested: rea
   return {
     takenAt,
     groups: groups.map(apiGroup),
+    ...apiIgnored(countIgnored(groups)),
     missing: apiMissing(missing),
     ...apiCompleteness([...[...missing, ...absent].map(missingGap), ...groups.flatMap(groupGaps)]),
   };
@@ -33,17 +36,17 @@ function groupGaps({ sample, lag }: GroupLag): readonly Gap[] {
   return [missingGap({ what: verbatim(shown(sample.id)), why })];
 }
 
-function apiGroup({ sample, verdict, lag, partitions }: GroupLag): ApiGroupLag {
+function apiGroup(group: GroupLag): ApiGroupLag {
+  const { sample, verdict, lag, partitions } = group;
   const reader = english();
   const stream = streamFigures(sample);
-  const severity = findLagSeverity(verdict.state);
   return {
     group: sample.id,
     type: sample.type ?? null,
     state: sample.state ?? null,
     verdict: {
       state: verdict.state,
-      ...(severity && { severity }),
+      ...apiLevel(group, listLagRules(group)),
       rule: render(verdict.rule, reader),
       inputs: verdict.inputs,
       text: render(verdict.text, reader),

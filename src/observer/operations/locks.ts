@@ -4,8 +4,10 @@ import { isComplete, missingGap } from "../../core/coverage";
 import { english, render } from "../../core/text";
 import { listHolders } from "../../features/locks/labels";
 import type { Holder, LockSnapshot, LockStatus } from "../../features/locks/snapshot";
-import { findLockSeverity } from "../../features/rules/catalog";
+import { listLockRules } from "../../features/rules/catalog";
+import { countIgnored } from "../../features/rules/level";
 import { apiCompleteness, apiMissing } from "./completeness";
+import { apiIgnored, apiLevel } from "./levels";
 
 /** A snapshot for programs: in English, with exact numbers, and null for what does not exist. */
 export function apiLocks({ takenAt, database, coverage, locks, missing }: LockSnapshot): ApiLocks {
@@ -19,6 +21,7 @@ export function apiLocks({ takenAt, database, coverage, locks, missing }: LockSn
         }
       : null,
     locks: locks.map((lock) => apiLock(lock, lock.database ?? database)),
+    ...apiIgnored(countIgnored(locks)),
     missing: apiMissing(missing),
     ...apiCompleteness([...(coverage?.gaps ?? []), ...missing.map(missingGap)]),
   };
@@ -29,14 +32,13 @@ export function apiLock(lock: LockStatus, database: string | undefined): ApiLock
   const reader = english();
   const holders = listHolders(lock).map(apiHolder);
   const [holder] = lock.holders;
-  const severity = findLockSeverity(lock);
   return {
     name: shown(lock.name),
     ...(database === undefined ? {} : { database: Number(database) }),
     convention: lock.convention.id,
     confidence: lock.confidence,
     state: lock.state,
-    ...(severity && { severity }),
+    ...apiLevel(lock, listLockRules(lock)),
     ...(warning ? { warning: render(warning, reader) } : {}),
     ...(heldForMs === undefined ? {} : { heldForMs }),
     ...(holder ? { holder: holder.decoded ?? shown(holder.id) } : {}),

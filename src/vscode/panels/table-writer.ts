@@ -4,6 +4,7 @@ import { TimeSlice } from "../../core/deadline";
 import { countBy } from "../../core/group-by";
 import { isJsonText, layOutJson } from "../../core/json-layout";
 import { count, type LocaleContext, render, type Text, text, verbatim } from "../../core/text";
+import type { Leveled } from "../../features/rules/level";
 import type { Cell, Column, Facet, Row, Section, Sentence, Tone } from "../../webview/panel/protocol";
 import type { Table } from "./kind";
 
@@ -15,6 +16,12 @@ export const MAX_CODE_LENGTH = 200_000;
 
 /** Whether the tone marks something that needs attention. */
 export const isTrouble = (tone: Tone): boolean => tone === "error" || tone === "warning";
+
+/** The tone of a row's state, unless the user has given its problem another level. */
+export const chooseTone = ({ level }: Leveled, usual: Tone): Tone => (level === "off" ? "muted" : (level ?? usual));
+
+export const appendIgnored = (summary: Text, ignored: number | undefined): Text =>
+  ignored ? text("{0} · {1}", summary, text("{0} ignored", count(ignored))) : summary;
 
 /** How a state is shown: its word, and the tone that decides its colour and icon. */
 export interface StateWord {

@@ -15,10 +15,10 @@ describe("the setting for findings", () => {
       ["Cart:*", "my:cart:*", "users", "*", ""],
     ];
     assert.deepEqual(
-      [...ignored, ...kept].filter((subject) => policy.findLevel({ rule, subject }) === "off"),
+      [...ignored, ...kept].filter((subject) => policy.findLevel({ severity: "warning", rule, subject }) === "off"),
       ignored,
     );
-    assert.notEqual(policy.findLevel({ rule: "lock-left", subject: "user" }), "off");
+    assert.notEqual(policy.findLevel({ severity: "warning", rule: "lock-left", subject: "user" }), "off");
   });
 
   it("takes the level of the last scope, and the ignores of all", () => {
@@ -28,7 +28,7 @@ describe("the setting for findings", () => {
       { rules: { [rule]: "error" }, ignore: [] },
     ]);
     assert.deepEqual(
-      ["a", "b"].map((subject) => policy.findLevel({ rule, subject })),
+      ["a", "b"].map((subject) => policy.findLevel({ severity: "warning", rule, subject })),
       ["off", "error"],
     );
     assert.deepEqual(policy.problems, []);
@@ -50,7 +50,7 @@ describe("the setting for findings", () => {
     for (const [value, message] of cases) {
       const policy = new FindingPolicy([value]);
       assert.match(policy.problems.map((problem) => say(problem)).join(), message);
-      assert.notEqual(policy.findLevel({ rule, subject: "a" }), "off");
+      assert.notEqual(policy.findLevel({ severity: "warning", rule, subject: "a" }), "off");
     }
   });
 });

@@ -7,7 +7,7 @@ import type { Health, HealthSnapshot, JudgedBalance } from "../../../features/he
 import { connectionLabel } from "../../../systems/index";
 import type { Row, Section, Sentence } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
-import { NONE, TableWriter } from "../table-writer";
+import { appendIgnored, NONE, TableWriter } from "../table-writer";
 import { healthDiagram } from "./health-diagram";
 import { criticalNodes, STATES, shortHeadline } from "./health-rows";
 
@@ -27,7 +27,7 @@ function buildSections(health: HealthSnapshot, write: TableWriter): Section[] {
   const { level, headline, findings, missing, nodes, balance } = health;
   const critical = criticalNodes(health);
   const verdict: Sentence = {
-    text: write.say(headline),
+    text: write.say(appendIgnored(headline, health.ignored)),
     tone: STATES[level].tone,
     ...(critical && { note: write.say(text("Critical nodes: {0}", critical)) }),
   };

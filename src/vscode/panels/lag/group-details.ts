@@ -11,6 +11,7 @@ import { blockingRecords, type GetRecord } from "./blocking-record";
 import {
   groupLag,
   groupName,
+  groupTone,
   headline,
   isQueue,
   isStoppedGroup,
@@ -57,7 +58,7 @@ function verdictSection(group: GroupLag, write: TableWriter): Section {
   const verdicts = partitions.map((partition) => partition.verdict);
   const others = verdicts.filter(({ state }) => state !== verdict.state && isTrouble(VERDICT[state].tone));
   const lines = [
-    ...line(headline(group), VERDICT[verdict.state].tone),
+    ...line(headline(group), groupTone(group)),
     ...[...groupBy(others, ({ state }) => state)].flatMap(([state, [first]]) => line(first?.text, VERDICT[state].tone)),
     ...line([verdict, ...verdicts].find(({ warning }) => warning)?.warning, "error"),
     // Without partitions, the verdict itself gives the reason.

@@ -15,9 +15,19 @@ import {
   type VerdictState,
 } from "../../../features/lag/snapshot";
 import { LAG_RULES } from "../../../features/rules/catalog";
+import { countIgnored } from "../../../features/rules/level";
 import type { Cell, Facet, Row } from "../../../webview/panel/protocol";
 import type { Table } from "../kind";
-import { formatLowerBound, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
+import {
+  appendIgnored,
+  chooseTone,
+  formatLowerBound,
+  isTrouble,
+  NONE,
+  type StateWord,
+  TableWriter,
+  writeRows,
+} from "../table-writer";
 
 /** Number of points in a row's line chart. */
 const SPARK = 60;
@@ -31,16 +41,19 @@ export async function groupTable(
   actions: (group: string) => readonly string[],
 ): Promise<Table> {
   const write = new TableWriter(reader);
-  const trouble = groups.filter(({ verdict }) => inTrouble(verdict.state)).length;
+  const trouble = groups.filter((group) => isTrouble(groupTone(group))).length;
   const figures = [count(groups.length), count(trouble)] as const;
   return {
     rows: await writeRows(groups, (group) => groupRow(group, reader, actions(group.sample.id), false)),
     facets: groupFacets(groups, write),
     takenAt,
     summary: write.say(
-      groups.some((group) => isQueue(group) && !streamFigures(group.sample))
-        ? text("Queues: {0}, unhealthy: {1}", ...figures)
-        : text("Groups: {0}, unhealthy: {1}", ...figures),
+      appendIgnored(
+        groups.some((group) => isQueue(group) && !streamFigures(group.sample))
+          ? text("Queues: {0}, unhealthy: {1}", ...figures)
+          : text("Groups: {0}, unhealthy: {1}", ...figures),
+        countIgnored(groups),
+      ),
     ),
     missing: write.missing(missing),
   };
@@ -59,7 +72,7 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
     cells: {
       group: groupName(sample.id, stream !== undefined),
       verdict: {
-        ...write.state({ word: verdictWords(verdict), tone: VERDICT[verdict.state].tone }),
+        ...write.state({ word: verdictWords(verdict), tone: groupTone(group) }),
         ...(closely ? { title: write.say(headline(group)) } : {}),
         sort: groupRank(group),
       },
@@ -262,6 +275,8 @@ export const VERDICT: Readonly<Record<VerdictState, StateWord>> = {
   OK: { word: text("OK"), tone: "ok" },
   LEFT: { word: text("LEFT"), tone: "muted" },
 };
+
+export const groupTone = (group: GroupLag) => chooseTone(group, VERDICT[group.verdict.state].tone);
 
 /** The verdict, with the duration if it is SILENT: "SILENT 1 min 9 s", or "SILENT ≥ 41 s" for a lower bound. */
 export function verdictWords({ state, silentFor, isLowerBound }: Verdict): Text {

@@ -33,6 +33,7 @@ import {
   groupName,
   groupRow,
   groupTable,
+  groupTone,
   headline,
   rate,
   timeLag,
@@ -102,10 +103,10 @@ const treeRows = (service: LagService): TreeRows<GroupLag> => ({
   },
   detail: (lag) => [...(groupLag(lag) === NONE ? [] : [text("lag {0}", groupLag(lag))]), verdictWords(lag.verdict)],
   icon: (lag) => {
-    const tone = VERDICT[lag.verdict.state].tone;
+    const tone = groupTone(lag);
     return isTrouble(tone) ? tone : undefined;
   },
-  tone: ({ verdict }) => VERDICT[verdict.state].tone,
+  tone: groupTone,
   facts: treeFacts,
   badge: (inTrouble) => text("Lag alerts: {0}", inTrouble),
 });

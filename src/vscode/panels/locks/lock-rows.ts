@@ -10,9 +10,19 @@ import {
   type ScanCoverage,
 } from "../../../features/locks/snapshot";
 import { LOCK_RULES } from "../../../features/rules/catalog";
+import { countIgnored } from "../../../features/rules/level";
 import type { Cell, Facet, Row, Scan } from "../../../webview/panel/protocol";
 import type { FrameParts, Table } from "../kind";
-import { formatLowerBound, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
+import {
+  appendIgnored,
+  chooseTone,
+  formatLowerBound,
+  isTrouble,
+  NONE,
+  type StateWord,
+  TableWriter,
+  writeRows,
+} from "../table-writer";
 
 /** Number of holders that a cell names. */
 const NAMED = 2;
@@ -26,7 +36,9 @@ export async function lockTable(snapshot: LockSnapshot, reader: LocaleContext): 
     rows: await writeRows(withSuspectsFirst(locks), (lock) => lockRow(lock, snapshot, reader)),
     facets: lockFacets(snapshot, write),
     takenAt,
-    summary: write.say(text("Locks: {0}, unhealthy: {1}", count(locks.length), count(trouble))),
+    summary: write.say(
+      appendIgnored(text("Locks: {0}, unhealthy: {1}", count(locks.length), count(trouble)), countIgnored(locks)),
+    ),
     ...(coverage ? { scan: describeScan(coverage, write) } : {}),
     missing: write.missing(missing),
   };
@@ -273,7 +285,10 @@ const SHOWN_STATES = LOCK_STATES.flatMap((state): ShownState[] => (state === "st
 
 const shownState = ({ state, warning }: LockStatus): ShownState => (warning ? "heldLong" : state);
 
-export const stateWord = (lock: LockStatus): StateWord => LOCK_STATE[shownState(lock)];
+export function stateWord(lock: LockStatus): StateWord {
+  const { word, tone } = LOCK_STATE[shownState(lock)];
+  return { word, tone: chooseTone(lock, tone) };
+}
 
 /** The one sentence that says how the lock is doing. */
 export const verdictText = ({ warning, rule }: LockStatus): Text => warning ?? rule;
