@@ -74,6 +74,13 @@ export function globber(pattern: ArrayLike<number>): (name: ArrayLike<number>) =
   };
 }
 
+/** Like `globber` for text, in which `?` is one character. */
+export function textGlobber(pattern: string): (name: string) => boolean {
+  const toCodePoints = (text: string) => Array.from(text, (character) => character.codePointAt(0) ?? 0);
+  const matches = globber(toCodePoints(pattern));
+  return (name) => matches(toCodePoints(name));
+}
+
 type Piece = "*" | ((byte: number) => boolean);
 
 function parsePattern(pattern: ArrayLike<number>): readonly Piece[] {

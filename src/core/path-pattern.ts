@@ -1,5 +1,5 @@
 import { Failure } from "./failure";
-import { globber, hasWildcard } from "./matcher";
+import { hasWildcard, textGlobber } from "./matcher";
 import { count, text } from "./text";
 
 /**
@@ -22,12 +22,9 @@ export function compilePathPattern(pattern: string): PathSelection {
     );
 }
 
-const toCodePoints = (name: string): readonly number[] =>
-  Array.from(name, (character) => character.codePointAt(0) ?? 0);
-
 function compileName(pattern: string): (name: string) => boolean {
-  const matches = globber(toCodePoints(pattern.replace(/(?<!\\)\[!/g, "[^")));
-  return (name) => name === pattern || matches(toCodePoints(name));
+  const matches = textGlobber(pattern.replace(/(?<!\\)\[!/g, "[^"));
+  return (name) => name === pattern || matches(name);
 }
 
 function expandBraces(pattern: string): readonly string[] {

@@ -2,7 +2,6 @@ import type { Address } from "../../core/address";
 import type { ItemName, ItemState } from "../../core/contract/changes";
 import type { Coverage } from "../../core/contract/coverage";
 import type { Text } from "../../core/text";
-import type { Finding } from "./finding";
 
 export type ChangeKind = "added" | "changed" | "deleted";
 
@@ -48,7 +47,6 @@ export interface ChangeReport {
   readonly comparedAt: number;
   /** by location, and in each in the order of reading */
   readonly changes: readonly Change[];
-  readonly findings: readonly Finding[];
   /** has the gaps of the mark, too */
   readonly coverage: Coverage;
 }

@@ -11,7 +11,7 @@ export interface JudgedFinding extends Finding {
 }
 
 /** A comparison with the results of its rules, before the user's settings are applied. */
-export interface CheckedReport extends Omit<ChangeReport, "findings"> {
+export interface CheckedReport extends ChangeReport {
   /** All that the rules have found, also what the user ignores. */
   readonly found: readonly Finding[];
   /** The rules that were applied to some changes. */

@@ -1,6 +1,6 @@
 // The setting `clusterObserver.findings`: the user's levels of rules, and the findings that they have accepted.
 import { isRecord } from "../../core/is-record";
-import { globber } from "../../core/matcher";
+import { textGlobber } from "../../core/matcher";
 import { findNearestName } from "../../core/nearest-name";
 import { type Text, text } from "../../core/text";
 import { RULE_IDS } from "./catalog";
@@ -18,8 +18,6 @@ interface RuledFinding {
   readonly subject?: string;
   readonly severity: Severity;
 }
-
-const toCodePoints = (name: string): number[] => Array.from(name, (letter) => letter.codePointAt(0) ?? 0);
 
 /** The error for a name that is not among the known ones. */
 function checkName(
@@ -93,9 +91,9 @@ export class FindingPolicy {
       this.check(`${path}.subject`, checkText(subject)) &&
       this.check(`${path}.reason`, checkText(reason));
     if (!isValid) return;
-    const glob = globber(toCodePoints(String(subject)));
+    const glob = textGlobber(String(subject));
     // A subject that is copied from a finding may have brackets or backslashes, and must match without escapes.
-    this.ignores.push({ rule: String(rule), matches: (other) => other === subject || glob(toCodePoints(other)) });
+    this.ignores.push({ rule: String(rule), matches: (other) => other === subject || glob(other) });
   }
 
   private checkObject(path: string, value: unknown): value is Readonly<Record<string, unknown>> {
