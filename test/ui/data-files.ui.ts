@@ -21,8 +21,11 @@ describe("data files as tables", () => {
     const rows = Array.from({ length: ROWS }, (_, n) => `{"id":${n},"sku":"P-${n * 7}","tags":["a",${n}]}`);
     writeFileSync(join(WORKSPACE, "events.jsonl"), `${rows.join("\n")}\n`);
     writeFileSync(join(WORKSPACE, "stock"), "Stock report\n\nitem;price\nGröße 1;2,50\nCafé;4,00\n", "latin1");
+    writeFileSync(join(WORKSPACE, "joined.csv"), "city;amount\nBonn;1.200\ncity;amount\nBonn;12,50\n");
     await saveLakeTable("iceberg-deletes", WORKSPACE);
-    const settings = { "workbench.editorAssociations": { "*.jsonl": "clusterObserver.table" } };
+    const settings = {
+      "workbench.editorAssociations": { "*.jsonl": "clusterObserver.table", "joined.csv": "clusterObserver.table" },
+    };
     workbench = await useSharedWindow({ settings });
   });
 
@@ -152,5 +155,18 @@ describe("data files as tables", () => {
       readFileSync(join(WORKSPACE, ".vscode", "settings.json"), "utf8"),
       /stock": "csv\(header=none, decimal=point\)"/,
     );
+  });
+
+  it("names a repeated header above the groups of a count", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await open("joined.csv");
+    await frame().getByRole("columnheader", { name: "city" }).hover();
+    await button("Actions for city").click();
+    await frame().getByRole("menuitem", { name: "Count by This Column" }).click();
+    await frame().getByText("Groups: 2 · Counted: 3", { exact: true }).waitFor();
+    await frame()
+      .getByText(/header.*row 2/i)
+      .waitFor();
+    await workbench.picture("data-count-hint");
   });
 });

@@ -52,7 +52,7 @@ describe("a search of table files", () => {
     await write("assumed/a.csv", "city;n\nUlm;1.200\n;\n");
     await withCount([{ system: "hdfs", url: hdfs.url, user: "hdfs" }], async (count) => {
       const { hint = "" } = await count(`hdfs/${TOP}/assumed`, { measure: "n", from: 1 });
-      assert.match(hint, /^a\.csv: .*empty cells.*row 2\. A decimal point was assumed for “n”/);
+      assert.match(hint, /^A decimal point was assumed for “n”.* a\.csv: .*empty cells.*row 2\./);
     });
   });
 

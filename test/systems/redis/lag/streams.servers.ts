@@ -191,7 +191,7 @@ for (const [name, program] of Object.entries(PROGRAMS)) {
       await withSession({ url: server.url }, {}, async (session) => {
         assert.deepEqual(lags(await sample(session)), ["3/a~2F~FF/g 2"]);
         assert.deepEqual(session.lag?.groupAddress("3/a~2F~FF/g"), keyAt(3, key));
-        assert.deepEqual((await session.find(keyAt(3, key), NEVER))?.offers, ["entries", "lag"]);
+        assert.deepEqual((await session.find(keyAt(3, key), NEVER))?.offers, ["entries", "lag", "search"]);
         await client.flushall();
         await fill(client, "s", 1);
         const next = await sample(session);
