@@ -539,11 +539,11 @@ export interface ApiChanges<Link = Uri> extends ApiCompleteness {
   /** about all changes, and the same on every page */
   readonly findings: readonly ApiChangeFinding<Link>[];
   /** The findings of rules and cases that were added after 0.3.0. Any release may add more. */
-  readonly warnings: readonly ApiChangeFinding<Link>[];
+  readonly warnings: readonly ApiChangeWarning<Link>[];
   /** The number of findings and warnings that the setting `clusterObserver.findings` leaves out. */
   readonly ignored: number;
   /** The rules that were applied to some changes. */
-  readonly checked: readonly ApiChangeFinding["rule"][];
+  readonly checked: readonly string[];
   /** What could not be checked for `warnings`. It does not affect `complete`. */
   readonly unchecked: readonly string[];
   /** Names the invalid entries of that setting, which were not applied. */
@@ -567,8 +567,12 @@ export interface ApiChange<Link = Uri> {
   readonly expired?: boolean;
 }
 
-export interface ApiChangeFinding<Link = Uri> {
+export interface ApiChangeFinding<Link = Uri> extends ApiChangeWarning<Link> {
   readonly rule: "lock-left" | "no-expiry" | "similar-name" | "duplicate-record" | "undecodable" | "unconsumed";
+}
+
+export interface ApiChangeWarning<Link = Uri> {
+  readonly rule: string;
   readonly severity: "error" | "warning" | "info";
   /** The key pattern, topic or group that it is about, which is the same in each run. */
   readonly subject: string;

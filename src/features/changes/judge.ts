@@ -4,16 +4,28 @@ import { CHANGE_RULES } from "../rules/catalog";
 import type { Severity } from "../rules/level";
 import { FindingPolicy } from "../rules/policy";
 import type { ChangeReport } from "./change";
+import type { Consumption } from "./consumption";
 import type { Finding, RuleId } from "./finding";
 
 export interface JudgedFinding extends Finding {
   readonly severity: Severity;
 }
 
+/** A finding of an earlier run, checked again. */
+export interface PreviousFinding extends Finding {
+  /** "unknown": this run did not write there, or its items could not be read. */
+  readonly status: "stillThere" | "gone" | "unknown";
+  /** true: this run has a finding of the same rule and subject, so a list of both shows only that one. */
+  readonly isRepeated: boolean;
+}
+
 /** A comparison with the results of its rules, before the user's settings are applied. */
 export interface CheckedReport extends ChangeReport {
   /** All that the rules have found, also what the user ignores. */
   readonly found: readonly Finding[];
+  /** The same for the previous run. */
+  readonly rechecked: readonly PreviousFinding[];
+  readonly consumed: readonly Consumption[];
   /** The rules that were applied to some changes. */
   readonly checked: readonly RuleId[];
   /** What could not be checked for warnings. It is apart from the coverage, so that a new rule makes no result partial. */
@@ -24,6 +36,8 @@ export interface CheckedReport extends ChangeReport {
 export interface JudgedReport extends CheckedReport {
   /** The findings and warnings that are not ignored, the most severe first. */
   readonly findings: readonly JudgedFinding[];
+  /** Those of the previous run that are not ignored. */
+  readonly previous: readonly (PreviousFinding & JudgedFinding)[];
   readonly ignored: number;
   readonly settingProblems: readonly Text[];
 }
@@ -31,10 +45,11 @@ export interface JudgedReport extends CheckedReport {
 /** @param settings the raw value of `clusterObserver.findings` in each scope */
 export function judgeReport(report: CheckedReport, settings: readonly unknown[]): JudgedReport {
   const policy = new FindingPolicy(settings);
-  const findings = policy.apply<JudgedFinding>(
-    report.found.map((finding) => ({ ...finding, severity: CHANGE_RULES[finding.rule].severity })),
-  );
-  return { ...report, findings, ignored: report.found.length - findings.length, settingProblems: policy.problems };
+  const judge = <F extends Finding>(found: readonly F[]) =>
+    policy.apply<F & JudgedFinding>(found.map((one) => ({ ...one, severity: CHANGE_RULES[one.rule].severity })));
+  const findings = judge(report.found);
+  const ignored = report.found.length - findings.length;
+  return { ...report, findings, previous: judge(report.rechecked), ignored, settingProblems: policy.problems };
 }
 
 /** The sentence that keeps "no findings" from being read as "no bugs". */

@@ -48,9 +48,63 @@ export const CHANGE_RULES = {
   },
   unconsumed: {
     severity: "warning",
-    summary: text("unread Kafka records"),
+    summary: text("unread messages"),
     fix: text("Check whether the consumer fails at the first unread record, or exits before it commits."),
     quotesData: false,
+  },
+  unacknowledged: {
+    severity: "warning",
+    summary: text("unacknowledged messages"),
+    fix: text("Acknowledge each message after it is handled, and move one that keeps failing to a dead-letter queue."),
+    quotesData: false,
+  },
+  "commit-short": {
+    severity: "warning",
+    summary: text("commits that end one short"),
+    fix: text("Commit the offset of the next record: that of the last handled one plus 1."),
+    quotesData: false,
+  },
+  unrouted: {
+    severity: "warning",
+    summary: text("messages that reached no queue"),
+    fix: text("Compare the routing key with the bindings, and bind the queue before the first message."),
+    quotesData: false,
+  },
+  "dead-letter": {
+    severity: "warning",
+    summary: text("dead letters"),
+    fix: text("Correct the cause of the error, and then send the message again."),
+    quotesData: true,
+  },
+  "failed-task": {
+    severity: "warning",
+    summary: text("failed Connect tasks"),
+    fix: text("Correct the connector's configuration or its input, and restart the task."),
+    quotesData: true,
+  },
+  "unfinished-output": {
+    severity: "warning",
+    summary: text("half-written output"),
+    fix: text("Find out why the writer stopped, and run it again before anything reads the output."),
+    quotesData: false,
+  },
+  "changed-shape": {
+    severity: "warning",
+    summary: text("fields that changed their type or vanished"),
+    fix: text("Write the field as its readers expect it, or update them first."),
+    quotesData: true,
+  },
+  "missing-value": {
+    severity: "warning",
+    summary: text("undefined in names and values"),
+    fix: text("Look for a misspelled or absent field where the name or value is built."),
+    quotesData: true,
+  },
+  "wrong-unit": {
+    severity: "warning",
+    summary: text("wrong units of time"),
+    fix: text("Check whether the call expects seconds or milliseconds."),
+    quotesData: true,
   },
 } as const satisfies Record<string, ChangeRule>;
 

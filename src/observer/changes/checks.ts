@@ -1,6 +1,7 @@
 import type { Gap } from "../../core/contract/coverage";
 import type { Change } from "../../features/changes/change";
-import type { Finding } from "../../features/changes/finding";
+import type { Consumption } from "../../features/changes/consumption";
+import type { Finding, RuleId } from "../../features/changes/finding";
 import type { Observer } from "../observer";
 import type { LocationMark } from "./location-mark";
 
@@ -14,7 +15,7 @@ export interface Check {
 export type RunCheck = (comparison: CheckedComparison) => Promise<CheckResult>;
 
 export interface CheckedComparison {
-  /** those of the location; never empty */
+  /** those of the location; empty only for a check with `runsWithoutChanges` */
   readonly changes: readonly Change[];
   /** true: the program is stopped at a breakpoint, so it may still release its locks and read its records */
   readonly isPaused: boolean;
@@ -23,6 +24,24 @@ export interface CheckedComparison {
 
 export interface CheckResult {
   readonly findings: readonly Finding[];
+  /** Those of its rules that had something to examine; absent: all. */
+  readonly applied?: readonly RuleId[];
+  readonly consumed?: readonly Consumption[];
   /** what could not be checked */
   readonly gaps?: readonly Gap[];
+}
+
+/** What a location has: items, the records of a log, or locks that can be recognized. */
+export type LocationContent = "items" | "records" | "locks";
+
+export interface ListedCheck {
+  /** Several if they share what the check reads. */
+  readonly rules: readonly RuleId[];
+  readonly check: Check;
+  /** Without this, a location does not count as checked by the rule. */
+  readonly needs?: LocationContent;
+  /** Set for each rule or case that 0.3.0 lacks, so that neither its findings nor its gaps fail a check that passed. */
+  readonly isWarning?: boolean;
+  /** true: it also runs where nothing was written, since a run may only consume. */
+  readonly runsWithoutChanges?: boolean;
 }

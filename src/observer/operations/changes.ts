@@ -1,4 +1,4 @@
-import type { ApiChange, ApiChangeFinding, ApiChanges, ApiMark } from "../../api";
+import type { ApiChange, ApiChangeFinding, ApiChanges, ApiChangeWarning, ApiMark } from "../../api";
 import { type Address, formatAddress } from "../../core/address";
 import type { Gap } from "../../core/contract/coverage";
 import { coverageOf, gap } from "../../core/coverage";
@@ -13,7 +13,8 @@ import { WITHHELD } from "../../features/masking/mask";
 import { PARTLY_WITHHELD } from "../../features/masking/mask-value";
 import { CHANGE_RULES } from "../../features/rules/catalog";
 import { listMarkedLocations } from "../changes/locations";
-import { type Mark, takeMark } from "../changes/mark";
+import type { Mark } from "../changes/mark";
+import { takeMark } from "../changes/take-mark";
 import { maskAt } from "../masking/mask-at";
 import { screenFinding, screenNote } from "../masking/screen-changes";
 import type { Observer } from "../observer";
@@ -126,7 +127,9 @@ export async function changes<Link>(
   return {
     changes: page,
     total: report.changes.length,
-    findings: report.findings.filter(({ isWarning }) => !isWarning).map((one) => exportFinding(call, one)),
+    findings: report.findings
+      .filter(({ isWarning }) => !isWarning)
+      .map((one) => exportFinding(call, one) as ApiChangeFinding<Link>),
     warnings: report.findings.filter(({ isWarning }) => isWarning).map((one) => exportFinding(call, one)),
     ignored: report.ignored,
     checked: report.checked,
@@ -137,7 +140,7 @@ export async function changes<Link>(
   };
 }
 
-function exportFinding<Link>({ frontEnd, screen }: Call<Link>, finding: JudgedFinding): ApiChangeFinding<Link> {
+function exportFinding<Link>({ frontEnd, screen }: Call<Link>, finding: JudgedFinding): ApiChangeWarning<Link> {
   const { rule, severity, addresses } = finding;
   const { subject, text: sentence } = screen ? screenFinding(screen, finding) : finding;
   const locale = english();

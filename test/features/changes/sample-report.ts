@@ -3,6 +3,16 @@ import { type CheckedReport, type JudgedReport, judgeReport } from "../../../src
 
 export const createReport = (parts: Partial<CheckedReport> = {}, ...settings: unknown[]): JudgedReport =>
   judgeReport(
-    { comparedAt: 1_000, changes: [], found: [], checked: [], unchecked: [], coverage: coverageOf(0), ...parts },
+    {
+      comparedAt: 1_000,
+      changes: [],
+      found: [],
+      rechecked: [],
+      consumed: [],
+      checked: [],
+      unchecked: [],
+      coverage: coverageOf(0),
+      ...parts,
+    },
     settings,
   );

@@ -9,7 +9,7 @@ import { english, render, verbatim } from "../../../src/core/text";
 import { compareStates } from "../../../src/features/changes/compare";
 import { MarkBudget } from "../../../src/features/changes/copy";
 import { takeCopyMark } from "../../../src/observer/changes/copy-mark";
-import { takeMark } from "../../../src/observer/changes/mark";
+import { takeMark } from "../../../src/observer/changes/take-mark";
 import { createApi } from "../../../src/observer/create-api";
 import { createObserver } from "../../../src/observer/observer";
 import { redis } from "../../../src/systems/redis/system";

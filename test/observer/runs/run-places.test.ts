@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type Address, formatAddress, root } from "../../../src/core/address";
 import { isFailure } from "../../../src/core/failure";
 import { english, render } from "../../../src/core/text";
-import { type MarkOptions, takeMark } from "../../../src/observer/changes/mark";
+import { type MarkOptions, takeMark } from "../../../src/observer/changes/take-mark";
 import { createObserver } from "../../../src/observer/observer";
 import { checkConsent, readRunPlace } from "../../../src/observer/runs/run-places";
 import { redis } from "../../../src/systems/redis/system";

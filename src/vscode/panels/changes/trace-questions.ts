@@ -4,7 +4,7 @@ import { type Address, formatAddress, root } from "../../../core/address";
 import { orFailure } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
-import type { MarkOptions } from "../../../observer/changes/mark";
+import type { MarkOptions } from "../../../observer/changes/take-mark";
 import { findSystem } from "../../../systems/index";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";

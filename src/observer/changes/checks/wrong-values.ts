@@ -1,0 +1,3 @@
+import type { ListedCheck } from "../checks";
+
+export const WRONG_VALUES: readonly ListedCheck[] = [];
