@@ -1,4 +1,4 @@
-import type { ApiChange, ApiChangeFinding, ApiChanges } from "../../api";
+import type { ApiChange, ApiChanges, ApiChangeWarning } from "../../api";
 import { shown } from "../../core/bytes";
 import { english, render } from "../../core/text";
 import { describeChecked } from "../../features/changes/judge";
@@ -46,7 +46,7 @@ export function printFindingNotes(
   for (const { text } of [...findings, ...warnings]) if (!printed.has(text)) printWarning("warning", text, terminal);
 }
 
-function formatFinding(label: string, finding: ApiChangeFinding<string>, out: Channel): readonly string[] {
+function formatFinding(label: string, finding: ApiChangeWarning<string>, out: Channel): readonly string[] {
   const { severity, subject, text, fix, uris } = finding;
   const details = [fix, `Subject: ${shown(subject)}`, ...limitDetails(uris, out)];
   return [

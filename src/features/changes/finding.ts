@@ -1,8 +1,6 @@
 import type { Address } from "../../core/address";
-import type { DocumentPart } from "../../core/contract/document";
 import type { Text } from "../../core/text";
 import type { CHANGE_RULES } from "../rules/catalog";
-import type { Change } from "./change";
 
 export type RuleId = keyof typeof CHANGE_RULES;
 
@@ -19,20 +17,6 @@ export interface Finding {
   readonly searchText?: string;
   /** true: programs get it in `warnings`, and it fails only a strict check */
   readonly isWarning?: boolean;
-  /** Without it, the finding is still there while one of its items is unchanged. */
-  readonly recheck?: Recheck;
-}
-
-/**
- * Whether a finding is still there after a later run in which its rule is silent; undefined if that is unknown. The
- * rule alone cannot tell, since what the first run left has become the usual state. It must not keep its mark alive.
- */
-export type Recheck = (run: LaterRun) => boolean | undefined | Promise<boolean | undefined>;
-
-export interface LaterRun {
-  /** The finding's items that still exist, and the siblings that this run wrote. Of a topic, only the new records. */
-  readonly items: readonly Change[];
-  /** The present value of one of `items`; undefined if it was not read or not kept. */
-  readDocument(item: Change): Promise<DocumentPart | undefined>;
-  readonly signal: AbortSignal;
+  /** What the `recheck` of its rule needs, such as a field and its type. It is stored, so it has no values of items. */
+  readonly symptom?: Readonly<Record<string, string | number | boolean | readonly string[]>>;
 }

@@ -53,10 +53,10 @@ export function judgeReport(report: CheckedReport, settings: readonly unknown[])
 }
 
 /** The sentence that keeps "no findings" from being read as "no bugs". */
-export function describeChecked(rules: readonly RuleId[]): Text {
+export function describeChecked(rules: readonly string[]): Text {
   if (!rules.length) return text("No rule was applied.");
-  const summaries = rules
-    .map((rule) => CHANGE_RULES[rule].summary)
+  const summaries = Object.entries(CHANGE_RULES)
+    .flatMap(([rule, { summary }]) => (rules.includes(rule) ? summary : []))
     .reduce((first, second) => text("{0}, {1}", first, second));
   return text("The changes were checked only for: {0}.", summaries);
 }

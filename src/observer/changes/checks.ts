@@ -44,4 +44,21 @@ export interface ListedCheck {
   readonly isWarning?: boolean;
   /** true: it also runs where nothing was written, since a run may only consume. */
   readonly runsWithoutChanges?: boolean;
+  /** For the findings of its rules that have a `symptom`. Any other is still there while one of its items is unchanged. */
+  readonly recheck?: Recheck;
+}
+
+/**
+ * Whether a finding is still there after a later run in which its rule is silent; undefined if that is unknown, as for
+ * the symptom of another check. The rule alone cannot tell, since what the first run left has become the usual state.
+ */
+export type Recheck = (finding: Finding, run: LaterRun) => boolean | undefined | Promise<boolean | undefined>;
+
+export interface LaterRun {
+  readonly observer: Observer;
+  /** The later mark. Its `readDocument` reads the side "after" of each of `items`. */
+  readonly mark: LocationMark;
+  /** The finding's items that still exist, and the siblings that this run wrote. Of a topic, only the new records. */
+  readonly items: readonly Change[];
+  readonly signal: AbortSignal;
 }
