@@ -1,5 +1,8 @@
 // The few items of a group that differ from the rest. Unlike a finding, an outlier is no claim that something is wrong.
-import { getOrCreate } from "../../core/group-by";
+
+import { getOrCreate, groupBy } from "../../core/group-by";
+import { type Text, text } from "../../core/text";
+import { describeContrast, type FieldType, isPlaceholder, TYPE_TITLES } from "./field-types";
 import type { Field } from "./fields";
 
 export interface Sample {
@@ -15,6 +18,10 @@ export interface Outlier {
   readonly name: string;
   /** number of items that differ in the same way */
   readonly count: number;
+  /** The names of all those items. */
+  readonly names: readonly string[];
+  /** How they differ: "text, but a number in 35 others". It quotes no value. */
+  readonly reason: Text;
 }
 
 type Entry = Pick<Outlier, "name" | "value">;
@@ -29,8 +36,12 @@ export function findOutliers(all: readonly Sample[]): Outlier[] {
   // A plain value among objects is named once, not for each field that it lacks.
   const plain = all.filter(isPlain).map(({ name, fields }) => ({ name, value: fields.find(([path]) => !path)?.[1] }));
   if (!plain[0] || !isFew(plain.length, all.length)) return compareFields(all);
-  return [{ path: "", ...plain[0], count: plain.length }, ...compareFields(all.filter((one) => !isPlain(one)))];
+  const reason = describeContrast(text("a simple value"), TYPE_TITLES.object, all.length - plain.length);
+  return [...toOutlier("", plain, reason), ...compareFields(all.filter((one) => !isPlain(one)))];
 }
+
+const toOutlier = (path: string, few: readonly Entry[], reason: Text): Outlier[] =>
+  few[0] ? [{ path, ...few[0], count: few.length, names: few.map(({ name }) => name), reason }] : [];
 
 const isPlain = ({ fields }: Sample): boolean => fields.some(([path]) => !path);
 
@@ -44,23 +55,36 @@ function compareFields(samples: readonly Sample[]): Outlier[] {
     const missing = isFew(samples.length - present.size, samples.length)
       ? samples.filter((sample) => !present.has(sample)).map(({ name }) => ({ name }))
       : [];
-    return [missing, ...findRareTypes(entries), findRareNegatives(entries), ...findDistantNumbers(entries)].flatMap(
-      (few) => (few[0] ? { path, ...few[0], count: few.length } : []),
-    );
+    const [low, high] = findDistantNumbers(entries);
+    return [
+      ...toOutlier(path, missing, describeContrast(TYPE_TITLES.absent, text("present"), present.size)),
+      ...findRareTypes(path, entries),
+      ...toOutlier(path, findRareNegatives(entries), text("negative, unlike most others")),
+      ...toOutlier(path, low, text("far smaller than most others")),
+      ...toOutlier(path, high, text("far larger than most others")),
+    ];
   });
 }
 
 /** @param value as `formatValue` writes it */
-function getType(value = ""): string {
-  if (/^(null|undefined|None|<nil>|NaN|-?Infinity|""|\[object Object\])$/.test(value)) return value;
+function getType(value = ""): FieldType {
+  if (value === "null") return "null";
+  if (value === '""') return "empty";
+  if (isPlaceholder(value)) return "placeholder";
   if (value === "true" || value === "false") return "boolean";
-  return Number.isNaN(Number(value)) ? "other" : "number";
+  if (/^\[.*[\]…]/.test(value) && !/^\[[A-Z]/.test(value)) return "list";
+  if (value === "{}") return "object";
+  return Number.isNaN(Number(value)) ? "text" : "number";
 }
 
-function findRareTypes(entries: readonly Entry[]): Entry[][] {
-  const byType = new Map<string, Entry[]>();
-  for (const entry of entries) getOrCreate(byType, getType(entry.value), () => []).push(entry);
-  return [...byType.values()].filter((same) => isFew(same.length, entries.length));
+function findRareTypes(path: string, entries: readonly Entry[]): Outlier[] {
+  const byType = [...groupBy(entries, ({ value }) => getType(value))];
+  const [usual, most] = byType.reduce((one, other) => (other[1].length > one[1].length ? other : one));
+  return byType
+    .filter(([, same]) => isFew(same.length, entries.length))
+    .flatMap(([type, same]) =>
+      type === usual ? [] : toOutlier(path, same, describeContrast(TYPE_TITLES[type], TYPE_TITLES[usual], most.length)),
+    );
 }
 
 /** Numbers in text count too, since a Redis hash has no others. */
@@ -73,7 +97,7 @@ function findRareNegatives(entries: readonly Entry[]): Entry[] {
 }
 
 /** Zero has no order of magnitude. */
-function findDistantNumbers(entries: readonly Entry[]): Entry[][] {
+function findDistantNumbers(entries: readonly Entry[]): readonly [low: Entry[], high: Entry[]] {
   const sorted = entries
     .map((entry) => ({ entry, size: Math.abs(parseNumber(entry)) }))
     .filter(({ size }) => size > 0 && size < Number.POSITIVE_INFINITY)
@@ -81,5 +105,6 @@ function findDistantNumbers(entries: readonly Entry[]): Entry[][] {
   const gaps = sorted.flatMap(({ size }, at) => (size >= MIN_GAP * (sorted[at - 1]?.size ?? size) ? at : []));
   const low = gaps.findLast((at) => isFew(at, sorted.length)) ?? 0;
   const high = gaps.find((at) => isFew(sorted.length - at, sorted.length)) ?? sorted.length;
-  return [sorted.slice(0, low), sorted.slice(high)].map((few) => few.map(({ entry }) => entry));
+  const ordered = sorted.map(({ entry }) => entry);
+  return [ordered.slice(0, low), ordered.slice(high)];
 }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { english, render } from "../../../src/core/text";
 import { findOutliers } from "../../../src/features/changes/outliers";
 
 /** @param values of the field `f`; undefined: an item without it */
@@ -31,9 +32,21 @@ describe("the outliers of a group", () => {
 
   it("name a plain value among objects once", () => {
     const objects = NUMBERS.map((name) => ({ name, fields: ["a", "b"].map((path) => [path, "1"] as const) }));
-    assert.deepEqual(findOutliers([...objects, { name: "seq", fields: [["", "9"]] }]), [
-      { path: "", name: "seq", value: "9", count: 1 },
-    ]);
+    assert.deepEqual(
+      findOutliers([...objects, { name: "seq", fields: [["", "9"]] }]).map(({ path, names }) => [path, names]),
+      [["", ["seq"]]],
+    );
+  });
+
+  it("have a reason, and the names of all their items", () => {
+    const samples = [...NUMBERS, '"24"', '"25"'].map((value, at) => ({
+      name: `k${at}`,
+      fields: [["f", value] as const],
+    }));
+    assert.deepEqual(
+      findOutliers(samples).map(({ reason, names }) => [render(reason, english()), names]),
+      [["text, but a number in 100 others", ["k100", "k101"]]],
+    );
   });
 
   it("are none among spread numbers, optional fields or a handful of items", () => {
