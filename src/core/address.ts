@@ -85,6 +85,22 @@ export function toParentAddress(address: Address): Address | undefined {
   return path.length ? { ...address, path: path.slice(0, -1), part: undefined } : undefined;
 }
 
+/** Whether an address is a place itself, or is below it. */
+export function containsAddress({ profile, connection, path }: Address, inner: Address): boolean {
+  if (connection !== inner.connection || profile !== inner.profile) return false;
+  const prefixAt = path.at(-1) === "" ? path.length - 2 : path.length;
+  return path.every(
+    (name, at) => at > prefixAt || (at === prefixAt ? inner.path[at]?.startsWith(name) : inner.path[at] === name),
+  );
+}
+
+/** The segments that two addresses share; undefined if their connections differ. */
+export function findCommonPlace(one: Address, other: Address): Address | undefined {
+  if (one.connection !== other.connection || one.profile !== other.profile) return undefined;
+  const end = one.path.findIndex((name, at) => name !== other.path[at]);
+  return end < 0 ? one : { ...one, path: one.path.slice(0, end) };
+}
+
 /** The address of a connection itself. */
 export const root = (profile: string, connection: string): Address => ({ profile, connection, path: [] });
 

@@ -1,3 +1,4 @@
+import { type Address, findCommonPlace } from "./address";
 import type { Amount, Coverage, Gap } from "./contract/coverage";
 import type { Missing } from "./contract/lag";
 import type { SearchStep } from "./contract/search";
@@ -8,6 +9,8 @@ const MAX_REASONS = 20;
 const OTHER_REASONS = text("More data was skipped for other reasons.");
 
 export const gap = (why: Text, amount?: Amount): Gap => ({ why, state: "final", ...(amount && { amount }) });
+
+export const placeGap = (place: Address, why: Text, amount?: Amount): Gap => ({ ...gap(why, amount), place });
 
 export const missingGap = ({ what, why }: Missing): Gap => gap(text("{0}: {1}", what, why));
 
@@ -38,7 +41,9 @@ export function uniteGaps(one: readonly Gap[], other: readonly Gap[]): readonly 
   const united = new Map<string, Gap>();
   for (const next of [...one, ...other]) {
     const key = gapKey(next);
-    if ((next.amount?.count ?? 0) >= (united.get(key)?.amount?.count ?? 0)) united.set(key, next);
+    const known = united.get(key);
+    const isSmaller = known && (next.amount?.count ?? 0) < (known.amount?.count ?? 0);
+    united.set(key, isSmaller ? widenPlace(known, next) : widenPlace(next, known));
   }
   return [...united.values()];
 }
@@ -49,12 +54,19 @@ export function mergeGaps(gaps: readonly Gap[]): readonly Gap[] {
   const merged = new Map<string, Gap>();
   for (const given of gaps) {
     const isKept = merged.size < MAX_REASONS || given.state !== "final" || merged.has(gapKey(given));
-    const next = isKept ? given : { ...given, why: OTHER_REASONS };
-    const key = gapKey(next);
+    const named = isKept ? given : { ...given, why: OTHER_REASONS };
+    const key = gapKey(named);
+    const next = widenPlace(named, merged.get(key));
     const before = merged.get(key)?.amount?.count ?? 0;
     merged.set(key, next.amount ? { ...next, amount: { ...next.amount, count: before + next.amount.count } } : next);
   }
   return [...merged.values()];
+}
+
+/** A gap that also stands for another one has the place that contains both. */
+function widenPlace(kept: Gap, other: Gap | undefined): Gap {
+  if (!kept.place || !other) return kept;
+  return { ...kept, place: other.place && findCommonPlace(kept.place, other.place) };
 }
 
 /** What a result lacks, apart from what is still being read. */

@@ -1,3 +1,4 @@
+import type { Address } from "../address";
 import type { Text } from "../text";
 
 /**
@@ -19,6 +20,8 @@ export interface Gap {
   readonly why: Text;
   /** absent: unknown */
   readonly amount?: Amount;
+  /** In a mark: the place that has all of the affected data. Excluding it also excludes the gap. */
+  readonly place?: Address;
   /** "scanning": reading continues by itself · "resume": continues on request · "final": cannot be closed */
   readonly state: "scanning" | "resume" | "final";
 }

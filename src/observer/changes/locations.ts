@@ -1,4 +1,4 @@
-import { type Address, connectionAddress } from "../../core/address";
+import { type Address, connectionAddress, containsAddress } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import type { Observer } from "../observer";
@@ -15,19 +15,11 @@ export function listMarkedLocations(observer: Observer, address: Address): reado
 }
 
 /** Leaves out what another location contains, so that no change is listed twice. */
-const withoutNested = (locations: readonly Address[]): readonly Address[] =>
+export const withoutNested = (locations: readonly Address[]): readonly Address[] =>
   locations.filter(
     (inner, at) =>
       !locations.some(
-        (outer, index) => index !== at && contains(outer, inner) && (index < at || !contains(inner, outer)),
+        (outer, index) =>
+          index !== at && containsAddress(outer, inner) && (index < at || !containsAddress(inner, outer)),
       ),
   );
-
-function contains(outer: Address, inner: Address): boolean {
-  if (outer.connection !== inner.connection) return false;
-  const isPrefix = outer.path.at(-1) === "";
-  const path = isPrefix ? outer.path.slice(0, -1) : outer.path;
-  return path.every((name, at) =>
-    isPrefix && at === path.length - 1 ? inner.path[at]?.startsWith(name) : inner.path[at] === name,
-  );
-}

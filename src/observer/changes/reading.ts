@@ -27,10 +27,13 @@ export function sumCoverage(
   coverages: readonly Coverage[],
   namesLocations = locations.length > 1,
 ): Coverage {
-  const gaps = locations.flatMap(({ connection, path }, at) => {
+  const gaps = locations.flatMap((location, at) => {
+    const { connection, path } = location;
     const name = path.length ? `${connection}/${shownPath(path)}` : connection;
     const own = coverages[at]?.gaps ?? [];
-    return namesLocations ? own.map((one) => ({ ...one, why: text("{0}: {1}", name, one.why) })) : own;
+    return namesLocations
+      ? own.map((one) => ({ ...one, place: one.place ?? location, why: text("{0}: {1}", name, one.why) }))
+      : own;
   });
   return coverageOf(
     coverages.reduce((sum, { read }) => sum + read, 0),

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { type Address, shownPath } from "../../../core/address";
 import { type ItemPage, type ItemState, MAX_ITEM_BYTES, type ScannedItem } from "../../../core/contract/changes";
-import { gap } from "../../../core/coverage";
+import { placeGap } from "../../../core/coverage";
 import { formatReason, hasCode, isFailure, isUnanswered, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 
@@ -39,7 +39,11 @@ export async function scanPlaces(
     const page = await read(place, inner ?? undefined).catch(orFailure(signal));
     if (isFailure(page)) {
       if (isTop || isUnanswered(page) || hasCode(page, "authentication")) throw page;
-      pages.push({ items: [], unlisted: [place], gaps: [gap(text("{0}: {1}", shownPath(path), formatReason(page)))] });
+      pages.push({
+        items: [],
+        unlisted: [place],
+        gaps: [placeGap(place, text("{0}: {1}", shownPath(path), formatReason(page)))],
+      });
       inner = undefined;
       continue;
     }

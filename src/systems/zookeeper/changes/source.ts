@@ -1,7 +1,7 @@
 import { type Address, root } from "../../../core/address";
 import type { ItemPage, ItemSource, ScannedItem } from "../../../core/contract/changes";
 import type { Gap } from "../../../core/contract/coverage";
-import { gap } from "../../../core/coverage";
+import { gap, placeGap } from "../../../core/coverage";
 import { type Failure, formatReason, hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { nameByPath, scanByWalk, type TreeWalk } from "../../kit/tree-scan";
@@ -57,7 +57,7 @@ class ZnodeWalk implements TreeWalk {
       }
       const address = addressAt(this.root, path);
       if (hasCode(failure, "denied")) items.push({ address, ...UNREADABLE });
-      gaps.push(gap(formatReason(failure), { count: 1, unit: "items" }));
+      gaps.push(placeGap(address, formatReason(failure), { count: 1, unit: "items" }));
       unlisted.push(address);
     };
 
