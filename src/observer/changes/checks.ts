@@ -19,6 +19,8 @@ export interface CheckedComparison {
   readonly changes: readonly Change[];
   /** true: the program is stopped at a breakpoint, so it may still release its locks and read its records */
   readonly isPaused: boolean;
+  /** true: the program is known to have exited, although servers may still list its consumers */
+  readonly hasEnded?: boolean;
   readonly signal: AbortSignal;
 }
 

@@ -10,8 +10,11 @@ export interface LocationMark {
   /** milliseconds since 1970 */
   readonly takenAt: number;
   readonly coverage: Coverage;
-  /** What existed at the mark. There may be millions, so callers iterate in time slices. */
-  listMarked(): Iterable<MarkedItem>;
+  /**
+   * What existed at the mark. There may be millions, so callers iterate in time slices.
+   * @param type items of other types may be left out
+   */
+  listMarked(type?: string): Iterable<MarkedItem>;
   /** Rejects with a `Failure` if nothing can be read. */
   compare(reading: Reading): Promise<Comparison>;
   /** The value of a change as `decode` would have read it; undefined if it was not read or not kept. */

@@ -22,6 +22,8 @@ export interface CompareOptions {
   onProgress?(items: number): void;
   /** true: the program is stopped at a breakpoint */
   readonly isPaused?: boolean;
+  /** true: the program is known to have exited */
+  readonly hasEnded?: boolean;
   /** Gets the report before it has all findings, since some rules wait for a few seconds. */
   onPartial?(report: JudgedReport): void;
 }
@@ -50,7 +52,7 @@ export class Mark {
   /** Reads what has changed since the mark, by anyone, and applies the rules. A location that fails is a gap. */
   async compare(options: CompareOptions, signal: AbortSignal): Promise<JudgedReport> {
     const { marked } = this;
-    const { isPaused = false } = options;
+    const { isPaused = false, hasEnded } = options;
     const comparedAt = Date.now();
     const reading = startReading(options, MAX_CHANGES, signal);
     const comparisons = await Promise.all(
@@ -99,7 +101,7 @@ export class Mark {
         if (!own.length && !runsWithoutChanges) return;
         const result = isFailure(check)
           ? check
-          : await check({ changes: own, isPaused, signal }).catch(orFailure(signal));
+          : await check({ changes: own, isPaused, hasEnded, signal }).catch(orFailure(signal));
         (results[at] as CheckResult[])[index] = isFailure(result)
           ? { findings: [], gaps: [unchecked(result)] }
           : result;
