@@ -529,6 +529,12 @@ export interface ChangesOptions {
   readonly cursor?: string;
   /** maximum number of changes; default 500 */
   readonly limit?: number;
+  /** A `cluster://` address, to which the whole report is narrowed. A cursor keeps it. */
+  readonly within?: string;
+  /** true: a change that has `fields` comes without `before` and `after`. */
+  readonly brief?: boolean;
+  /** true: the program has exited, so a consumer that a server still lists may be a dead one. */
+  readonly ended?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -540,13 +546,19 @@ export interface ApiChanges<Link = Uri> extends ApiCompleteness {
   readonly findings: readonly ApiChangeFinding<Link>[];
   /** The findings of rules and cases that were added after 0.3.0. Any release may add more. */
   readonly warnings: readonly ApiChangeWarning<Link>[];
+  /** The findings and warnings of earlier runs at these places, checked again. */
+  readonly previous: readonly ApiPreviousFinding<Link>[];
+  /** The totals of each prefix, topic, directory or table, the largest first; at most 400. */
+  readonly groups: readonly ApiChangeGroup<Link>[];
+  readonly totalGroups: number;
+  readonly consumed: readonly ApiConsumption<Link>[];
   /** The number of findings and warnings that the setting `clusterObserver.findings` leaves out. */
   readonly ignored: number;
   /** The rules that were applied to some changes. */
   readonly checked: readonly string[];
   /** What could not be checked for `warnings`. It does not affect `complete`. */
   readonly unchecked: readonly string[];
-  /** Names the invalid entries of that setting, which were not applied. */
+  /** Names the invalid entries of that setting, which were not applied, or why findings could not be stored. */
   readonly hint?: string;
   readonly coverage: ApiCoverage;
   /** absent on the last page */
@@ -565,6 +577,43 @@ export interface ApiChange<Link = Uri> {
   readonly note?: string;
   /** true: it is gone, and its time to live has ended since the mark */
   readonly expired?: boolean;
+  /** The time to live at the mark and at the comparison. null: it has none; absent: unknown or not applicable. */
+  readonly ttlBeforeMs?: number | null;
+  readonly ttlAfterMs?: number | null;
+  /** The fields and list elements that differ, if the value has such parts. A side is absent if it lacks that part. */
+  readonly fields?: readonly { readonly path: string; readonly before?: unknown; readonly after?: unknown }[];
+}
+
+export interface ApiChangeGroup<Link = Uri> {
+  /** A place that contains all its changes. */
+  readonly uri: Link;
+  /** Empty for names without a prefix. */
+  readonly name: string;
+  readonly added: number;
+  readonly changed: number;
+  readonly deleted: number;
+  readonly expired: number;
+}
+
+/** What the consumers of a topic, stream or queue have committed or acknowledged since the mark. */
+export interface ApiConsumption<Link = Uri> {
+  readonly uri: Link;
+  readonly source: string;
+  /** Absent for a queue. */
+  readonly group?: string;
+  readonly consumed: bigint;
+  /** Those that waited at the mark, and the new ones; absent if unknown. */
+  readonly available?: bigint;
+  /** false: the numbers are upper bounds. */
+  readonly exact: boolean;
+  readonly text: string;
+}
+
+export interface ApiPreviousFinding<Link = Uri> extends ApiChangeWarning<Link> {
+  /** "unknown": this run did not write there, or not all of its items were read. */
+  readonly status: "stillThere" | "gone" | "unknown";
+  /** true: `findings` or `warnings` has it again. */
+  readonly repeated: boolean;
 }
 
 export interface ApiChangeFinding<Link = Uri> extends ApiChangeWarning<Link> {

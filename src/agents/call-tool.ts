@@ -91,7 +91,7 @@ async function answer(
   };
   if (cursor === undefined) {
     // The mark is chosen once, so that a later one does not change what the cursors continue.
-    const first = tool === "changes" ? { ...input, id: await findMarkId(observer, input) } : input;
+    const first = tool === "changes" ? { ...input, ...(await chooseMark(observer, input)) } : input;
     return pager.begin({ tool, input: first }, run);
   }
   const position = typeof cursor === "string" ? pager.find(cursor) : undefined;
@@ -144,20 +144,27 @@ function checkAddress(observer: Observer, tool: ToolName, address: unknown): str
 }
 
 /** `changes` takes a mark by its ID, as `id` or as `address`, or by the marked address. */
-async function findMarkId(observer: Observer, { address, id }: Readonly<Record<string, unknown>>): Promise<unknown> {
-  if (address === undefined) return id;
+async function chooseMark(
+  observer: Observer,
+  { address, id, within }: Readonly<Record<string, unknown>>,
+): Promise<{ readonly id: unknown; readonly within?: unknown }> {
+  if (address === undefined) return { id };
   if (typeof address === "string" && /^\w+$/.test(address)) {
-    if (id === undefined || id === address) return address;
+    if (id === undefined || id === address) return { id: address };
     throw new InvalidOption("address and id name different marks. Pass only one of them");
   }
   const marked = resolveLink(checkAddress(observer, "changes", address), "profile", AGENT);
   admitAgent(observer, marked.profile);
-  const { findLastMarkId, findMarkedProfile } = await import("../observer/operations/changes");
-  if (typeof id === "string" && findMarkedProfile(observer, id) !== marked.profile)
+  const { findLastMarkId, findMarkedAddress } = await import("../observer/operations/changes");
+  if (typeof id === "string" && findMarkedAddress(observer, id).profile !== marked.profile)
     throw new InvalidOption("The mark with this id belongs to another profile than address. Pass only id");
-  const found = id ?? findLastMarkId(observer, marked);
-  if (found !== undefined) return found;
-  throw new InvalidOption("No mark covers this address. Call mark, run the program, and then call changes");
+  if (id !== undefined) return { id };
+  const found = findLastMarkId(observer, marked);
+  if (found === undefined)
+    throw new InvalidOption("No mark covers this address. Call mark, run the program, and then call changes");
+  // An address inside any other mark reports that whole mark, as released.
+  const narrows = marked.connection && !findMarkedAddress(observer, found).connection;
+  return { id: found, within: within ?? (narrows ? address : undefined) };
 }
 
 function formatError(error: unknown): string {

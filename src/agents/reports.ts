@@ -28,6 +28,7 @@ export interface ToolCall {
 
 /** How many reasons, and how many addresses of a finding, come before the data. The others follow it. */
 const MAX_LEADING = 5;
+const MAX_LEADING_GROUPS = 20;
 /** A change with more characters comes after the others, so that one value does not hide them. */
 const MAX_CHANGE_LENGTH = 2_000;
 /** How long `list` continues a scan for names before it answers with those that it has. */
@@ -179,7 +180,16 @@ async function read({ run, options, address }: ToolCall): Promise<Report> {
 }
 
 async function changes({ run, options }: ToolCall): Promise<Report> {
-  const { changes: page, findings, warnings, unchecked, ...result } = await run("changes", options);
+  const {
+    changes: page,
+    findings,
+    warnings,
+    previous,
+    groups,
+    consumed,
+    unchecked,
+    ...result
+  } = await run("changes", options);
   const all = [...findings, ...warnings];
   // Every page of the operation has all findings. They open the first one, and their other addresses end the last one.
   const opening = (options.cursor === undefined ? all : []).map(({ uris, ...finding }, index) =>
@@ -193,12 +203,32 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
   const ending = (result.cursor === undefined ? all : []).flatMap(({ uris }, index) =>
     uris.slice(MAX_LEADING).map((uri) => dataLine("affected", { finding: index + 1, uri })),
   );
+  const summary = [
+    ...previous
+      .filter(({ repeated }) => !repeated)
+      .map(({ status, rule, subject, text, uris }) =>
+        dataLine("previous", { status, rule, subject, text, uris: uris.slice(0, MAX_LEADING) }),
+      ),
+    ...toLines("unchecked", unchecked),
+    ...toLines("consumed", consumed),
+    ...toLines("group", groups.slice(0, MAX_LEADING_GROUPS)),
+  ];
   const lines = page.map(({ kind, ...change }) => dataLine(kind, change));
-  return buildReport({ id: options.id, findings: findings.length, warnings: warnings.length, ...result }, [
-    ...opening,
-    ...toLines("unchecked", options.cursor === undefined ? unchecked : []),
-    ...lines.filter(({ length }) => length <= MAX_CHANGE_LENGTH),
-    ...lines.filter(({ length }) => length > MAX_CHANGE_LENGTH),
-    ...ending,
-  ]);
+  // What differs in a large value is known without the pages that the value fills.
+  const differences = page
+    .filter(({ fields }, at) => fields && (lines[at]?.length ?? 0) > MAX_CHANGE_LENGTH)
+    .map(({ uri, fields }) => dataLine("differs", { uri, fields }))
+    .filter(({ length }) => length <= MAX_CHANGE_LENGTH);
+  return buildReport(
+    { id: options.id, within: options.within, findings: findings.length, warnings: warnings.length, ...result },
+    [
+      ...opening,
+      ...(options.cursor === undefined ? summary : []),
+      ...differences,
+      ...lines.filter(({ length }) => length <= MAX_CHANGE_LENGTH),
+      ...lines.filter(({ length }) => length > MAX_CHANGE_LENGTH),
+      ...toLines("group", result.cursor === undefined ? groups.slice(MAX_LEADING_GROUPS) : []),
+      ...ending,
+    ],
+  );
 }

@@ -38,8 +38,8 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   health: "Whether the cluster of a connection is available, how many failures it tolerates, and findings.",
   mark: "Records the state of an address or a whole cluster://profile. Call it, run the program, then call changes.",
   changes:
-    "What was added, changed or deleted since a mark (its id, or the marked address), and likely bugs: locks left, " +
-    "no TTL, misspelled keys, duplicate, undecodable or unconsumed records.",
+    "What was added, changed or deleted since a mark (its id, or the marked address), and likely bugs. " +
+    "within: only below this address. brief: only the differing fields of values. ended: the program has exited.",
 };
 
 /** Options whose derived schema would be long. The operation validates their members. */

@@ -237,7 +237,7 @@ export class Execution {
       throwIfAborted(io.signal);
       if (!hasStarted) return EXIT.failure;
       progress.update("Comparing…");
-      const result = await this.printPages("changes", { id });
+      const result = await this.printPages("changes", { id, ended: true });
       const reasons = isCheck ? checkChanges(result, isStrict) : [];
       if (format === "jsonl") printFindingNotes(result, reasons, terminal);
       for (const why of result.unchecked) printWarning(isStrict ? "partial" : "note", why, terminal);

@@ -16,6 +16,7 @@ import { findSystem, systems } from "../systems/index";
 import type { Invocation } from "./arguments";
 import type { CommandName } from "./commands";
 import { COMMAND_LINE_PROFILE, type ConnectionAddress, parseConnectionAddress } from "./connection-address";
+import { openFindingsFile } from "./findings-file";
 import { warnOfIgnored } from "./ignored-options";
 import { readProfilesFile } from "./profiles-file";
 import { UsageError } from "./usage-error";
@@ -43,6 +44,7 @@ export async function openTarget(invocation: Invocation, environment: Environmen
     schemaFolder: process.cwd(),
     ...file,
     ignore,
+    openFindings: openFindingsFile(process.cwd(), environment),
     environment,
     timeoutMs: timeoutMs ?? file?.timeoutMs,
   };

@@ -53,6 +53,12 @@ export const LOCK_HOLDS_KEY = "lockHolds";
 /** The digest of a lock's database, name and value; then since when it is held and when it expires, in milliseconds since 1970. */
 export type StoredHold = readonly [digest: string, since: number, end: number];
 
+/** In `workspaceState`: the findings that the next run checks again, as `observer/changes/open-findings.ts` declares them. */
+export const OPEN_FINDINGS_KEY = "openFindings";
+
+/** In the user's home: the same for the command line, in one file for each working directory. */
+export const FINDINGS_FOLDER = [".cluster-observer", "findings"] as const;
+
 /** In `globalState`: a `StoredFavorite[]`. */
 export const FAVORITES_KEY = "favorites";
 

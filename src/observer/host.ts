@@ -24,16 +24,20 @@ export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "
   readonly consent?: ConsentHost;
   /** The editor's own storage for the starts of lock holds. */
   readonly lockHolds?: HoldStore;
+  /** Keeps the findings of a run for the next one. Absent: they stay in memory. */
+  readonly openFindings?: ListStore<unknown>;
   /** true: those starts are shared with the user's other processes; see `monitors/holds-folder.ts` */
   readonly sharesLockHolds?: boolean;
   /** true: the files of this machine have addresses. Only the command line sets it, whose user can read them anyway. */
   readonly hasLocalFiles?: boolean;
 }
 
-export interface HoldStore {
+export type HoldStore = ListStore<StoredHold>;
+
+export interface ListStore<Item> {
   /** The value that `store` has stored last, also in another window; undefined at first. */
   load(): unknown;
-  store(holds: readonly StoredHold[]): PromiseLike<void>;
+  store(items: readonly Item[]): PromiseLike<void>;
 }
 
 export interface ConsentHost {

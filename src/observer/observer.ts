@@ -88,6 +88,16 @@ export class Observer extends Sessions {
     return this.host.sources("findings").map(({ value }) => value);
   }
 
+  get findingStore(): ObserverHost["openFindings"] {
+    return this.host.openFindings;
+  }
+
+  /** The servers of a connection, as messages name them; undefined if there is no such connection. */
+  endpoint(address: Address): string | undefined {
+    const connection = this.connection(address);
+    return connection && this.systems.find(({ id }) => id === connection.system)?.endpoint(connection.values);
+  }
+
   codeNames(connection: Connection): CodeNames | undefined {
     return this.systems.find(({ id }) => id === connection.system)?.names;
   }

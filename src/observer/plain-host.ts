@@ -2,6 +2,7 @@ import type { Environment } from "../connections/profile";
 import { formatAddress, splitUri } from "../core/address";
 import type { IgnoreEntry } from "../features/rules/policy";
 import { FolderSchemas } from "./decoding/folder-schemas";
+import type { ObserverHost } from "./host";
 import { createObserver, type Observer } from "./observer";
 import type { FrontEnd } from "./operations/call";
 import { InvalidOption } from "./operations/input";
@@ -22,7 +23,7 @@ export interface StandaloneOptions {
   readonly log?: (line: string) => void;
 }
 
-export interface PlainHostOptions extends StandaloneOptions {
+export interface PlainHostOptions extends StandaloneOptions, Pick<ObserverHost, "openFindings"> {
   /**
    * The content of a settings.json. It supplies the settings of systems, such as `clusterObserver.redis.delimiter`, and
    * the defaults of `profiles`, `decode`, `findings` and `timeoutMs`.
@@ -56,6 +57,7 @@ export function createPlainObserver(options: PlainHostOptions): Observer {
     ],
     environment,
     hasLocalFiles,
+    openFindings: options.openFindings,
     sharesLockHolds: true,
     timeout: () => timeoutMs,
     setting<T>(system: string, name: string, fallback: T): T {

@@ -1,5 +1,5 @@
 import { type ExtensionContext, env, type LogOutputChannel, l10n, window, workspace } from "vscode";
-import { CONSENT_KEY, LOCK_HOLDS_KEY } from "../connections/stored";
+import { CONSENT_KEY, LOCK_HOLDS_KEY, OPEN_FINDINGS_KEY } from "../connections/stored";
 import { shown } from "../core/bytes";
 import { createObserver, type Observer } from "../observer/observer";
 import { Interruptions } from "./access/interruptions";
@@ -65,6 +65,10 @@ export function createServices(context: ExtensionContext): Services {
     lockHolds: {
       load: () => context.globalState.get(LOCK_HOLDS_KEY),
       store: (holds) => context.globalState.update(LOCK_HOLDS_KEY, holds),
+    },
+    openFindings: {
+      load: () => context.workspaceState.get(OPEN_FINDINGS_KEY),
+      store: (findings) => context.workspaceState.update(OPEN_FINDINGS_KEY, findings),
     },
     askSsh: async (question, signal) => interruptions.add((await loadEditorAccess()).askSsh(question, signal)),
     editorProxy: async (url) => (await loadEditorAccess()).editorProxy(url),

@@ -60,7 +60,20 @@ function printAll(s: string, terminal: Terminal): void {
   const changes = [{ uri: s, kind: "changed", before: { [s]: 1 }, after: { [s]: s }, note: s }] as const;
   printResult(
     "changes",
-    { ...base, changes, total: 1, findings, warnings: findings, ignored: 1, checked: [], unchecked: [] },
+    {
+      ...base,
+      changes,
+      total: 1,
+      findings,
+      warnings: findings,
+      ignored: 1,
+      checked: [],
+      previous: [],
+      groups: [],
+      totalGroups: 0,
+      consumed: [],
+      unchecked: [],
+    },
     terminal,
   );
   printError(s, terminal);
@@ -123,6 +136,10 @@ describe("the output of the command line", () => {
       warnings: [],
       ignored: 0,
       checked: [],
+      previous: [],
+      groups: [],
+      totalGroups: 0,
+      consumed: [],
       unchecked: [],
     };
     assert.deepEqual(

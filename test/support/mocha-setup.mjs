@@ -7,9 +7,10 @@ import { activateFetched } from "../../scripts/setup/provide.mjs";
 
 activateFetched();
 
-// The hold times of test locks stay out of the user's home.
+// The hold times and findings of tests stay out of the user's home.
 const locksFolder = join(tmpdir(), `cluster-observer-locks-${process.pid}`);
 process.env.CLUSTER_OBSERVER_LOCKS_FOLDER = locksFolder;
+process.env.CLUSTER_OBSERVER_FINDINGS_FOLDER = join(locksFolder, "findings");
 process.once("exit", () => rmSync(locksFolder, { recursive: true, force: true }));
 
 // Tests load the CommonJS build, which has its own settings.

@@ -1,32 +1,43 @@
-import type { ApiChange, ApiChanges, ApiChangeWarning } from "../../api";
+import type { ApiChange, ApiChangeGroup, ApiChanges, ApiChangeWarning, ApiPreviousFinding } from "../../api";
 import { shown } from "../../core/bytes";
-import { english, render } from "../../core/text";
+import { duration, english, render } from "../../core/text";
+import type { FieldChange } from "../../features/changes/fields";
+import { LISTED_KINDS } from "../../features/changes/groups";
 import { describeChecked } from "../../features/changes/judge";
 import { printNote, printWarning } from "./messages";
 import { formatLabeled, formatParagraph } from "./table";
 import { type Channel, SEVERITY_STYLES, type Terminal } from "./terminal";
 import { truncate } from "./text-width";
-import { formatAmount, formatJson, isPlainObject } from "./values";
+import { formatAmount, formatJson } from "./values";
 
 const MARKS = { added: ["+", "green"], changed: ["~", "yellow"], deleted: ["-", "red"] } as const;
+const STATUSES = { stillThere: "still there", gone: "gone", unknown: "not checked again" } as const;
 /** Max lines below a change or a finding in a terminal. */
 const MAX_DETAILS = 8;
 
 export function printChanges(result: ApiChanges<string>, terminal: Terminal): void {
-  const { changes, total, findings, warnings, ignored, checked, complete } = result;
+  const { changes, total, findings, warnings, consumed, groups, ignored, checked, complete } = result;
   const { out } = terminal;
   const all = [...findings, ...warnings];
+  const previous = listPrevious(result);
+  const left = previous.filter(({ status }) => status === "stillThere").length;
   const culprits = new Set(all.flatMap(({ uris }) => uris));
   const sorted = changes.toSorted((one, other) => Number(culprits.has(other.uri)) - Number(culprits.has(one.uri)));
   out.writeLines([
     ...findings.flatMap((finding) => formatFinding(finding.rule, finding, out)),
     ...warnings.flatMap((finding) => formatFinding(`${finding.rule} (warning)`, finding, out)),
+    ...previous.flatMap((finding) => formatPrevious(finding, out)),
+    ...consumed.flatMap(({ text }) => formatLabeled("consumed:", "dim", text, out)),
+    ...limitDetails(total > MAX_DETAILS ? groups.map(formatGroup) : [], out),
     ...sorted.flatMap((change) => formatChange(change, out)),
   ]);
   const counts = [
     total ? formatAmount(total, "change") : "No changes",
-    findings.length ? formatAmount(findings.length, "finding") : "no findings",
+    findings.length
+      ? formatAmount(findings.length, "finding")
+      : !warnings.length && (left ? "no new findings" : "no findings"),
     warnings.length && formatAmount(warnings.length, "warning"),
+    left && `${left} still there`,
     ignored && `${ignored} ignored`,
   ];
   printNote(`${counts.filter(Boolean).join(", ")}${complete ? "" : " in the part that was compared"}.`, terminal);
@@ -37,13 +48,25 @@ export function printChanges(result: ApiChanges<string>, terminal: Terminal): vo
  * Prints the findings beside `--jsonl`, whose lines are the changes.
  * @param failing the sentences that a failed check prints
  */
-export function printFindingNotes(
-  { findings, warnings }: ApiChanges<string>,
-  failing: readonly string[],
-  terminal: Terminal,
-): void {
+export function printFindingNotes(result: ApiChanges<string>, failing: readonly string[], terminal: Terminal): void {
   const printed = new Set(failing);
-  for (const { text } of [...findings, ...warnings]) if (!printed.has(text)) printWarning("warning", text, terminal);
+  for (const { text } of [...result.findings, ...result.warnings])
+    if (!printed.has(text)) printWarning("warning", text, terminal);
+  for (const { status, text } of listPrevious(result)) printWarning("note", `${STATUSES[status]}: ${text}`, terminal);
+}
+
+const listPrevious = ({ previous }: ApiChanges<string>): readonly ApiPreviousFinding<string>[] =>
+  previous.filter(({ repeated }) => !repeated);
+
+function formatPrevious(finding: ApiPreviousFinding<string>, out: Channel): readonly string[] {
+  const label = `${finding.rule} (${STATUSES[finding.status]})`;
+  if (finding.status === "stillThere") return formatFinding(label, finding, out);
+  return [...formatLabeled(`${label}:`, "dim", finding.text, out), ""];
+}
+
+function formatGroup(group: ApiChangeGroup<string>): string {
+  const counts = LISTED_KINDS.flatMap((kind) => (group[kind] ? `${group[kind]} ${kind}` : []));
+  return `total: ${counts.join(", ")} in ${shown(group.uri)}`;
 }
 
 function formatFinding(label: string, finding: ApiChangeWarning<string>, out: Channel): readonly string[] {
@@ -57,14 +80,15 @@ function formatFinding(label: string, finding: ApiChangeWarning<string>, out: Ch
 }
 
 function formatChange(change: ApiChange<string>, out: Channel): readonly string[] {
-  const { uri, kind, before, after, note, expired, valueOmitted } = change;
+  const { uri, kind, before, after, note, expired, valueOmitted, ttlAfterMs } = change;
+  const ttl = !note && ttlAfterMs && `TTL ${render(duration(ttlAfterMs), english())}`;
   const [mark, style] = MARKS[kind];
-  const remarks = [expired && "expired", note, valueOmitted && "value not read or not kept"]
+  const remarks = [expired && "expired", note, ttl, valueOmitted && "value not read or not kept"]
     .filter(Boolean)
     .join(" · ");
   const values =
     before !== undefined && after !== undefined
-      ? listDifferences(before, after, "")
+      ? (change.fields ?? [{ path: "", before, after }]).flatMap(formatDifference)
       : [before, after].flatMap((value) => (value === undefined ? [] : formatJson(value)));
   return [
     `${out.paint(style, `${mark} ${shown(uri)}`)}${remarks && `  ${out.paint("dim", shown(remarks))}`}`,
@@ -72,14 +96,8 @@ function formatChange(change: ApiChange<string>, out: Channel): readonly string[
   ];
 }
 
-/** One line for each field that differs: `status: "open" → "paid"`. */
-function listDifferences(before: unknown, after: unknown, path: string): readonly string[] {
-  if (isPlainObject(before) && isPlainObject(after)) {
-    const [old, current] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
-    return [...new Set([...old.keys(), ...current.keys()])].flatMap((name) =>
-      listDifferences(old.get(name), current.get(name), path ? `${path}.${name}` : name),
-    );
-  }
+/** `status: "open" → "paid"` */
+function formatDifference({ path, before, after }: FieldChange<unknown>): readonly string[] {
   const [from, to] = [before, after].map((value) => (value === undefined ? "(absent)" : formatJson(value)));
   return from === to ? [] : [`${path && `${path}: `}${from} → ${to}`];
 }

@@ -12,10 +12,10 @@ const MAX_FIELDS = 10_000;
 export type Field = readonly [path: string, value: string];
 
 /** A side is absent if the field or element exists only on the other. */
-export interface FieldChange {
+export interface FieldChange<Value = string> {
   readonly path: string;
-  readonly before?: string;
-  readonly after?: string;
+  readonly before?: Value;
+  readonly after?: Value;
 }
 
 type Fields = ReadonlyMap<Decoded, Decoded>;
@@ -53,36 +53,49 @@ export function listFields(value: Decoded, path = ""): Field[] {
 
 export const formatField = ([path, value]: Field): string => (path ? `${path}: ${value}` : value);
 
+export const diffFields = (one: Decoded, other: Decoded): FieldChange[] =>
+  diffValues(one, other).map((change) => mapSides(change, formatValue));
+
+export const mapSides = <Value>(
+  { path, before, after }: FieldChange<Decoded>,
+  convert: (value: Decoded) => Value,
+): FieldChange<Value> => ({
+  path,
+  ...(before !== undefined && { before: convert(before) }),
+  ...(after !== undefined && { after: convert(after) }),
+});
+
 /** Lists are compared by their elements, so that one more at the front does not change all others. */
-export function diffFields(before: Decoded, after: Decoded, path = "", depth = 0): FieldChange[] {
-  const [oldText, newText] = [formatValue(before), formatValue(after)];
-  if (oldText === newText) return [];
+export function diffValues(before: Decoded, after: Decoded, path = "", depth = 0): FieldChange<Decoded>[] {
+  if (formatValue(before) === formatValue(after)) return [];
   const [one, other] = [withoutTag(before), withoutTag(after)];
-  let inner: FieldChange[] = [];
+  let inner: FieldChange<Decoded>[] = [];
   if (depth < MAX_DEPTH && isMap(one) && isMap(other)) return diffMaps(one, other, path, depth);
   if (depth < MAX_DEPTH && isList(one) && isList(other)) inner = diffLists(one, other, path, depth);
-  return inner.length ? inner : [{ path, before: oldText, after: newText }];
+  return inner.length ? inner : [{ path, before, after }];
 }
 
-function diffMaps(before: Fields, after: Fields, path: string, depth: number): FieldChange[] {
+function diffMaps(before: Fields, after: Fields, path: string, depth: number): FieldChange<Decoded>[] {
   const byPath = (map: Fields) => new Map([...map].map(([key, value]) => [joinPath(path, key), value]));
   const [one, other] = [byPath(before), byPath(after)];
   return [...new Set([...other.keys(), ...one.keys()])].flatMap((at) => {
     const [old, now] = [one.get(at), other.get(at)];
-    if (old === undefined) return { path: at, after: formatValue(now ?? null) };
-    return now === undefined ? { path: at, before: formatValue(old) } : diffFields(old, now, at, depth + 1);
+    if (old === undefined) return { path: at, after: now ?? null };
+    return now === undefined ? { path: at, before: old } : diffValues(old, now, at, depth + 1);
   });
 }
 
-function diffLists(before: readonly Decoded[], after: readonly Decoded[], path: string, depth: number): FieldChange[] {
+function diffLists(
+  before: readonly Decoded[],
+  after: readonly Decoded[],
+  path: string,
+  depth: number,
+): FieldChange<Decoded>[] {
   const [removed, added] = [subtract(before, after), subtract(after, before)];
   const [old, now] = [removed[0], added[0]];
   if (removed.length === 1 && added.length === 1 && isMap(old) && isMap(now))
-    return diffFields(old, now, `${path}[${after.indexOf(now)}]`, depth + 1);
-  return [
-    ...added.map((item) => ({ path, after: formatValue(item) })),
-    ...removed.map((item) => ({ path, before: formatValue(item) })),
-  ];
+    return diffValues(old, now, `${path}[${after.indexOf(now)}]`, depth + 1);
+  return [...added.map((item) => ({ path, after: item })), ...removed.map((item) => ({ path, before: item }))];
 }
 
 function subtract(list: readonly Decoded[], other: readonly Decoded[]): Decoded[] {

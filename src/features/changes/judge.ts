@@ -25,6 +25,8 @@ export interface CheckedReport extends ChangeReport {
   readonly found: readonly Finding[];
   /** The same for the previous run. */
   readonly rechecked: readonly PreviousFinding[];
+  /** Why the next run will not know these findings. */
+  readonly storeProblem?: Text;
   readonly consumed: readonly Consumption[];
   /** The rules that were applied to some changes. */
   readonly checked: readonly RuleId[];

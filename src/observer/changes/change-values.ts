@@ -1,5 +1,5 @@
 import { utf8 } from "../../core/bytes";
-import type { ValueDecoder, ValueSource } from "../../core/contract/decoding";
+import type { ValueDecoder } from "../../core/contract/decoding";
 import type { DocumentPart } from "../../core/contract/document";
 import type { Decoded } from "../../core/decoded";
 import { decodedJson } from "../../core/decoded-json";
@@ -7,6 +7,8 @@ import { type Failure, formatReason, isFailure, orFailure } from "../../core/fai
 import { type Text, text } from "../../core/text";
 import { problemText } from "../../decoders/decoding-text";
 import type { Change, Side } from "../../features/changes/change";
+import type { Mask } from "../../features/masking/mask";
+import { decodeItem } from "../decoding/decode-item";
 import { formatDecoded } from "../decoding/decoded-document";
 import type { Observer } from "../observer";
 import type { Mark } from "./mark";
@@ -41,23 +43,20 @@ export const hasValue = (side: ChangeValue | MissingValue | undefined): side is 
 
 const NOT_KEPT = text("The value was not read, or was too large to keep.");
 
-const UNNAMED: ValueSource = { name: "", role: "value" };
-/** Number of headers that are decoded; the others stay bytes. */
-const MAX_HEADERS = 100;
-
-/** Decodes both sides of a change. Rejects only if it is canceled. */
+/** Decodes both sides of a change. Rejects only if it is canceled. @param mask from `maskAt` */
 export async function readValues(
   observer: Observer,
   mark: Mark,
   change: Change,
   signal: AbortSignal,
+  mask?: Mask,
 ): Promise<ChangeValues> {
   const { address } = change;
   const read = async (side: Side): Promise<ChangeValue | MissingValue> => {
     const part = await mark.readDocument(change, side, signal);
     if (!part) return { why: NOT_KEPT };
     const decoder = (await observer.decoder(address, signal)) ?? observer.createDecoder(address.profile);
-    return decodePart(part, decoder, signal);
+    return decodePart(part, decoder, signal, mask);
   };
   const values: ChangeValues = {};
   for (const side of ["before", "after"] as const) {
@@ -68,29 +67,28 @@ export async function readValues(
   return values;
 }
 
-async function decodePart(part: DocumentPart, decoder: ValueDecoder, signal: AbortSignal): Promise<ChangeValue> {
-  const { bytes, language, isNull, notice, omitted, source = UNNAMED } = part;
+async function decodePart(
+  part: DocumentPart,
+  decoder: ValueDecoder,
+  signal: AbortSignal,
+  mask?: Mask,
+): Promise<ChangeValue> {
+  const { bytes, language, notice, omitted, source } = part;
   // The rule for a key describes its members, not the JSON that was generated from them.
-  const decoding = await decoder.decode(bytes, language ? UNNAMED : source, signal);
-  const value = isNull ? null : decoding.value;
-  const problems = isNull ? [] : (decoding.problems ?? []).map(problemText);
+  const own = language && source?.recordKey === undefined ? { ...part, source: undefined } : part;
+  const { content: decoding, record } = await decodeItem(own, decoder, signal, { mask });
+  const { value } = decoding;
+  const problems = (decoding.problems ?? []).map(problemText);
   const notes = [notice, omitted, ...problems].filter((note) => note !== undefined);
-  if (source.recordKey === undefined) {
+  if (!record) {
     const format: ChangeValue["format"] = (localize) => {
       const written = language ? { bytes, language } : formatDecoded(bytes, decoding, localize);
       return { content: utf8(written.bytes) ?? "", isJson: written.language === "json" };
     };
     return { value, notes, format };
   }
-  const decode = async (own: Uint8Array | null, from: ValueSource) =>
-    own && (await decoder.decode(own, from, signal)).value;
-  const key = await decode(source.recordKey, { ...source, role: "key" });
-  const headers: [Decoded, Decoded][] = [];
-  for (const [index, header] of (source.headers ?? []).entries()) {
-    const name = utf8(header.key);
-    const from = { name: source.name, role: "header", header: name } as const;
-    headers.push([name ?? header.key, index < MAX_HEADERS ? await decode(header.value, from) : header.value]);
-  }
+  const key = record.key.value;
+  const headers = record.headers.map(([name, header]) => [name, header.value] as const);
   const named = new Map(headers);
   const whole = new Map<Decoded, Decoded>().set("key", key).set("value", value);
   if (headers.length) whole.set("headers", named.size === headers.length ? named : headers);

@@ -4,14 +4,14 @@ import { FAILED_WORK } from "./checks/failed-work";
 import { lockLeft } from "./checks/lock-left";
 import { undecodable } from "./checks/undecodable";
 import { UNREAD_WORK } from "./checks/unread-work";
-import { noExpiry, similarName } from "./checks/with-mark";
+import { noExpiry, similarName, stillExists, stillLacksExpiry } from "./checks/with-mark";
 import { WRONG_VALUES } from "./checks/wrong-values";
 
 /** In the order in which their findings are listed. */
 export const CHECKS: readonly ListedCheck[] = [
   { rules: ["lock-left"], check: lockLeft, needs: "locks" },
-  { rules: ["no-expiry"], check: noExpiry, needs: "items" },
-  { rules: ["similar-name"], check: similarName },
+  { rules: ["no-expiry"], check: noExpiry, recheck: stillLacksExpiry, needs: "items" },
+  { rules: ["similar-name"], check: similarName, recheck: stillExists },
   { rules: ["duplicate-record"], check: duplicateRecord, needs: "records" },
   { rules: ["undecodable"], check: undecodable },
   ...UNREAD_WORK,

@@ -10,12 +10,14 @@ import { text } from "../../core/text";
 import type { Change, Side } from "../../features/changes/change";
 import { MAX_CHANGES } from "../../features/changes/copy";
 import type { RuleId } from "../../features/changes/finding";
-import { type JudgedReport, judgeReport } from "../../features/changes/judge";
+import { type CheckedReport, type JudgedReport, judgeReport } from "../../features/changes/judge";
 import type { NameRecorder } from "../names/known-names";
+import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
 import type { CheckResult, ListedCheck, LocationContent, RunCheck } from "./checks";
-import type { LocationMark } from "./location-mark";
+import type { Comparison, LocationMark } from "./location-mark";
 import { failedCoverage, startReading, sumCoverage } from "./reading";
+import { RunHistory } from "./run-history";
 
 export interface CompareOptions {
   /** Reports the number of items that have been read. */
@@ -39,6 +41,7 @@ export interface Marked {
 export class Mark {
   /** Random, so that an ID from another window or process never names a different mark. */
   readonly id = randomBytes(6).toString("hex");
+  private readonly history: RunHistory;
 
   /** @param takenAt milliseconds since 1970 */
   constructor(
@@ -46,8 +49,13 @@ export class Mark {
     readonly locations: readonly Address[],
     readonly coverage: Coverage,
     private readonly marked: readonly Marked[],
-    private readonly readSettings: () => readonly unknown[],
-  ) {}
+    private readonly observer: Observer,
+  ) {
+    this.history = new RunHistory(
+      observer,
+      marked.map(({ mark }) => mark.address),
+    );
+  }
 
   /** Reads what has changed since the mark, by anyone, and applies the rules. A location that fails is a gap. */
   async compare(options: CompareOptions, signal: AbortSignal): Promise<JudgedReport> {
@@ -59,7 +67,7 @@ export class Mark {
       marked.map(async ({ mark, names }) => {
         const result = await mark.compare(reading).catch(orFailure(signal));
         if (!isFailure(result)) names?.addChanges(result.changes, comparedAt);
-        return isFailure(result) ? { changes: [], coverage: failedCoverage(result) } : result;
+        return isFailure(result) ? { changes: [], coverage: failedCoverage(result), hasFailed: true } : result;
       }),
     );
     throwIfAborted(signal);
@@ -74,7 +82,7 @@ export class Mark {
         coverages,
         this.locations.length > 1,
       );
-    const buildReport = (): JudgedReport => {
+    const buildReport = (history: Partial<CheckedReport> = {}): JudgedReport => {
       const { read, gaps } = sum(
         comparisons.map(({ coverage }, at) => coverageOf(coverage.read, ...coverage.gaps, ...listGaps(at, false))),
       );
@@ -83,35 +91,40 @@ export class Mark {
         comparedAt,
         changes,
         coverage: coverageOf(read, ...uniteGaps(this.coverage.gaps, gaps)),
-        found: CHECKS.flatMap(({ isWarning }, check) =>
-          results.flatMap((own) => own[check]?.findings ?? []).map((finding) => ({ isWarning, ...finding })),
-        ),
+        found: CHECKS.flatMap((_, check) => results.flatMap((own) => own[check]?.findings ?? [])),
         checked: [...new Set(CHECKS.flatMap(({ rules }) => rules).filter((rule) => applied.has(rule)))],
         rechecked: [],
         consumed: results.flat().flatMap(({ consumed = [] }) => consumed),
         unchecked: ofWarnings.gaps.filter(({ why }) => !gaps.some((other) => same(other.why, why))),
       };
-      return judgeReport(report, this.readSettings());
+      return judgeReport({ ...report, ...history }, this.observer.readFindingSettings());
     };
     options.onPartial?.(buildReport());
     const running = marked.flatMap(({ checks, has }, at) =>
       checks.map(async (check, index) => {
         const own = comparisons[at]?.changes ?? [];
-        const { rules, needs, runsWithoutChanges } = CHECKS[index] as ListedCheck;
+        const { rules, needs, isWarning, runsWithoutChanges } = CHECKS[index] as ListedCheck;
         if (!own.length && !runsWithoutChanges) return;
         const result = isFailure(check)
           ? check
           : await check({ changes: own, isPaused, hasEnded, signal }).catch(orFailure(signal));
         (results[at] as CheckResult[])[index] = isFailure(result)
           ? { findings: [], gaps: [unchecked(result)] }
-          : result;
+          : { ...result, findings: result.findings.map((finding) => ({ isWarning, ...finding })) };
         if (isFailure(result)) return;
         if (!needs || has[needs]) for (const rule of result.applied ?? rules) applied.add(rule);
         if (result.findings.length) options.onPartial?.(buildReport());
       }),
     );
     await Promise.all(running);
-    return buildReport();
+    if (isPaused) return buildReport();
+    const locations = marked.map(({ mark }, at) => ({
+      ...(comparisons[at] as Comparison),
+      mark,
+      found: CHECKS.flatMap((_, check) => results[at]?.[check]?.findings ?? []),
+      partialRules: CHECKS.flatMap(({ rules }, check) => (results[at]?.[check]?.gaps?.length ? rules : [])),
+    }));
+    return buildReport(await this.history.update(locations, signal));
   }
 
   /** The value of a change as `decode` would have read it; undefined if it was not read or not kept. */

@@ -53,7 +53,7 @@ export async function takeMark(
   if (results.length === 1 && timeLimit === undefined && isFailure(results[0])) throw results[0];
   const coverages = results.map((result) => (isFailure(result) ? failedCoverage(result) : result.mark.coverage));
   const marked = results.flatMap((result) => (isFailure(result) ? [] : result));
-  return new Mark(takenAt, locations, sumCoverage(locations, coverages), marked, () => observer.readFindingSettings());
+  return new Mark(takenAt, locations, sumCoverage(locations, coverages), marked, observer);
 }
 
 async function markLocation(

@@ -104,7 +104,14 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
   ),
   changes: operation(
     "none",
-    { id: MARK_ID, cursor: v.optional(string), limit: v.optional(wholeNumber(1), PAGE_SIZE) },
+    {
+      id: MARK_ID,
+      cursor: v.optional(string),
+      limit: v.optional(wholeNumber(1), PAGE_SIZE),
+      within: v.optional(string),
+      brief: v.optional(flag),
+      ended: v.optional(flag),
+    },
     async (call, input) => (await import("./changes")).changes(call, input),
   ),
 };

@@ -78,7 +78,7 @@ async function findMask(
   if (name === "profiles") return undefined;
   if (name !== "changes") return admitAgent(observer, address.profile);
   const { id } = parseInput({ id: MARK_ID }, options);
-  return admitAgent(observer, (await import("./changes")).findMarkedProfile(observer, id));
+  return admitAgent(observer, (await import("./changes")).findMarkedAddress(observer, id).profile);
 }
 
 /** The address of a profile has an empty connection, and that of all profiles also an empty profile. */

@@ -110,7 +110,13 @@ describe("the changes since a mark", () => {
     assert.deepEqual(
       [...first.changes, ...second.changes],
       [
-        { uri: "cluster://p/a/a", kind: "changed", before: { n: 1 }, after: { n: 9007199254740993n } },
+        {
+          uri: "cluster://p/a/a",
+          kind: "changed",
+          before: { n: 1 },
+          after: { n: 9007199254740993n },
+          fields: [{ path: "n", before: 1, after: 9007199254740993n }],
+        },
         { uri: "cluster://p/a/d", kind: "added", after: "new" },
         { uri: "cluster://p/a/b", kind: "deleted", before: "gone" },
       ],

@@ -3,7 +3,7 @@ import type { Change, MarkedItem } from "../../../features/changes/change";
 import type { Finding } from "../../../features/changes/finding";
 import { findMissingExpiry } from "../../../features/changes/rules/no-expiry";
 import { findSimilarNames } from "../../../features/changes/rules/similar-name";
-import type { Check } from "../checks";
+import type { Check, Recheck } from "../checks";
 
 type Rule = (changes: readonly Change[], marked: Iterable<MarkedItem>) => Generator<void, readonly Finding[]>;
 
@@ -11,8 +11,19 @@ type Rule = (changes: readonly Change[], marked: Iterable<MarkedItem>) => Genera
 const checkWithMark = (rule: Rule): Check => ({
   start:
     (_, mark) =>
-    async ({ changes, signal }) => ({ findings: await inSlices(rule(changes, mark.listMarked()), signal) }),
+    async ({ changes, signal }) => {
+      const findings = await inSlices(rule(changes, mark.listMarked()), signal);
+      return { findings: findings.map((finding) => ({ ...finding, symptom: {} })) };
+    },
 });
 
 export const noExpiry: Check = checkWithMark(findMissingExpiry);
 export const similarName: Check = checkWithMark(findSimilarNames);
+
+export const stillLacksExpiry: Recheck = (_, { items }) => {
+  if (items.some(({ after }) => after?.expiresAt === null)) return true;
+  return items.every(({ after }) => after?.expiresAt !== undefined) ? false : undefined;
+};
+
+/** A wrong name is there for as long as anything has it. */
+export const stillExists: Recheck = (_, { items }) => items.length > 0;

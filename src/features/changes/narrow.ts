@@ -1,0 +1,16 @@
+import { type Address, containsAddress } from "../../core/address";
+import type { Finding } from "./finding";
+import type { CheckedReport } from "./judge";
+
+/** The part of a report that is about one place. All gaps stay, and a finding keeps all its items. */
+export function narrowReport(report: CheckedReport, place: Address): CheckedReport {
+  const isInside = ({ address }: { readonly address: Address }) => containsAddress(place, address);
+  const concerns = ({ addresses }: Finding) => !addresses.length || addresses.some((address) => isInside({ address }));
+  return {
+    ...report,
+    changes: report.changes.filter(isInside),
+    consumed: report.consumed.filter(isInside),
+    found: report.found.filter(concerns),
+    rechecked: report.rechecked.filter(concerns),
+  };
+}

@@ -1,0 +1,123 @@
+// Decides whether the findings of earlier runs are still there.
+import { type Address, containsAddress } from "../../core/address";
+import { inSlices } from "../../core/deadline";
+import { isFailure, orFailure } from "../../core/failure";
+import type { Change } from "../../features/changes/change";
+import type { Finding, RuleId } from "../../features/changes/finding";
+import type { PreviousFinding } from "../../features/changes/judge";
+import { toSiblingKey } from "../../features/changes/rules/evidence";
+import type { Observer } from "../observer";
+import { CHECKS } from "./check-list";
+import type { LaterRun } from "./checks";
+import type { Comparison, LocationMark } from "./location-mark";
+import { LogMark } from "./log-mark";
+import { type OpenFinding, toFingerprint } from "./open-findings";
+
+/** The comparison of one location, with the results of its rules. */
+export interface CheckedLocation extends Comparison {
+  readonly mark: LocationMark;
+  /** true: nothing could be read, so having no changes means nothing. */
+  readonly hasFailed?: boolean;
+  readonly found: readonly Finding[];
+  /** The rules that could not check everything. */
+  readonly partialRules: readonly RuleId[];
+}
+
+export interface EarlierFinding {
+  readonly open: OpenFinding;
+  readonly finding: Finding;
+}
+
+/** What has become of the items of earlier findings. */
+interface Present {
+  /** By path. An item that the run has not touched has the same state on both sides. */
+  readonly items: Map<string, Change>;
+  /** What the run has written, by sibling key. */
+  readonly written: Map<string, Change[]>;
+}
+
+export const toItemId = ({ path }: Pick<Address, "path">): string => path.join("/");
+
+export async function recheckFindings(
+  observer: Observer,
+  location: CheckedLocation,
+  earlier: readonly EarlierFinding[],
+  signal: AbortSignal,
+): Promise<readonly (EarlierFinding & { readonly previous: PreviousFinding })[]> {
+  let present: Present | undefined;
+  const results = [];
+  for (const one of earlier) {
+    const { finding } = one;
+    const isRepeated = location.found.some(({ rule, subject }) => rule === finding.rule && subject === finding.subject);
+    let status: PreviousFinding["status"] = isRepeated ? "stillThere" : "unknown";
+    if (!isRepeated && !location.hasFailed) {
+      present ??= await inSlices(findPresent(location, earlier), signal);
+      const run = { observer, mark: location.mark, items: listItems(one, present), signal };
+      const isThere = finding.symptom ? await askChecks(finding, run) : hasUnchangedItem(one.open, run, present);
+      if (isThere) status = "stillThere";
+      else if (isThere === false && wasSeenWhole(one, location, present)) status = "gone";
+    }
+    results.push({ ...one, previous: { ...finding, status, isRepeated } });
+  }
+  return results;
+}
+
+function* findPresent(
+  { mark, changes }: CheckedLocation,
+  earlier: readonly EarlierFinding[],
+): Generator<void, Present> {
+  const wanted = new Set(earlier.flatMap(({ finding }) => finding.addresses.map(toItemId)));
+  const written = new Map<string, Change[]>(earlier.flatMap(({ open }) => open.siblings.map((key) => [key, []])));
+  const items = new Map<string, Change>();
+  let steps = 0;
+  for (const { address, name, state } of mark.listMarked()) {
+    if (++steps % 500 === 0) yield;
+    const id = toItemId(address);
+    if (wanted.has(id)) items.set(id, { address, name, kind: "changed", before: state, after: state });
+  }
+  for (const change of changes) {
+    if (++steps % 500 === 0) yield;
+    const id = toItemId(change.address);
+    if (wanted.has(id)) items.set(id, change);
+    if (change.after) written.get(toSiblingKey(change.name))?.push(change);
+  }
+  return { items, written };
+}
+
+function listItems({ open, finding }: EarlierFinding, { items, written }: Present): readonly Change[] {
+  const own = finding.addresses.flatMap((address) => items.get(toItemId(address)) ?? []).filter(({ after }) => after);
+  return [...new Set([...own, ...open.siblings.flatMap((key) => written.get(key) ?? [])])];
+}
+
+async function askChecks(finding: Finding, run: LaterRun): Promise<boolean | undefined> {
+  for (const { rules, recheck } of CHECKS) {
+    if (!recheck || !rules.includes(finding.rule)) continue;
+    const result = await Promise.resolve(recheck(finding, run)).catch(orFailure(run.signal));
+    if (result !== undefined) return isFailure(result) ? undefined : result;
+  }
+  return undefined;
+}
+
+/** Records never change, so there the question is whether the run has written others without the finding. */
+function hasUnchangedItem(open: OpenFinding, run: LaterRun, present: Present): boolean | undefined {
+  if (run.mark instanceof LogMark) return run.items.some(({ record }) => record) ? false : undefined;
+  const pairs = open.items.flatMap(([path, old]) => {
+    const state = present.items.get(toItemId({ path }))?.after;
+    return state ? { old, now: toFingerprint(state) } : [];
+  });
+  if (pairs.some(({ old, now }) => old === now)) return true;
+  return pairs.every(({ old, now }) => old && now) ? false : undefined;
+}
+
+/** Whether no part of a finding can hide in what was not marked, read, checked or remembered. */
+function wasSeenWhole({ open, finding }: EarlierFinding, location: CheckedLocation, present: Present): boolean {
+  const { mark, coverage, partialRules } = location;
+  if (partialRules.includes(finding.rule)) return false;
+  if (open.hasMoreItems && !(mark instanceof LogMark)) return false;
+  if (finding.addresses.length && finding.addresses.every((address) => present.items.has(toItemId(address))))
+    return true;
+  const isMarked =
+    containsAddress(mark.address, { ...mark.address, path: open.location }) ||
+    finding.addresses.every((address) => containsAddress(mark.address, address));
+  return isMarked && !coverage.gaps.length && !mark.coverage.gaps.length;
+}

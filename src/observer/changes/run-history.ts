@@ -1,0 +1,111 @@
+import { randomUUID } from "node:crypto";
+import type { Address } from "../../core/address";
+import { inSlices, throwIfAborted } from "../../core/deadline";
+import { errorMessage } from "../../core/failure";
+import { text } from "../../core/text";
+import type { Change } from "../../features/changes/change";
+import type { CheckedReport, PreviousFinding } from "../../features/changes/judge";
+import { toSiblingKey } from "../../features/changes/rules/evidence";
+import type { Observer } from "../observer";
+import {
+  type FindingPlace,
+  getOpenFindings,
+  type OpenFinding,
+  type OpenFindings,
+  toFingerprint,
+} from "./open-findings";
+import { type CheckedLocation, type EarlierFinding, recheckFindings, toItemId } from "./recheck";
+
+/** The items that the findings of one location share. */
+const MAX_ITEMS = 10_000;
+/** A finding is dropped after this many runs in a row that could not check it. */
+const MAX_MISSED_RUNS = 3;
+
+/** Connects a mark with the runs before and after it. */
+export class RunHistory {
+  private readonly store: OpenFindings;
+  /** With what was open at the mark, so that a second comparison does not take the first for an earlier run. */
+  private readonly places: readonly (FindingPlace & { readonly earlier: readonly EarlierFinding[] })[];
+
+  constructor(
+    private readonly observer: Observer,
+    locations: readonly Address[],
+  ) {
+    this.store = getOpenFindings(observer);
+    const places = locations.map((address) => this.store.locate(address));
+    const lists = this.store.list(places);
+    this.places = places.map((place, at) => ({
+      ...place,
+      earlier: (lists[at] ?? []).map((open) => ({ open, finding: this.store.restore(open, place.address) })),
+    }));
+  }
+
+  /**
+   * Checks the earlier findings again, and stores all that are not gone with the new ones.
+   * @param locations in the order of the constructor
+   */
+  async update(
+    locations: readonly CheckedLocation[],
+    signal: AbortSignal,
+  ): Promise<Pick<CheckedReport, "rechecked" | "storeProblem">> {
+    const rechecked: PreviousFinding[] = [];
+    let kept: OpenFinding[] = [];
+    for (const [at, place] of this.places.entries()) {
+      const location = locations[at] as CheckedLocation;
+      const results = await recheckFindings(this.observer, location, place.earlier, signal);
+      const found = await inSlices(this.record(location, place), signal);
+      kept = kept.concat(found.map((open) => addEarlierItems(open, place.earlier)));
+      for (const { open, previous } of results) {
+        rechecked.push(previous);
+        if (previous.status === "gone" || previous.isRepeated) continue;
+        if (previous.status === "stillThere") kept.push({ ...open, seenAt: Date.now(), missedRuns: 0 });
+        else if (open.missedRuns + 1 < MAX_MISSED_RUNS) kept.push({ ...open, missedRuns: open.missedRuns + 1 });
+      }
+    }
+    throwIfAborted(signal);
+    try {
+      await this.store.replace(this.places, kept);
+      return { rechecked };
+    } catch (error) {
+      return {
+        rechecked,
+        storeProblem: text("The findings could not be stored for the next run: {0}", errorMessage(error)),
+      };
+    }
+  }
+
+  private *record({ found, changes }: CheckedLocation, place: FindingPlace): Generator<void, readonly OpenFinding[]> {
+    if (!found.length) return [];
+    const max = Math.ceil(MAX_ITEMS / found.length);
+    const wanted = new Set(found.flatMap(({ addresses }) => addresses.slice(0, max).map(toItemId)));
+    const byId = new Map<string, Change>();
+    for (const [at, change] of changes.entries()) {
+      if (at % 1_000 === 0) yield;
+      const id = toItemId(change.address);
+      if (wanted.has(id)) byId.set(id, change);
+    }
+    return found.map(({ rule, subject, searchText, isWarning, symptom, addresses, text: sentence }) => {
+      const id = randomUUID();
+      this.store.sentences.set(id, sentence);
+      const own = addresses.slice(0, max).map(({ path }) => ({ path, change: byId.get(toItemId({ path })) }));
+      return {
+        ...{ id, server: place.server, location: place.address.path, rule, subject, searchText, isWarning, symptom },
+        items: own.map(({ path, change }) => [path, toFingerprint(change?.after)]),
+        hasMoreItems: addresses.length > max,
+        siblings: [...new Set(own.flatMap(({ change }) => (change ? toSiblingKey(change.name) : [])))],
+        seenAt: Date.now(),
+        missedRuns: 0,
+      };
+    });
+  }
+}
+
+/** A repeated finding is gone only when the items of all its runs are in order. */
+function addEarlierItems(open: OpenFinding, earlier: readonly EarlierFinding[]): OpenFinding {
+  const old = earlier.find(({ finding }) => finding.rule === open.rule && finding.subject === open.subject)?.open;
+  if (!old) return open;
+  const known = new Set(open.items.map(([path]) => toItemId({ path })));
+  const items = [...open.items, ...old.items.filter(([path]) => !known.has(toItemId({ path })))];
+  const hasMoreItems = open.hasMoreItems || old.hasMoreItems || items.length > MAX_ITEMS;
+  return { ...open, items: items.slice(0, MAX_ITEMS), hasMoreItems };
+}
