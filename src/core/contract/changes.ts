@@ -31,6 +31,17 @@ export interface ItemSource {
   readonly nameItem: (address: Address) => ItemName;
   /** Says in a few words what differs, for values that are metadata or counters. It quotes no stored value. Valid like `nameItem`. */
   readonly describeChange?: (before: ItemState | undefined, after: ItemState | undefined) => Text | undefined;
+  /** Present if the items of the type `file` have a content beside their value, which is their metadata. */
+  readonly files?: FileSource;
+}
+
+export interface FileSource {
+  /** What `read` leaves on the server. Without it, a comparison is still complete. */
+  readonly trace: Text;
+  /** The bytes from an offset to the end; undefined if there are more than `maxBytes`. */
+  read(address: Address, offset: number, maxBytes: number, signal: AbortSignal): Promise<Uint8Array | undefined>;
+  /** Whether both states are of one file, which was not replaced. Valid like `nameItem`. */
+  readonly isSameFile: (before: ItemState, after: ItemState) => boolean;
 }
 
 export interface ScanRequest {
@@ -60,10 +71,14 @@ export interface ItemPage {
    * absent: having no keys is its normal state between runs.
    */
   readonly isAbsent?: boolean;
+  /** Files of this or an earlier page that a writer has not closed. */
+  readonly openFiles?: readonly Address[];
 }
 
 export interface ScannedItem extends ItemState {
   readonly address: Address;
+  /** When a file was last written, in milliseconds since 1970. */
+  readonly modifiedAt?: number;
 }
 
 /** The state of an item at one moment. With neither `value` nor `digest`, its content is unknown. */
@@ -80,6 +95,8 @@ export interface ItemState {
   readonly expiresAt?: number | null;
   /** What `toDocument` needs beside the value, such as a table's columns. It is kept once for all items, and not compared. */
   readonly schema?: string;
+  /** The queues whose rejected messages end in this queue. It is not compared, and a mark does not keep it. */
+  readonly deadLettersFrom?: readonly string[];
 }
 
 export interface KeptState extends ItemState {

@@ -1,5 +1,5 @@
 import { type Address, formatAddress } from "../../core/address";
-import type { ItemSource, ItemState, ScannedItem } from "../../core/contract/changes";
+import type { FileSource, ItemSource, ItemState, ScannedItem } from "../../core/contract/changes";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
 import { coverageOf, gap, mergeGaps } from "../../core/coverage";
@@ -9,8 +9,10 @@ import { count, joinSentences, type Text, text } from "../../core/text";
 import type { Change, ChangeKind, MarkedItem, Side } from "../../features/changes/change";
 import { compareStates, isExpired } from "../../features/changes/compare";
 import { Copy, MAX_CHANGES, MAX_MARKED_ITEMS } from "../../features/changes/copy";
+import type { FileChange } from "../../features/changes/file-change";
 import { isKey } from "../../features/changes/rules/evidence";
 import { withTraceField } from "../../systems/kit/search/trace";
+import { FileTexts } from "./file-texts";
 import type { Comparison, LocationMark, Reading } from "./location-mark";
 
 /** Runs one call on the item source of a location. */
@@ -37,6 +39,8 @@ interface Scan {
   /** IDs of the exceptions below those places */
   readonly listed: ReadonlySet<string>;
   readonly isAbsent: boolean;
+  /** IDs of the files that a writer has not closed. */
+  readonly open: ReadonlySet<string>;
 }
 
 interface Location extends Pick<ItemSource, "nameItem" | "describeChange"> {
@@ -44,6 +48,8 @@ interface Location extends Pick<ItemSource, "nameItem" | "describeChange"> {
   readonly withItems: WithItems;
   readonly readsValues: boolean;
   readonly confirmsDeleted: boolean;
+  /** Absent if it has no files, or if they may not be read. */
+  readonly texts?: FileTexts;
 }
 
 /** Marks a location by copying its items. Rejects with a `Failure` if nothing can be read. */
@@ -55,15 +61,17 @@ export async function takeCopyMark(
   traceFix: Text = SET_ALLOW_TRACE,
 ): Promise<LocationMark> {
   const { budget, signal } = reading;
-  const { trace, ...source } = await withItems(signal, async (items, inner) => ({
+  const { trace, files, ...source } = await withItems(signal, async (items, inner) => ({
     nameItem: items.nameItem,
     describeChange: items.describeChange,
     confirmsDeleted: items.confirmDeleted !== undefined,
+    files: items.files,
     trace: await items.trace?.(address, inner),
   }));
   const refused =
     trace && !(await allowTrace(trace)) ? gap([trace, NAMES_ONLY, traceFix].reduce(joinSentences)) : undefined;
-  const location = { ...source, address, withItems, readsValues: !refused };
+  const texts = files && (await allowTrace(files.trace)) ? createFileTexts(files, withItems) : undefined;
+  const location = { ...source, address, withItems, texts, readsValues: !refused };
   const copy = new Copy();
   const scan = await scanAll(location, reading, (item) => {
     const id = toId(item.address);
@@ -71,10 +79,19 @@ export async function takeCopyMark(
     if (budget.items === 0) return TOO_MANY_ITEMS;
     budget.items--;
     copy.add(id, budget.keep(item));
+    texts?.consider(item);
     return undefined;
   });
+  await texts?.readMarked(reading);
   return new CopyMark(location, copy, { ...scan, coverage: coverageOf(copy.size, refused, ...scan.coverage.gaps) });
 }
+
+const createFileTexts = ({ isSameFile }: FileSource, withItems: WithItems): FileTexts =>
+  new FileTexts({
+    isSameFile,
+    read: (address, offset, maxBytes, signal) =>
+      withItems(signal, async ({ files }, inner) => files?.read(address, offset, maxBytes, inner)),
+  });
 
 class CopyMark implements LocationMark {
   readonly address: Address;
@@ -101,7 +118,7 @@ class CopyMark implements LocationMark {
   async compare(reading: Reading): Promise<Comparison> {
     const { copy, marked } = this;
     const { budget, signal } = reading;
-    const changes: Change[] = [];
+    const changes: FileChange[] = [];
     const isSeen = new Uint8Array(copy.size);
     const added = new Set<string>();
     const times = { markedAt: this.takenAt, comparedAt: Date.now() };
@@ -136,6 +153,11 @@ class CopyMark implements LocationMark {
       const change = this.buildChange(this.toAddress(id), "deleted", before);
       changes.push(isExpired(before, now) ? { ...change, isExpired: true, note: EXPIRED } : change);
     }
+    for (const [at, change] of scan.open.size ? changes.entries() : []) {
+      if (at % 1_000 === 0 && slice.isOver) await slice.next(signal);
+      if (scan.open.has(toId(change.address))) changes[at] = { ...change, isOpen: true };
+    }
+    await this.location.texts?.addTo(changes, reading);
     const absent = marked.isAbsent && scan.isAbsent ? this.describeAbsence() : undefined;
     return { changes, coverage: coverageOf(scan.coverage.read, absent, cut, ...scan.coverage.gaps) };
   }
@@ -204,6 +226,7 @@ async function scanAll(
   const startedAt = Date.now();
   const unlisted = new Set<string>();
   const listed = new Set<string>();
+  const open = new Set<string>();
   const slice = new TimeSlice();
   let gaps: readonly Gap[] = [];
   let [read, isAbsent] = [0, false];
@@ -212,7 +235,7 @@ async function scanAll(
       unlisted.add("");
       listed.clear();
     }
-    return { startedAt, coverage: coverageOf(read, cut, ...gaps), unlisted, listed, isAbsent };
+    return { startedAt, coverage: coverageOf(read, cut, ...gaps), unlisted, listed, isAbsent, open };
   };
   const readPage = (cursor?: string) =>
     withItems(signal, (items, inner) => items.scan(address, { cursor, readsValues, isUrgent }, inner));
@@ -227,6 +250,7 @@ async function scanAll(
       gaps = mergeGaps([...gaps, ...(page.gaps ?? [])]);
       for (const place of page.unlisted ?? []) unlisted.add(toId(place));
       for (const place of page.listed ?? []) listed.add(toId(place));
+      for (const file of page.openFiles ?? []) open.add(toId(file));
       isAbsent ||= page.isAbsent === true;
       for (const item of page.items) {
         const cut = take(item);
@@ -256,11 +280,12 @@ function isUnlisted(id: string, { unlisted, listed }: Scan): boolean {
 }
 
 /** Copies the content, which is often a small part of a large response that would otherwise stay in memory. */
-const detach = ({ type, value, digest, size, expiresAt, schema }: ItemState): ItemState => ({
+const detach = ({ type, value, digest, size, expiresAt, schema, deadLettersFrom }: ItemState): ItemState => ({
   type,
   value: value && Buffer.from(value),
   digest: digest && Buffer.from(digest),
   size,
   expiresAt,
   ...(schema !== undefined && { schema }),
+  ...(deadLettersFrom && { deadLettersFrom }),
 });

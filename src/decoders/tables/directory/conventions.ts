@@ -1,3 +1,4 @@
+import { isBeingCopied, isHidden, isStaging } from "../../../core/frameworks/hadoop-output";
 import { type Text, text } from "../../../core/text";
 import { percentDecoded } from "../../percent-decoded";
 import type { FileEntry } from "./files";
@@ -6,12 +7,11 @@ import type { FileEntry } from "./files";
 
 const MARKER = /^(_SUCCESS|_(common_)?metadata|_(started|committed)_.*|\..*\.crc|\.DS_Store|.*_\$folder\$)$/;
 const BOOKKEEPING = /^(_orc_acid_version|_metadata_acid|_spark_metadata|\.hoodie_partition_metadata.*)$/;
-const STAGING = /^(_temporary|_impala_insert_staging|\.(hive|spark)-staging.*)$/;
 const ACID = /^(base_\d{7,}|(delete_)?delta_\d{7,}_\d{7,}(_\d+)?)(_v\d+)?$/;
 
 /** Entries that are known to hold no committed rows, so that nothing is missing without them. */
 export const isAuxiliary = ({ name }: FileEntry): boolean =>
-  MARKER.test(name) || BOOKKEEPING.test(name) || STAGING.test(name);
+  MARKER.test(name) || BOOKKEEPING.test(name) || isStaging(name);
 
 const HIDDEN = text("Names that begin with “.” or “_” are hidden from Spark and Hive.");
 const COPYING = text("It is an unfinished upload, which Spark does not read either.");
@@ -19,8 +19,8 @@ const ACID_DELETES = text("It lists the deleted rows of a Hive ACID table.");
 
 /** Why an entry that may hold rows is not read. */
 export function explainExclusion({ name, isDirectory }: FileEntry): Text | undefined {
-  if (name.startsWith(".") || (name.startsWith("_") && !name.includes("="))) return HIDDEN;
-  if (name.endsWith("._COPYING_")) return COPYING;
+  if (isHidden(name)) return HIDDEN;
+  if (isBeingCopied(name)) return COPYING;
   return isDirectory && name.startsWith("delete_") && ACID.test(name) ? ACID_DELETES : undefined;
 }
 

@@ -53,11 +53,17 @@ export function describeChange(before: ItemState | undefined, after: ItemState |
   ]);
 }
 
+export function isSameFile(before: ItemState, after: ItemState): boolean {
+  const id = decodeMetadata<Metadata>(before)?.fileId;
+  return id !== undefined && id === decodeMetadata<Metadata>(after)?.fileId;
+}
+
 const formatOwner = ({ owner = "?", group = "?" }: Metadata): string => `${owner}:${group}`;
 
 function describeContent(old: Metadata, now: Metadata): Text | undefined {
-  if (old.fileId !== now.fileId) return text("Replaced");
   const growth = (now.length ?? 0) - (old.length ?? 0);
+  if (old.fileId !== now.fileId)
+    return growth < 0 ? text("Replaced, and shrank by {0}", size(-growth)) : text("Replaced");
   if (growth > 0) return text("Grew by {0}", size(growth));
   if (growth < 0) return text("Shrank by {0}", size(-growth));
   return old.modified === now.modified ? undefined : text("Modification time changed");

@@ -12,8 +12,9 @@ import { cursorAfter, Lister, type ListingCursor } from "../client/listing";
 import { avoidObservers } from "../client/observers";
 import { isProbablyOpen } from "../client/open-file";
 import { type FileStatus, showPath } from "../client/path";
+import { OpenedFiles, readDocument } from "../documents/document";
 import { requireTarget } from "../tree/target";
-import { describeChange, toItemState } from "./metadata";
+import { describeChange, isSameFile, toItemState } from "./metadata";
 
 /** Listings of one page, which are requested concurrently. Each has up to 1,000 entries by default. */
 const LISTINGS_PER_PAGE = 16;
@@ -31,6 +32,24 @@ export const hdfsChanges = (client: Client, startCall: (signal: AbortSignal) => 
   toDocument: toMetadataDocument,
   nameItem: nameByPath,
   describeChange,
+  files: {
+    trace: text("Showing the lines of small text files updates their access time."),
+    async read(address, offset, maxBytes, signal) {
+      const call = startCall(signal);
+      const active = await avoidObservers(client, call);
+      const range = { offset, length: maxBytes + 1 };
+      const { bytes, total } = await readDocument(
+        active,
+        new OpenedFiles(),
+        requireTarget(address),
+        undefined,
+        range,
+        call,
+      );
+      return bytes.length <= maxBytes && offset + bytes.length === total ? bytes : undefined;
+    },
+    isSameFile,
+  },
 });
 
 class DirectoryWalk implements TreeWalk {
@@ -97,16 +116,20 @@ class DirectoryWalk implements TreeWalk {
   private visit(address: Address, status: FileStatus): ScannedItem {
     if (status.type === "directory") this.pending.push({ directory: address });
     if (status.type === "file") this.newestFiles.push({ address, status });
-    return { address, ...toItemState(status) };
+    return { address, modifiedAt: status.modified, ...toItemState(status) };
   }
 
   /** The NameNode does not know how much a writer has flushed to the last block of its file. */
   private async findOpenFiles(call: Call): Promise<ItemPage> {
-    const probes = this.newestFiles.splice(0).map(async ({ address, status }) => {
-      const path = requireTarget(address);
-      if (!(await isProbablyOpen(this.client, path, status, call))) return [];
-      return [gap(text("{0} was open for writing, so its length may be out of date.", showPath(path)))];
-    });
-    return { items: [], gaps: (await Promise.all(probes)).flat() };
+    const probes = this.newestFiles
+      .splice(0)
+      .map(async ({ address, status }) =>
+        (await isProbablyOpen(this.client, requireTarget(address), status, call)) ? [address] : [],
+      );
+    const openFiles = (await Promise.all(probes)).flat();
+    const gaps = openFiles.map((address) =>
+      gap(text("{0} was open for writing, so its length may be out of date.", showPath(requireTarget(address)))),
+    );
+    return { items: [], gaps, openFiles };
   }
 }

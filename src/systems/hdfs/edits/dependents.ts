@@ -1,5 +1,7 @@
 // Warns if a table or a running program depends on a path. An edit is possible without these checks.
+
 import { orUnknown } from "../../../core/failure";
+import { isStaging } from "../../../core/frameworks/hadoop-output";
 import { type Text, text } from "../../../core/text";
 import { type Folders, formatAt, type TableRoot, tableAbove } from "../../../decoders/tables/lake/table-root";
 import { Lister } from "../client/listing";
@@ -9,7 +11,6 @@ import { type HdfsEditContext, pathKey, statusAt, type Target } from "./changes"
 
 /** Each checked path costs up to three requests per ancestor. */
 const MAX_CHECKED_PATHS = 20;
-const STAGING = /^(_temporary|\.(hive|spark)-staging.*)$/;
 
 const splitPath = (path: string): Path => path.split("/").filter(Boolean);
 
@@ -81,7 +82,7 @@ export async function removalEffects(context: HdfsEditContext, targets: readonly
   const open: string[] = [];
   for (const { path, status } of targets.slice(0, MAX_CHECKED_PATHS))
     if (await isProbablyOpen(context.client, path, status, context.call())) open.push(showPath(path));
-  const staged = targets.find(({ path }) => !path.includes(".Trash") && path.some((name) => STAGING.test(name)));
+  const staged = targets.find(({ path }) => !path.includes(".Trash") && path.some(isStaging));
   return [
     ...(await tableRemovalEffects(
       context,

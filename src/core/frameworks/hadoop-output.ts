@@ -1,0 +1,34 @@
+// How Hadoop, Spark, Hive, Flink and others name their output while they write it, and when it is complete.
+
+/** The empty file that `FileOutputCommitter` writes last. */
+export const SUCCESS_MARKER = "_SUCCESS";
+
+/** Whether a directory belongs to one job, which removes it when it commits or aborts. */
+export const isJobStaging = (name: string): boolean => /^(_temporary$|\.(hive|spark)-staging)/.test(name);
+
+/** Whether a directory has uncommitted files. That of Impala remains when it is empty. */
+export const isStaging = (name: string): boolean => isJobStaging(name) || name === "_impala_insert_staging";
+
+/** Whether a file is the target of an unfinished `hdfs dfs -put`. */
+export const isBeingCopied = (name: string): boolean => name.endsWith("._COPYING_");
+
+/** `.tmp` of Flume and DistCp, `.inprogress.<ID>` of Flink, `+tmp` of Connect, `.temp-<time>` of Python's hdfs, and the like. */
+const TEMPORARY =
+  /(?:^[_+]|\.)(?:tmp|in[-_]?progress)(?![a-z])|^[._](?:temp|staging)(?![a-z])|(?:[-_]tmp|\.(?:temp|staging|partial|pending))(?:[-_.][\da-f-]{4,40})?$|\.part$/i;
+
+/** Whether a file or directory is named as one that its writer renames or empties at the end. */
+export const isTemporary = (name: string): boolean => TEMPORARY.test(name) || isBeingCopied(name) || isStaging(name);
+
+/** Whether Spark and Hive skip an entry when they read its directory. */
+export const isHidden = (name: string): boolean =>
+  name.startsWith(".") || (name.startsWith("_") && !name.includes("="));
+
+/** Whether a file is the output of one task, which is empty if the task got no rows. */
+export const isTaskOutput = (name: string): boolean => /^part-|-[mr]-\d{5}|^\d{6}_\d/.test(name);
+
+/** Whether a file is named for a binary format, which has a header even without rows. */
+export const isBinaryData = (name: string): boolean => /\.(parquet|orc|avro|seq|gz|bz2|zip)$/i.test(name);
+
+export const isTextData = (name: string): boolean => /\.([ct]sv|(nd)?jsonl?|txt|xml)$/i.test(name);
+
+export const isInTrash = (path: string): boolean => path.includes("/.Trash/");

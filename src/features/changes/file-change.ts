@@ -1,0 +1,20 @@
+import type { Change } from "./change";
+
+/** The content of a small text file. A member is absent if it was not read, or if the file did not exist. */
+export interface FileText {
+  readonly before?: string;
+  readonly after?: string;
+  /** What follows the earlier content, if that is still there. A large file has only this member. */
+  readonly appended?: string;
+}
+
+/** The change of a file, with what its metadata does not say. Any `Change` can be read as one. */
+export interface FileChange extends Change {
+  /** Present only where a trace is allowed. It is stored data, so agents get it masked. */
+  readonly text?: FileText;
+  /** true: a writer has not closed it. */
+  readonly isOpen?: boolean;
+}
+
+export const splitLines = (content: string): readonly string[] =>
+  content ? content.replace(/\r?\n$/, "").split(/\r?\n/) : [];
