@@ -30,3 +30,29 @@ export function isConnectRecord(key: string, value: Uint8Array | undefined): boo
   const shape = INTERNAL_RECORDS.find(([start]) => start.test(key))?.[1];
   return shape !== undefined && (value ? shape.test(Buffer.from(value).toString("latin1")) : key.startsWith("status-"));
 }
+
+export interface ConnectStatus {
+  readonly connector: string;
+  /** The number of the task; absent for the connector itself. */
+  readonly task?: number;
+  /** `RUNNING`, `FAILED`, `UNASSIGNED` and others; absent after a deletion. */
+  readonly state?: string;
+  readonly trace?: string;
+}
+
+export const isStatusKey = (key: string): boolean =>
+  key.startsWith("status-task-") || key.startsWith("status-connector-");
+
+/** Reads a record of the status topic; undefined if it is an application's record with a similar key. */
+export function parseConnectStatus(key: string, value: Uint8Array | null): ConnectStatus | undefined {
+  const [, own, connector = own, task] = /^status-(?:connector-(.+)|task-(.+)-(\d+))$/s.exec(key) ?? [];
+  if (connector === undefined || (value && !isConnectRecord(key, value))) return undefined;
+  const unit = { connector, task: task === undefined ? undefined : Number(task) };
+  if (!value) return unit;
+  try {
+    const { state, trace } = JSON.parse(Buffer.from(value).toString());
+    return { ...unit, state, trace: typeof trace === "string" ? trace : undefined };
+  } catch {
+    return undefined;
+  }
+}

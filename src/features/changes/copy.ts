@@ -67,6 +67,17 @@ export class Copy {
     return this.indexes.entries();
   }
 
+  /** Like `entries`, for the items of one type. */
+  *entriesOfType(type: string): Iterable<readonly [string, number]> {
+    const wanted = this.types.indexOf(type);
+    if (wanted < 0) return;
+    for (const entry of this.indexes) {
+      const position = this.positions[entry[1]] as number;
+      const block = this.blocks[Math.floor(position / MAX_BLOCK_BYTES)] as Buffer;
+      if (block.readUInt16LE((position % MAX_BLOCK_BYTES) + TYPE) === wanted) yield entry;
+    }
+  }
+
   add(id: string, { type, value, digest, size, expiresAt, schema }: ItemState): void {
     const content = value ?? digest;
     const length = content?.length ?? 0;

@@ -14,7 +14,13 @@ export interface FileChange extends Change {
   readonly text?: FileText;
   /** true: a writer has not closed it. */
   readonly isOpen?: boolean;
+  /** true: the name now belongs to another file, or that is unknown. */
+  readonly isReplaced?: boolean;
 }
 
 export const splitLines = (content: string): readonly string[] =>
   content ? content.replace(/\r?\n$/, "").split(/\r?\n/) : [];
+
+/** Whether only attributes such as the owner have changed. */
+export const hasSameContent = ({ kind, before, after, isOpen, isReplaced }: FileChange): boolean =>
+  kind === "changed" && !isOpen && !isReplaced && before?.size === after?.size;

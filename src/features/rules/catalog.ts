@@ -88,6 +88,12 @@ export const CHANGE_RULES = {
     fix: text("Find out why the writer stopped, and run it again before anything reads the output."),
     quotesData: false,
   },
+  "overwritten-file": {
+    severity: "warning",
+    summary: text("files overwritten instead of appended to"),
+    fix: text("Open the file for appending, or write each run to a file of its own."),
+    quotesData: false,
+  },
   "changed-shape": {
     severity: "warning",
     summary: text("fields that changed their type or vanished"),

@@ -50,6 +50,7 @@ interface Location extends Pick<ItemSource, "nameItem" | "describeChange"> {
   readonly confirmsDeleted: boolean;
   /** Absent if it has no files, or if they may not be read. */
   readonly texts?: FileTexts;
+  readonly isSameFile?: FileSource["isSameFile"];
 }
 
 /** Marks a location by copying its items. Rejects with a `Failure` if nothing can be read. */
@@ -70,8 +71,8 @@ export async function takeCopyMark(
   }));
   const refused =
     trace && !(await allowTrace(trace)) ? gap([trace, NAMES_ONLY, traceFix].reduce(joinSentences)) : undefined;
-  const texts = files && (await allowTrace(files.trace)) ? createFileTexts(files, withItems) : undefined;
-  const location = { ...source, address, withItems, texts, readsValues: !refused };
+  const texts = files && (await allowTrace(files.trace)) ? createFileTexts(withItems) : undefined;
+  const location = { ...source, address, withItems, texts, isSameFile: files?.isSameFile, readsValues: !refused };
   const copy = new Copy();
   const scan = await scanAll(location, reading, (item) => {
     const id = toId(item.address);
@@ -86,12 +87,10 @@ export async function takeCopyMark(
   return new CopyMark(location, copy, { ...scan, coverage: coverageOf(copy.size, refused, ...scan.coverage.gaps) });
 }
 
-const createFileTexts = ({ isSameFile }: FileSource, withItems: WithItems): FileTexts =>
-  new FileTexts({
-    isSameFile,
-    read: (address, offset, maxBytes, signal) =>
-      withItems(signal, async ({ files }, inner) => files?.read(address, offset, maxBytes, inner)),
-  });
+const createFileTexts = (withItems: WithItems): FileTexts =>
+  new FileTexts((address, offset, maxBytes, signal) =>
+    withItems(signal, async ({ files }, inner) => files?.read(address, offset, maxBytes, inner)),
+  );
 
 class CopyMark implements LocationMark {
   readonly address: Address;
@@ -108,8 +107,8 @@ class CopyMark implements LocationMark {
     this.coverage = marked.coverage;
   }
 
-  *listMarked(): Iterable<MarkedItem> {
-    for (const [id, index] of this.copy.entries()) {
+  *listMarked(type?: string): Iterable<MarkedItem> {
+    for (const [id, index] of type === undefined ? this.copy.entries() : this.copy.entriesOfType(type)) {
       const address = this.toAddress(id);
       yield { address, name: this.location.nameItem(address), state: this.copy.at(index) };
     }
@@ -194,9 +193,23 @@ class CopyMark implements LocationMark {
     return confirmed;
   }
 
-  private buildChange(address: Address, kind: ChangeKind, before?: ItemState, after?: ItemState, note?: Text): Change {
-    const { nameItem, describeChange } = this.location;
-    return { address, name: nameItem(address), kind, before, after, note: describeChange?.(before, after) ?? note };
+  private buildChange(
+    address: Address,
+    kind: ChangeKind,
+    before?: ItemState,
+    after?: ItemState,
+    note?: Text,
+  ): FileChange {
+    const { nameItem, describeChange, isSameFile } = this.location;
+    const change = {
+      address,
+      name: nameItem(address),
+      kind,
+      before,
+      after,
+      note: describeChange?.(before, after) ?? note,
+    };
+    return before && after?.type === "file" && !isSameFile?.(before, after) ? { ...change, isReplaced: true } : change;
   }
 
   private toAddress(id: string): Address {

@@ -4,7 +4,7 @@ import type { FileSource, ItemState, ScannedItem } from "../../core/contract/cha
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
 import { isFailure } from "../../core/failure";
 import { isBinaryData, SUCCESS_MARKER } from "../../core/frameworks/hadoop-output";
-import type { FileChange, FileText } from "../../features/changes/file-change";
+import { type FileChange, type FileText, hasSameContent } from "../../features/changes/file-change";
 import type { Reading } from "./location-mark";
 
 /** Limits of one location, at the mark and at each comparison. */
@@ -25,7 +25,7 @@ export class FileTexts {
   private newest: ScannedItem[] = [];
   private marked: ReadonlyMap<string, string> = new Map();
 
-  constructor(private readonly source: Pick<FileSource, "read" | "isSameFile">) {}
+  constructor(private readonly read: FileSource["read"]) {}
 
   /** Takes each item of the mark. The files that were written last are the most likely to be written again. */
   consider(item: ScannedItem): void {
@@ -48,12 +48,14 @@ export class FileTexts {
     for (const [at, change] of changes.entries()) {
       if (at % 1_000 === 0 && slice.isOver) await slice.next(reading.signal);
       const { address, before, after } = change;
+      if (hasSameContent(change)) continue;
       const old = before && this.marked.get(uriPath(address));
       if (old !== undefined) changes[at] = { ...change, text: { before: old } };
       const reads = old === undefined ? others : changed;
       if (!after || reads.length === MAX_FILES) continue;
       const isWhole = old !== undefined && mayBeText(address, after, 0);
-      const offset = before && !isWhole ? this.findAppendOffset(before, after) : 0;
+      const { size = 0 } = before ?? {};
+      const offset = !isWhole && !change.isReplaced && (after.size ?? 0) > size ? size : 0;
       if (mayBeText(address, after, offset)) reads.push({ at, address, offset });
     }
     const reads = [...changed, ...others].slice(0, MAX_FILES);
@@ -64,12 +66,6 @@ export class FileTexts {
       if (change && content !== undefined)
         changes[at] = { ...change, text: offset ? { appended: content } : compareTexts(change.text?.before, content) };
     }
-  }
-
-  /** The earlier length of a file that has grown, and otherwise 0. */
-  private findAppendOffset(before: ItemState, after: ItemState): number {
-    const { size = 0 } = before;
-    return (after.size ?? 0) > size && this.source.isSameFile(before, after) ? size : 0;
   }
 
   private dropOlder(): void {
@@ -86,7 +82,7 @@ export class FileTexts {
       for (const { address, offset } of pending) {
         if (limited.aborted) return;
         try {
-          const bytes = await this.source.read(address, offset, MAX_FILE_BYTES, limited);
+          const bytes = await this.read(address, offset, MAX_FILE_BYTES, limited);
           if (bytes && isReadable(bytes)) contents.set(uriPath(address), utf8(bytes) ?? "");
         } catch (error) {
           if (!isFailure(error)) throw error;

@@ -1,3 +1,16 @@
 import type { ListedCheck } from "../checks";
+import { deadLetter, recheckDeadLetters } from "./failed-work/dead-letter";
+import { failedTask, recheckTasks } from "./failed-work/failed-task";
+import { fileOutput, recheckMarker } from "./failed-work/file-output";
 
-export const FAILED_WORK: readonly ListedCheck[] = [];
+export const FAILED_WORK: readonly ListedCheck[] = [
+  { rules: ["dead-letter"], check: deadLetter, recheck: recheckDeadLetters, isWarning: true },
+  { rules: ["failed-task"], check: failedTask, recheck: recheckTasks, needs: "records", isWarning: true },
+  {
+    rules: ["unfinished-output", "overwritten-file"],
+    check: fileOutput,
+    recheck: recheckMarker,
+    needs: "items",
+    isWarning: true,
+  },
+];

@@ -1,7 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import type { ItemPage, ItemSource, ScannedItem } from "../../../core/contract/changes";
 import type { Gap } from "../../../core/contract/coverage";
-import { gap } from "../../../core/coverage";
+import { gap, placeGap } from "../../../core/coverage";
 import { formatReason, hasCode, isFailure, orFailure, orNothing } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { toMetadataDocument } from "../../kit/metadata-value";
@@ -103,7 +103,7 @@ class DirectoryWalk implements TreeWalk {
         if (batch.more) this.pending.push({ directory, after: cursorAfter(after, batch.entries) });
         for (const entry of batch.entries) items.push(this.visit(child(directory, entry.name), entry));
       } else if (hasCode(batch, "denied") || hasCode(batch, "invalid")) {
-        gaps.push(gap(formatReason(batch), { count: 1, unit: "folders" }));
+        gaps.push(placeGap(directory, formatReason(batch), { count: 1, unit: "folders" }));
         unlisted.push(directory);
       } else if (!hasCode(batch, "notFound")) throw batch;
     }
@@ -128,7 +128,10 @@ class DirectoryWalk implements TreeWalk {
       );
     const openFiles = (await Promise.all(probes)).flat();
     const gaps = openFiles.map((address) =>
-      gap(text("{0} was open for writing, so its length may be out of date.", showPath(requireTarget(address)))),
+      placeGap(
+        address,
+        text("{0} was open for writing, so its length may be out of date.", showPath(requireTarget(address))),
+      ),
     );
     return { items: [], gaps, openFiles };
   }

@@ -56,6 +56,14 @@ public class ConnectAndStreams {
     }
     request("PUT", "last/config", Map.of("connector.class", "FileStreamSource", "file", "in.txt", "topic", "copy"));
     for (int round = 0; round < 2; round++) request("POST", "sink/tasks/0/restart", null);
+    // The lines are no JSON: one sink fails, and the other one makes them dead letters.
+    var json = new HashMap<>(Map.of("connector.class", "FileStreamSink", "file", "json.txt", "topics", "copy",
+        "value.converter", "org.apache.kafka.connect.json.JsonConverter"));
+    request("PUT", "strict/config", json);
+    json.putAll(Map.of("errors.tolerance", "all", "errors.deadletterqueue.topic.name", "skipped",
+        "errors.deadletterqueue.topic.replication.factor", "1", "errors.deadletterqueue.context.headers.enable", "true"));
+    request("PUT", "tolerant/config", json);
+    while (!readRecords().containsKey("skipped")) Thread.sleep(1_000);
     connect.stop();
   }
 
@@ -95,9 +103,9 @@ public class ConnectAndStreams {
       var ends = consumer.endOffsets(partitions);
       while (partitions.stream().anyMatch(one -> consumer.position(one) < ends.get(one)))
         for (var record : consumer.poll(Duration.ofSeconds(1))) {
-          // Connect's session key is a secret, and stack traces would be most of the file.
+          // Connect's session key is a secret.
           if ("session-key".equals(toText(record.key()))) continue;
-          var headers = Arrays.stream(record.headers().toArray()).filter(one -> !one.key().endsWith("stacktrace"))
+          var headers = Arrays.stream(record.headers().toArray())
               .map(one -> Arrays.asList(one.key(), toText(one.value()))).toList();
           topics.computeIfAbsent(record.topic(), topic -> new ArrayList<>())
               .add(Arrays.asList(record.timestamp(), toText(record.key()), toText(record.value()), headers));
@@ -106,7 +114,9 @@ public class ConnectAndStreams {
     return topics;
   }
 
+  /** Keeps only the first frame of each exception, since stack traces would be most of the file. */
   static String toText(byte[] bytes) {
-    return bytes == null ? null : new String(bytes, StandardCharsets.ISO_8859_1);
+    return bytes == null ? null : new String(bytes, StandardCharsets.ISO_8859_1)
+        .replaceAll("(\n\tat .*)(?:\n\tat .*)+", "$1").replaceAll("(\\\\n\\\\tat [^\\\\]*)(?:\\\\n\\\\tat [^\\\\]*)+", "$1");
   }
 }
