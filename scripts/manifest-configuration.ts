@@ -199,6 +199,10 @@ export function configuration(): Entry {
       "changes.markOnDebug",
       { type: "array", items: { type: "string" }, default: [], markdownDescription: "%setting.changes.markOnDebug%" },
     ],
+    [
+      "changes.exclude",
+      { type: "array", items: { type: "string" }, default: [], markdownDescription: "%setting.changes.exclude%" },
+    ],
     ["findings", findingsSchema()],
     ...systems.flatMap(({ id, settings: own = [] }) =>
       own.map((setting): [string, Entry] => [`${id}.${setting.name}`, systemSetting(`${id}.${setting.name}`, setting)]),

@@ -1,15 +1,17 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { nested } from "../../src/connections/profile";
 import { registryUrl } from "../servers/registry";
 import type { Servers } from "../servers/shared";
+import { type Settings, writeSettingsFile } from "../workbench/settings";
 import { CHECKOUT_PLACES } from "./checkout-workspace";
 import { REPLICATED } from "./replicated";
 
 const SETTING = "clusterObserver.profiles";
 const NAME = "local";
-/** Settings that make F5 show the changes of the example service. */
-const DEFAULTS = { "clusterObserver.changes.markOnDebug": CHECKOUT_PLACES.map((place) => `${NAME}/${place}`) };
+const MARK_ON_DEBUG = "clusterObserver.changes.markOnDebug";
+const EXAMPLE_PLACES = CHECKOUT_PLACES.map((place) => `${NAME}/${place}`);
 
 /** The profile of the local cluster, as written to the settings. */
 export function localProfile({ redis, kafka, hdfs, registry, neighbours = [] }: Servers) {
@@ -51,23 +53,43 @@ function writeProfile(
   memory: string,
 ): string | undefined {
   const addresses = `${JSON.stringify(profile.connections)}\n`;
-  let settings: Record<string, unknown> = {};
-  try {
-    if (existsSync(settingsFile)) settings = JSON.parse(readFileSync(settingsFile, "utf8")) as Record<string, unknown>;
-  } catch {
+  const settings = readSettings(settingsFile);
+  if (!settings) {
     return `The profile “${profile.name}” is not written: ${settingsFile} has comments or is not JSON. Its connections are ${addresses.trim()}`;
   }
   const known = settings[SETTING];
   const profiles: unknown[] = Array.isArray(known) ? known : [];
   const present = profiles.findIndex((entry) => nameOf(entry) === profile.name);
   const same = existsSync(memory) && readFileSync(memory, "utf8") === addresses;
-  if (present >= 0 && same && Object.keys(DEFAULTS).every((name) => name in settings)) return undefined;
+  if (present >= 0 && same) return undefined;
   const kept = present < 0 ? {} : (profiles[present] as object);
   const renewed = { ...profile, ...kept, ...(!same && { connections: profile.connections }) };
   const all = present < 0 ? [...profiles, renewed] : profiles.with(present, renewed);
-  write(settingsFile, `${JSON.stringify({ ...DEFAULTS, ...settings, [SETTING]: all }, undefined, 2)}\n`);
+  writeSettingsFile(settingsFile, { ...settings, [SETTING]: all });
   write(memory, addresses);
   return undefined;
+}
+
+/** Makes F5 show the changes of the example service, in its workspace only. */
+export function writeExamplePlaces(workspaceFile: string): void {
+  const settings = readSettings(workspaceFile);
+  if (settings && !(MARK_ON_DEBUG in settings))
+    writeSettingsFile(workspaceFile, { ...settings, [MARK_ON_DEBUG]: EXAMPLE_PLACES });
+}
+
+/** Version 0.3.0 wrote the example's places to the user's settings, where they applied to every folder. */
+export function removeExamplePlaces(userFile: string): void {
+  const { [MARK_ON_DEBUG]: places, ...rest } = readSettings(userFile) ?? {};
+  if (isDeepStrictEqual(places, EXAMPLE_PLACES)) writeSettingsFile(userFile, rest);
+}
+
+/** Undefined if the file has comments or is not JSON. */
+function readSettings(file: string): Settings | undefined {
+  try {
+    return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Settings) : {};
+  } catch {
+    return undefined;
+  }
 }
 
 function nameOf(entry: unknown): unknown {

@@ -11,10 +11,11 @@ import { settingsFile } from "../workbench/settings";
 import { type RunningWorkbench, startWorkbench } from "../workbench/workbench";
 import { runCheckout, writeCheckout } from "./checkout-workspace";
 import { once } from "./examples";
-import { writeLocalProfile } from "./local-profile";
+import { removeExamplePlaces, writeExamplePlaces, writeLocalProfile } from "./local-profile";
 
 /** The folder that the window opens. It contains the tutorial's programs and the example service. */
 const WORKSPACE = join(DATA, "workspace");
+const WORKSPACE_SETTINGS = join(WORKSPACE, ".vscode", "settings.json");
 const BROWSER = join(DATA, "browser");
 /** An extension that shows data and the walkthrough when the window opens for the first time. */
 export const FIRST_LOOK = join(__dirname, "first-look");
@@ -68,6 +69,7 @@ function browserWindow(): Window {
     async open(servers, show, progress) {
       await makeWorkspace(servers, progress);
       const settings = settingsFile(join(BROWSER, "user-data"));
+      removeExamplePlaces(settings);
       const problem = writeLocalProfile(settings, servers, join(DATA, "profile-browser.json"));
       if (problem) progress(problem);
       const began = Date.now();
@@ -100,8 +102,7 @@ async function endServer(): Promise<void> {
 /** Prepares the folder that desktop VS Code opens, with a profile of the local cluster, for `npm start` and F5. */
 export async function makeDesktopWorkspace(servers: Servers, progress: (line: string) => void): Promise<void> {
   await makeWorkspace(servers, progress);
-  const settings = join(WORKSPACE, ".vscode", "settings.json");
-  const problem = writeLocalProfile(settings, servers, join(DATA, "profile-desktop.json"));
+  const problem = writeLocalProfile(WORKSPACE_SETTINGS, servers, join(DATA, "profile-desktop.json"));
   if (problem) progress(problem);
 }
 
@@ -113,6 +114,7 @@ async function makeWorkspace(servers: Servers, progress: (line: string) => void)
     if (!existsSync(join(WORKSPACE, name))) copyFileSync(join(examples, name), join(WORKSPACE, name));
   }
   writeCheckout(WORKSPACE, servers);
+  writeExamplePlaces(WORKSPACE_SETTINGS);
   const reset = () => runCheckout(WORKSPACE, "reset.js");
   await once("Checkout service", join(servers.kafka.dir, "checkout-is-in"), reset, progress).catch((error: unknown) =>
     progress(`Checkout service: its reset failed: ${error instanceof Error ? error.message : error}`),

@@ -1,8 +1,9 @@
-import { workspace } from "vscode";
+import { ConfigurationTarget, workspace } from "vscode";
 import { type FeatureWith, type Interval, MAX_SECONDS } from "../features/features";
 
 export const SECTION = "clusterObserver";
 export const MARK_ON_DEBUG = "changes.markOnDebug";
+export const EXCLUDED_PLACES = "changes.exclude";
 
 /** Largest page of a tree: more rows would make the workbench stutter. */
 const MAX_PAGE_SIZE = 500;
@@ -26,13 +27,23 @@ export const settings = {
   /** expressions: records that fulfil one of them are hidden in searches */
   hidden: (): readonly string[] => workspace.getConfiguration(SECTION).get<string[]>("search.hide", []),
   /** the profiles and places that are marked before a debug session */
-  markOnDebug(): readonly string[] {
-    const entries = workspace.getConfiguration(SECTION).get<unknown>(MARK_ON_DEBUG);
-    return [entries].flat().filter((entry): entry is string => typeof entry === "string" && entry !== "");
-  },
+  markOnDebug: (): readonly string[] => readEntries(MARK_ON_DEBUG),
+  /** the places that the Changes panel leaves out */
+  excludedPlaces: (): readonly string[] => readEntries(EXCLUDED_PLACES),
   of: <T extends string | number | boolean>(system: string, name: string, fallback: T): T =>
     read(`${system}.${name}`, fallback),
 };
+
+/** Writes a setting of the workspace, or without one the user's. */
+export async function saveProjectSetting(name: string, value: unknown): Promise<void> {
+  const target = workspace.workspaceFolders?.length ? ConfigurationTarget.Workspace : ConfigurationTarget.Global;
+  await workspace.getConfiguration(SECTION).update(name, value, target);
+}
+
+function readEntries(name: string): readonly string[] {
+  const entries = workspace.getConfiguration(SECTION).get<unknown>(name);
+  return [entries].flat().filter((entry): entry is string => typeof entry === "string" && entry !== "");
+}
 
 function read<T extends string | number | boolean>(name: string, fallback: T): T {
   const value = workspace.getConfiguration(SECTION).get<T>(name);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { writeLocalProfile } from "../../dev/demo/local-profile";
+import { removeExamplePlaces, writeExamplePlaces, writeLocalProfile } from "../../dev/demo/local-profile";
 
 const serversAt = (port: number) => ({
   redis: { port, dir: "" },
@@ -50,6 +50,20 @@ describe("the local profile in the settings", () => {
     assert.equal(profile.color, "red");
     assert.equal(profile.connections.length, 3);
     assert.equal(profile.connections[0].url, "redis://localhost:16379");
+  });
+
+  it("comes without the places of the example, and removes only those that it once wrote", () => {
+    const name = "clusterObserver.changes.markOnDebug";
+    write(6379);
+    assert.equal(read()[name], undefined);
+    writeExamplePlaces(settings);
+    assert.ok(read()[name].includes("local/redis/2"));
+    removeExamplePlaces(settings);
+    assert.deepEqual(Object.keys(read()), ["clusterObserver.profiles"]);
+    writeFileSync(settings, JSON.stringify({ [name]: ["mine"] }));
+    writeExamplePlaces(settings);
+    removeExamplePlaces(settings);
+    assert.deepEqual(read()[name], ["mine"]);
   });
 
   it("leaves a file with comments alone, and says what to put in", () => {

@@ -19,7 +19,12 @@ describe("the Changes panel", () => {
   let panel: SearchPanel;
 
   const heading = (name: string | RegExp) => panel.frame.getByRole("heading", { name, level: 1 }).waitFor();
-  const row = (name: string) => panel.frame.locator(".list tbody td:first-child").getByText(name, { exact: true });
+  /** Finds a row by the whole name with which its tooltip begins. */
+  const row = (name: string) =>
+    panel.frame
+      .locator(".list tbody")
+      .getByTitle(new RegExp(`^${name}(\\s|$)`))
+      .first();
   const names = (...expected: string[]) =>
     panel.has(expected.join(), (rows) => rows.map(([name]) => name).join() === expected.join());
 
@@ -57,7 +62,7 @@ describe("the Changes panel", () => {
     const view = await workbench.view("Redis", { alone: true });
     await view.expand("mine");
     await view.menu(["mine", `db${DB}`], "Mark Now");
-    assert.match(await workbench.dialog("Names Only"), /May marks read the values of mine › redis\?/);
+    assert.match(await workbench.dialog("Names Only"), /Compare the values of mine › redis too\?/);
     await heading("Partly marked");
     await workbench.dismiss("run “Mark and Ask About Values”");
     await workbench.runCommand("Cluster Observer: Mark and Ask About Values");
@@ -83,9 +88,9 @@ describe("the Changes panel", () => {
 
   it("narrows to a finding, to a group and to a value", async () => {
     await panel.frame.getByRole("list", { name: "Findings" }).getByRole("button").first().click();
-    await names("session:", "session:1");
+    await names("session:~1", "1");
     await panel.button("cart: ~1 −1").click();
-    await names("cart:", "cart:1", "cart:2");
+    await names("cart:~1 −1", "1", "2");
     await panel.button("cart: ~1 −1").click();
     await row("298 more…").click();
     await row("order:9").waitFor();
@@ -94,7 +99,7 @@ describe("the Changes panel", () => {
     await workbench.picture("changes-group");
     await panel.button("order: +301").click();
     await panel.frame.getByRole("textbox", { name: "Filter names and values" }).fill("total: null");
-    await names("order:", "order:77");
+    await names("order:+1", "77");
     await panel.button("Clear Filter").click();
   });
 

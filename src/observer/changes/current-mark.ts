@@ -1,10 +1,17 @@
+import type { Address } from "../../core/address";
+import type { Gap } from "../../core/contract/coverage";
 import { type Failure, hasCode, isFailure, unexpected } from "../../core/failure";
 import { Listeners } from "../../core/listeners";
+import { same } from "../../core/same";
+import { type ExcludedCounts, Exclusion } from "../../features/changes/exclusion";
 import { type JudgedReport, judgeReport } from "../../features/changes/judge";
-import type { Mark } from "./mark";
+import type { CompareOptions, Mark } from "./mark";
+
+/** What is known of the program at a comparison. */
+export type RunState = Pick<CompareOptions, "isPaused" | "isRestarted" | "hasEnded">;
 
 /** The mark of a window. Immutable: each change creates a new state. */
-export interface MarkState<M = Mark> {
+export interface MarkState<M = Mark> extends RunState {
   /** "checking": `report` has all changes, and rules may still add findings */
   readonly phase: "none" | "marking" | "marked" | "comparing" | "checking";
   /** while marking: the previous one */
@@ -15,19 +22,28 @@ export interface MarkState<M = Mark> {
   readonly report?: JudgedReport;
   /** true: `report` may lack findings, since its rules are still being checked or were stopped */
   readonly isPartial?: boolean;
-  /** true: `report` was made at a breakpoint */
-  readonly isPaused?: boolean;
+  /** What `report` leaves out; absent if no place is excluded. */
+  readonly excluded?: ExcludedCounts;
+  /** The gaps of `mark` outside of the excluded places; absent if no place is excluded. */
+  readonly markGaps?: readonly Gap[];
   /** of the last request */
   readonly failure?: Failure;
 }
+
+/** The gaps of the last comparison, or else of the mark, that are not excluded. */
+export const listShownGaps = ({ report, markGaps, mark }: MarkState<Pick<Mark, "coverage">>): readonly Gap[] =>
+  report?.coverage.gaps ?? markGaps ?? mark?.coverage.gaps ?? [];
 
 /** Takes a mark, and reports the number of items that it has read. */
 export type TakeMark<M> = (onProgress: (items: number) => void, signal: AbortSignal) => Promise<M>;
 
 /** The one mark of a window, with its last comparison. One request runs at a time: a newer one cancels the older. */
-export class CurrentMark<M extends Pick<Mark, "compare"> = Mark> {
+export class CurrentMark<M extends Pick<Mark, "compare" | "coverage"> = Mark> {
   state: MarkState<M> = { phase: "none" };
   private readonly listeners = new Listeners();
+  private exclusion = new Exclusion([]);
+  /** The state before the exclusion, which can be undone. */
+  private whole = this.state;
   private running?: AbortController;
   private marking?: Promise<unknown>;
 
@@ -47,23 +63,34 @@ export class CurrentMark<M extends Pick<Mark, "compare"> = Mark> {
    * Compares with the mark. It waits for one that is being taken, since that is the one the caller means.
    * Resolves with undefined if there is no mark, or if it is canceled.
    */
-  async compare({ isPaused = false }: { readonly isPaused?: boolean } = {}): Promise<JudgedReport | undefined> {
+  async compare(options: RunState = {}): Promise<JudgedReport | undefined> {
     while (this.state.phase === "marking") await this.marking;
     const { mark } = this.state;
     if (!mark) return undefined;
+    // A refresh by hand knows nothing new about the program.
+    const { isPaused = false, isRestarted = this.state.isRestarted, hasEnded = this.state.hasEnded } = options;
+    const run = { isPaused, ...(isRestarted && { isRestarted }), ...(hasEnded && { hasEnded }) };
+    this.whole = { ...this.whole, ...(isRestarted && { isRestarted }) };
     return this.run("comparing", async (update, signal) => {
       const onProgress = (progress: number) => update({ progress });
       const onPartial = (report: JudgedReport) =>
-        update({ phase: "checking", progress: undefined, report, isPartial: true, isPaused });
-      const report = await mark.compare({ isPaused, onProgress, onPartial }, signal);
-      return { result: report, state: { phase: "marked", mark, report, isPaused } };
+        update({ phase: "checking", progress: undefined, report, isPartial: true, ...run });
+      const report = await mark.compare({ ...run, onProgress, onPartial }, signal);
+      return { result: report, state: { phase: "marked", mark, report, ...run } };
     });
   }
 
   /** Applies new values of `clusterObserver.findings` to the last comparison, without reading again. */
   applySettings(settings: readonly unknown[]): void {
-    const { report } = this.state;
-    if (report) this.set({ ...this.state, report: judgeReport(report, settings) });
+    const { report } = this.whole;
+    if (report) this.set({ ...this.whole, report: judgeReport(report, settings) });
+  }
+
+  /** Leaves these places out of the last comparison and all later ones. */
+  exclude(places: readonly Address[]): void {
+    if (same(places, this.exclusion.places)) return;
+    this.exclusion = new Exclusion(places);
+    this.set(this.whole, true);
   }
 
   /** Cancels the running request. */
@@ -89,7 +116,7 @@ export class CurrentMark<M extends Pick<Mark, "compare"> = Mark> {
     this.running = new AbortController();
     const { signal } = this.running;
     const update = (change: Partial<MarkState<M>>): void => {
-      if (!signal.aborted) this.set({ ...this.state, ...change });
+      if (!signal.aborted) this.set({ ...this.whole, ...change });
     };
     update({ phase, progress: 0, failure: undefined });
     try {
@@ -115,11 +142,17 @@ export class CurrentMark<M extends Pick<Mark, "compare"> = Mark> {
   }
 
   private toIdle(): MarkState<M> {
-    return { ...this.state, phase: this.state.mark ? "marked" : "none", progress: undefined };
+    return { ...this.whole, phase: this.state.mark ? "marked" : "none", progress: undefined };
   }
 
-  private set(state: MarkState<M>): void {
-    this.state = state;
+  private set(state: MarkState<M>, hasNewExclusion = false): void {
+    // Progress must not replace the report, or the panel would group it again.
+    const isKnown = !hasNewExclusion && state.report === this.whole.report;
+    const { report, excluded } = isKnown || !state.report ? this.state : this.exclusion.apply(state.report);
+    this.whole = state;
+    const markGaps =
+      state.mark && this.exclusion.places.length ? this.exclusion.filterGaps(state.mark.coverage.gaps) : undefined;
+    this.state = { ...state, ...(state.report && excluded && { report, excluded }), ...(markGaps && { markGaps }) };
     this.listeners.fire();
   }
 }

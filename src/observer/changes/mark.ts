@@ -26,6 +26,8 @@ export interface CompareOptions {
   readonly isPaused?: boolean;
   /** true: the program is known to have exited */
   readonly hasEnded?: boolean;
+  /** true: a program was started more than once since the mark */
+  readonly isRestarted?: boolean;
   /** Gets the report before it has all findings, since some rules wait for a few seconds. */
   onPartial?(report: JudgedReport): void;
 }
@@ -105,6 +107,10 @@ export class Mark {
         const own = comparisons[at]?.changes ?? [];
         const { rules, needs, isWarning, runsWithoutChanges } = CHECKS[index] as ListedCheck;
         if (!own.length && !runsWithoutChanges) return;
+        if (options.isRestarted && rules.includes("duplicate-record")) {
+          if (!needs || has[needs]) (results[at] as CheckResult[])[index] = { findings: [], gaps: [RESTARTED] };
+          return;
+        }
         const result = isFailure(check)
           ? check
           : await check({ changes: own, isPaused, hasEnded, signal }).catch(orFailure(signal));
@@ -137,5 +143,7 @@ export class Mark {
     return own?.mark.readDocument(change, side, signal);
   }
 }
+
+const RESTARTED = gap(text("A program ran twice since the mark, so duplicates are not reported."));
 
 const unchecked = (failure: Failure): Gap => gap(text("Not all rules were checked: {0}", formatReason(failure)));

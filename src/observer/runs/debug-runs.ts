@@ -1,7 +1,10 @@
 import type { Clock } from "../../core/deadline";
+import type { RunState } from "../changes/current-mark";
 
 /** Longest delay of a launch. */
 export const MAX_DELAY_MS = 3_000;
+/** Longest delay of a restart without a launch. After 1 second, VS Code drops the trackers of all extensions. */
+export const MAX_RESTART_DELAY_MS = 800;
 /** A mark stops reading this long before the limit, so that it never reads while the program runs. */
 const MARGIN_MS = 150;
 /** How long a launch may take to start its session. A launch that is canceled or fails sends no event. */
@@ -12,10 +15,10 @@ export const PAUSE_MS = 400;
 export interface RunActions {
   /**
    * Takes the mark of a run. Resolves with false if none was taken; never rejects.
-   * @param getSpent returns how much of `MAX_DELAY_MS` is used up
+   * @param getSpent returns how much of `limit` is used up, both in milliseconds
    */
-  mark(getSpent: () => number): Promise<boolean>;
-  showChanges(isPaused: boolean): void;
+  mark(getSpent: () => number, limit: number): Promise<boolean>;
+  showChanges(run: RunState): void;
 }
 
 interface Session {
@@ -30,6 +33,11 @@ interface Run {
   readonly released: Promise<void>;
   /** until when further launches belong to this run although it has no session */
   startingUntil: number;
+  /** the names of the programs that were started */
+  readonly programs: Set<string>;
+  isRestarted?: boolean;
+  /** true: a program may outlive its session */
+  isAttached?: boolean;
 }
 
 /**
@@ -52,20 +60,35 @@ export class DebugRuns {
   beforeLaunch(): Promise<void> {
     const now = this.clock.now();
     const isActive = this.sessions.size > 0 || now < (this.run?.startingUntil ?? 0);
-    if (!this.run || !isActive || now < this.restartingUntil) this.run = this.startRun();
+    if (!this.run || !isActive || now < this.restartingUntil) this.run = this.startRun(MAX_DELAY_MS);
     return this.run.released;
   }
 
-  /** Also for a session that VS Code restarts without a launch. It cannot be delayed, so it keeps its mark. */
-  started(id: string, root: string): void {
-    this.sessions.set(id, { root });
+  /** VS Code restarts debuggers such as Python's with a new adapter, but without a launch. Resolves when it may start. */
+  async beforeRestart(id: string): Promise<void> {
+    if (!this.isAlone(id)) return;
+    this.run = this.startRun(MAX_RESTART_DELAY_MS);
+    await this.run.released;
   }
 
-  /** js-debug restarts a program in a new child session. That launch gets a new mark, unless other programs need the old one. */
+  started(id: string, root: string, { name = id, isAttached = false } = {}): void {
+    const { run } = this;
+    this.sessions.set(id, { root });
+    if (!run || id !== root) return;
+    run.isRestarted ||= run.programs.has(name);
+    run.isAttached ||= isAttached;
+    run.programs.add(name);
+  }
+
+  /**
+   * js-debug restarts a program in a new child session. That launch gets a new mark, unless other programs need the old
+   * one. An adapter that restarts by itself cannot be delayed, so it keeps the mark.
+   */
   restarting(id: string): void {
     const root = this.sessions.get(id)?.root;
-    const isAlone = [...this.sessions.values()].every((session) => session.root === root);
-    if (root !== undefined && isAlone) this.restartingUntil = this.clock.now() + STARTING_MS;
+    if (root === undefined) return;
+    if (this.run) this.run.isRestarted = true;
+    if (this.isAlone(root)) this.restartingUntil = this.clock.now() + STARTING_MS;
   }
 
   /** The debugger could not start the program, so its end shows nothing. */
@@ -107,26 +130,32 @@ export class DebugRuns {
     return [...this.sessions.values()].some(({ isPaused }) => isPaused);
   }
 
-  private startRun(): Run {
+  private isAlone(root: string): boolean {
+    return [...this.sessions.values()].every((session) => session.root === root);
+  }
+
+  private startRun(limit: number): Run {
     const { clock } = this;
     const startedAt = clock.now();
     this.cancelRefresh?.();
     this.restartingUntil = 0;
-    const isMarked = this.actions.mark(() => clock.now() - startedAt + MARGIN_MS);
+    const isMarked = this.actions.mark(() => clock.now() - startedAt + MARGIN_MS, limit);
     const released = new Promise<void>((resolve) => {
-      const cancel = clock.after(MAX_DELAY_MS - MARGIN_MS / 2, resolve);
+      const cancel = clock.after(limit - MARGIN_MS / 2, resolve);
       void isMarked.then(() => resolve()).then(cancel);
     }).then(() => {
       run.startingUntil = clock.now() + STARTING_MS;
     });
-    const run: Run = { isMarked, released, startingUntil: Number.POSITIVE_INFINITY };
+    const run: Run = { isMarked, released, programs: new Set(), startingUntil: Number.POSITIVE_INFINITY };
     return run;
   }
 
   private refresh(): void {
     const { run } = this;
     void run?.isMarked.then((isMarked) => {
-      if (isMarked && run === this.run) this.actions.showChanges(this.isPaused);
+      if (!isMarked || run !== this.run) return;
+      const hasEnded = this.sessions.size === 0 && !run.isAttached;
+      this.actions.showChanges({ isPaused: this.isPaused, isRestarted: run.isRestarted, hasEnded });
     });
   }
 }

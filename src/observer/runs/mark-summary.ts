@@ -1,6 +1,7 @@
 import { age, count, duration, type Text, text } from "../../core/text";
 import type { Change, ChangeKind } from "../../features/changes/change";
-import type { MarkState } from "../changes/current-mark";
+import { countEarlier, listOpenFindings } from "../../features/changes/earlier-findings";
+import { listShownGaps, type MarkState } from "../changes/current-mark";
 import type { Mark } from "../changes/mark";
 
 /** The state of the window's mark in a few words. */
@@ -25,28 +26,31 @@ const knownCounts = new WeakMap<readonly Change[], Counts>();
 
 /** undefined: there is no mark */
 export function summarizeMark(
-  { phase, mark, report, isPartial, isPaused, failure }: MarkState<Pick<Mark, "takenAt" | "coverage">>,
+  state: MarkState<Pick<Mark, "takenAt" | "coverage">>,
   now: number,
 ): MarkSummary | undefined {
+  const { phase, mark, report, isPartial, isPaused, failure, excluded } = state;
   if (phase === "marking") return { isBusy: true, parts: [text("Marking…")], findings: 0, details: [] };
   if (!mark) return undefined;
   const isBusy = phase !== "marked";
   const marked = text("Marked {0}", formatAge(mark.takenAt, now));
-  const isIncomplete = (report ?? mark).coverage.gaps.length > 0 || (isPartial && !isBusy);
+  const isIncomplete = listShownGaps(state).length > 0 || (isPartial && !isBusy);
   const warnings = [...(isIncomplete ? [text("partial result")] : []), ...(failure ? [text("refresh failed")] : [])];
   if (!report) return { isBusy, parts: [marked, ...warnings], findings: 0, details: [] };
   const counts = countKinds(report.changes);
   const kinds = (Object.keys(FIGURES) as ChangeKind[]).filter((kind) => counts[kind] > 0);
   const figures = kinds.map((kind) => FIGURES[kind](count(counts[kind])));
+  const findings = listOpenFindings(report).length;
   const compared = formatAge(report.comparedAt, now);
   return {
     isBusy,
-    parts: [...(figures.length ? figures : [text("No changes")]), ...warnings],
-    findings: report.findings.length,
+    parts: [...(figures.length ? figures : [text("No changes")]), ...countEarlier(report), ...warnings],
+    findings,
     details: [
       marked,
       isPaused ? text("Compared {0}, at a breakpoint", compared) : text("Compared {0}", compared),
-      text("Findings: {0}", count(report.findings.length)),
+      text("Findings: {0}", count(findings)),
+      ...(excluded?.changes ? [text("{0} excluded", count(excluded.changes))] : []),
       ...(report.ignored ? [text("{0} ignored", count(report.ignored))] : []),
     ],
   };

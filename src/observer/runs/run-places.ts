@@ -1,26 +1,32 @@
-import { type Address, addressFromUriParts, parseAddress, root, SCHEME } from "../../core/address";
+import { type Address, addressFromUriParts, parseAddress, root, SCHEME, uriPath } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import type { Observer } from "../observer";
 
-/**
- * Reads an entry of the setting `changes.markOnDebug`: the name of a profile, optionally followed by a connection and a
- * path, or an address. Returns a failure if it names nothing that may be marked without being asked.
- */
-export function readRunPlace({ profiles }: Observer, entry: string): Address | Failure {
+/** Reads a place in the settings: the name of a profile, optionally followed by a connection and a path, or an address. */
+export function parsePlace({ profiles }: Observer, entry: string): Address | undefined {
   const [name, ...path] = entry.split("/");
   const copied = parseAddress(entry);
   const profile =
     profiles.all.find((one) => one.name === entry) ??
     profiles.all.find((one) => (copied ? one.id === copied.profile : one.id === name || one.name === name));
-  if (!profile) return new Failure({ code: "notFound", what: text("“{0}” is not in any profile.", entry) });
-  if (profile.production) {
-    const what = text("{0} is a production profile, which is never marked automatically.", profile.name);
-    return new Failure({ code: "forbidden", what });
-  }
+  if (!profile) return undefined;
   if (copied) return copied;
   const parts = { scheme: SCHEME, authority: profile.id, path: `/${path.join("/")}`, query: "" };
   return (profile.name !== entry && addressFromUriParts(parts)) || root(profile.id, "");
+}
+
+/** The entry that `parsePlace` reads back. */
+export const formatPlaceEntry = (place: Address): string => place.profile + uriPath(place);
+
+/** Reads an entry of `changes.markOnDebug`. Returns a failure if it names nothing that may be marked without being asked. */
+export function readRunPlace(observer: Observer, entry: string): Address | Failure {
+  const place = parsePlace(observer, entry);
+  if (!place) return new Failure({ code: "notFound", what: text("“{0}” is not in any profile.", entry) });
+  const profile = observer.profiles.byId(place.profile);
+  if (!profile?.production) return place;
+  const what = text("{0} is a production profile, which is never marked automatically.", profile.name);
+  return new Failure({ code: "forbidden", what });
 }
 
 /** The failure of a location whose connection lacks consent. Reading it would open the dialog that asks for it. */

@@ -1,14 +1,14 @@
-import { ConfigurationTarget, l10n, workspace } from "vscode";
+import { l10n, workspace } from "vscode";
+import type { Profile } from "../../connections/profile";
 import { MARK_OFFERED_KEY } from "../../connections/stored";
 import { type Address, root } from "../../core/address";
 import { isFailure } from "../../core/failure";
-import { MAX_DELAY_MS } from "../../observer/runs/debug-runs";
 import { checkConsent, readRunPlace } from "../../observer/runs/run-places";
 import { pickEnvironment } from "../commands/command";
 import { escapeMarkup } from "../escape-markup";
-import { confirmDone, explain, inform, withProgress } from "../notifications";
+import { confirmDone, explain, inform, report, withProgress } from "../notifications";
 import type { Services } from "../services";
-import { MARK_ON_DEBUG, SECTION, settings } from "../settings";
+import { MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../settings";
 import type { RunHost } from "./run-host";
 
 /**
@@ -27,21 +27,33 @@ export function listRunPlaces({ observer, log }: Services): readonly Address[] {
 }
 
 /** Never waits for the user. Resolves with false if no mark was taken. */
-export async function markForLaunch({ services, changes }: RunHost, getSpent: () => number): Promise<boolean> {
+export async function markForLaunch(
+  { services, changes }: RunHost,
+  getSpent: () => number,
+  timeLimit: number,
+): Promise<boolean> {
   const places = listRunPlaces(services);
   if (places.length === 0) return false;
   const editorMark = await changes.load();
   const mark = await editorMark.markNow(places, {
-    timeLimit: MAX_DELAY_MS,
+    timeLimit,
     timeSpent: getSpent(),
     refuse: (location) => checkConsent(services.observer, location),
     isSilent: true,
+    isFromSetting: true,
   });
   return mark !== undefined;
 }
 
-/** Offers the setting once in a workspace, unless it has a value. An offer that is ignored counts, too. */
-export async function offerMarkOnDebug({ extension, services, changes }: RunHost): Promise<void> {
+/** How long the first launch waits for an answer. A notification can be overlooked, or hidden by Do Not Disturb. */
+const OFFER_SECONDS = 15;
+
+/**
+ * Offers the setting once in a workspace, unless it has a value. An offer that is ignored counts, too. Resolves when
+ * the launch may continue.
+ */
+export async function offerMarkOnDebug(host: RunHost): Promise<void> {
+  const { extension, services } = host;
   const { workspaceState, globalState } = extension;
   const { globalValue, workspaceValue } = workspace.getConfiguration(SECTION).inspect(MARK_ON_DEBUG) ?? {};
   const isDecided = globalValue ?? workspaceValue ?? globalState.get(MARK_OFFERED_KEY);
@@ -51,23 +63,37 @@ export async function offerMarkOnDebug({ extension, services, changes }: RunHost
 
   const [accept, never] = [l10n.t("Show Changes of Each Run"), l10n.t("Don't Ask Again")];
   const question = l10n.t(
-    "Cluster Observer can show what each debug session changes on your servers. It reads their state before the program starts, which takes at most 3 seconds.",
+    "Show what this run changes on your servers? Cluster Observer then reads them for up to 3 seconds before each run. Without an answer, the program starts in {0} seconds.",
+    OFFER_SECONDS,
   );
-  const answer = await inform(question, accept, never);
-  if (answer === never) await globalState.update(MARK_OFFERED_KEY, true);
-  if (answer !== accept) return;
-  const items = profiles.map(({ id, name }) => ({ label: escapeMarkup(name), id }));
-  const chosen = await pickEnvironment(items, accept);
-  if (!chosen) return;
-  const target = workspace.workspaceFolders?.length ? ConfigurationTarget.Workspace : ConfigurationTarget.Global;
-  await workspace.getConfiguration(SECTION).update(MARK_ON_DEBUG, [chosen.id], target);
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
+  const timer = setTimeout(release, OFFER_SECONDS * 1_000);
+  inform(question, accept, l10n.t("No"), never)
+    .then(async (answer) => {
+      clearTimeout(timer);
+      if (answer === never) await globalState.update(MARK_OFFERED_KEY, true);
+      if (answer === accept) await enableMarkOnDebug(host, profiles, accept);
+    })
+    .catch((error: unknown) => void report(error, services.log))
+    .finally(release);
+  return released;
+}
 
-  // A launch cannot wait for these questions.
+async function enableMarkOnDebug(
+  { services, changes }: RunHost,
+  profiles: readonly Profile[],
+  title: string,
+): Promise<void> {
+  const items = profiles.map(({ id, name }) => ({ label: escapeMarkup(name), id }));
+  const chosen = await pickEnvironment(items, title);
+  if (!chosen) return;
+  await saveProjectSetting(MARK_ON_DEBUG, [chosen.id]);
+
+  // The mark of a launch does not wait for these questions.
   for (const connection of services.profiles.byId(chosen.id)?.connections ?? [])
     await services.consent.request(connection);
   const editorMark = await changes.load();
   await withProgress(l10n.t("Checking the connections…"), (signal) =>
     editorMark.askAboutTraces([root(chosen.id, "")], signal),
   );
-  confirmDone(l10n.t("The next debug session will show its changes."));
 }

@@ -21,14 +21,15 @@ export async function runTaskAndShowChanges({ services, changes }: RunHost, name
     const what = text("The task “{0}” is already running.", formatLabel(task));
     throw new Failure({ code: "invalid", what, fix: text("Stop it first, or use Mark Now and Show Changes.") });
   }
-  const places = await choosePlaces(services);
+  const listed = listRunPlaces(services);
+  const places = listed.length ? listed : await chooseProfile(services);
   if (places.length === 0) return;
   const editorMark = await changes.load();
-  if (!(await editorMark.markNow(places, { isSilent: true }))) return;
+  if (!(await editorMark.markNow(places, { isSilent: true, isFromSetting: listed.length > 0 }))) return;
   if (task.isBackground)
     void inform(l10n.t("This task keeps running. To see its changes so far, click the mark in the status bar."));
   await runToEnd(task);
-  if (changes.state.mark) await editorMark.showChanges({ preserveFocus: true });
+  if (changes.state.mark) await editorMark.showChanges({ preserveFocus: true, hasEnded: true });
 }
 
 async function chooseTask(name: string | undefined): Promise<Task | undefined> {
@@ -49,10 +50,7 @@ async function chooseTask(name: string | undefined): Promise<Task | undefined> {
   return (await pickOne(items, { placeHolder: l10n.t("Select the task to run"), none }))?.task;
 }
 
-/** The places that F5 marks, or else a profile. */
-async function choosePlaces(services: Services): Promise<readonly Address[]> {
-  const places = listRunPlaces(services);
-  if (places.length) return places;
+async function chooseProfile(services: Services): Promise<readonly Address[]> {
   const question = { title: l10n.t("Run Task and Show Changes"), none: l10n.t("There is no profile to mark.") };
   const profile = await pickProfile(() => services.observer.connections(), question);
   return profile ? [profile] : [];

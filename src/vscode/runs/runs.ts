@@ -1,5 +1,6 @@
 import { type DebugAdapterTracker, type DebugSession, type Disposable, debug } from "vscode";
 import { systemClock } from "../../core/deadline";
+import type { RunState } from "../../observer/changes/current-mark";
 import { readDebugMessage } from "../../observer/runs/debug-messages";
 import { DebugRuns } from "../../observer/runs/debug-runs";
 import { register } from "../commands/command";
@@ -17,25 +18,36 @@ export function registerRuns(host: RunHost): Disposable[] {
   };
   const isOn = (): boolean => settings.markOnDebug().length > 0;
   const loadMarking = () => import("./debug-mark");
-  const showChanges = async (isPaused: boolean) =>
-    (await changes.load()).showChanges({ isPaused, preserveFocus: true });
+  const showChanges = async (run: RunState) => (await changes.load()).showChanges({ ...run, preserveFocus: true });
   const runs = new DebugRuns(
     {
-      mark: async (getSpent) =>
+      mark: async (getSpent, limit) =>
         isOn() &&
         loadMarking()
-          .then(({ markForLaunch }) => markForLaunch(host, getSpent))
+          .then(({ markForLaunch }) => markForLaunch(host, getSpent, limit))
           .catch(reportError),
-      showChanges: (isPaused) => void (changes.state.mark && showChanges(isPaused).catch(reportError)),
+      showChanges: (run) => void (changes.state.mark && showChanges(run).catch(reportError)),
     },
     systemClock,
   );
+  /** The open offer, for which all members of a compound wait. */
+  let offering: Promise<unknown> | undefined;
+  const offer = () => {
+    offering ??= loadMarking()
+      .then(({ offerMarkOnDebug }) => offerMarkOnDebug(host))
+      .catch(reportError)
+      .finally(() => {
+        offering = undefined;
+      });
+  };
   return [
     runs,
     new MarkStatus(changes),
     debug.registerDebugConfigurationProvider("*", {
       // Called before the preLaunchTask, during which the code can load.
-      resolveDebugConfiguration(_, configuration) {
+      async resolveDebugConfiguration(_, configuration) {
+        if (!isOn() && !debug.activeDebugSession && services.profiles.all.length > 0) offer();
+        await offering;
         if (isOn()) Promise.all([loadMarking(), changes.load()]).catch(reportError);
         return configuration;
       },
@@ -49,33 +61,40 @@ export function registerRuns(host: RunHost): Disposable[] {
       createDebugAdapterTracker: (session) => (isOn() ? trackSession(runs, session) : undefined),
     }),
     debug.onDidTerminateDebugSession(({ id }) => runs.ended(id)),
-    debug.onDidStartDebugSession(({ parentSession }) => {
-      if (parentSession || isOn() || services.profiles.all.length === 0) return;
-      loadMarking()
-        .then(({ offerMarkOnDebug }) => offerMarkOnDebug(host))
-        .catch(reportError);
-    }),
     ...register(services, {
       runTaskAndShowChanges: async (name?: unknown) => (await import("./run-task")).runTaskAndShowChanges(host, name),
     }),
   ];
 }
 
+/** The latest tracker of each session. A restart keeps the session, and the old adapter may exit after the new one has started. */
+const trackers = new WeakMap<DebugSession, DebugAdapterTracker>();
+
 /** A tracker exists before the program does, whereas the start event can follow the first breakpoint. */
-function trackSession(runs: DebugRuns, session: DebugSession): DebugAdapterTracker {
+async function trackSession(runs: DebugRuns, session: DebugSession): Promise<DebugAdapterTracker> {
   const { id } = session;
   const onMessage = (message: unknown): void => {
     const event = readDebugMessage(message);
     if (event) runs[event](id);
   };
-  runs.started(id, findRoot(session).id);
-  return {
+  const onEnd = (): void => {
+    if (trackers.get(session) === tracker) runs.ended(id);
+  };
+  const tracker: DebugAdapterTracker = {
     onWillReceiveMessage: onMessage,
     onDidSendMessage: onMessage,
     // Without these, a session whose adapter does not start, or is restarted, would never end.
-    onWillStopSession: () => runs.ended(id),
-    onExit: () => runs.ended(id),
+    onWillStopSession: onEnd,
+    onExit: onEnd,
   };
+  const released = trackers.has(session) && !session.parentSession ? runs.beforeRestart(id) : undefined;
+  trackers.set(session, tracker);
+  runs.started(id, findRoot(session).id, {
+    name: session.name,
+    isAttached: session.configuration.request === "attach",
+  });
+  await released;
+  return tracker;
 }
 
 const findRoot = (session: DebugSession): DebugSession =>

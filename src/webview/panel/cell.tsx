@@ -35,12 +35,20 @@ export function CellContent({ cell, shapes, highlight }: CellProps) {
         </span>
       );
     default: {
-      const { text, tone = "none", badge } = cell;
+      const { text, tone = "none", badge, icon, suffix } = cell;
       return (
-        <span class={`text tone-${tone} ${badge ? "badge" : ""}`}>
-          {badge ? <Icon name={tone === "none" ? "muted" : tone} /> : null}
-          {markCell(visibleText(text), tone === "muted" ? undefined : highlight)}
-        </span>
+        <>
+          {icon ? (
+            <span class="cell-icon" role="img" aria-label={icon.label}>
+              <Icon name={icon.name} />
+            </span>
+          ) : null}
+          <span class={`text tone-${tone} ${badge ? "badge" : ""}`}>
+            {badge ? <Icon name={tone === "none" ? "muted" : tone} /> : null}
+            {markCell(visibleText(text), tone === "muted" ? undefined : highlight)}
+          </span>
+          {suffix ? <span class="suffix">{suffix}</span> : null}
+        </>
       );
     }
   }

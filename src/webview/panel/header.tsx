@@ -111,7 +111,7 @@ export function Header({ model, state, frame, lines }: HeaderProps) {
   );
   if (overview?.button) return <header>{heading}</header>;
   return (
-    <header>
+    <header class={overview && "report"}>
       {heading}
       <div class="tools" role="toolbar" aria-label={frame.title}>
         {frame.finds || frame.isGrouped ? null : buttons}
@@ -281,8 +281,13 @@ export function ProblemStrip({ status: { problem, state }, takenAt, onRetry }: P
   );
 }
 
+interface MissingStripProps {
+  readonly missing: readonly Sentence[];
+  readonly onAction: (action: string, row: string) => void;
+}
+
 /** How many parts of the data are missing, and on request which and why. */
-export function MissingStrip({ missing }: { readonly missing: readonly Sentence[] }) {
+export function MissingStrip({ missing, onAction }: MissingStripProps) {
   const { words, locale } = usePanel();
   const [open, setOpen] = useState(false);
   if (missing.length === 0) return null;
@@ -296,8 +301,15 @@ export function MissingStrip({ missing }: { readonly missing: readonly Sentence[
         </button>
         {open ? (
           <ul>
-            {missing.map(({ text }) => (
-              <li key={text}>{text}</li>
+            {missing.map(({ text, link }) => (
+              <li key={text}>
+                {text}
+                {link ? (
+                  <button type="button" class="link after-text" onClick={() => onAction(link.action, link.row)}>
+                    {link.label}
+                  </button>
+                ) : null}
+              </li>
             ))}
           </ul>
         ) : null}

@@ -101,7 +101,10 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
       >
         <Header model={model} state={state} frame={frame} lines={lines} />
         <ProblemStrip status={state.status} takenAt={taken?.at} onRetry={() => model.post({ type: "now" })} />
-        <MissingStrip missing={taken?.missing ?? []} />
+        <MissingStrip
+          missing={taken?.missing ?? []}
+          onAction={(action, row) => model.post({ type: "action", action, row })}
+        />
         <div class="panes">
           <div class="list" ref={list}>
             {groups ? (
@@ -237,7 +240,7 @@ function MainTable({
         </div>
       </div>
       {/* The status line of a search has the number of all rows. */}
-      {frame.searches && all === shown ? null : (
+      {(frame.searches && all === shown) || taken?.overview?.footer === "" ? null : (
         <footer>
           <span>{taken ? (taken.overview?.footer ?? count) : ""}</span>
           <Legend shapes={shapes} />

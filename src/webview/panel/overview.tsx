@@ -1,4 +1,4 @@
-import { Icon } from "../shared/controls";
+import { Icon, IconButton } from "../shared/controls";
 import { visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
 import type { PanelModel } from "./model";
@@ -12,7 +12,7 @@ interface OverviewProps {
 
 /** What stands above the table: a note, the findings, and the totals of the groups. */
 export function OverviewSection({ model, overview, chosen }: OverviewProps) {
-  const { note, findings, verdict, totals, moreTotals, button } = overview;
+  const { note, help, links, findings, verdict, totals, moreTotals, button } = overview;
   const { words, actions } = usePanel();
   const act = (action: string, row: string) => model.post({ type: "action", action, row });
   // A selector replaces all other choices, so that the table shows exactly its rows. A second press shows all again.
@@ -23,7 +23,16 @@ export function OverviewSection({ model, overview, chosen }: OverviewProps) {
   };
   return (
     <div class="overview">
-      <p class="muted">{note}</p>
+      <p class="places">
+        <span class={button ? "muted" : "muted text"} title={help}>
+          {note}
+        </span>
+        {links?.map(({ id, label, title }) => (
+          <button key={id} type="button" class="link after-text" title={title} onClick={() => act(id, "")}>
+            {label}
+          </button>
+        ))}
+      </p>
       {button ? (
         <button type="button" class="button" onClick={() => act(button.id, "")}>
           {button.label}
@@ -32,25 +41,38 @@ export function OverviewSection({ model, overview, chosen }: OverviewProps) {
       {findings.length ? (
         <ul class="findings" aria-label={words.findings}>
           {findings.map((finding) => (
-            <li key={finding.value}>
-              <button class="finding" title={`${finding.fix}\n${words.showRows}`} {...toToggle(finding)}>
+            <li key={finding.value} class={`finding-${finding.tone}`}>
+              <button class="finding" title={`${finding.label}\n${finding.help}`} {...toToggle(finding)}>
                 <Icon name={finding.tone} />
-                <span>{finding.label}</span>
+                <span class="sentence">
+                  {finding.tag ? <span class="finding-tag">{finding.tag}</span> : null} {finding.label}
+                  <span class="help">{finding.help}</span>
+                </span>
               </button>
               {finding.actions.map((id) => (
-                <button key={id} type="button" class="link" onClick={() => act(id, finding.value)}>
-                  {actions.get(id)?.label}
-                </button>
+                <IconButton
+                  key={id}
+                  icon={actions.get(id)?.icon ?? ""}
+                  label={actions.get(id)?.label ?? ""}
+                  onPress={() => act(id, finding.value)}
+                />
               ))}
             </li>
           ))}
         </ul>
       ) : null}
       {verdict ? (
-        <p class="verdict">
+        <div class="verdict">
           <Icon name={verdict.tone ?? "clock"} />
-          {verdict.text}
-        </p>
+          {verdict.note ? (
+            <details>
+              <summary>{verdict.text}</summary>
+              {verdict.note}
+            </details>
+          ) : (
+            verdict.text
+          )}
+        </div>
       ) : null}
       {totals.length ? (
         <ul class="totals" aria-label={words.totals}>

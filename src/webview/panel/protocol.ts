@@ -48,6 +48,10 @@ export type Cell =
        * shows a dot or a label in the colour of the tone, for states; the text alone must be enough to tell them apart
        */
       readonly badge?: boolean;
+      /** a codicon before the text, and its meaning for screen readers */
+      readonly icon?: { readonly name: string; readonly label: string };
+      /** a few characters after the text, which are never cut */
+      readonly suffix?: string;
       readonly title?: string;
       /** the sort key, if it is not the text; decimal strings are compared as numbers of any size */
       readonly sort?: string | number;
@@ -217,24 +221,34 @@ export interface Selector {
   readonly label: string;
 }
 
+/** Something that looks wrong or unusual, or did in an earlier run. */
+export interface FindingLine extends Selector {
+  readonly tone: Tone;
+  /** "still there", "hint" */
+  readonly tag?: string;
+  /** what it means, or how to fix it */
+  readonly help: string;
+  /** ids, which are sent with `value` as their row */
+  readonly actions: readonly string[];
+}
+
 /** What stands above a table, to be read first. */
 export interface Overview {
   /** what the table covers */
   readonly note: string;
+  /** the tooltip of the note */
+  readonly help?: string;
+  /** after the note; they send "action" with an empty row id */
+  readonly links?: readonly (Action & { readonly title: string })[];
   /** present if there is no table yet: the next step, which sends "action" with an empty row id */
   readonly button?: Action;
-  /** what looks wrong; `actions` are ids, which are sent with `value` as their row */
-  readonly findings: readonly (Selector & {
-    readonly tone: Tone;
-    readonly fix: string;
-    readonly actions: readonly string[];
-  })[];
+  readonly findings: readonly FindingLine[];
   /** whether the findings are complete; without a tone, it is still open */
   readonly verdict?: Sentence;
   readonly totals: readonly (Selector & { readonly counts: string; readonly title: string; readonly tone?: Tone })[];
   /** "and 12 more" */
   readonly moreTotals?: string;
-  /** "Rows: 25 of 571" */
+  /** "Rows: 25 of 571"; empty: there is no footer */
   readonly footer?: string;
   /** true: the summary will change in a moment, so it is not announced */
   readonly isBusy?: boolean;
@@ -251,7 +265,7 @@ export interface Scan {
 export interface Sentence {
   readonly text: string;
   readonly tone?: Tone;
-  /** only in the details: a second line, an id after it, and a link that sends "action" */
+  /** a second line, an id after it, and a link that sends "action" */
   readonly note?: string;
   readonly tag?: string;
   readonly link?: { readonly label: string; readonly action: string; readonly row: string };

@@ -53,7 +53,6 @@ export const WORDS = {
   view: translate("View"),
   findings: translate("Findings"),
   totals: translate("Totals"),
-  showRows: translate("Show Its Rows"),
   // of panels that search
   searchText: translate("Search Keys, Values and Headers"),
   search: translate("Search"),

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { coverageOf } from "../../../src/core/coverage";
 import { Failure } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
 import type { JudgedReport } from "../../../src/features/changes/judge";
@@ -8,6 +9,7 @@ import { createReport } from "../../features/changes/sample-report";
 
 /** A mark whose comparisons end when the test says so. */
 class ManualMark {
+  readonly coverage = coverageOf(0);
   readonly calls: { options: CompareOptions; signal: AbortSignal; finish(report: JudgedReport): void }[] = [];
 
   compare(options: CompareOptions, signal: AbortSignal): Promise<JudgedReport> {

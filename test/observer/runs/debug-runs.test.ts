@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { RunState } from "../../../src/observer/changes/current-mark";
 import { readDebugMessage } from "../../../src/observer/runs/debug-messages";
 import { DebugRuns, MAX_DELAY_MS, PAUSE_MS, STARTING_MS } from "../../../src/observer/runs/debug-runs";
 import { ManualClock } from "../../support/manual-clock";
@@ -6,6 +7,7 @@ import { ManualClock } from "../../support/manual-clock";
 describe("the runs of a debugger", () => {
   let clock: ManualClock;
   let runs: DebugRuns;
+  let shown: RunState;
   let events: string[];
   let mark: (getSpent: () => number) => Promise<boolean>;
 
@@ -28,7 +30,10 @@ describe("the runs of a debugger", () => {
         events.push("mark");
         return mark(getSpent);
       },
-      showChanges: (isPaused: boolean) => void events.push(isPaused ? "show paused" : "show"),
+      showChanges: (run: RunState) => {
+        shown = run;
+        events.push(run.isPaused ? "show paused" : "show");
+      },
     };
     runs = new DebugRuns(actions, clock);
   });
@@ -137,12 +142,38 @@ describe("the runs of a debugger", () => {
     assert.deepEqual(events, ["mark", "mark"]);
   });
 
-  it("keeps the mark for a session that is restarted without a launch", async () => {
+  it("marks again for a restart without a launch, within the second that VS Code waits", async () => {
     await launch("program");
     await end("program");
+    mark = markAfter(2_000);
+    void runs.beforeRestart("program").then(() => events.push("released"));
     runs.started("program", "program");
+    await clock.pass(900);
+    assert.deepEqual(events, ["mark", "show", "mark", "released"]);
+    await clock.pass(2_000);
     await end("program");
-    assert.deepEqual(events, ["mark", "show", "show"]);
+    assert.deepEqual(shown, { isPaused: false, isRestarted: false, hasEnded: true });
+  });
+
+  for (const [how, restart] of Object.entries({
+    "inside its adapter": async () => runs.restarting("client"),
+    "without a launch": () => runs.beforeRestart("client").then(() => runs.started("client", "client")),
+    "by another launch": () => end("client").then(() => launch("client")),
+  }))
+    it(`says that a program ran twice under one mark, after a restart ${how}`, async () => {
+      await launch("server");
+      await launch("client");
+      await restart();
+      await end("client");
+      assert.equal(events.lastIndexOf("mark"), 0);
+      assert.deepEqual(shown, { isPaused: false, isRestarted: true, hasEnded: false });
+    });
+
+  it("does not take a detached debugger for the end of its program", async () => {
+    await runs.beforeLaunch();
+    runs.started("server", "server", { isAttached: true });
+    await end("server");
+    assert.equal(shown.hasEnded, false);
   });
 
   it("reads the messages of an adapter", () => {

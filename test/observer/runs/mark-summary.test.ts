@@ -30,6 +30,20 @@ describe("the mark in the status bar", () => {
     assert.equal(summarizeMark(state, 0)?.findings, 1);
   });
 
+  it("counts an earlier finding that is still there, and a repeated one once", () => {
+    const { found } = buildReport();
+    const rechecked = found.flatMap((one) => [
+      { ...one, status: "stillThere" as const, isRepeated: true },
+      { ...one, subject: "login:*", status: "stillThere" as const, isRepeated: false },
+      { ...one, subject: "user:*", status: "gone" as const, isRepeated: false },
+    ]);
+    const state = { phase: "marked" as const, mark, report: createReport({ found, rechecked }) };
+    assert.deepEqual(
+      [describeAt(0, state), summarizeMark(state, 0)?.findings],
+      ["No changes · 2 still there · 1 gone", 2],
+    );
+  });
+
   it("does not count a key that expired on schedule as deleted", () => {
     const report = buildReport("deleted", "deleted");
     const changes = report.changes.map((change, at) => (at ? { ...change, isExpired: true as const } : change));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { root, segment } from "../../../src/core/address";
-import { coverageOf, gap } from "../../../src/core/coverage";
+import { coverageOf, gap, placeGap } from "../../../src/core/coverage";
 import { english, text } from "../../../src/core/text";
 import { parseJson } from "../../../src/decoders/values/json";
 import type { Change } from "../../../src/features/changes/change";
@@ -11,7 +11,7 @@ import type { MarkState } from "../../../src/observer/changes/current-mark";
 import type { ShownState } from "../../../src/vscode/panels/changes/change-overview";
 import { ChangesPanel } from "../../../src/vscode/panels/changes/changes-panel";
 import { cellText } from "../../../src/webview/panel/lines";
-import type { Choices } from "../../../src/webview/panel/protocol";
+import type { Cell, Choices } from "../../../src/webview/panel/protocol";
 import { createReport } from "../../features/changes/sample-report";
 import { eventually } from "../../support/eventually";
 
@@ -35,6 +35,9 @@ function createChange(key: string, before?: string | null, after?: string | null
 const createOrders = (length: number): Change[] =>
   Array.from({ length }, (_, n) => createChange(`order:${n}`, undefined, `{"id":${n},"total":${n === 77 ? null : 5}}`));
 
+const readExtras = (cell: Cell | undefined) =>
+  typeof cell === "object" && "text" in cell ? [cell.suffix, cell.icon?.label] : [];
+
 function openPanel(changes: readonly Change[], more: Partial<JudgedReport> = {}, given: Partial<ShownState> = {}) {
   const report = createReport({ changes, checked: ["lock-left", "no-expiry"], ...more });
   const state: MarkState<typeof MARK> = { phase: "marked", mark: MARK, report, ...given };
@@ -57,6 +60,9 @@ function openPanel(changes: readonly Change[], more: Partial<JudgedReport> = {},
     refresh: record,
     narrow: record,
     ignoreFinding: record,
+    excludePlace: record,
+    includePlace: record,
+    changePlaces: record,
     findInWorkspace: record,
     showDocuments: record,
     actOnChange: record,
@@ -71,7 +77,7 @@ function openPanel(changes: readonly Change[], more: Partial<JudgedReport> = {},
   const table = (chosen?: Partial<Choices>) => panel.table(state, toView(chosen));
   const lines = async (chosen?: Partial<Choices>) =>
     (await table(chosen)).rows.map(({ cells }) =>
-      [cells.name, cells.kind, cells.preview].map(cellText).filter(Boolean).join(" | "),
+      [cells.name, ...readExtras(cells.name), cells.preview].map(cellText).filter(Boolean).join(" | "),
     );
   const shows = (expected: readonly string[], chosen?: Partial<Choices>) =>
     eventually(async () => assert.deepEqual(await lines(chosen), expected));
@@ -96,14 +102,15 @@ describe("the Changes panel", () => {
     const { table, shows } = openPanel(run, { found: [finding] });
     await shows([
       "lock: | +1 | redis › db0",
-      "lock:7 | added | owner",
+      "7 | added | owner",
       "order: | +301 | redis › db0",
-      ...[0, 1, 2].map((n) => `order:${n} | added | id: ${n}, total: 5`),
+      "77 | added | id: 77, total: null",
+      ...[0, 1].map((n) => `${n} | added | id: ${n}, total: 5`),
       "298 more…",
       "cart: | ~1 | redis › db0",
-      "cart:1 | changed | status: NEW → PAID",
+      "1 | changed | status: NEW → PAID",
       "session: | 1 expired | redis › db0",
-      "session:1 | expired | Expired.",
+      "1 | expired | Expired.",
     ]);
     const { summary, overview, rows } = await table();
     assert.equal(summary, "303 changes · 1 finding");
@@ -131,7 +138,7 @@ describe("the Changes panel", () => {
     const keys = ["config:flags", ...["ann", "bob", "eve", "joe", "kim"].map((name) => `wallet:${name}`)];
     const { table, act, calls } = openPanel(keys.map((key) => createChange(key, "1", "2")));
     const { rows } = await table();
-    for (const name of ["wallet:eve", "config:flags"])
+    for (const name of ["eve", "flags"])
       await act("find", rows.find(({ cells }) => cellText(cells.name) === name)?.id ?? "");
     assert.deepEqual(calls, ["wallet:", "config:flags"]);
   });
@@ -139,7 +146,7 @@ describe("the Changes panel", () => {
   it("filters by values, and counts those that it could not search", async () => {
     const { table, shows } = openPanel([...run, createChange("big:1", undefined, null)]);
     const filter = "total: null";
-    await shows(["order: | +1 | redis › db0", "order:77 | added | id: 77, total: null"], { filter });
+    await shows(["order: | +1 | redis › db0", "77 | added | id: 77, total: null"], { filter });
     assert.equal((await table({ filter })).overview?.footer, "Rows: 1 · Filtered out: 304 · Values not searched: 1");
   });
 
@@ -168,9 +175,9 @@ describe("the Changes panel", () => {
       assert.deepEqual(
         sections.flatMap((one) => (one.kind === "sentences" ? one.lines.slice(1).map((line) => line.text) : [])),
         [
-          "Unusual: TTL: 4 s in order:7 and 1 more",
-          "Unusual: total: (missing) in order:80",
-          "Unusual: total: null in order:77",
+          "Unusual: TTL: far smaller than most others (4 s in 7 and 1 more)",
+          "Unusual: total: missing, but present in 80 others (80)",
+          "Unusual: total: null, but a number in 79 others (null in 77)",
         ],
       );
     });
@@ -184,16 +191,23 @@ describe("the Changes panel", () => {
 
   it("separates a note from the difference", async () => {
     const { shows } = openPanel([{ ...paid, note: text("Replaced") }]);
-    await shows(["cart: | ~1 | redis › db0", "cart:1 | changed | Replaced · status: NEW → PAID"]);
+    await shows(["cart: | ~1 | redis › db0", "1 | changed | Replaced · status: NEW → PAID"]);
   });
 
   it("sends and decodes only a few of many changes", async () => {
     const { table, decoded, subscription } = openPanel(createOrders(30_000));
-    const { rows, overview } = await table();
-    assert.deepEqual([rows.length, overview?.footer], [2_001, "Rows: 2,000 of 30,000"]);
+    const { rows, overview } = await eventually(
+      "the hints",
+      () => table(),
+      (one) => one.overview?.findings.length === 1,
+    );
+    assert.deepEqual(
+      [rows.length, overview?.footer],
+      [2_001, "Rows: 2,000 of 30,000 · Not examined for hints: 28,000"],
+    );
     subscription.setVisibleRows([rows[1_501]?.id ?? ""]);
     await eventually("the visible row", async () => cellText((await table()).rows[1_501]?.cells.preview) !== "");
-    assert.ok(decoded.size <= 51, `${decoded.size}`);
+    assert.ok(decoded.size <= 2_051, `${decoded.size}`);
   });
 
   it("exports all changes of a group, also those without a row", async () => {
@@ -241,6 +255,73 @@ describe("the Changes panel", () => {
       await read({ coverage: coverageOf(1, gap(text("Refused."))) }, {}),
       "1 change · partial result | No findings in what could be read. The changes were checked only for: forgotten locks, missing expiry. | info",
     );
+  });
+
+  it("lists and exports earlier findings, and never calls a run clean while one may be left", async () => {
+    const read = async (status: "stillThere" | "gone" | "unknown", isRepeated = false) => {
+      const { table, panel, state } = openPanel([paid], {
+        found: isRepeated ? [finding] : [],
+        rechecked: [{ ...finding, status, isRepeated }],
+      });
+      const { summary, overview, rows } = await table();
+      const { lines } = await panel.exported(
+        state,
+        rows.map(({ id }) => id),
+      );
+      const listed = overview?.findings.map(({ tag, tone }) => `${tag} ${tone}`).join();
+      return [summary, listed, lines[1]?.[3], overview?.verdict?.text.split(".")[0]];
+    };
+    const still = ["1 change · 1 finding · 1 still there", "still there warning", "still there", undefined];
+    assert.deepEqual([await read("stillThere"), await read("stillThere", true)], [still, still]);
+    assert.deepEqual(await read("unknown"), [
+      "1 change · 1 not checked",
+      "not checked muted",
+      "not checked",
+      "No new findings",
+    ]);
+    assert.deepEqual(await read("gone"), ["1 change · 1 gone", "gone muted", "gone", "No findings"]);
+  });
+
+  it("lists hints without a click, and narrows to one", async () => {
+    const { table, shows } = openPanel(run);
+    const { overview } = await eventually(
+      "the hint",
+      () => table(),
+      (one) => one.overview?.findings.length === 1,
+    );
+    assert.match(overview?.findings[0]?.label ?? "", /^total: null, but a number in 300 others/);
+    await shows(["order: | +1 | redis › db0", "77 | added | id: 77, total: null"], {
+      facets: { finding: [overview?.findings[0]?.value ?? ""] },
+    });
+  });
+
+  it("lists the one added key among changed ones first, each by the end that differs", async () => {
+    const create = (id: string, before?: string) => createChange(`sum:daily-balance-of-${id}`, before, "2");
+    const { lines } = openPanel([...[..."abcd"].map((id) => create(id, "1")), create("z")]);
+    assert.deepEqual(
+      (await lines()).slice(1).map((line) => line.split(" ")[0]),
+      ["…z", "…a", "…b", "…c", "…d"],
+    );
+  });
+
+  it("shows what was consumed although nothing was written", async () => {
+    const consumed = [
+      { address: lock.address, source: "purchases", consumed: 37n, isExact: true, text: text("37 of 40") },
+    ];
+    await openPanel([], { consumed }).shows(["purchases | 37 of 40"]);
+  });
+
+  it("excludes the place of a group or a warning, but offers no marked place that has changes", async () => {
+    const other = { ...REDIS, path: ["5"] };
+    const coverage = coverageOf(1, placeGap(other, text("Denied.")), placeGap(REDIS, text("Names only.")));
+    const { table, act, calls } = openPanel([paid], { coverage });
+    const { rows, missing } = await table();
+    assert.deepEqual(
+      missing.map(({ link }) => link?.label),
+      ["Exclude redis/5", undefined],
+    );
+    for (const id of [rows[0]?.id, missing[0]?.link?.row]) await act("exclude", id ?? "");
+    assert.deepEqual(calls, [{ ...REDIS, path: ["0", "cart:", ""] }, other]);
   });
 
   it("offers Mark Now without a mark", async () => {

@@ -1,24 +1,25 @@
-import { clip } from "../../../core/bytes";
-import { count, duration, size, type Text, text, verbatim } from "../../../core/text";
+import { clip, shown } from "../../../core/bytes";
+import { count, size, type Text, text, verbatim } from "../../../core/text";
 import type { Change, Side } from "../../../features/changes/change";
+import type { Consumption } from "../../../features/changes/consumption";
 import { diffFields, type FieldSummary } from "../../../features/changes/fields";
 import { getListedKind } from "../../../features/changes/groups";
 import type { JudgedFinding } from "../../../features/changes/judge";
-import type { Outlier } from "../../../features/changes/outliers";
 import { CHANGE_RULES } from "../../../features/rules/catalog";
 import { type ChangeValues, hasValue } from "../../../observer/changes/change-values";
+import type { Hint } from "../../../observer/changes/hints";
 import type { Section, Sentence } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
 import { MAX_CODE_LENGTH, type TableWriter } from "../table-writer";
-import { GROUP_ACTIONS, listActions } from "./change-rows";
+import { listActions, listGroupActions } from "./change-rows";
 import {
+  describeHint,
   formatExpiry,
   formatGroupName,
   formatLocation,
   formatName,
   hasNewExpiry,
   KINDS,
-  roundDuration,
   spellCounts,
 } from "./change-texts";
 import type { SelectedGroup } from "./selection";
@@ -110,25 +111,13 @@ export interface GroupFields {
   readonly fields: readonly FieldSummary[];
   /** number of values that were decoded */
   readonly read: number;
-  readonly outliers: readonly Outlier[];
-  /** their values are seconds to live */
-  readonly expiryOutliers: readonly Outlier[];
+  readonly hints: readonly Hint[];
 }
 
 const MAX_OUTLIERS = 8;
 
-/** `fare: null in receipt:905 and 2 more` */
-function describeOutliers({ outliers, expiryOutliers }: GroupFields): Text[] {
-  const describe = (field: Text | string, value: Text | string, { name, count: times }: Outlier) => {
-    const items = times > 1 ? text("{0} and {1} more", name, count(times - 1)) : name;
-    return text("Unusual: {0} in {1}", field ? text("{0}: {1}", field, value) : value, items);
-  };
-  const all = [
-    ...expiryOutliers.map((one) => describe(text("TTL"), duration(roundDuration(Number(one.value) * 1_000)), one)),
-    ...outliers.map((one) =>
-      describe(one.path, one.value === undefined ? text("(missing)") : clip(one.value, 40), one),
-    ),
-  ];
+function describeOutliers({ hints }: GroupFields): Text[] {
+  const all = hints.map((hint) => text("Unusual: {0}", describeHint(hint)));
   const rest = all.length - MAX_OUTLIERS;
   return rest > 0 ? [...all.slice(0, MAX_OUTLIERS), text("and {0} more", count(rest))] : all;
 }
@@ -174,8 +163,20 @@ export function buildGroupDetails(
       { kind: "sentences", id: "counts", lines },
       write.table("fields", withLimit(title, rows.length, fields.length), columns, rows),
     ],
-    actions: GROUP_ACTIONS,
+    actions: listGroupActions(group),
   };
+}
+
+/** The details of a topic, stream or queue that was only consumed. */
+export function buildSourceDetails(consumed: readonly Consumption[], write: TableWriter): Details | undefined {
+  const lines = consumed.map((one) => ({ text: write.say(one.text) }));
+  return (
+    consumed[0] && {
+      title: shown(consumed[0].source),
+      sections: [{ kind: "sentences", id: "consumed", lines }],
+      actions: ["exclude"],
+    }
+  );
 }
 
 export interface SideDocument {

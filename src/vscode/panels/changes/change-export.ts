@@ -1,5 +1,4 @@
 import { formatAddress } from "../../../core/address";
-import type { Coverage } from "../../../core/contract/coverage";
 import { coverageOf, gap } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
@@ -7,10 +6,12 @@ import { decodedLine } from "../../../core/decoded-json";
 import { count, english, render, text } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
 import { type GroupedReport, getListedKind } from "../../../features/changes/groups";
+import type { JudgedReport } from "../../../features/changes/judge";
 import { findGroupName } from "../../../features/changes/names";
 import { type ChangeValues, hasValue, type ReadValues } from "../../../observer/changes/change-values";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
-import { formatName } from "./change-texts";
+import { formatName, toPlaceId } from "./change-texts";
+import { STATUS_WORDS } from "./finding-lines";
 import type { Selection } from "./selection";
 
 const MAX_EXPORTED = 20_000;
@@ -21,14 +22,17 @@ const HEADER = ["uri", "group", "name", "kind", "findings", "note", "before", "a
 interface ExportSource {
   readonly selection: Selection;
   readonly grouped: GroupedReport;
-  readonly coverage: Coverage;
+  readonly report: JudgedReport;
   readonly readValues: ReadValues;
 }
 
-/** The row of a group stands for all its matching changes, also those that the table does not list. */
+/**
+ * The row of a group stands for all its matching changes, also those that the table does not list. The whole table is
+ * followed by what was consumed, and by the findings of earlier runs.
+ */
 export async function exportChanges(
   ids: readonly string[],
-  { selection, grouped, coverage, readValues }: ExportSource,
+  { selection, grouped, report, readValues }: ExportSource,
   signal: AbortSignal,
 ): Promise<ExportedRows> {
   const wanted = new Set(ids);
@@ -41,6 +45,21 @@ export async function exportChanges(
   const lines: (string | undefined)[][] = [];
   const json: string[] = [];
   let [length, omitted] = [0, 0];
+  const add = (
+    texts: readonly (string | undefined)[],
+    sides: readonly (Decoded | undefined)[] = [undefined, undefined],
+  ): void => {
+    const fields = [...texts, ...sides].flatMap((field, at) =>
+      field === undefined ? [] : [[HEADER[at] ?? "", field] as const],
+    );
+    const line = decodedLine(new Map(fields));
+    length += line.length;
+    json.push(`${line}\n`);
+    lines.push([
+      ...texts,
+      ...sides.map((side) => (side === undefined || typeof side === "string" ? side : decodedLine(side))),
+    ]);
+  };
   for (const list of lists) {
     for (const change of list) {
       if (lines.length === MAX_EXPORTED || length > MAX_EXPORTED_LENGTH) break;
@@ -58,17 +77,7 @@ export async function exportChanges(
           .join(" "),
         change.note && render(change.note, locale),
       ];
-      const sides = [toWhole(values.before), toWhole(values.after)];
-      const fields = [...texts, ...sides].flatMap((field, at) =>
-        field === undefined ? [] : [[HEADER[at] ?? "", field] as const],
-      );
-      const line = decodedLine(new Map(fields));
-      length += line.length;
-      json.push(`${line}\n`);
-      lines.push([
-        ...texts,
-        ...sides.map((side) => (side === undefined || typeof side === "string" ? side : decodedLine(side))),
-      ]);
+      add(texts, [toWhole(values.before), toWhole(values.after)]);
     }
   }
   const gaps = [
@@ -76,11 +85,19 @@ export async function exportChanges(
     omitted > 0 && text("Changes without their values: {0}.", count(omitted)),
     selection.unsearched > 0 && text("Values not searched: {0}", count(selection.unsearched)),
   ].map((why) => (why ? gap(why) : undefined));
+  const isReport = isAll && selection.isWhole;
+  for (const { address, source, group, text: note } of report.consumed)
+    if (isReport || wanted.has(toPlaceId(address)))
+      add([formatAddress(address), source, group, "consumed", undefined, render(note, locale)]);
+  for (const { addresses, subject, status, rule, text: note } of isReport ? report.previous : []) {
+    const uri = addresses[0] && formatAddress(addresses[0]);
+    add([uri, undefined, subject, render(STATUS_WORDS[status], locale), rule, render(note, locale)]);
+  }
   return {
     header: HEADER,
     lines,
     jsonLines: () => json.join(""),
-    coverage: coverageOf(lines.length, ...gaps, ...coverage.gaps),
+    coverage: coverageOf(lines.length, ...gaps, ...report.coverage.gaps),
   };
 }
 

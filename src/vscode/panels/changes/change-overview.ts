@@ -1,17 +1,28 @@
 // What stands above the table: the heading, the note, the findings and the totals.
 
-import { shownPath } from "../../../core/address";
-import { isComplete } from "../../../core/coverage";
+import { type Address, containsAddress } from "../../../core/address";
+import type { Gap } from "../../../core/contract/coverage";
+import { gapText, isComplete } from "../../../core/coverage";
 import { countBy } from "../../../core/group-by";
 import { count, joinSentences, type Text, text, time } from "../../../core/text";
+import { countEarlier, listEarlier } from "../../../features/changes/earlier-findings";
 import { type ChangeGroup, countMade, type GroupedReport } from "../../../features/changes/groups";
 import { describeChecked } from "../../../features/changes/judge";
-import { CHANGE_RULES } from "../../../features/rules/catalog";
-import type { MarkState } from "../../../observer/changes/current-mark";
+import { listShownGaps, type MarkState } from "../../../observer/changes/current-mark";
 import type { Mark } from "../../../observer/changes/mark";
 import type { Overview, Sentence } from "../../../webview/panel/protocol";
 import type { TableWriter } from "../table-writer";
-import { formatCounts, formatGroupName, formatLocation, spellCounts, toGroupId } from "./change-texts";
+import {
+  formatCounts,
+  formatGroupName,
+  formatLocation,
+  formatPlace,
+  spellCounts,
+  toGroupId,
+  toPlaceId,
+} from "./change-texts";
+import { buildFindingLines, MAX_FINDINGS } from "./finding-lines";
+import type { Selected } from "./selection";
 
 /** The state, with as much of its mark as the panel shows. */
 export type ShownState = MarkState<Pick<Mark, "takenAt" | "locations" | "coverage">>;
@@ -19,18 +30,20 @@ export type ShownState = MarkState<Pick<Mark, "takenAt" | "locations" | "coverag
 const MAX_TOTALS = 10;
 /** Smaller groups that are named too because something was deleted in them. */
 const MAX_DELETION_TOTALS = 5;
-const MAX_FINDINGS = 100;
+/** Number of rules up to which the verdict names them. Its tooltip names all. */
+const MAX_NAMED_RULES = 3;
 
 export function formatHeading(state: ShownState, grouped: GroupedReport | undefined): Text {
   const { phase, progress = 0, mark, report } = state;
   if (phase === "marking") return progress ? text("Marking… {0} items read", count(progress)) : text("Marking…");
   if (phase === "comparing") return progress ? text("Comparing… {0} items read", count(progress)) : text("Comparing…");
   if (!mark) return text("There is no mark");
-  if (!report || !grouped) return isComplete(mark.coverage) ? text("Marked") : text("Partly marked");
-  const [made, findings] = [countMade(grouped.counts), report.findings.length];
+  if (!report || !grouped) return listShownGaps(state).length === 0 ? text("Marked") : text("Partly marked");
+  const [made, findings] = [countMade(grouped.counts), grouped.findings.size];
   const parts = [
     made === 0 ? text("No changes") : made === 1 ? text("1 change") : text("{0} changes", count(made)),
     ...(findings ? [findings === 1 ? text("1 finding") : text("{0} findings", count(findings))] : []),
+    ...countEarlier(report),
     ...(report.ignored ? [text("{0} ignored", count(report.ignored))] : []),
     ...(isComplete(report.coverage) ? [] : [text("partial result")]),
   ];
@@ -55,11 +68,13 @@ export function buildIntroduction({ phase, mark }: ShownState, write: TableWrite
   }
   const marked = text("{0} was marked at {1}.", formatMarked(mark), time(mark.takenAt));
   if (phase !== "marked") return build(marked, "stop", text("Stop"));
-  return build(joinSentences(marked, text("Now run your program.")), "compare", text("Show Changes"));
+  const ready = build(joinSentences(marked, text("Now run your program.")), "compare", text("Show Changes"));
+  return { ...ready, links: buildLinks({ phase }, write) };
 }
 
-export function buildOverview(state: ShownState, grouped: GroupedReport, write: TableWriter): Overview {
-  const { mark, phase } = state;
+export function buildOverview(state: ShownState, selected: Selected, write: TableWriter): Overview {
+  const { mark, phase, report } = state;
+  const { grouped } = selected;
   const groups = listTotals(grouped);
   const names = countBy(groups, (group) => [formatGroupName(group)]);
   const more = grouped.groups.length - groups.length;
@@ -71,15 +86,10 @@ export function buildOverview(state: ShownState, grouped: GroupedReport, write: 
       time(mark.takenAt),
     );
   return {
-    note: note ? write.say(note) : "",
-    findings: [...grouped.findings].slice(0, MAX_FINDINGS).map(([value, finding]) => ({
-      facet: "finding",
-      value,
-      label: write.say(finding.text),
-      tone: finding.severity,
-      fix: write.say(CHANGE_RULES[finding.rule].fix),
-      actions: finding.searchText ? ["find", "ignore"] : ["ignore"],
-    })),
+    note: mark ? formatMarked(mark) : "",
+    help: note && write.say(note),
+    links: buildLinks(state, write),
+    findings: report ? buildFindingLines(report, selected, write) : [],
     verdict: buildVerdict(state, grouped, write),
     totals: groups.map((group) => {
       const [name, location] = [formatGroupName(group), formatLocation(group.first)];
@@ -112,17 +122,69 @@ function buildVerdict(
   const say = (message: Text, tone?: Sentence["tone"]) => ({ text: write.say(message), ...(tone && { tone }) });
   if (phase === "checking") return say(text("Checking the rules…"));
   if (isPartial) return say(text("Not all rules were checked. Refresh to check them."), "info");
-  if (findings.size > MAX_FINDINGS) return say(text("Only the first {0} findings are listed.", MAX_FINDINGS), "info");
-  if (countMade(counts) === 0) return undefined;
+  if (findings.size + (report?.previous.filter(({ status }) => status !== "stillThere").length ?? 0) > MAX_FINDINGS)
+    return say(text("Only the first {0} findings are listed.", MAX_FINDINGS), "info");
+  if (countMade(counts) === 0 && !report?.consumed.length) return undefined;
   if (isPaused) return say(text("The program is paused, so held locks and unread records are not reported."), "info");
   if (findings.size || !report) return undefined;
-  const none = isComplete(report.coverage) ? text("No findings.") : text("No findings in what could be read.");
-  return say(joinSentences(none, describeChecked(report.checked)), "info");
+  const { checked, coverage, unchecked } = report;
+  const isWhole = isComplete(coverage) && unchecked.length === 0;
+  const none = listEarlier(report, "unknown").length
+    ? text("No new findings.")
+    : isWhole
+      ? text("No findings.")
+      : text("No findings in what could be read.");
+  const all = describeChecked(checked);
+  const brief =
+    checked.length > MAX_NAMED_RULES
+      ? text("The places above were checked for {0} kinds of bugs.", checked.length)
+      : all;
+  return { ...say(joinSentences(none, brief), "info"), ...(brief !== all && { note: write.say(all) }) };
 }
 
-/** `local`, or `local › redis/2/lock:` for a single location. */
-function formatMarked({ locations }: Pick<Mark, "locations">): string {
-  const [only, other] = locations;
-  if (only && !other) return `${only.profile} › ${shownPath([only.connection, ...only.path.filter(Boolean)])}`;
-  return [...new Set(locations.map(({ profile }) => profile))].join(", ");
+function buildLinks({ excluded }: ShownState, write: TableWriter): Overview["links"] {
+  const change = { id: "places", label: write.say(text("Change…")), title: write.say(text("Marked Places")) };
+  if (!excluded) return [change];
+  const { changes, findings, gaps, consumers } = excluded;
+  const title = text(
+    "Excluded changes: {0}, findings: {1}, warnings: {2}, consumers: {3}. Click to show a place again.",
+    ...[changes, findings, gaps, consumers].map(count),
+  );
+  const label = text("{0} excluded", count(changes + findings + gaps + consumers));
+  return [change, { id: "include", label: write.say(label), title: write.say(title) }];
 }
+
+export const listAllGaps = (state: ShownState): readonly Gap[] => [
+  ...listShownGaps(state),
+  ...(state.report?.unchecked ?? []),
+];
+
+/** What was not read or checked, each with a link that excludes its place. */
+export function buildWarnings(state: ShownState, grouped: GroupedReport | undefined, write: TableWriter): Sentence[] {
+  // A gap of a whole marked place, such as "names only", is no reason to hide its changes.
+  const isOwn = (place: Address) =>
+    state.mark?.locations.some((location) => containsAddress(place, location)) &&
+    (grouped?.groups.some(({ first }) => containsAddress(place, first.address)) ?? true);
+  const toLink = (place: Address) => ({
+    label: write.say(text("Exclude {0}", formatPlace(place))),
+    action: "exclude",
+    row: toPlaceId(place),
+  });
+  return [
+    ...listAllGaps(state).map((gap) => ({
+      text: write.say(gapText(gap)),
+      ...(gap.place && !isOwn(gap.place) && { link: toLink(gap.place) }),
+    })),
+    ...[state.report?.settingProblems ?? [], state.report?.storeProblem ?? []]
+      .flat()
+      .map((problem) => ({ text: write.say(problem) })),
+  ];
+}
+
+/** `local › redis/2, kafka/topics/orders` */
+const formatMarked = ({ locations }: Pick<Mark, "locations">): string =>
+  locations
+    .map(
+      (place, at) => (place.profile === locations[at - 1]?.profile ? "" : `${place.profile} › `) + formatPlace(place),
+    )
+    .join(", ");

@@ -1,12 +1,25 @@
+import { shown } from "../../../core/bytes";
 import { isComplete } from "../../../core/coverage";
+import { groupBy } from "../../../core/group-by";
 import { count, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
-import { countMade, type GroupedReport, getListedKind, LISTED_KINDS } from "../../../features/changes/groups";
+import type { Consumption } from "../../../features/changes/consumption";
+import { findGroupPlace } from "../../../features/changes/exclusion";
+import {
+  type ChangeGroup,
+  countMade,
+  type GroupedReport,
+  getListedKind,
+  LISTED_KINDS,
+} from "../../../features/changes/groups";
+import type { Hint } from "../../../observer/changes/hints";
 import type { Facet, Row } from "../../../webview/panel/protocol";
 import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
 import type { ShownState } from "./change-overview";
 import {
+  dropSharedStart,
+  findReadableKey,
   formatCounts,
   formatExpiry,
   formatGroupName,
@@ -15,19 +28,25 @@ import {
   formatShortName,
   KINDS,
   spellCounts,
+  toPlaceId,
 } from "./change-texts";
-import type { SelectedGroup, Selection } from "./selection";
+import type { Selected, SelectedGroup, Selection } from "./selection";
 
 /** begins the ID of the row that stands for the rest of a group */
 export const MORE = "more ";
 
-export const GROUP_ACTIONS = ["showGroup", "find"];
+export const listGroupActions = ({ first }: ChangeGroup): readonly string[] => [
+  "showGroup",
+  "find",
+  ...(findGroupPlace(first) ? ["exclude"] : []),
+];
 
-export const listActions = ({ kind }: Change): readonly string[] => [
+export const listActions = ({ kind, name }: Change): readonly string[] => [
   kind === "changed" ? "diff" : "value",
   "find",
   ...(kind === "deleted" ? [] : ["open", "reveal"]),
   "copyName",
+  ...(name.member === undefined ? ["exclude"] : []),
 ];
 
 export function buildFrame(reader: LocaleContext, state: ShownState | undefined): FrameParts {
@@ -40,9 +59,8 @@ export function buildFrame(reader: LocaleContext, state: ShownState | undefined)
     isGrouped: true,
     readsOnce: true,
     columns: [
-      column("name", text("Name"), { grow: 5, minWidth: 150, essential: true }),
-      column("kind", text("Kind"), { grow: 1, minWidth: 76, essential: true }),
-      column("preview", text("Difference"), { grow: 8, minWidth: 150, essential: true }),
+      column("name", text("Name"), { grow: 4, minWidth: 200, essential: true }),
+      column("preview", text("Difference"), { grow: 8, minWidth: 100, essential: true }),
       column("ttl", text("TTL"), {
         align: "end",
         minWidth: 60,
@@ -55,6 +73,7 @@ export function buildFrame(reader: LocaleContext, state: ShownState | undefined)
       { ...action("value", text("Show Value"), "eye"), isDefault: true },
       action("find", text("Find in Workspace"), "search"),
       action("ignore", text("Ignore…"), "eye-closed"),
+      action("exclude", text("Exclude from This and Future Runs"), "circle-slash"),
       action("open", text("Open Document"), "go-to-file"),
       action("reveal", text("Show in Tree"), "list-tree"),
       action("copyName", text("Copy Name"), "copy"),
@@ -65,7 +84,13 @@ export function buildFrame(reader: LocaleContext, state: ShownState | undefined)
       ...(state && state.phase !== "marked" ? [action("stop", text("Stop"), "debug-stop")] : []),
     ],
     filterLabel: write.say(text("Filter names and values")),
-    noRows: write.say(isPartial ? text("Nothing has changed in what could be read.") : text("Nothing has changed.")),
+    noRows: write.say(
+      isPartial
+        ? text("Nothing has changed in what could be read.")
+        : state?.excluded?.changes
+          ? text("Only excluded places have changed.")
+          : text("Nothing has changed in the marked places."),
+    ),
   };
 }
 
@@ -79,48 +104,91 @@ export function buildFacets({ counts }: GroupedReport, chosen: readonly string[]
 interface RowContext {
   readonly grouped: GroupedReport;
   readonly comparedAt: number;
+  readonly consumed: readonly Consumption[];
   readonly write: TableWriter;
 }
 
-export function buildRows({ groups, isOneGroup }: Selection, context: RowContext): Row[] {
+/** Number of sources without changes whose consumers stand above the groups. The others follow below. */
+const FIRST_SOURCES = 3;
+
+export function buildRows({ groups, hinted, isOneGroup, isWhole }: Selection, context: RowContext): Row[] {
   const { write } = context;
-  return groups.flatMap((selected) => {
-    const { id, rows, matches } = selected;
-    const own = [...rows].map(([row, change]) => ({ ...buildChangeRow(change, context), id: row, parent: id }));
+  const sources = new Map(groupBy(context.consumed, ({ address }) => toPlaceId(address)));
+  const changed = groups.flatMap((selected) => {
+    const { id, rows, matches, group } = selected;
+    const names = dropSharedStart([...rows.values()].map(formatShortName));
+    const own = [...rows].map(([row, change], at) => ({
+      ...buildChangeRow(change, names[at] ?? "", hinted.get(change) ?? [], context),
+      id: row,
+      parent: id,
+    }));
     const rest = matches.length - rows.size;
     const more = { id: MORE + id, parent: id, cells: { name: write.say(text("{0} more…", count(rest))) } };
     const canShowMore = rest > 0 && !isOneGroup && groups.length > 1;
-    return [buildGroupRow(selected, write), ...own, ...(canShowMore ? [{ ...more, link: "showGroup" }] : [])];
+    const place = findGroupPlace(group.first);
+    const source = place ? toPlaceId(place) : "";
+    const head = buildGroupRow(selected, sources.get(source), write);
+    sources.delete(source);
+    return [head, ...own, ...(canShowMore ? [{ ...more, link: "showGroup" }] : [])];
   });
+  const read = isWhole ? [...sources].map(([id, consumed]) => buildSourceRow(id, consumed, write)) : [];
+  return [...read.slice(0, FIRST_SOURCES), ...changed, ...read.slice(FIRST_SOURCES)];
 }
 
-function buildGroupRow({ id, group, counts }: SelectedGroup, write: TableWriter): Row {
+const formatConsumed = (consumed: readonly Consumption[], write: TableWriter): string =>
+  consumed.map((one) => write.say(one.text)).join(" · ");
+
+/** A topic, stream or queue that was consumed, and is no group of changes. */
+const buildSourceRow = (id: string, consumed: readonly Consumption[], write: TableWriter): Row => ({
+  id,
+  cells: {
+    name: { text: shown(consumed[0]?.source ?? "") },
+    preview: formatConsumed(consumed, write),
+  },
+  actions: ["exclude"],
+});
+
+function buildGroupRow(
+  { id, group, counts }: SelectedGroup,
+  consumed: readonly Consumption[] | undefined,
+  write: TableWriter,
+): Row {
   const tone = countMade(counts) ? undefined : "muted";
-  const location = formatLocation(group.first);
+  const [name, location] = [formatGroupName(group), formatLocation(group.first)];
+  const title = `${name}\n${location} · ${spellCounts(counts, write)}`;
   return {
     id,
     cells: {
-      name: write.cell(verbatim(formatGroupName(group)), { tone }),
-      kind: write.cell(verbatim(formatCounts(counts, write)), { tone, title: spellCounts(counts, write) }),
-      preview: write.muted(group.name ? verbatim(location) : text("names without a prefix")),
+      name: { ...write.cell(verbatim(name), { tone, title }), suffix: formatCounts(counts, write) },
+      preview: consumed
+        ? formatConsumed(consumed, write)
+        : write.muted(group.name ? verbatim(location) : text("names without a prefix")),
     },
-    actions: GROUP_ACTIONS,
+    actions: listGroupActions(group),
   };
 }
 
-function buildChangeRow(change: Change, { grouped, comparedAt, write }: RowContext): Omit<Row, "id"> {
-  const findings = grouped.flagged.get(change);
+function buildChangeRow(
+  change: Change,
+  name: string,
+  hints: readonly Hint[],
+  { grouped, comparedAt, write }: RowContext,
+): Omit<Row, "id"> {
+  const findings = grouped.flagged.get(change) ?? [];
   const tone = change.isExpired ? "muted" : undefined;
   const ttl = formatExpiry(change.after, comparedAt, true);
-  const name = formatShortName(change);
-  const severity = findings?.[0]?.severity;
-  const title = findings?.map((finding) => write.say(finding.text)).join("\n");
+  const severity = findings[0]?.severity ?? (hints.length ? "info" : undefined);
+  const { word, icon } = KINDS[getListedKind(change)];
+  const key = findReadableKey(change);
+  const heading = [key, formatName(change), write.say(word)].filter(Boolean).join(" · ");
+  const title = [heading, ...[...findings, ...hints].map((one) => write.say(one.text))].join("\n");
   return {
     cells: {
-      name: findings
-        ? { text: name, tone: severity, badge: true, title: `${formatName(change)}\n${title}` }
-        : write.cell(verbatim(name), { tone }),
-      kind: write.cell(KINDS[getListedKind(change)].word, { tone }),
+      name: {
+        ...write.cell(verbatim(name), { tone: severity ?? tone, badge: severity !== undefined, title }),
+        icon: { name: icon, label: write.say(word) },
+        ...(key !== undefined && { suffix: change.name.member }),
+      },
       preview: change.note ? write.cell(change.note, { tone }) : "",
       ...(ttl && { ttl: write.muted(ttl) }),
     },
@@ -138,12 +206,17 @@ export function addPreview(row: Row, change: Change, preview: Text, write: Table
   return { ...row, cells: { ...row.cells, preview: { text: line.join(" · "), ...(isFaint && { tone: "muted" }) } } };
 }
 
-export function formatFooter({ groups, matching, unsearched }: Selection, total: number, write: TableWriter): string {
-  const shown = groups.reduce((sum, { rows }) => sum + rows.size, 0);
+/** Empty if the table itself accounts for all changes. */
+export function formatFooter({ selection, unexamined }: Selected, total: number, write: TableWriter): string {
+  const { groups, matching, unsearched } = selection;
+  const listed = groups.reduce((sum, { rows }) => sum + rows.size, 0);
+  const reachable = groups.length > 1 ? groups.reduce((sum, { matches }) => sum + matches.length, 0) : listed;
+  if (reachable === total && !unsearched && !unexamined) return "";
   const parts = [
-    shown === matching ? text("Rows: {0}", count(shown)) : text("Rows: {0} of {1}", count(shown), count(matching)),
+    listed === matching ? text("Rows: {0}", count(listed)) : text("Rows: {0} of {1}", count(listed), count(matching)),
     ...(matching < total ? [text("Filtered out: {0}", count(total - matching))] : []),
     ...(unsearched ? [text("Values not searched: {0}", count(unsearched))] : []),
+    ...(unexamined ? [text("Not examined for hints: {0}", count(unexamined))] : []),
   ];
   return parts.map((part) => write.say(part)).join(" · ");
 }

@@ -1,33 +1,33 @@
 // How the panel names groups and changes, and describes their values in one line.
+
 import { hash } from "node:crypto";
-import { formatAddress } from "../../../core/address";
+import { type Address, formatAddress, shownPath } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { ItemState } from "../../../core/contract/changes";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
-import {
-  diffFields,
-  type Field,
-  formatField,
-  formatFieldChange,
-  formatValue,
-  listFields,
-} from "../../../features/changes/fields";
+import { diffFields, type Field, formatField, formatFieldChange } from "../../../features/changes/fields";
 import { type ChangeGroup, type KindCounts, LISTED_KINDS, type ListedKind } from "../../../features/changes/groups";
+import { findGroupName } from "../../../features/changes/names";
+import { roundDuration } from "../../../features/changes/round-duration";
 import { type ChangeValue, type ChangeValues, hasValue } from "../../../observer/changes/change-values";
+import { type Hint, listAllFields } from "../../../observer/changes/hints";
 import type { TableWriter } from "../table-writer";
 
-export const KINDS: Readonly<Record<ListedKind, { readonly word: Text; readonly sign: string }>> = {
-  added: { word: text("added"), sign: "+" },
-  changed: { word: text("changed"), sign: "~" },
-  deleted: { word: text("deleted"), sign: "−" },
-  expired: { word: text("expired"), sign: "" },
+export const KINDS: Readonly<
+  Record<ListedKind, { readonly word: Text; readonly sign: string; readonly icon: string }>
+> = {
+  added: { word: text("added"), sign: "+", icon: "diff-added" },
+  changed: { word: text("changed"), sign: "~", icon: "diff-modified" },
+  deleted: { word: text("deleted"), sign: "−", icon: "diff-removed" },
+  expired: { word: text("expired"), sign: "", icon: "clock" },
 };
 
 /** Names have no length limit, but the IDs in the webview's messages do. */
 const shorten = (name: string): string => hash("sha256", name, "base64url").slice(0, 16);
 
 export const toRowId = (change: Change): string => shorten(formatAddress(change.address));
+export const toPlaceId = (place: Address): string => `place ${shorten(formatAddress(place))}`;
 export const toGroupId = (group: ChangeGroup): string => `group ${shorten(group.id)}`;
 
 const MAX_NAME_LENGTH = 1_000;
@@ -36,9 +36,32 @@ const MAX_NAME_LENGTH = 1_000;
 export const formatName = ({ name: { path, member } }: Change): string =>
   member === undefined ? shown(path) || '""' : `${shown(path)} ${shown(member)}`;
 
-/** The name below the row of its group. */
-export const formatShortName = (change: Change): string =>
-  clip(change.name.member === undefined ? formatName(change) : shown(change.name.member), MAX_NAME_LENGTH);
+/** The key of a record, unless it is binary or JSON: those are read better decoded. */
+export const findReadableKey = ({ record }: Change): string | undefined =>
+  record?.key && !/\\|^[{[]/.test(record.key) ? record.key : undefined;
+
+/** The name below the row of its group: without the prefix or directory, and of a record its key. */
+export function formatShortName(change: Change): string {
+  const { name } = change;
+  const own = findReadableKey(change) ?? shown(name.member ?? name.path.slice(findGroupName(name).length));
+  return clip(own || formatName(change), MAX_NAME_LENGTH);
+}
+
+/** Length from which a start that all names share would push their difference out of a narrow column. */
+const MIN_SHARED_LENGTH = 12;
+
+/** Replaces a long start that all names share with an ellipsis. */
+export function dropSharedStart(names: readonly string[]): readonly string[] {
+  const [first = ""] = names;
+  let end = first.length;
+  for (const name of names) while (!name.startsWith(first.slice(0, end))) end--;
+  if (end < MIN_SHARED_LENGTH || names.every((name) => name === first)) return names;
+  const from = end - (/[\p{L}\p{N}]{0,6}$/u.exec(first.slice(0, end))?.[0].length ?? 0);
+  return names.map((name) => `…${name.slice(from).toWellFormed()}`);
+}
+
+/** `redis/2/lock:` */
+export const formatPlace = ({ connection, path }: Address): string => shownPath([connection, ...path.filter(Boolean)]);
 
 /** `redis › db2` */
 export const formatLocation = ({ address, name }: Change): string =>
@@ -60,14 +83,6 @@ export const spellCounts = (counts: KindCounts, write: TableWriter): string =>
     .map((kind) => write.say(text("{0}: {1}", KINDS[kind].word, count(counts[kind]))))
     .join(", ");
 
-const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
-
-/** Rounds to one unit, so that a time to live that was just set looks as it does in the code: `1 h`, not `59 min 58 s`. */
-export function roundDuration(ms: number): number {
-  const unit = [DAY, HOUR, MINUTE].find((one) => ms >= 2 * one || Math.abs(ms - one) < one / 50) ?? 1;
-  return Math.round(ms / unit) * unit;
-}
-
 /** The remaining time always differs, which alone is no change. */
 export const hasNewExpiry = ({ note, before, after }: Change): boolean =>
   note !== undefined && before?.expiresAt !== after?.expiresAt;
@@ -81,24 +96,32 @@ export function formatExpiry(state: ItemState | undefined, at: number, isRounded
   return duration(isRounded ? roundDuration(left) : left);
 }
 
-/** The fields of a value, with the key and the headers of a record. */
-export function listAllFields({ value, record }: ChangeValue): Field[] {
-  if (!record) return listFields(value);
-  const headers = record.headers.map(([name, own]): Field => [`headers.${formatValue(name)}`, formatValue(own)]);
-  return [...(record.key === null ? [] : listFields(record.key, "key")), ...listFields(value), ...headers];
-}
-
 const MAX_PREVIEW_LENGTH = 300;
 const MAX_PREVIEW_FIELDS = 40;
 
 /** The fields that differ, or else the value. Without a value, why it is missing. */
-export function formatPreview({ before, after }: ChangeValues): Text {
+export function formatPreview(change: Change, { before, after }: ChangeValues): Text {
   const missing = [before, after].find((side) => side && !hasValue(side));
   if (missing && !hasValue(missing)) return missing.why;
   const [one, other] = [before, after].filter(hasValue);
   if (!one) return verbatim("");
   const parts = other
     ? diffFields(one.value, other.value).slice(0, MAX_PREVIEW_FIELDS).map(formatFieldChange)
-    : listAllFields(one).slice(0, MAX_PREVIEW_FIELDS).map(formatField);
+    : listPreviewed(change, one).slice(0, MAX_PREVIEW_FIELDS).map(formatField);
   return verbatim(clip(parts.join(", "), MAX_PREVIEW_LENGTH));
+}
+
+/** The name of a record's row has its key, so the preview leaves that out, and has a field that repeats it last. */
+function listPreviewed(change: Change, value: ChangeValue): Field[] {
+  const key = findReadableKey(change);
+  if (key === undefined || !value.record) return listAllFields(value);
+  const fields = listAllFields({ ...value, record: { ...value.record, key: null } });
+  return fields.sort((one, other) => Number(one[1] === key) - Number(other[1] === key));
+}
+
+/** `points: text, but a number in 35 others ("245" in P-1002 and 4 more)` */
+export function describeHint({ changes, text: difference, example }: Hint): Text {
+  const name = changes[0] ? clip(formatShortName(changes[0]), 60) : "";
+  const items = changes.length > 1 ? text("{0} and {1} more", name, count(changes.length - 1)) : name;
+  return text("{0} ({1})", difference, example ? text("{0} in {1}", example, items) : items);
 }

@@ -1,7 +1,8 @@
-import { warningLines } from "../../../core/coverage";
+import type { Address } from "../../../core/address";
 import { Listeners } from "../../../core/listeners";
 import { type LocaleContext, type Text, text } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
+import { findGroupPlace } from "../../../features/changes/exclusion";
 import type { Finding } from "../../../features/changes/finding";
 import { findStablePart } from "../../../features/changes/names";
 import { isKey } from "../../../features/changes/rules/evidence";
@@ -13,10 +14,25 @@ import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Row } from "../../../webview/panel/protocol";
 import type { Details, FrameParts, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
-import { buildChangeDetails, buildDocuments, buildGroupDetails, type SideTimes } from "./change-details";
+import {
+  buildChangeDetails,
+  buildDocuments,
+  buildGroupDetails,
+  buildSourceDetails,
+  type SideTimes,
+} from "./change-details";
 import { exportChanges } from "./change-export";
-import { buildIntroduction, buildOverview, formatHeading, type ShownState } from "./change-overview";
+import {
+  buildIntroduction,
+  buildOverview,
+  buildWarnings,
+  formatHeading,
+  listAllGaps,
+  type ShownState,
+} from "./change-overview";
 import { addPreview, buildFacets, buildFrame, buildRows, formatFooter } from "./change-rows";
+import { toPlaceId } from "./change-texts";
+import { indexFindings } from "./finding-lines";
 import { ReportView } from "./report-view";
 
 type ShownMark = NonNullable<ShownState["mark"]>;
@@ -32,6 +48,11 @@ export interface ChangesHost<M extends ShownMark> {
   narrow(choices: InitialChoices): void;
   findInWorkspace(name: string): Promise<void>;
   ignoreFinding(finding: Finding): Promise<void>;
+  excludePlace(place: Address): Promise<void>;
+  /** Asks which excluded place to show again. */
+  includePlace(): Promise<void>;
+  /** Asks which places to mark. */
+  changePlaces(): Promise<void>;
   showDocuments(change: Change, documents: ReturnType<typeof buildDocuments>): Promise<void>;
   /** Runs "open", "reveal" or "copyName". */
   actOnChange(action: string, change: Change): Promise<void>;
@@ -100,39 +121,36 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
   async table(state: MarkState<M>, { reader, choices }: RowView): Promise<Table> {
     const write = new TableWriter(reader);
     const { mark, report } = state;
-    const coverage = (report ?? mark)?.coverage;
-    const missing = [
-      ...(coverage ? warningLines(coverage) : []),
-      ...(report?.unchecked.map(({ why }) => why) ?? []),
-      ...(report?.settingProblems ?? []),
-    ].map((line) => ({ text: write.say(line) }));
     if (mark && report && this.view?.report !== report) {
       this.closeView();
       this.view = new ReportView(report, (change, signal) => this.host.readValues(mark, change, signal), this.previews);
+      this.view.loadHints(() => this.decoded.fire()).catch(this.host.report);
     }
     const selected = report && (await this.view?.select(choices));
+    const missing = buildWarnings(state, selected?.grouped, write);
     const summary = write.say(formatHeading(state, selected?.grouped));
     if (!report || !selected)
       return { rows: [], facets: [], summary, missing, overview: buildIntroduction(state, write) };
     const { grouped, selection } = selected;
-    this.rows = buildRows(selection, { grouped, comparedAt: report.comparedAt, write });
+    this.rows = buildRows(selection, { grouped, comparedAt: report.comparedAt, consumed: report.consumed, write });
     this.load();
-    const footer = formatFooter(selection, report.changes.length, write);
+    const footer = formatFooter(selected, report.changes.length, write);
     return {
       rows: this.rows.map((row) => this.addKnownPreview(row, write)),
       facets: buildFacets(grouped, choices.facets.kind ?? [], write),
       takenAt: report.comparedAt,
       summary,
       missing,
-      overview: { ...buildOverview(state, grouped, write), footer },
+      overview: { ...buildOverview(state, selected, write), footer },
     };
   }
 
   details(state: MarkState<M>, id: string, { reader }: RowView): Details | undefined {
     const { view } = this;
     const target = view?.find(id);
-    if (!view || !target) return undefined;
     const write = new TableWriter(reader);
+    if (!view || !target)
+      return buildSourceDetails(state.report?.consumed.filter(({ address }) => toPlaceId(address) === id) ?? [], write);
     const { values, fields } = view.getDecoded(target);
     const { change, group } = target;
     if (!change) return buildGroupDetails(group, fields, write);
@@ -143,7 +161,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
   async exported(_: MarkState<M>, ids: readonly string[]): Promise<ExportedRows> {
     const { view } = this;
     if (!view?.selected) return { header: [], lines: [], json: [] };
-    return exportChanges(ids, { ...view.selected, coverage: view.report.coverage, readValues: view.readValues }, NEVER);
+    return exportChanges(ids, { ...view.selected, report: view.report, readValues: view.readValues }, NEVER);
   }
 
   async act(action: string, id: string, _: unknown, state: MarkState<M> | undefined, reader: LocaleContext) {
@@ -151,7 +169,13 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     if (action === "mark") return host.mark();
     if (action === "compare") return host.refresh();
     if (action === "stop") return host.current.stop();
-    const finding = view?.selected?.grouped.findings.get(id);
+    if (action === "places") return host.changePlaces();
+    if (action === "include") return host.includePlace();
+    if (action === "exclude") {
+      const place = state && this.findPlace(state, id);
+      return place && host.excludePlace(place);
+    }
+    const finding = view?.selected && indexFindings(view.report, view.selected).get(id);
     if (action === "find" && finding?.searchText) return host.findInWorkspace(finding.searchText);
     if (action === "ignore" && finding) return host.ignoreFinding(finding);
     const target = view?.find(id);
@@ -173,6 +197,14 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
       change,
       buildDocuments(change, values, getTimes(state), (message) => write.say(message)),
     );
+  }
+
+  /** The place of a row or a warning. */
+  private findPlace(state: ShownState, id: string): Address | undefined {
+    const target = this.view?.find(id);
+    if (target) return target.change?.address ?? findGroupPlace(target.group.group.first);
+    const sources = state.report?.consumed.map(({ address }) => address) ?? [];
+    return [...sources, ...listAllGaps(state).flatMap(({ place }) => place ?? [])].find((one) => toPlaceId(one) === id);
   }
 
   private addKnownPreview(row: Row, write: TableWriter): Row {

@@ -1,26 +1,29 @@
 import { DebugStackFrame, type Disposable, debug, l10n, type Uri, type WebviewPanel, window, workspace } from "vscode";
 import { type Address, root } from "../../../core/address";
 import { coverageWarning } from "../../../core/coverage";
+import { isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { JudgedReport } from "../../../features/changes/judge";
 import { readValues } from "../../../observer/changes/change-values";
-import { CurrentMark, type MarkState } from "../../../observer/changes/current-mark";
-import { listMarkedLocations } from "../../../observer/changes/locations";
+import { CurrentMark, listShownGaps, type MarkState, type RunState } from "../../../observer/changes/current-mark";
+import { listMarkedLocations, withoutNested } from "../../../observer/changes/locations";
 import type { Mark } from "../../../observer/changes/mark";
 import { type MarkOptions, takeMark } from "../../../observer/changes/take-mark";
+import { formatPlaceEntry, parsePlace, readRunPlace } from "../../../observer/runs/run-places";
 import type { Target } from "../../commands/command";
 import type { Reports } from "../../edits/reports";
 import { escapeMarkup } from "../../escape-markup";
 import { findInWorkspace } from "../../links/find-in-workspace";
 import { localize } from "../../localize";
 import { confirmDone, report } from "../../notifications";
-import { SECTION } from "../../settings";
+import { MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../../settings";
 import type { FeatureHost } from "../context";
 import { Panels } from "../panels";
 import { actOnChange, showDocuments } from "./change-actions";
 import { ChangesPanel } from "./changes-panel";
 import { ignoreFinding } from "./ignore-finding";
 import { pickMarkedProfile, toMarkedAddress } from "./mark-target";
+import { excludePlace, includePlace, pickMarkedPlaces } from "./place-choices";
 import { TraceQuestions } from "./trace-questions";
 
 export interface MarkNowOptions extends Pick<MarkOptions, "timeSpent" | "refuse"> {
@@ -31,11 +34,12 @@ export interface MarkNowOptions extends Pick<MarkOptions, "timeSpent" | "refuse"
   readonly timeLimit?: number;
   /** true: no message says that the mark was taken */
   readonly isSilent?: boolean;
+  /** true: the addresses are those of `changes.markOnDebug`, so “Change…” edits that setting */
+  readonly isFromSetting?: boolean;
 }
 
-export interface ShowChangesOptions {
-  /** true: the program is stopped at a breakpoint; absent: as the debugger says */
-  readonly isPaused?: boolean;
+/** Without `isPaused`, the debugger is asked. */
+export interface ShowChangesOptions extends RunState {
   /** true: the active editor keeps the focus */
   readonly preserveFocus?: boolean;
 }
@@ -56,6 +60,7 @@ export class EditorMark implements Disposable {
   private readonly panels: Panels<MarkState>;
   /** what was marked last, or was to be marked */
   private addresses?: readonly Address[];
+  private isFromSetting?: boolean;
   /** true: the last request was for a mark, not for a comparison */
   private wasMarking = false;
   /** the ID of the mark that the panel's filters were chosen for */
@@ -77,6 +82,9 @@ export class EditorMark implements Disposable {
       narrow: (choices) => this.panels.show(PANEL, choices),
       findInWorkspace,
       ignoreFinding,
+      excludePlace,
+      includePlace,
+      changePlaces: () => this.showFailureInPanel(this.changePlaces()),
       showDocuments: (change, documents) => showDocuments(reports, change, documents),
       actOnChange: (action, change) => actOnChange(host, action, change),
       report: reportError,
@@ -84,6 +92,7 @@ export class EditorMark implements Disposable {
     this.panels = new Panels(panel, { ...host, report: reportError }, () => INTERVAL);
     this.settingsListener = workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(`${SECTION}.findings`)) this.current.applySettings(observer.readFindingSettings());
+      if (event.affectsConfiguration(SECTION)) this.applyExclusions();
     });
   }
 
@@ -92,7 +101,8 @@ export class EditorMark implements Disposable {
     const { timeLimit, timeSpent, refuse, isSilent } = options;
     const { observer } = this.host.services;
     const traces = this.traces.toMarkOptions({ waits: timeLimit === undefined });
-    [this.addresses, this.wasMarking] = [addresses, true];
+    [this.addresses, this.wasMarking, this.isFromSetting] = [addresses, true, options.isFromSetting];
+    this.applyExclusions();
     const mark = await this.current.take((onProgress, signal) =>
       takeMark(
         observer,
@@ -102,7 +112,7 @@ export class EditorMark implements Disposable {
       ),
     );
     if (!mark || isSilent) return mark;
-    const warning = coverageWarning(mark.coverage);
+    const warning = coverageWarning({ ...mark.coverage, gaps: listShownGaps(this.current.state) });
     if (warning) void window.showWarningMessage(escapeMarkup(localize(text("The mark is partial. {0}", warning))));
     else confirmDone(l10n.t("Marked. Run your program, then choose Show Changes."));
     return mark;
@@ -120,7 +130,7 @@ export class EditorMark implements Disposable {
     const addresses = [given].flat();
     if (asksAgain) await this.traces.forget(this.listLocations(addresses));
     observer.allowRetry();
-    await this.markNow(addresses);
+    await this.markNow(addresses, { isFromSetting: given === this.addresses && this.isFromSetting });
   }
 
   /** Asks the open questions about traces now, so that a later mark with a time limit can read values. */
@@ -137,7 +147,7 @@ export class EditorMark implements Disposable {
     this.shownMark = mark?.id;
     this.wasMarking &&= !mark;
     this.panels.show(PANEL, isNew ? SHOW_ALL : {}, preserveFocus);
-    return this.current.compare({ isPaused });
+    return this.current.compare({ ...options, isPaused });
   }
 
   /** The command Show Changes. Without a mark, the panel offers to mark the target. */
@@ -149,7 +159,7 @@ export class EditorMark implements Disposable {
   }
 
   clear(): void {
-    this.addresses = undefined;
+    [this.addresses, this.isFromSetting] = [undefined, false];
     this.current.clear();
   }
 
@@ -167,7 +177,29 @@ export class EditorMark implements Disposable {
     const { observer } = this.host.services;
     const given = this.addresses ?? (await pickMarkedProfile(observer));
     observer.allowRetry();
-    if (given) await this.markNow([given].flat(), { isSilent: true });
+    if (given) await this.markNow([given].flat(), { isSilent: true, isFromSetting: this.isFromSetting });
+  }
+
+  /** The places of runs change for the next run, so that the report stays. Others are marked at once. */
+  private async changePlaces(): Promise<void> {
+    const { observer } = this.host.services;
+    const { addresses = [], isFromSetting = false } = this;
+    const places = await pickMarkedPlaces(observer, this.listLocations(addresses), isFromSetting);
+    if (!places) return;
+    if (!isFromSetting) {
+      if (places.length) await this.markNow(places, { isSilent: true });
+      return;
+    }
+    // The setting may name profiles that only other developers of the project have.
+    const foreign = settings.markOnDebug().filter((entry) => isFailure(readRunPlace(observer, entry)));
+    await saveProjectSetting(MARK_ON_DEBUG, [...foreign, ...places.map(formatPlaceEntry)]);
+    this.addresses = places.length ? places : undefined;
+    confirmDone(l10n.t("Saved for the next run."));
+  }
+
+  private applyExclusions(): void {
+    const { observer } = this.host.services;
+    this.current.exclude(settings.excludedPlaces().flatMap((entry) => parsePlace(observer, entry) ?? []));
   }
 
   /** The panel shows the failure of the last request, so no notification repeats it. */
@@ -178,6 +210,6 @@ export class EditorMark implements Disposable {
   }
 
   private listLocations(addresses: readonly Address[]): readonly Address[] {
-    return addresses.flatMap((address) => listMarkedLocations(this.host.services.observer, address));
+    return withoutNested(addresses.flatMap((address) => listMarkedLocations(this.host.services.observer, address)));
   }
 }

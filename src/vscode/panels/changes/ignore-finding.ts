@@ -1,9 +1,9 @@
-import { ConfigurationTarget, l10n, window, workspace } from "vscode";
+import { l10n, window, workspace } from "vscode";
 import { Failure } from "../../../core/failure";
 import { isRecord } from "../../../core/is-record";
 import { text } from "../../../core/text";
 import type { Finding } from "../../../features/changes/finding";
-import { SECTION } from "../../settings";
+import { SECTION, saveProjectSetting } from "../../settings";
 
 /** Asks for a subject and a reason, and adds them to the settings of the workspace, or without one to the user's. */
 export async function ignoreFinding({ rule, subject: suggested }: Finding): Promise<void> {
@@ -28,6 +28,5 @@ export async function ignoreFinding({ rule, subject: suggested }: Finding): Prom
       what: text("The finding was not ignored."),
       fix: text("Correct the setting {0}: it must be an object whose “ignore” is a list.", `${SECTION}.findings`),
     });
-  const target = hasWorkspace ? ConfigurationTarget.Workspace : ConfigurationTarget.Global;
-  await configuration.update("findings", { ...current, ignore: [...ignore, { rule, subject, reason }] }, target);
+  await saveProjectSetting("findings", { ...current, ignore: [...ignore, { rule, subject, reason }] });
 }

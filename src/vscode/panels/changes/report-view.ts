@@ -1,24 +1,24 @@
-import { hash } from "node:crypto";
-import { clip } from "../../../core/bytes";
 import { inSlices, TimeSlice } from "../../../core/deadline";
 import { hasCode } from "../../../core/failure";
 import type { Text } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
+import { listOpenFindings } from "../../../features/changes/earlier-findings";
 import { summarizeFields } from "../../../features/changes/fields";
 import { type GroupedReport, groupChanges } from "../../../features/changes/groups";
 import type { JudgedReport } from "../../../features/changes/judge";
-import { findOutliers, type Sample } from "../../../features/changes/outliers";
-import { type ChangeValues, hasValue, type ReadValues } from "../../../observer/changes/change-values";
+import type { ChangeValues, ReadValues } from "../../../observer/changes/change-values";
+import {
+  examineChanges,
+  findHints,
+  type Hint,
+  type HintSource,
+  type ReportHints,
+} from "../../../observer/changes/hints";
 import type { Choices } from "../../../webview/panel/protocol";
 import type { GroupFields } from "./change-details";
 import { MORE } from "./change-rows";
-import { formatPreview, formatShortName, listAllFields } from "./change-texts";
-import { type SelectedGroup, type Selection, selectChanges } from "./selection";
-
-/** Limits of what the details of a group decode. */
-const MAX_SUMMARIZED = 2_000;
-const MAX_SUMMARIZED_FIELDS = 100_000;
-const MAX_SUMMARIZED_LENGTH = 1_000;
+import { formatPreview } from "./change-texts";
+import { type Selected, type SelectedGroup, selectChanges } from "./selection";
 
 /** What a row stands for: a change, or else its whole group. */
 export interface RowTarget {
@@ -26,10 +26,9 @@ export interface RowTarget {
   readonly change?: Change;
 }
 
-export interface Selected {
-  readonly grouped: GroupedReport;
-  readonly selection: Selection;
-}
+/** The reports of one comparison share their changes, and so their hints. */
+const knownHints = new WeakMap<readonly Change[], ReportHints>();
+const NO_HINTS: ReportHints = { hints: [], unexamined: 0 };
 
 /** One report in the panel: its groups, the rows for the user's choices, and the values decoded for visible rows. */
 export class ReportView {
@@ -52,16 +51,19 @@ export class ReportView {
 
   /** Resolves with undefined if other choices or another report came first. */
   select({ filter, facets }: Choices): Promise<Selected | undefined> {
-    const key = JSON.stringify([filter.trim(), facets]);
+    const found = knownHints.get(this.report.changes) ?? NO_HINTS;
+    const key = JSON.stringify([filter.trim(), facets, found.hints.length, found.unexamined]);
     if (this.selecting?.key !== key) {
       this.selecting?.stop.abort();
       const stop = new AbortController();
       const signal = AbortSignal.any([stop.signal, this.closing.signal]);
-      this.grouping ??= inSlices(groupChanges(this.report), this.closing.signal);
-      const result = this.grouping.then(async (grouped) => {
+      const result = this.group().then(async (grouped) => {
+        const hints = listNewHints(found, grouped);
         const selected = {
           grouped,
-          selection: await selectChanges(grouped, { filter, facets }, this.readValues, signal),
+          hints,
+          unexamined: found.unexamined,
+          selection: await selectChanges(grouped, hints, { filter, facets }, this.readValues, signal),
         };
         if (!signal.aborted) this.selected = selected;
         return selected;
@@ -69,6 +71,17 @@ export class ReportView {
       this.selecting = { key, stop, result };
     }
     return this.selecting.result.catch(ignoreCancellation);
+  }
+
+  /** Finds the hints, for which the first table does not wait. */
+  async loadHints(onLoaded: () => void): Promise<void> {
+    if (knownHints.has(this.report.changes)) return;
+    const found = await this.group()
+      .then(({ groups }) => findHints(groups, this.hintSource, this.closing.signal))
+      .catch(ignoreCancellation);
+    if (!found) return;
+    knownHints.set(this.report.changes, found);
+    onLoaded();
   }
 
   find(id: string): RowTarget | undefined {
@@ -106,11 +119,17 @@ export class ReportView {
     this.closing.abort();
   }
 
+  private group(): Promise<GroupedReport> {
+    const { report } = this;
+    this.grouping ??= inSlices(groupChanges({ ...report, findings: listOpenFindings(report) }), this.closing.signal);
+    return this.grouping;
+  }
+
   private async loadPreviews(ids: readonly string[], signal: AbortSignal): Promise<void> {
     const changes = ids.flatMap((id) => this.find(id)?.change ?? []).filter((change) => !this.previews.has(change));
     const slice = new TimeSlice();
     for (const change of changes) {
-      this.previews.set(change, formatPreview(await this.readValues(change, signal)));
+      this.previews.set(change, formatPreview(change, await this.readValues(change, signal)));
       this.hasNews = true;
       if (slice.isOver) await slice.next(signal);
     }
@@ -128,34 +147,28 @@ export class ReportView {
   }
 
   private async summarize({ matches }: SelectedGroup, signal: AbortSignal): Promise<GroupFields> {
-    const slice = new TimeSlice();
-    const [values, expiries]: [Sample[], Sample[]] = [[], []];
-    let fieldCount = 0;
-    for (const change of matches.slice(0, MAX_SUMMARIZED)) {
-      if (fieldCount > MAX_SUMMARIZED_FIELDS) break;
-      if (slice.isOver) await slice.next(signal);
-      const [name, expiresAt] = [formatShortName(change), change.after?.expiresAt];
-      // Seconds, and at least one, so that a key that is about to expire still has an order of magnitude.
-      const left = expiresAt && Math.max(1, Math.round((expiresAt - this.report.comparedAt) / 1_000));
-      if (left) expiries.push({ name, fields: [["", `${left}`]] });
-      const { after } = change.after ? await this.readValues(change, signal) : {};
-      if (!hasValue(after)) continue;
-      const fields = listAllFields(after).map(([path, value]) => [path, shortenValue(value)] as const);
-      fieldCount += fields.length;
-      values.push({ name, fields });
-    }
-    return {
-      fields: summarizeFields(values.flatMap(({ fields }) => fields)),
-      read: values.length,
-      outliers: findOutliers(values),
-      expiryOutliers: findOutliers(expiries),
-    };
+    const { values, hints } = await examineChanges(matches, this.hintSource, signal);
+    return { fields: summarizeFields(values.flatMap(({ fields }) => fields)), read: values.length, hints };
+  }
+
+  private get hintSource(): HintSource {
+    return { readValues: this.readValues, comparedAt: this.report.comparedAt };
   }
 }
 
-/** Long values that differ stay different. */
-const shortenValue = (value: string): string =>
-  value.length > MAX_SUMMARIZED_LENGTH ? clip(value, 100) + hash("sha256", value) : value;
+/** Leaves out a hint about the same items as a finding, which says more. */
+function listNewHints({ hints }: ReportHints, { flagged }: GroupedReport): Selected["hints"] {
+  const isFound = ({ changes }: Hint) =>
+    changes[0] &&
+    flagged
+      .get(changes[0])
+      ?.some(
+        (finding) =>
+          finding.addresses.length === changes.length &&
+          changes.every((change) => flagged.get(change)?.includes(finding)),
+      );
+  return new Map(hints.flatMap((hint, at) => (isFound(hint) ? [] : [[`hint ${at}`, hint]])));
+}
 
 function ignoreCancellation(error: unknown): undefined {
   if (!hasCode(error, "cancelled")) throw error;

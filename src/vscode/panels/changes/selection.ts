@@ -1,4 +1,5 @@
 import { TimeSlice } from "../../../core/deadline";
+import { getOrCreate } from "../../../core/group-by";
 import { matcher } from "../../../core/matcher";
 import type { Change } from "../../../features/changes/change";
 import { formatField } from "../../../features/changes/fields";
@@ -9,9 +10,11 @@ import {
   getListedKind,
   type KindCounts,
 } from "../../../features/changes/groups";
+import type { JudgedFinding } from "../../../features/changes/judge";
 import { hasValue, type ReadValues } from "../../../observer/changes/change-values";
+import { type Hint, listAllFields, type ReportHints } from "../../../observer/changes/hints";
 import type { Choices } from "../../../webview/panel/protocol";
-import { formatName, listAllFields, toGroupId, toRowId } from "./change-texts";
+import { findReadableKey, formatName, toGroupId, toRowId } from "./change-texts";
 
 /** Limits of what is sent to the webview. */
 export const MAX_ROWS = 2_000;
@@ -25,61 +28,91 @@ const FEW_CHANGES = 25;
 const SEARCH_TIME = 3_000;
 const MIN_SEARCHED = 2_000;
 
+/** The order of the rows in a group. A rare kind is, for example, the one added key among 20 changed ones. */
+const RANKS = { finding: 0, hint: 1, rareKind: 2, plain: 3, expired: 4 } as const;
+
 /** The changes of a group that match the user's choices. */
 export interface SelectedGroup {
   readonly id: string;
   readonly group: ChangeGroup;
-  /** those with findings first, the expired ones last */
+  /** those with findings first, then the unusual ones, and the expired ones last */
   readonly matches: readonly Change[];
   readonly counts: KindCounts;
-  readonly hasFindings: boolean;
+  /** of its first match: one of `RANKS` */
+  readonly rank: number;
   /** the first matches, by the IDs of their rows */
   readonly rows: ReadonlyMap<string, Change>;
 }
 
 export interface Selection {
-  /** those with findings first */
+  /** those with findings first, then those with unusual items */
   readonly groups: readonly SelectedGroup[];
   /** number of matching changes, also in groups beyond the limit */
   readonly matching: number;
   /** number of changes whose names do not match, and whose values the filter has not searched */
   readonly unsearched: number;
+  readonly hinted: ReadonlyMap<Change, readonly Hint[]>;
+  /** true: neither the filter nor a facet narrows the table */
+  readonly isWhole: boolean;
   /** true: the table is narrowed to one group */
   readonly isOneGroup: boolean;
 }
 
-/** Applies the filter and the facets. A group or finding that the report no longer has narrows nothing. */
+/** A report as the table shows it. */
+export interface Selected {
+  readonly grouped: GroupedReport;
+  readonly selection: Selection;
+  /** by ID; empty until they are found */
+  readonly hints: ReadonlyMap<string, ReportHints["hints"][number]>;
+  /** number of changes that were not examined for hints */
+  readonly unexamined: number;
+}
+
+/** Applies the filter and the facets. A group or finding that has no rows narrows nothing. */
 export async function selectChanges(
   grouped: GroupedReport,
+  hints: ReadonlyMap<string, Hint>,
   { filter, facets }: Pick<Choices, "filter" | "facets">,
   readValues: ReadValues,
   signal: AbortSignal,
 ): Promise<Selection> {
   const slice = new TimeSlice();
   const kinds = facets.kind ?? [];
-  const finding = grouped.findings.get(facets.finding?.[0] ?? "");
+  const pressed = grouped.findings.get(facets.finding?.[0] ?? "");
+  const finding = pressed && hasRows(grouped, pressed) ? pressed : undefined;
+  const hint = hints.get(facets.finding?.[0] ?? "");
+  const hinted = new Map<Change, Hint[]>();
+  for (const one of hints.values()) for (const change of one.changes) getOrCreate(hinted, change, () => []).push(one);
   const chosen = await findGroup(grouped, facets.group?.[0], signal);
   const search = filter.trim() ? new TextSearch(filter, readValues, signal) : undefined;
-  const found: Pick<SelectedGroup, "group" | "matches" | "counts" | "hasFindings">[] = [];
+  const found: Pick<SelectedGroup, "group" | "matches" | "counts" | "rank">[] = [];
   let steps = 0;
   for (const group of chosen ? [chosen] : grouped.groups) {
-    const [flagged, plain, expired]: [Change[], Change[], Change[]] = [[], [], []];
+    const ranked: Change[][] = [[], [], [], [], []];
     const counts = createCounts();
     for (const change of group.changes) {
       if (++steps % 20 === 0 && slice.isOver) await slice.next(signal);
       const [kind, own] = [getListedKind(change), grouped.flagged.get(change)];
       if ((kinds.length && !kinds.includes(kind)) || (finding && !own?.includes(finding))) continue;
+      const unusual = hinted.get(change);
+      if (hint && !unusual?.includes(hint)) continue;
       if (search && !search.matchesName(change) && !(search.mayDecode() && (await search.matchesValue(change))))
         continue;
-      (own ? flagged : change.isExpired ? expired : plain).push(change);
+      const isRare = group.counts[kind] * 5 <= group.changes.length;
+      const byKind = change.isExpired ? RANKS.expired : isRare ? RANKS.rareKind : RANKS.plain;
+      ranked[own ? RANKS.finding : unusual ? RANKS.hint : byKind]?.push(change);
       counts[kind]++;
     }
-    const matches = sortByName(flagged).concat(sortByName(plain), sortByName(expired));
-    if (matches.length) found.push({ group, matches, counts, hasFindings: flagged.length > 0 });
+    const matches = ranked
+      .map((changes, rank) => (rank === RANKS.finding ? sortByRarestFinding(changes, grouped) : sortByName(changes)))
+      .reduce((all, changes) => (changes.length ? all.concat(changes) : all));
+    if (matches.length) found.push({ group, matches, counts, rank: ranked.findIndex(({ length }) => length > 0) });
   }
   const matching = found.reduce((sum, { matches }) => sum + matches.length, 0);
-  const listed = [true, false].flatMap((has) => found.filter((one) => one.hasFindings === has)).slice(0, MAX_GROUPS);
-  const showsAll = search || finding || listed.length === 1 || matching <= FEW_CHANGES;
+  const listed = Object.values(RANKS)
+    .flatMap((rank) => found.filter((one) => one.rank === rank))
+    .slice(0, MAX_GROUPS);
+  const showsAll = search || finding || hint || listed.length === 1 || matching <= FEW_CHANGES;
   const limit = showsAll ? Math.floor(MAX_ROWS / listed.length) : FIRST_ROWS;
   const groups = listed.map((one) => {
     const max = !showsAll && one.counts.expired === one.matches.length ? 0 : limit;
@@ -87,7 +120,13 @@ export async function selectChanges(
     const first = one.matches.slice(0, one.matches.length === max + 1 ? max + 1 : max);
     return { ...one, id: toGroupId(one.group), rows: new Map(first.map((change) => [toRowId(change), change])) };
   });
-  return { groups, matching, unsearched: search?.unsearched ?? 0, isOneGroup: chosen !== undefined };
+  const isWhole = !(search || finding || hint || chosen || kinds.length);
+  return { groups, hinted, isWhole, matching, unsearched: search?.unsearched ?? 0, isOneGroup: chosen !== undefined };
+}
+
+function hasRows({ flagged }: GroupedReport, finding: JudgedFinding): boolean {
+  for (const findings of flagged.values()) if (findings.includes(finding)) return true;
+  return false;
 }
 
 async function findGroup({ groups }: GroupedReport, id: string | undefined, signal: AbortSignal) {
@@ -104,9 +143,16 @@ const NAMES = new Intl.Collator("en", { numeric: true });
 /** Longer lists stay in the order of reading: sorting them would block the event loop. */
 function sortByName(changes: Change[]): Change[] {
   if (changes.length > MAX_ROWS) return changes;
-  return changes.sort(({ name: one }, { name: other }) =>
-    NAMES.compare(one.member ?? one.path, other.member ?? other.path),
-  );
+  const getName = (change: Change) => findReadableKey(change) ?? change.name.member ?? change.name.path;
+  return changes.sort((one, other) => NAMES.compare(getName(one), getName(other)));
+}
+
+/** A finding about the whole group must not bury one about a single item. */
+function sortByRarestFinding(changes: Change[], { flagged }: GroupedReport): Change[] {
+  if (changes.length > MAX_ROWS) return changes;
+  const countItems = (change: Change) =>
+    Math.min(...(flagged.get(change) ?? []).map(({ addresses }) => addresses.length));
+  return sortByName(changes).sort((one, other) => countItems(one) - countItems(other));
 }
 
 /** The filter's text in names, and in the `field: value` lines of decoded values. */

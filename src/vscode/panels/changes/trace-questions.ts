@@ -1,10 +1,12 @@
 import { l10n, window } from "vscode";
 import { MARK_TRACES_KEY, type StoredTraces } from "../../../connections/stored";
 import { type Address, formatAddress, root } from "../../../core/address";
+import { withDeadline } from "../../../core/deadline";
 import { orFailure } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
-import { type Text, text } from "../../../core/text";
+import { type Text, text, verbatim } from "../../../core/text";
 import type { MarkOptions } from "../../../observer/changes/take-mark";
+import { MAX_DELAY_MS } from "../../../observer/runs/debug-runs";
 import { findSystem } from "../../../systems/index";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
@@ -32,13 +34,15 @@ export class TraceQuestions {
     return { allowTrace, traceFix: text("To compare values, run “Mark and Ask About Values”.") };
   }
 
-  /** A location that cannot be reached is skipped: the mark reports it. */
+  /** A location that cannot be reached in time is skipped: the mark reports it. */
   async askAhead(locations: readonly Address[], signal: AbortSignal): Promise<void> {
     const { observer } = this.host.services;
     const askAt = async (location: Address): Promise<void> => {
       if (this.findAnswer(location) !== undefined) return;
-      const trace = await observer.withChanges(location, signal, async (source, inner) =>
-        source.kind === "items" ? source.trace?.(location, inner) : undefined,
+      const trace = await withDeadline(verbatim(location.connection), MAX_DELAY_MS, signal, (limited) =>
+        observer.withChanges(location, limited, async (source, inner) =>
+          source.kind === "items" ? source.trace?.(location, inner) : undefined,
+        ),
       );
       if (trace) await this.ask(location, trace, true);
     };
@@ -70,7 +74,7 @@ export class TraceQuestions {
 
   private async show(location: Address, trace: Text, isModal: boolean): Promise<boolean | "always" | undefined> {
     const profile = this.host.services.profiles.byId(location.profile)?.name ?? location.profile;
-    const question = localize(text("May marks read the values of {0} › {1}?", profile, location.connection));
+    const question = localize(text("Compare the values of {0} › {1} too?", profile, location.connection));
     const detail = localize(text("{0} Without values, only names, expiry and sizes are compared.", trace));
     const always = l10n.t("Always for This Connection");
     const buttons = [l10n.t("Read Values"), always, l10n.t("Names Only")];

@@ -1,0 +1,69 @@
+// Leaves the places of other programs out of a report.
+
+import { type Address, child, containsAddress, segmentText } from "../../core/address";
+import type { Gap } from "../../core/contract/coverage";
+import type { Change } from "./change";
+import { listOpenFindings } from "./earlier-findings";
+import type { Finding } from "./finding";
+import type { JudgedReport } from "./judge";
+import { findGroupName } from "./names";
+
+/** How much of a report is excluded. */
+export interface ExcludedCounts {
+  readonly changes: number;
+  readonly findings: number;
+  readonly gaps: number;
+  readonly consumers: number;
+}
+
+export class Exclusion {
+  /** The partial reports of a comparison share their changes, which are filtered once. */
+  private readonly kept = new WeakMap<readonly Change[], readonly Change[]>();
+
+  constructor(readonly places: readonly Address[]) {}
+
+  apply(whole: JudgedReport): { readonly report: JudgedReport; readonly excluded: ExcludedCounts | undefined } {
+    if (this.places.length === 0) return { report: whole, excluded: undefined };
+    const keepsFinding = ({ addresses }: Finding) => !addresses.length || addresses.some((one) => this.keeps(one));
+    const changes = this.kept.get(whole.changes) ?? whole.changes.filter(({ address }) => this.keeps(address));
+    this.kept.set(whole.changes, changes);
+    const report: JudgedReport = {
+      ...whole,
+      changes,
+      findings: whole.findings.filter(keepsFinding),
+      previous: whole.previous.filter(keepsFinding),
+      consumed: whole.consumed.filter(({ address }) => this.keeps(address)),
+      coverage: { ...whole.coverage, gaps: this.filterGaps(whole.coverage.gaps) },
+      unchecked: this.filterGaps(whole.unchecked),
+    };
+    const subtract = (measure: (one: JudgedReport) => number) => measure(whole) - measure(report);
+    const excluded = {
+      changes: subtract((one) => one.changes.length),
+      findings: subtract((one) => listOpenFindings(one).length),
+      gaps: subtract((one) => one.coverage.gaps.length + one.unchecked.length),
+      consumers: subtract((one) => one.consumed.length),
+    };
+    return { report, excluded };
+  }
+
+  filterGaps(gaps: readonly Gap[]): readonly Gap[] {
+    return gaps.filter(({ place }) => !place || this.keeps(place));
+  }
+
+  private keeps(address: Address): boolean {
+    return !this.places.some((place) => containsAddress(place, address));
+  }
+}
+
+/** The topic, collection, table, prefix or directory of a change's group; undefined if that group is no place. */
+export function findGroupPlace({ address, name }: Change): Address | undefined {
+  const { path } = address;
+  const cut = (length: number): Address => ({ ...address, path: path.slice(0, length), part: undefined });
+  // In each system, the container of members is the second segment: `topics/orders`, `shop/carts`.
+  if (name.member !== undefined) return cut(2);
+  const group = findGroupName(name);
+  if (!group) return undefined;
+  if (segmentText(path.at(-1) ?? "") === name.path) return { ...address, path: [...child(cut(-1), group).path, ""] };
+  const directory = cut(group.split("/").length - 2);
+  return `/${directory.path.map(segmentText).join("/")}/` === group ? directory : undefined;
+}

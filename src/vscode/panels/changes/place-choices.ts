@@ -1,0 +1,65 @@
+// The user's choices of what is marked, and of what the panel leaves out.
+import { l10n, type QuickPickItem, window } from "vscode";
+import { type Address, connectionAddress } from "../../../core/address";
+import { text } from "../../../core/text";
+import type { Observer } from "../../../observer/observer";
+import { formatPlaceEntry } from "../../../observer/runs/run-places";
+import { pickConnection } from "../../commands/command";
+import { askLocation } from "../../commands/go-to";
+import { escapeMarkup } from "../../escape-markup";
+import { EXCLUDED_PLACES, saveProjectSetting, settings } from "../../settings";
+
+/** @param isAutomatic true: the places are for runs, which never mark a production profile */
+export async function pickMarkedPlaces(
+  observer: Observer,
+  chosen: readonly Address[],
+  isAutomatic: boolean,
+): Promise<readonly Address[] | undefined> {
+  const connections = observer
+    .connections()
+    .filter(({ profile }) => !isAutomatic || !observer.profiles.byId(profile.id)?.production);
+  const ticked = new Set(chosen.map(formatPlaceEntry));
+  const all = new Map([...chosen, ...connections.map(connectionAddress)].map((one) => [formatPlaceEntry(one), one]));
+  const items = [...all].map(([entry, place]) => ({
+    label: escapeMarkup(entry),
+    description: place.path.length ? undefined : l10n.t("everything"),
+    picked: ticked.has(entry),
+    place,
+  }));
+  const another = { label: l10n.t("Add Place…") };
+  const picked = await window.showQuickPick<QuickPickItem & { readonly place?: Address }>([...items, another], {
+    canPickMany: true,
+    title: l10n.t("Marked Places"),
+    placeHolder: isAutomatic ? l10n.t("Select what to mark before each run") : l10n.t("Select what to mark now"),
+    ignoreFocusOut: true,
+  });
+  const places = picked?.flatMap(({ place }) => place ?? []);
+  if (!picked?.includes(another)) return places;
+  const none = l10n.t("No profile has a connection to mark.");
+  const connection = await pickConnection(() => connections, { title: another.label, none });
+  const added = connection && (await askLocation(observer, connection, text("Add Place…")));
+  return pickMarkedPlaces(observer, [...(places ?? []), ...(added ? [added] : [])], isAutomatic);
+}
+
+/** The last write of the setting. A second click must wait for it, or it would overwrite the first. */
+let saving: Promise<unknown> = Promise.resolve();
+
+export function excludePlace(place: Address): Promise<void> {
+  const save = () =>
+    saveProjectSetting(EXCLUDED_PLACES, [...new Set([...settings.excludedPlaces(), formatPlaceEntry(place)])]);
+  const saved = saving.then(save, save);
+  saving = saved;
+  return saved;
+}
+
+export async function includePlace(): Promise<void> {
+  const items = settings.excludedPlaces().map((entry) => ({ label: escapeMarkup(entry), entry }));
+  const picked = await window.showQuickPick(items.reverse(), {
+    title: l10n.t("Excluded Places"),
+    placeHolder: l10n.t("Select a place to show it again"),
+    ignoreFocusOut: true,
+  });
+  if (!picked) return;
+  const rest = settings.excludedPlaces().filter((entry) => entry !== picked.entry);
+  await saveProjectSetting(EXCLUDED_PLACES, rest);
+}

@@ -1,0 +1,132 @@
+// @needs redis kafka hdfs own:redis @window:mixed
+
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Kafka, logLevel } from "kafkajs";
+import { CHECKOUT_PLACES, runCheckout, writeCheckout } from "../../dev/demo/checkout-workspace";
+import { localProfile } from "../../dev/demo/local-profile";
+import { LIBS } from "../../dev/servers/folders";
+import { freePort } from "../../dev/servers/process";
+import { startRedis, stopRedis } from "../../dev/servers/redis";
+import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
+import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
+import { SearchPanel } from "./search-panel";
+
+describe("F5 with the example service", () => {
+  const { kafka, hdfs } = servers();
+  const service = join(WORKSPACE, "checkout", "service.js");
+  let dir: string;
+  let workbench: SharedWorkbench;
+  let panel: SearchPanel;
+
+  const heading = (name: RegExp) => panel.frame.getByRole("heading", { name, level: 1 }).waitFor();
+  const finding = (hasText: RegExp) => panel.frame.locator(".findings li", { hasText }).first().waitFor();
+  const isChecked = () => panel.button("Stop").waitFor({ state: "hidden" });
+  const readSetting = (name: string): unknown =>
+    JSON.parse(readFileSync(join(WORKSPACE, ".vscode", "settings.json"), "utf8"))[`clusterObserver.changes.${name}`];
+
+  before(async () => {
+    dir = mkdtempSync(join(tmpdir(), "co-runs-"));
+    const redis = await startRedis({ libs: LIBS, dir, port: await freePort() });
+    writeCheckout(WORKSPACE, { redis, kafka, hdfs });
+    // As in a new project: nothing resets the servers, and the Debug Console opens.
+    const launch = { name: "service", type: "node", request: "launch", program: service, sourceMaps: false };
+    writeFileSync(join(WORKSPACE, ".vscode", "launch.json"), JSON.stringify({ configurations: [launch] }));
+    await runCheckout(WORKSPACE, "reset.js");
+    const profile = { ...localProfile({ redis, kafka, hdfs }), search: CHECKOUT_PLACES };
+    workbench = await useSharedWindow({
+      settings: { "clusterObserver.profiles": [profile] },
+      viewport: { width: 1440, height: 900 },
+    });
+    panel = new SearchPanel(workbench);
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    await stopRedis(dir);
+    rmSync(dir, { recursive: true, force: true });
+    const admin = new Kafka({ brokers: [...kafka.brokers], logLevel: logLevel.NOTHING }).admin();
+    await admin.connect();
+    await admin
+      .deleteGroups(["checkout"])
+      .then(() => admin.deleteTopics({ topics: ["checkout.orders", "checkout.results"] }))
+      .finally(() => admin.disconnect());
+    await fetch(`${hdfs.url}/webhdfs/v1/tmp/checkout?op=DELETE&recursive=true&user.name=hadoop`, { method: "DELETE" });
+  });
+
+  it("asks before the first run, and reports that run", async () => {
+    await workbench.runCommand("File: New Untitled Text File");
+    // This opens the connections, which on a busy machine would take all the time of the launch's mark.
+    await workbench.runCommand("Cluster Observer: Mark Now");
+    await workbench.page.locator(".statusbar-item", { hasText: /Marked .*(ago|now)/ }).waitFor();
+    await workbench.runCommand("Cluster Observer: Clear Mark");
+    await workbench.runCommand("Debug: Start Debugging");
+    await workbench.dismiss("Show what this run changes", "Show Changes of Each Run");
+    await finding(/chekout:/);
+    await isChecked();
+    await panel.frame.getByText("local › redis/2, kafka/topics/checkout.orders").waitFor();
+    await workbench.picture("runs-first");
+  });
+
+  it("has room for 14 rows with their whole names, beside an editor and above the Debug Console", async () => {
+    await workbench.page.locator(".part.panel .repl").waitFor();
+    const names = await panel.frame.locator(".list .scroller").evaluate((scroller) =>
+      [...scroller.querySelectorAll("tbody tr")]
+        .filter((row) => row.getBoundingClientRect().bottom <= scroller.getBoundingClientRect().bottom)
+        .flatMap((row) => row.querySelector(".text") ?? [])
+        .filter((name) => name.scrollWidth <= name.clientWidth)
+        .map((name) => name.textContent),
+    );
+    assert.ok(names.length >= 14, names.join());
+    assert.deepEqual(names.slice(0, 2), ["checkout.orders", "K-1021"]);
+  });
+
+  it("excludes a topic with one click, and changes the marked places", async () => {
+    const group = panel.frame.locator(".list tbody tr", { hasText: "checkout.results" }).first();
+    await group.hover();
+    await group.getByRole("button", { name: "Exclude from This and Future Runs" }).click();
+    await group.waitFor({ state: "detached" });
+    assert.deepEqual(readSetting("exclude"), ["local/kafka/topics/checkout.results"]);
+    await panel.button("Change…").click();
+    await workbench.quickInput.asks("Marked Places");
+    await workbench.picture("runs-places");
+    await workbench.quickInput.widget.getByRole("button", { name: "OK" }).click();
+    await eventually(async () =>
+      assert.deepEqual(
+        readSetting("markOnDebug"),
+        CHECKOUT_PLACES.map((place) => `local/${place}`),
+      ),
+    );
+  });
+
+  it("says after a reload which findings are still there", async () => {
+    await workbench.reload();
+    await panel.button("Mark Now").click();
+    await heading(/^Marked$/);
+    await runCheckout(WORKSPACE, "service.js");
+    await panel.button("Show Changes").click();
+    await finding(/still there.*chekout:/);
+    await finding(/still there.*lock:customer/);
+    await isChecked();
+    await workbench.page.locator(".statusbar-item", { hasText: "still there" }).waitFor();
+    await workbench.picture("runs-second");
+  });
+
+  it("says which are gone, and shows an excluded topic again", async () => {
+    writeFileSync(service, readFileSync(service, "utf8").replace("`chekout:", "`checkout:"));
+    await runCheckout(WORKSPACE, "reset.js");
+    await workbench.runCommand("Debug: Start Debugging");
+    await finding(/gone.*chekout:/);
+    await isChecked();
+    await panel.frame.getByRole("button", { name: /^\d+ excluded$/ }).click();
+    await workbench.quickInput.pick("local/kafka/topics/checkout.results");
+    await finding(/checkout.results/);
+    await workbench.picture("runs-third");
+  });
+});
