@@ -9,7 +9,7 @@ import { servers } from "../../dev/servers/shared";
 import type { ApiChanges } from "../../src/api";
 import { Failure } from "../../src/core/failure";
 import { verbatim } from "../../src/core/text";
-import { unconsumedByNewGroup } from "../../src/observer/changes/checks/unconsumed";
+import { kafkaGroups } from "../../src/observer/changes/checks/unread-work/kafka-groups";
 import { Tools } from "../systems/kafka/tools";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { runMain } from "./run-main";
@@ -129,15 +129,15 @@ describe("accepted findings in the command line", () => {
   });
 
   it("is partial for what a new rule could not check only with --strict", async () => {
-    const { start } = unconsumedByNewGroup;
-    unconsumedByNewGroup.start = () => Promise.reject(new Failure({ code: "denied", what: verbatim("No access.") }));
+    const { start } = kafkaGroups;
+    kafkaGroups.start = () => Promise.reject(new Failure({ code: "denied", what: verbatim("No access.") }));
     try {
       const plain = await removeExpiry("--ignore", "no-expiry");
       const strict = await removeExpiry("--ignore", "no-expiry", "--ignore", "unconsumed", "--strict");
       assert.deepEqual([plain.code, strict.code], [0, 3]);
       assert.match(plain.stderr, /^note: .*No access/m);
     } finally {
-      unconsumedByNewGroup.start = start;
+      kafkaGroups.start = start;
     }
   });
 });

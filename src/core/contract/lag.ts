@@ -1,5 +1,6 @@
 import type { Address } from "../address";
 import type { Text } from "../text";
+import type { StreamsSample, TrafficSample } from "./queue-progress";
 
 /**
  * Reads how far consumers are behind producers: the consumer groups of Kafka and Redis, and queues. A session that has
@@ -19,6 +20,10 @@ export interface LagSource {
   groupAddress(group: string): Address;
   /** Only for a system with offsets. */
   readonly partitions?: PartitionSource;
+  /** Only for Redis. It touches these streams, and no other key. */
+  readStreams?(streams: readonly Address[], signal: AbortSignal): Promise<StreamsSample>;
+  /** Only for RabbitMQ: the counters at or below an address, which may be some seconds old. */
+  readTraffic?(address: Address, signal: AbortSignal): Promise<TrafficSample>;
 }
 
 /**
@@ -29,6 +34,25 @@ export interface PartitionSource {
   address(topic: string, partition: number): Address;
   /** Reads the first record at or after a position that is not aborted; undefined if there is none. */
   nextRecord(position: Position, signal: AbortSignal): Promise<NextRecord | undefined>;
+  /** The present end of the log of group changes; undefined if the user cannot see that log. */
+  markJoins(signal: AbortSignal): Promise<JoinsMark | undefined>;
+  /** Which of some groups got a member since a mark, even if it has left again. */
+  readJoins(groups: readonly string[], since: JoinsMark, signal: AbortSignal): Promise<Joins>;
+}
+
+/** Offsets by partition. */
+export type JoinsMark = ReadonlyMap<number, bigint>;
+
+export interface Joins {
+  readonly groups: ReadonlyMap<string, Join>;
+  readonly missing: readonly Missing[];
+}
+
+export interface Join {
+  /** The topics that the members subscribed to by name. */
+  readonly topics: readonly string[];
+  /** When a member last joined or left, in milliseconds since 1970 by the server's clock. */
+  readonly changedAt?: number;
 }
 
 /** The record that a group reads next, decoded as in its document. */

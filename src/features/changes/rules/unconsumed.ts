@@ -1,9 +1,11 @@
 import type { GroupSample, LagSample, PartitionSample, Position } from "../../../core/contract/lag";
+import { commitsSeldom, isThrowawayGroup, toGroupPattern } from "../../../core/frameworks/consumer-groups";
 import { getOrCreate, groupBy } from "../../../core/group-by";
 import { generalizePart } from "../../../core/name-patterns";
 import { count, text } from "../../../core/text";
 import type { Change, RecordFacts } from "../change";
 import type { Finding } from "../finding";
+import { toGroupSymptom } from "./unread-work/group-symptom";
 
 type RecordChange = Change & { readonly record: RecordFacts };
 
@@ -24,16 +26,10 @@ export interface Laggard {
   readonly unread: readonly { readonly records: readonly RecordChange[]; readonly from: number; readonly to: number }[];
   /** If one of these has a record, the group had not kept up, and is not reported. */
   readonly backlogs: readonly Backlog[];
-  /** true: it first committed in the topic after the mark, finished no partition, and has no members */
-  readonly hasLeftEarly: boolean;
 }
 
 /** A backlog of more offsets is taken to have records, which saves reading it. */
-const MAX_MARKER_OFFSETS = 100n;
-/** Groups that a tool or framework names anew at each start, and never uses again. */
-const THROWAWAY_GROUP = /^(console-consumer-\d+|perf-consumer-\d+|anonymous\.[\da-f-]{36})$/;
-/** The part of a group's name that may differ in each run: a UUID, a hash or a time. */
-const GENERATED_PART = /[\da-f][\da-f-]{7,}/gi;
+export const MAX_MARKER_OFFSETS = 100n;
 
 /** Yields often, for `inSlices`. */
 export function* indexNewRecords(changes: readonly Change[]): Generator<void, NewRecords> {
@@ -50,12 +46,12 @@ export function* indexNewRecords(changes: readonly Change[]): Generator<void, Ne
 /** The groups that should have read new records, and have not committed them. */
 export function listLaggards(records: NewRecords, marked: LagSample, now: readonly GroupSample[]): readonly Laggard[] {
   const before = new Map(marked.groups.map((group) => [group.id, group]));
-  const toPattern = ({ id }: GroupSample) => id.replace(GENERATED_PART, "\0");
+  const toPattern = ({ id }: GroupSample) => toGroupPattern(id);
   const newPatterns = new Set(now.filter(({ id }) => !before.has(id)).map(toPattern));
   return now.flatMap((group) => {
     const then = before.get(group.id);
     if (group.problem || commitsSeldom(group)) return [];
-    if (!hasMembers(group) && THROWAWAY_GROUP.test(group.id)) return [];
+    if (!hasMembers(group) && isThrowawayGroup(group.id)) return [];
     // A program that generates its group's name has left this one behind in an earlier run.
     if (!hasMembers(group) && then && newPatterns.has(toPattern(group))) return [];
     const rows = group.partitions.filter(({ topic }) => records.has(topic) && !group.leftTopics?.includes(topic));
@@ -65,11 +61,7 @@ export function listLaggards(records: NewRecords, marked: LagSample, now: readon
   });
 }
 
-const hasMembers = ({ phase }: GroupSample): boolean => phase === "stable" || phase === "rebalancing";
-
-/** By default, Kafka Streams commits every 30 s, and a sink of Kafka Connect every 60 s. */
-const commitsSeldom = ({ type, members = [] }: GroupSample): boolean =>
-  members.some(({ clientId }) => type === "streams" || /-StreamThread-\d|^connector-consumer-/.test(clientId));
+export const hasMembers = ({ phase }: GroupSample): boolean => phase === "stable" || phase === "rebalancing";
 
 function judgeTopic(
   group: GroupSample,
@@ -99,18 +91,16 @@ function judgeTopic(
   // A group that is evidently at work may also have caught up since the mark, or be new. Any other must have kept up.
   const marked = then?.partitions.filter((row) => row.topic === topic) ?? [];
   const isAtWork = hasMembers(group) || hasFinishedOne;
-  const hasLeftEarly = !isAtWork && marked.every(({ committed }) => committed === undefined);
-  // Offsets that a tool has only set up show no consumer.
-  if (hasLeftEarly && unread.every(({ from }) => from === 0)) return undefined;
+  if (!isAtWork && marked.every(({ committed }) => committed === undefined)) return undefined;
   const markedEnds = new Map(marked.map(({ partition, lastStable, end }) => [partition, lastStable ?? end]));
-  const backlogs = (isAtWork || hasLeftEarly ? rows : marked).flatMap(({ partition, committed }): Backlog[] => {
+  const backlogs = (isAtWork ? rows : marked).flatMap(({ partition, committed }): Backlog[] => {
     const end = partitions.get(partition)?.[0]?.record.offset ?? markedEnds.get(partition);
     const start = current.get(partition)?.logStart ?? 0n;
     if (committed === undefined || end === undefined || end <= committed || end <= start) return [];
     return [{ topic, partition, offset: committed < start ? start : committed, end }];
   });
   if (backlogs.some(({ offset, end }) => end - offset > MAX_MARKER_OFFSETS)) return undefined;
-  return { group, topic, unread, backlogs, hasLeftEarly };
+  return { group, topic, unread, backlogs };
 }
 
 /** The offset that a group reads next; undefined if that is unknown, or if it does not read the partition. */
@@ -128,7 +118,7 @@ function findPosition(
 }
 
 /** The number of records before an offset. */
-function countBefore(records: readonly RecordChange[], offset: bigint): number {
+export function countBefore(records: readonly RecordChange[], offset: bigint): number {
   let [low, high] = [0, records.length];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -166,5 +156,10 @@ export function reportUnconsumed({ group, topic, unread }: Laggard): Finding {
     text: sentence,
     addresses: changes.map(({ address }) => address),
     searchText: topic,
+    symptom: toGroupSymptom(
+      group.id,
+      topic,
+      unread.map(({ records, from }) => (records[from] as RecordChange).record),
+    ),
   };
 }

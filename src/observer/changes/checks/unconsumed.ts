@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import type { GroupSample, LagRequest, LagSample, NextRecord, Position } from "../../../core/contract/lag";
+import type { Gap } from "../../../core/contract/coverage";
+import type { GroupSample, LagSample } from "../../../core/contract/lag";
 import { gap, missingGap } from "../../../core/coverage";
-import { inSlices, throwIfAborted } from "../../../core/deadline";
+import { inSlices } from "../../../core/deadline";
 import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import {
@@ -15,63 +15,67 @@ import {
 } from "../../../features/changes/rules/unconsumed";
 import type { Check, CheckedComparison, CheckResult } from "../checks";
 import { LogMark } from "../log-mark";
+import { ALL_GROUPS, createGroupReader, type GroupReader } from "./unread-work/group-reader";
 
 /** Milliseconds without progress after which a group has stalled. Consumers commit every 5 s by default. */
-const STALL_TIME = 7_000;
+export const STALL_TIME = 7_000;
 /** Milliseconds after which a group that is still making progress is no longer waited for. */
 const MAX_WAIT = 15_000;
-const POLL_INTERVAL = 500;
+export const POLL_INTERVAL = 500;
 
-/** What the check needs of a connection, and of the clock. */
-export interface GroupReader {
-  sample(request: LagRequest): Promise<LagSample>;
-  nextRecord(position: Position): Promise<Pick<NextRecord, "offset"> | undefined>;
-  now(): number;
-  sleep(ms: number): Promise<void>;
+/** The result of waiting for the groups that should read new records. */
+export interface GroupWatch {
+  readonly records: NewRecords;
+  readonly startedAt: number;
+  /** The groups when the wait began, and when each was last read. */
+  readonly first: readonly GroupSample[];
+  readonly last: readonly GroupSample[];
+  readonly stalled: readonly Laggard[];
+  readonly gaps: readonly Gap[];
 }
 
-const ALL_GROUPS: LagRequest = { describe: new Set() };
-
-/** The groups at each mark, which both checks share. */
+/** The samples of each mark and comparison, which the check for warnings shares. */
 const markedGroups = new WeakMap<LogMark, Promise<LagSample>>();
+const watches = new WeakMap<CheckedComparison["changes"], Promise<GroupWatch>>();
 
-const createCheck = (reportsEarlyLeavers: boolean): Check => ({
-  async start(observer, mark, markSignal) {
+export const sampleOnce = (mark: LogMark, reader: GroupReader): Promise<LagSample> =>
+  getOrCreate(markedGroups, mark, () => reader.sample(ALL_GROUPS));
+
+export const watchOnce = (comparison: CheckedComparison, marked: LagSample, reader: GroupReader): Promise<GroupWatch> =>
+  getOrCreate(watches, comparison.changes, () => watchGroups(comparison, marked, reader));
+
+export const unconsumed: Check = {
+  async start(observer, mark, signal) {
     if (!(mark instanceof LogMark)) return async () => ({ findings: [] });
-    const { lag } = await observer.monitors();
-    const createReader = (signal: AbortSignal): GroupReader => ({
-      sample: (request) => lag.run(mark.address, signal, (source, inner) => source.sample(request, inner)),
-      nextRecord: (position) => lag.nextRecord(mark.address, position, signal),
-      now: () => performance.now(),
-      sleep: (ms) => sleep(ms, undefined, { signal }).catch(() => throwIfAborted(signal)),
-    });
-    const marked = await getOrCreate(markedGroups, mark, () => createReader(markSignal).sample(ALL_GROUPS));
-    return (comparison) => checkConsumers(comparison, marked, createReader(comparison.signal), reportsEarlyLeavers);
+    const marked = await sampleOnce(mark, await createGroupReader(observer, mark.address, signal));
+    return async (comparison) =>
+      checkConsumers(comparison, marked, await createGroupReader(observer, mark.address, comparison.signal));
   },
-});
+};
 
-export const unconsumed = createCheck(false);
-export const unconsumedByNewGroup = createCheck(true);
-
-/** Waits while a group that should read the new records is behind, and reports those that make no progress. */
 export async function checkConsumers(
+  comparison: CheckedComparison,
+  marked: LagSample,
+  reader: GroupReader,
+): Promise<CheckResult> {
+  const { isPaused, changes } = comparison;
+  if (isPaused || !changes.some(({ record }) => record?.isUncommitted === false)) return { findings: [] };
+  const { stalled, gaps } = await watchOnce(comparison, marked, reader);
+  return { findings: stalled.map(reportUnconsumed), gaps };
+}
+
+/** Waits while a group that should read the new records is behind, and finds those that make no progress. */
+async function watchGroups(
   { changes, isPaused, signal }: CheckedComparison,
   marked: LagSample,
   reader: GroupReader,
-  reportsEarlyLeavers: boolean,
-): Promise<CheckResult> {
-  if (isPaused) return { findings: [] };
+): Promise<GroupWatch> {
   const records = await inSlices(indexNewRecords(changes), signal);
-  if (!records.size) return { findings: [] };
   const startedAt = reader.now();
   const first = await reader.sample(ALL_GROUPS);
   const backlogs = new Backlogs(reader);
   const progress = new Progress(records);
-  // A group that is still at work may yet leave, so the check for those that have left follows it too.
-  const follow = ({ groups }: LagSample) =>
-    backlogs.filter(
-      listLaggards(records, marked, groups).filter(({ hasLeftEarly }) => reportsEarlyLeavers || !hasLeftEarly),
-    );
+  const follow = ({ groups }: LagSample) => backlogs.filter(isPaused ? [] : listLaggards(records, marked, groups));
   let sample = first;
   let laggards = await follow(first);
   const asked = new Map<string, GroupSample>();
@@ -93,8 +97,8 @@ export async function checkConsumers(
   const unknown = [...marked.groups, ...first.groups, ...asked.values()].flatMap(({ id, problem }) =>
     problem ? [gap(text("The group {0} was not checked for unread records: {1}", id, problem.why))] : [],
   );
-  const reported = laggards.filter(({ hasLeftEarly }) => hasLeftEarly === reportsEarlyLeavers);
-  return { findings: reported.map(reportUnconsumed), gaps: [...missing, ...unknown] };
+  const last = first.groups.map((group) => asked.get(group.id) ?? group);
+  return { records, startedAt, first: first.groups, last, stalled: laggards, gaps: [...missing, ...unknown] };
 }
 
 class Progress {

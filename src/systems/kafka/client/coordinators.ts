@@ -33,12 +33,17 @@ export async function isCoordinatorStarting(cluster: Cluster, id: number): Promi
 /** The most IDs to try. Far fewer cover the default of 50 partitions. */
 const MAX_PROBE_IDS = 10_000;
 
-/** A group ID that Kafka assigns to a partition, by Java's hash code of the ID. Describing it creates nothing. */
+/** The partition of the groups' topic that stores a group, by Java's hash code of the ID. */
+export function findGroupPartition(id: string, partitions: number): number {
+  const hash = id.split("").reduce((sum, unit) => (sum * 31 + unit.charCodeAt(0)) | 0, 0);
+  return (Math.abs(hash) & 0x7fffffff) % partitions;
+}
+
+/** A group ID that Kafka assigns to a partition. Describing it creates nothing. */
 export function findProbeGroup(partition: number, partitions: number): string | undefined {
   for (let suffix = 0; suffix < MAX_PROBE_IDS; suffix++) {
     const id = `cluster-observer-probe-${suffix}`;
-    const hash = [...id].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) | 0, 0);
-    if (Math.abs(hash) % partitions === partition) return id;
+    if (findGroupPartition(id, partitions) === partition) return id;
   }
   return undefined;
 }

@@ -11,6 +11,7 @@ import { type GroupListing, type Groups, listGroupsAt, throwIfNobodyResponded } 
 import { type ClusterMetadata, clusterOperations, fetchMetadata, GROUPS_TOPIC, type Topic } from "../client/metadata";
 import { ErrorCode } from "../client/protocol/errors";
 import { type GroupResponses, givenTopics, groupSample, readGroups } from "./groups";
+import { markJoins, readJoins } from "./joins";
 import { readNextRecord } from "./next-record";
 import { groupProblem, missingParts, Partitions } from "./partitions";
 import { fetchRecordTimes } from "./record-times";
@@ -26,6 +27,8 @@ export function kafkaLag(connection: Connection, run: RunCall): LagSource {
     partitions: {
       address: (topic, partition) => addressIn({ connection }, "topics", topic, String(partition)),
       nextRecord: (position, signal) => run(signal, (call) => readNextRecord(call, position)),
+      markJoins: (signal) => run(signal, ({ cluster }) => markJoins(cluster)),
+      readJoins: (groups, since, signal) => run(signal, ({ cluster }) => readJoins(cluster, groups, since)),
     },
   };
 }

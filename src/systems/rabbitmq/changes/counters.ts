@@ -1,7 +1,7 @@
 import type { ItemState } from "../../../core/contract/changes";
 import { count, type Text, text } from "../../../core/text";
 import { decodeMetadata, joinDifferences } from "../../kit/metadata-value";
-import { countIn, type Fields } from "../client/api";
+import { type Api, countIn, type Fields } from "../client/api";
 
 /** The management API's names of the counters, which only grow until a restart. */
 export const QUEUE_COUNTERS = { published: "publish", delivered: "deliver_get", acknowledged: "ack" } as const;
@@ -46,4 +46,10 @@ export function describeChange(before: ItemState | undefined, after: ItemState |
     growth("returned") > 0 && text("{0} returned as unroutable", count(growth("returned"))),
     ...lengths,
   ]);
+}
+
+export async function keepsCounters(api: Api, signal: AbortSignal): Promise<boolean> {
+  const query = { columns: "disable_stats,rates_mode" };
+  const overview = await api.object("GET /api/overview", [], signal, { query });
+  return overview.disable_stats !== true && overview.rates_mode !== "none";
 }

@@ -8,6 +8,7 @@ import { allQueues, type Queue } from "../client/queues";
 import type { HiddenVhost, Visibility } from "../client/visibility";
 import { connectionLabel } from "../tree/nodes";
 import { nameIn, readName } from "../tree/target";
+import { readTraffic } from "./traffic";
 
 const CONSUMER_COLUMNS =
   "consumer_tag,queue.vhost,queue.name,channel_details.name,channel_details.connection_name,channel_details.peer_host";
@@ -41,6 +42,8 @@ export const rabbitLag = (api: Api, visibility: Visibility, top: Address): LagSo
     const wanted = groups && new Set(groups);
     return { takenAt, groups: wanted ? samples.filter(({ id }) => wanted.has(id)) : samples, missing };
   },
+
+  readTraffic: (address, signal) => readTraffic(api, visibility, address, signal),
 
   /** A queue has no positions. */
   recordTimes: async () => [],

@@ -10,18 +10,21 @@ import type {
   Missing,
   StreamFigures,
 } from "../../../core/contract/lag";
+import type { PendingEntry, StreamProgress, StreamsSample } from "../../../core/contract/queue-progress";
+import { missingGap } from "../../../core/coverage";
 import { type Failure, hasCode, isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
 import type { Opened } from "../client/connect";
 import type { KeyCommand } from "../client/deployment";
 import { correctsEntriesRead } from "../client/identity";
-import { isCommandRefused, isKeyDenied, refusalText } from "../client/refusals";
+import { isCommandRefused, isKeyDenied, Permissions, refusalText } from "../client/refusals";
 import { arrayIn, serverMessage } from "../client/replies";
 import { countLost, countUndelivered } from "./backlog";
 import { type Backlog, EntryCounter, rangeAfter } from "./count";
 import { RESCAN_MS, StreamDiscovery } from "./discovery";
 import { groupId, parseStream, type StreamKey } from "./names";
+import { listPending, pendingIn, readClients, toStreamGroup } from "./progress";
 import { SkippedEntries } from "./skipped";
 import { consumersIn, entryIdIn, formatEntryId, groupsIn, parseIdTime, streamIn } from "./xinfo";
 
@@ -35,6 +38,10 @@ interface Details {
   readonly oldestAt?: number;
 }
 
+interface StreamGroups extends Pick<Backlog, "stream" | "info"> {
+  readonly backlogs: readonly Backlog[];
+}
+
 /** What one refresh could not read. */
 type Unread = { readonly stream: StreamKey; readonly failure: Failure }[];
 
@@ -43,6 +50,7 @@ export class StreamLag implements LagSource {
   private readonly discovery: StreamDiscovery;
   /** Refused streams are not requested at every refresh, since the server logs each attempt. */
   private readonly refusals = new Map<string, { readonly failure: Failure; readonly until: number }>();
+  private readonly permissions = new Permissions();
   private lastNames = new Map<string, readonly Buffer[]>();
   /** absent: the server's own counter can be trusted */
   private readonly skipped?: SkippedEntries;
@@ -72,8 +80,13 @@ export class StreamLag implements LagSource {
     for (const [db, own] of groupBy([...streams.values()], (stream) => stream.db)) {
       const backlogs: Backlog[] = [];
       await inBatches(own, async (batch) => {
-        for (const backlog of await this.readGroups(db, batch, names, unread, signal))
-          if (wanted?.has(backlog.id) ?? true) backlogs.push(backlog);
+        for (const found of await this.readGroups(db, batch, unread, signal)) {
+          names.set(
+            found.stream.id,
+            found.backlogs.map(({ group }) => group.name),
+          );
+          for (const backlog of found.backlogs) if (wanted?.has(backlog.id) ?? true) backlogs.push(backlog);
+        }
       });
       await counter.count(db, backlogs, signal);
       const described = backlogs.filter((backlog) => describe === "all" || describe.has(backlog.id));
@@ -88,6 +101,48 @@ export class StreamLag implements LagSource {
     this.lastNames = names;
     samples.sort((one, other) => (one.id < other.id ? -1 : 1));
     return { takenAt, groups: samples, missing: [...missing, ...unreadStreams(unread)] };
+  }
+
+  async readStreams(addresses: readonly Address[], signal: AbortSignal): Promise<StreamsSample> {
+    const takenAt = Date.now();
+    const { deployment } = this.opened;
+    const counter = new EntryCounter(deployment);
+    const unread: Unread = [];
+    const streams: StreamProgress[] = [];
+    const keys = addresses.flatMap(({ path }) => parseStream(path.join("/")) ?? []);
+    let clients: ReturnType<typeof readClients> | undefined;
+    for (const [db, own] of groupBy(keys, (stream) => stream.db)) {
+      const found: StreamGroups[] = [];
+      await inBatches(own, async (batch) => void found.push(...(await this.readGroups(db, batch, unread, signal))));
+      const all = found.flatMap(({ backlogs }) => backlogs);
+      await counter.count(db, all, signal);
+      const holding = all.filter(({ group }) => group.pending);
+      const entries = new Map<Backlog, readonly PendingEntry[]>();
+      await inBatches(holding, async (batch) => {
+        const outcomes = await deployment.batch(
+          db,
+          batch.map((one) => listPending(one, holding.length)),
+          signal,
+        );
+        for (const [at, backlog] of batch.entries()) {
+          const outcome = outcomes[at];
+          if (outcome && !isFailure(outcome)) entries.set(backlog, pendingIn(outcome));
+        }
+      });
+      if (all.length) clients ??= readClients(this.opened, this.permissions, signal);
+      const connected = await clients;
+      for (const { stream, info, backlogs } of found)
+        streams.push({
+          address: child(this.root, `${db}`, stream.key),
+          name: shown(stream.key),
+          length: info.length,
+          added: info.added,
+          first: info.first,
+          groups: backlogs.map((backlog) => toStreamGroup(backlog, entries.get(backlog))),
+          clients: connected && (connected.get(db) ?? []),
+        });
+    }
+    return { takenAt, streams, gaps: unreadStreams(unread).map(missingGap) };
   }
 
   /** The names of a stream's groups at the last refresh, if it read the stream. */
@@ -107,10 +162,9 @@ export class StreamLag implements LagSource {
   private async readGroups(
     db: number,
     streams: readonly StreamKey[],
-    names: Map<string, readonly Buffer[]>,
     unread: Unread,
     signal: AbortSignal,
-  ): Promise<readonly Backlog[]> {
+  ): Promise<readonly StreamGroups[]> {
     const now = performance.now();
     const asked = streams.filter((stream) => {
       const refusal = this.refusals.get(stream.id);
@@ -133,17 +187,14 @@ export class StreamLag implements LagSource {
       if (isFailure(about)) return this.skip(stream, about, unread);
       if (isFailure(listed)) return this.skip(stream, listed, unread);
       const [info, groups] = [streamIn(about), groupsIn(listed)];
-      names.set(
-        stream.id,
-        groups.map(({ name }) => name),
-      );
-      return groups.map((group) => ({
+      const backlogs = groups.map((group) => ({
         id: groupId(stream, group.name),
         stream,
         info,
         group,
         undelivered: countUndelivered(info, group),
       }));
+      return [{ stream, info, backlogs }];
     });
   }
 

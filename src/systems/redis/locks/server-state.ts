@@ -12,7 +12,7 @@ import { type Permissions, refusalText } from "../client/refusals";
 import { arrayIn, bytesIn, infoIn, numberIn, pairsIn, type Reply, textIn } from "../client/replies";
 
 /** CLIENT LIST blocks the server while it runs, so it is not used if there are more clients than this. */
-const MAX_CLIENTS = 2_000;
+export const MAX_CLIENTS = 2_000;
 /** number of channels per command */
 const CHANNELS = 200;
 
@@ -125,26 +125,29 @@ function subscribersIn(outcomes: readonly Outcome[]): ReadonlyMap<string, number
 }
 
 /** The lines of CLIENT LIST without our own connections. */
-export function clientsIn(reply: Reply): readonly LockClient[] {
-  return textIn(reply)
+/** The fields of each line of CLIENT LIST, without our own connections. */
+export const otherClientsIn = (reply: Reply): readonly ReadonlyMap<string, string>[] =>
+  textIn(reply)
     .split("\n")
     .filter((line) => line.startsWith("id="))
     .map(factsIn)
-    .filter((facts) => facts.get("name") !== "cluster-observer")
-    .map((facts): LockClient => {
-      const name = facts.get("name");
-      const library = [facts.get("lib-name"), facts.get("lib-ver")].filter(Boolean).join(" ");
-      const age = Number(facts.get("age"));
-      const command = facts.get("cmd");
-      return {
-        id: facts.get("id") ?? "",
-        address: facts.get("addr") ?? "",
-        ...(name ? { name } : {}),
-        ...(library ? { library } : {}),
-        ...(Number.isFinite(age) ? { age: age * 1000 } : {}),
-        ...(command && command !== "NULL" ? { command } : {}),
-      };
-    });
+    .filter((facts) => facts.get("name") !== "cluster-observer");
+
+export function clientsIn(reply: Reply): readonly LockClient[] {
+  return otherClientsIn(reply).map((facts): LockClient => {
+    const name = facts.get("name");
+    const library = [facts.get("lib-name"), facts.get("lib-ver")].filter(Boolean).join(" ");
+    const age = Number(facts.get("age"));
+    const command = facts.get("cmd");
+    return {
+      id: facts.get("id") ?? "",
+      address: facts.get("addr") ?? "",
+      ...(name ? { name } : {}),
+      ...(library ? { library } : {}),
+      ...(Number.isFinite(age) ? { age: age * 1000 } : {}),
+      ...(command && command !== "NULL" ? { command } : {}),
+    };
+  });
 }
 
 /** Splits `id=3 addr=127.0.0.1:50000 name=…`. The server does not allow spaces in values. */

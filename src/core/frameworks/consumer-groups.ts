@@ -1,0 +1,23 @@
+// How tools and frameworks name their Kafka groups and clients, and how often they commit.
+import type { GroupSample } from "../contract/lag";
+
+/** Whether a tool or framework names this group anew at each start, and never uses it again. */
+export const isThrowawayGroup = (id: string): boolean =>
+  /^(console-consumer-\d+|perf-consumer-\d+|anonymous\.[\da-f-]{36})$/.test(id);
+
+/** A group's name without the parts that may differ in each run: a UUID, a hash or a time. */
+export const toGroupPattern = (id: string): string => id.replace(/[\da-f][\da-f-]{7,}/gi, "\0");
+
+/** Whether a group is named like one that only looks at records: for one run, or after a test. */
+export const isObservingGroup = (id: string): boolean =>
+  toGroupPattern(id) !== id ||
+  /\d\D*\d\D*\d|(?:^|[^a-z])(?:tests?|verif[a-z]+|check(?:er)?)(?![a-z])/i.test(id.replace(/([a-z])([A-Z])/g, "$1-$2"));
+
+export const hasStreamsMember = ({ type, members = [] }: GroupSample): boolean =>
+  members.some(({ clientId }) => type === "streams" || /-StreamThread-\d/.test(clientId));
+
+export const hasConnectMember = ({ members = [] }: GroupSample): boolean =>
+  members.some(({ clientId }) => clientId.startsWith("connector-consumer-"));
+
+/** By default, Kafka Streams commits every 30 s, and a sink of Kafka Connect every 60 s. */
+export const commitsSeldom = (group: GroupSample): boolean => hasStreamsMember(group) || hasConnectMember(group);

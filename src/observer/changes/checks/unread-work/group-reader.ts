@@ -1,0 +1,49 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Address } from "../../../../core/address";
+import type { Joins, JoinsMark, LagRequest, LagSample, NextRecord, Position } from "../../../../core/contract/lag";
+import type { LogPage, LogRange, TopicList } from "../../../../core/contract/log-changes";
+import { throwIfAborted } from "../../../../core/deadline";
+import { isFailure, orFailure } from "../../../../core/failure";
+import type { Observer } from "../../../observer";
+
+export const ALL_GROUPS: LagRequest = { describe: new Set() };
+
+/** What the checks of Kafka groups need of a location, and of the clock. */
+export interface GroupReader {
+  sample(request: LagRequest): Promise<LagSample>;
+  nextRecord(position: Position): Promise<Pick<NextRecord, "offset"> | undefined>;
+  markJoins(): Promise<JoinsMark | undefined>;
+  readJoins(groups: readonly string[], since: JoinsMark): Promise<Joins | undefined>;
+  listTopics(): Promise<TopicList>;
+  /** Undefined after a failure. */
+  read(range: LogRange): Promise<LogPage | undefined>;
+  now(): number;
+  sleep(ms: number): Promise<void>;
+}
+
+export async function createGroupReader(
+  observer: Observer,
+  address: Address,
+  signal: AbortSignal,
+): Promise<GroupReader> {
+  const { lag } = await observer.monitors();
+  return {
+    sample: (request) => lag.run(address, signal, (source, inner) => source.sample(request, inner)),
+    nextRecord: (position) => lag.nextRecord(address, position, signal),
+    markJoins: () => lag.run(address, signal, async ({ partitions }, inner) => partitions?.markJoins(inner)),
+    readJoins: (groups, since) =>
+      lag.run(address, signal, async ({ partitions }, inner) => partitions?.readJoins(groups, since, inner)),
+    listTopics: () =>
+      observer.withChanges(address, signal, async (log, inner) =>
+        log.kind === "log" ? log.listTopics(address, true, inner) : { topics: [], otherTopics: [] },
+      ),
+    async read(range) {
+      const page = await observer
+        .withChanges(address, signal, async (log, inner) => (log.kind === "log" ? log.read(range, inner) : undefined))
+        .catch(orFailure(signal));
+      return isFailure(page) ? undefined : page;
+    },
+    now: () => performance.now(),
+    sleep: (ms) => sleep(ms, undefined, { signal }).catch(() => throwIfAborted(signal)),
+  };
+}

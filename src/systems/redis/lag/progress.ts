@@ -1,0 +1,66 @@
+// What a mark needs of stream groups beyond their lag: the pending entries, and who could still acknowledge them.
+import { shown } from "../../../core/bytes";
+import type { PendingEntry, StreamClient, StreamGroup } from "../../../core/contract/queue-progress";
+import { groupBy } from "../../../core/group-by";
+import type { Opened } from "../client/connect";
+import type { KeyCommand } from "../client/deployment";
+import type { Permissions } from "../client/refusals";
+import { arrayIn, numberIn, type Reply, textIn } from "../client/replies";
+import { countClients, MAX_CLIENTS, otherClientsIn } from "../locks/server-state";
+import type { Backlog } from "./count";
+import { entryIdIn } from "./xinfo";
+
+/** Pending entries that are listed for one group, and for all groups of a database. */
+const [MAX_PENDING, MAX_TOTAL_PENDING] = [1_000, 50_000];
+
+/** @param groups the number of groups that have pending entries */
+export const listPending = ({ stream: { key }, group }: Backlog, groups: number): KeyCommand => ({
+  key,
+  command: ["XPENDING", key, group.name, "-", "+", `${Math.min(MAX_PENDING, Math.ceil(MAX_TOTAL_PENDING / groups))}`],
+});
+
+export const pendingIn = (reply: Reply): readonly PendingEntry[] =>
+  arrayIn(reply).map((entry) => {
+    const [id, , idle, deliveries] = arrayIn(entry);
+    return { id: entryIdIn(id), label: textIn(id), idle: numberIn(idle), deliveries: numberIn(deliveries) };
+  });
+
+export const toStreamGroup = (
+  { info, group, undelivered }: Backlog,
+  entries: readonly PendingEntry[] = [],
+): StreamGroup => ({
+  name: shown(group.name),
+  consumers: group.consumers,
+  lastDelivered: group.lastDelivered,
+  // Redis 7 starts its counter at the first read. After a deletion, it may lack one in spite of reads.
+  isPlaced: group.read === undefined && info.added === info.length,
+  undelivered: undelivered.entries,
+  isExact: undelivered.isExact,
+  pending: group.pending,
+  entries,
+});
+
+/** The clients by database; undefined if they may not be listed, or are too many. */
+export async function readClients(
+  opened: Opened,
+  permissions: Permissions,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<number, readonly StreamClient[]> | undefined> {
+  if (!permissions.may("clients")) return undefined;
+  const connected = await countClients(opened, signal);
+  if (connected === undefined || connected > MAX_CLIENTS) return undefined;
+  const clients: (StreamClient & { readonly db: number })[] = [];
+  for (const node of await opened.deployment.nodes(signal)) {
+    const [outcome] = await node.batch(opened.home, [["CLIENT", "LIST"]], signal);
+    const listed = permissions.learn("clients", outcome, otherClientsIn);
+    if (!listed) return undefined;
+    for (const fields of listed)
+      clients.push({
+        db: Number(fields.get("db") ?? 0),
+        age: Number(fields.get("age") ?? 0) * 1_000,
+        isReader: fields.get("cmd") === "xreadgroup",
+        isBlocked: fields.get("flags")?.includes("b") === true,
+      });
+  }
+  return groupBy(clients, ({ db }) => db);
+}
