@@ -15,11 +15,49 @@ commands.executeCommand = (id, ...args) => {
   if (id === "setContext") contextKeys.add(args[0]);
   return executeCommand(id, ...args);
 };
-window.createTreeView = (...args) => {
-  const view = createTreeView(...args);
+window.createTreeView = (id, options) => {
+  const view = createTreeView(id, { ...options, treeDataProvider: loads.wrap(options.treeDataProvider) });
   treeViews.add(view);
   return view;
 };
+
+/**
+ * The loading of trees in one activation. If a view is disposed of while a refresh waits for its root, VS Code never
+ * ends that refresh. All later ones wait for it, so the view keeps the rows of the old activation.
+ */
+class TreeLoads {
+  #pending = new Set();
+  #requests = 0;
+  #hasEnded = false;
+
+  wrap(provider) {
+    return {
+      getTreeItem: provider.getTreeItem.bind(provider),
+      getParent: provider.getParent?.bind(provider),
+      resolveTreeItem: provider.resolveTreeItem?.bind(provider),
+      onDidChangeTreeData: (listener) => provider.onDidChangeTreeData((rows) => this.#hasEnded || listener(rows)),
+      getChildren: (row) => {
+        this.#requests++;
+        if (this.#hasEnded) return [];
+        const end = Promise.withResolvers();
+        this.#pending.add(end);
+        return Promise.race([provider.getChildren(row), end.promise]).finally(() => this.#pending.delete(end));
+      },
+    };
+  }
+
+  /** Responds to all requests with no rows, until the window sends no more. */
+  async end() {
+    this.#hasEnded = true;
+    for (const { resolve } of this.#pending) resolve([]);
+    for (let seen; seen !== this.#requests; ) {
+      seen = this.#requests;
+      for (let trip = 0; trip < 3; trip++) await executeCommand("noop");
+    }
+  }
+}
+
+let loads = new TreeLoads();
 
 exports.activate = async (context) => {
   const { main, socket } = context.extension.packageJSON.driver;
@@ -27,6 +65,13 @@ exports.activate = async (context) => {
   const extension = loaded.default ?? loaded;
   const subscriptions = [];
   const start = () => extension.activate(Object.create(context, { subscriptions: { value: subscriptions } }));
+  const stop = async () => {
+    for (const view of treeViews) Object.assign(view, { badge: undefined, description: undefined });
+    treeViews.clear();
+    const closing = extension.deactivate();
+    for (const subscription of subscriptions.splice(0)) subscription.dispose();
+    await closing;
+  };
 
   const requests = {
     execute: executeCommand,
@@ -36,11 +81,9 @@ exports.activate = async (context) => {
       await commands.getCommands();
     },
     async deactivate() {
-      for (const view of treeViews) Object.assign(view, { badge: undefined, description: undefined });
-      treeViews.clear();
-      const closing = extension.deactivate();
-      for (const subscription of subscriptions.splice(0)) subscription.dispose();
-      await closing;
+      await loads.end();
+      loads = new TreeLoads();
+      await stop();
     },
     async clearState() {
       await Promise.all([...contextKeys].map((key) => executeCommand("setContext", key, undefined)));
@@ -63,7 +106,7 @@ exports.activate = async (context) => {
   };
 
   const api = await start();
-  exports.deactivate = requests.deactivate;
+  exports.deactivate = stop;
   const test = connect(socket);
   createInterface(test).on("line", async (line) => {
     const [name, ...args] = JSON.parse(line);
