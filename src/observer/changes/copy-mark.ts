@@ -87,10 +87,15 @@ export async function takeCopyMark(
   return new CopyMark(location, copy, { ...scan, coverage: coverageOf(copy.size, refused, ...scan.coverage.gaps) });
 }
 
+/** A failure is returned from within the call, so that an unreachable DataNode does not make the connection look broken. */
 const createFileTexts = (withItems: WithItems): FileTexts =>
-  new FileTexts((address, offset, maxBytes, signal) =>
-    withItems(signal, async ({ files }, inner) => files?.read(address, offset, maxBytes, inner)),
-  );
+  new FileTexts(async (address, offset, maxBytes, signal) => {
+    const result = await withItems(signal, async ({ files }, inner) =>
+      files?.read(address, offset, maxBytes, inner).catch(orFailure(inner)),
+    );
+    if (isFailure(result)) throw result;
+    return result;
+  });
 
 class CopyMark implements LocationMark {
   readonly address: Address;

@@ -2,7 +2,7 @@ import { type Address, uriPath } from "../../core/address";
 import { isReadable, utf8 } from "../../core/bytes";
 import type { FileSource, ItemState, ScannedItem } from "../../core/contract/changes";
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
-import { isFailure } from "../../core/failure";
+import { isFailure, isUnanswered } from "../../core/failure";
 import { isBinaryData, SUCCESS_MARKER } from "../../core/frameworks/hadoop-output";
 import { type FileChange, type FileText, hasSameContent } from "../../features/changes/file-change";
 import type { Reading } from "./location-mark";
@@ -11,8 +11,7 @@ import type { Reading } from "./location-mark";
 const MAX_FILES = 64;
 const MAX_FILE_BYTES = 64 * 1024;
 const MAX_PARALLEL_READS = 8;
-/** Time for all reads. DataNodes are often unreachable from outside of a cluster, and a mark works without them. */
-const MAX_READING_MS = 5_000;
+/** Time for all reads of a mark that a launch waits for. */
 const MAX_URGENT_READING_MS = 1_000;
 
 interface FileRead {
@@ -24,6 +23,8 @@ interface FileRead {
 export class FileTexts {
   private newest: ScannedItem[] = [];
   private marked: ReadonlyMap<string, string> = new Map();
+  /** DataNodes are often unreachable from outside of a cluster. A mark works without them, so it waits only once. */
+  private isUnreachable = false;
 
   constructor(private readonly read: FileSource["read"]) {}
 
@@ -75,19 +76,18 @@ export class FileTexts {
   private async readAll(reads: readonly FileRead[], { signal, isUrgent }: Reading): Promise<Map<string, string>> {
     const contents = new Map<string, string>();
     const limit = new AbortController();
-    const timer = setTimeout(() => limit.abort(), isUrgent ? MAX_URGENT_READING_MS : MAX_READING_MS);
+    const timer = isUrgent ? setTimeout(() => limit.abort(), MAX_URGENT_READING_MS) : undefined;
     const limited = AbortSignal.any([signal, limit.signal]);
     const pending = reads.values();
     const readPending = async (): Promise<void> => {
       for (const { address, offset } of pending) {
-        if (limited.aborted) return;
+        if (limited.aborted || this.isUnreachable) return;
         try {
           const bytes = await this.read(address, offset, MAX_FILE_BYTES, limited);
           if (bytes && isReadable(bytes)) contents.set(uriPath(address), utf8(bytes) ?? "");
         } catch (error) {
           if (!isFailure(error)) throw error;
-          // Any other failure would probably repeat for each file.
-          if (error.code !== "denied" && error.code !== "notFound") return;
+          if (!limited.aborted && isUnanswered(error)) this.isUnreachable = true;
         }
       }
     };

@@ -28,6 +28,8 @@ const ERROR_FIELDS = [
 ];
 const ORIGIN_FIELD =
   /^x?(?:(?:orig|original|source|raw)(?:topic|queue|stream|id|offset|message|value|payload|event|record)|original|raw|offset)$/;
+/** A counter, or an absent error that was stored as text. */
+const NO_ERROR = /^(?:\d+|null|none|undefined|false)$/i;
 const MAX_FIELDS = 200;
 const MAX_NAME_LENGTH = 100;
 
@@ -49,7 +51,8 @@ export function findStoredError(value: Decoded): StoredError {
       const rank = ERROR_FIELDS.findIndex((ending) => ending.test(name) || ending.test(parent + name));
       const error = rank >= 0 && rank < (best?.rank ?? ERROR_FIELDS.length) && findRootCause(field);
       // The stack of Go or .NET has only frames.
-      if (error && (rank > 0 || !/^(?:at|goroutine|File) /.test(error))) best = { rank, error };
+      if (error && !NO_ERROR.test(error) && (rank > 0 || !/^(?:at|goroutine|File) /.test(error)))
+        best = { rank, error };
     }
     for (const [key, inner] of listFields(field)) {
       if (fields.length === MAX_FIELDS) break;

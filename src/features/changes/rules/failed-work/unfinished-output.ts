@@ -206,7 +206,8 @@ function findUnclosed(directory: string, { written }: Output, siblings: Siblings
       changes: open,
       sentence: text("The writer has not closed {0}, so readers may miss data.", nameItems(open)),
     };
-  const empty = written.filter(({ name, after }) => after?.size === 0 && needsContent(name.path, siblings));
+  const areAllEmpty = written.every(({ after }) => after?.size === 0);
+  const empty = written.filter((file) => file.after?.size === 0 && needsContent(file, areAllEmpty, siblings));
   if (!hasAny(empty)) return undefined;
   return {
     directory,
@@ -215,15 +216,19 @@ function findUnclosed(directory: string, { written }: Output, siblings: Siblings
   };
 }
 
-/** Markers, lists of rejected rows and the files of tasks without rows are empty in correct programs. */
-function needsContent(path: string, { contents, hasContent }: Siblings): boolean {
+/** Markers, lists of rejected rows, a processed inbox and the files of tasks without rows are empty in correct programs. */
+function needsContent(
+  { name: { path }, kind }: FileChange,
+  areAllEmpty: boolean,
+  { contents, hasContent }: Siblings,
+): boolean {
   const name = basename(path);
   if (isBinaryData(name) && !isTaskOutput(name)) return true;
   if (!(isTextData(name) || isTaskOutput(name)) || classifyName({ path: path.split("/").slice(-2).join("/") }))
     return false;
   const tally = contents.get(toFileKind(toPathPattern(dirname(path)), path));
-  if (!hasContent) return isUsual(tally, 0) || tally === undefined;
-  return !isTaskOutput(name) && isUsual(tally, 2);
+  if (hasContent && (isTaskOutput(name) || kind !== "added")) return false;
+  return areAllEmpty ? !tally || isUsual(tally, 0) : isUsual(tally, 2);
 }
 
 function findUncommitted(
