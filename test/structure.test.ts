@@ -58,6 +58,16 @@ describe("imports in src", () => {
     );
   });
 
+  it("do not lead back to the operations from masking or local files", () => {
+    const imports = [...importGraph(ANY_IMPORT)].flatMap(([file, own]) =>
+      /^observer\/(masking|local-files)\//.test(file) ? own : [],
+    );
+    assert.deepEqual(
+      imports.filter((file) => file.startsWith("observer/operations/")),
+      [],
+    );
+  });
+
   it("keep features and panels out of what activation loads", () => {
     const graph = importGraph(BUNDLED_IMPORT);
     const bundled = new Set(["extension.ts"]);

@@ -93,7 +93,7 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
     return apiLag(await lag.readOnce(address, groups, signal), groups ?? (group === undefined ? [] : [group]));
   }),
   locks: operation("address", { patterns: v.optional(strings, []) }, async (call, { patterns }) => {
-    if (call.screen) return (await import("../masking/screen-locks")).readScreenedLocks(call, call.screen, patterns);
+    if (call.screen) return (await import("./screen-locks")).readScreenedLocks(call, call.screen, patterns);
     const { locks } = await call.observer.monitors();
     return apiLocks(await locks.readOnce(call.address, patterns, call.signal));
   }),

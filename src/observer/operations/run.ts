@@ -5,7 +5,6 @@ import { isRecord } from "../../core/is-record";
 import { text, verbatim } from "../../core/text";
 import type { Mask } from "../../features/masking/mask";
 import { isLocalAddress } from "../local-files/addresses";
-import { runScreened } from "../masking/run-screened";
 import type { Observer } from "../observer";
 import { rewordFailure, rewordResult } from "./advice";
 import { admitAgent } from "./agent-gate";
@@ -14,6 +13,7 @@ import { addDroppedGaps, assertNotDropped } from "./dropped";
 import { InvalidOption, parseInput } from "./input";
 import { MARK_ID, OPERATIONS, type Operation, type OperationName, type Results } from "./operations";
 import { runInScope } from "./run-in-scope";
+import { runScreened } from "./run-screened";
 
 /**
  * Runs an operation for a front end. Every rejection has a `code`.

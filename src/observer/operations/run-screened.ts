@@ -2,10 +2,10 @@ import type { Address } from "../../core/address";
 import { isFailure, unexpected } from "../../core/failure";
 import { text } from "../../core/text";
 import type { Mask } from "../../features/masking/mask";
-import type { Call } from "../operations/call";
-import { InvalidOption } from "../operations/input";
-import { refuse, Screen } from "./screen";
-import { screenFailure, withoutQuotes, withoutStrings } from "./screen-texts";
+import { refuse, Screen } from "../masking/screen";
+import { screenFailure, withoutQuotes, withoutStrings } from "../masking/screen-texts";
+import type { Call } from "./call";
+import { InvalidOption } from "./input";
 
 /** The operations whose results never repeat the address, and so can take a sealed one. */
 const TAKES_SEALED: ReadonlySet<string> = new Set(["list", "read", "decode", "describe"]);

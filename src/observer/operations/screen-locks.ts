@@ -7,12 +7,12 @@ import { listHolders, masterName } from "../../features/locks/labels";
 import type { Holder, LockStatus } from "../../features/locks/snapshot";
 import { WITHHELD } from "../../features/masking/mask";
 import { countIgnored } from "../../features/rules/level";
-import type { Call } from "../operations/call";
-import { apiIgnored } from "../operations/levels";
-import { apiLock, apiLocks } from "../operations/locks";
-import { refuse, type Screen } from "./screen";
-import { listStrings, withoutQuotes } from "./screen-texts";
-import { pseudonym } from "./seal";
+import { refuse, type Screen } from "../masking/screen";
+import { listStrings, withoutQuotes } from "../masking/screen-texts";
+import { pseudonym } from "../masking/seal";
+import type { Call } from "./call";
+import { apiIgnored } from "./levels";
+import { apiLock, apiLocks } from "./locks";
 
 /** The locks with pseudonyms for holders and waiters, which are stored values, and often the token that releases the lock. */
 export async function readScreenedLocks(
