@@ -5,4 +5,6 @@ export const mentionsLock = (name: string): boolean => /lock|mutex/i.test(name);
 
 export const mentionsLockOrLease = (name: string): boolean => mentionsLock(name) || /lease/i.test(name);
 
-export const mentionsElection = (name: string): boolean => /leader|elect|master/i.test(name);
+export const mentionsLeader = (name: string): boolean => /leader/i.test(name);
+
+export const mentionsElection = (name: string): boolean => mentionsLeader(name) || /elect|master/i.test(name);

@@ -1,5 +1,6 @@
 import { encodeUtf8 } from "../../core/bytes";
 import type { ScanFilter, ScannedKey } from "../../core/contract/locks";
+import { mentionsLeader, mentionsLockOrLease } from "../../core/frameworks/lock-names";
 import { globber } from "../../core/matcher";
 import { binary, type Convention } from "./convention";
 import { CONVENTIONS, identifyLock } from "./conventions";
@@ -16,9 +17,9 @@ const LENGTHS: ReadonlySet<number> = new Set([24, 32, 36]);
 
 /** Keys that lock libraries keep next to their locks: never a lock of their own. */
 const SIDE_ENTRY = /^(?:lock-signal:|redisson_)|:rwlock_timeout:\d+$/;
-const NAMED = /lock|mutex|lease|leader/i;
 
-export const isNamedLikeLock = (name: string): boolean => NAMED.test(name) || identifyLock(name).by.length > 0;
+export const isNamedLikeLock = (name: string): boolean =>
+  mentionsLockOrLease(name) || mentionsLeader(name) || identifyLock(name).by.length > 0;
 
 export const isSideEntry = (name: string): boolean => SIDE_ENTRY.test(name);
 
