@@ -1,17 +1,18 @@
+import { BoundedMap } from "./bounded-map";
 import { shown } from "./bytes";
 import type { Argument, Text } from "./text";
+
+/** Max secrets that are kept. Each login may bring a new token, and each message is searched for all secrets. */
+const MAX_SECRETS = 1_000;
 
 /**
  * Error messages of servers may repeat passwords. Each secret that a system uses is registered here
  * and removed from every `Failure`, from the log and from the steps of a connection test.
  * The list is not exported, so that no other code can read the secrets.
  */
-const known = new Map<string, Cleaner>();
+const known = new BoundedMap<string, Cleaner>(MAX_SECRETS);
 
 type Cleaner = (message: string) => string;
-
-/** Max secrets that are kept. Each login may bring a new token, and each message is searched for all secrets. */
-const MAX_SECRETS = 1_000;
 
 const HIDDEN = "•••";
 
@@ -25,11 +26,7 @@ export async function fetchSecret(
 
 export function remembered(secret: string | undefined): string | undefined {
   if (!secret) return secret;
-  const cleaner = known.get(secret) ?? buildCleaner(secret);
-  known.delete(secret);
-  known.set(secret, cleaner);
-  const [oldest = ""] = known.keys();
-  if (known.size > MAX_SECRETS) known.delete(oldest);
+  known.set(secret, known.get(secret) ?? buildCleaner(secret));
   return secret;
 }
 

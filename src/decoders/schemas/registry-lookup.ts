@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../core/bounded-map";
 import type { RegisteredSchema, SchemaRegistry, ValueSource } from "../../core/contract/decoding";
 import { hasCode } from "../../core/failure";
 import { defaultSubject, originTopic, type SubjectFit, sourceTopics, subjectFit } from "./subjects";
@@ -20,9 +21,9 @@ export const MAX_VERSIONS = 20;
 /** Finds the schema that an ID means in a topic. Each context of a registry counts its own IDs. */
 export class RegistryLookup {
   private readonly matches = {
-    key: new Map<number | string, CachedMatch>(),
-    value: new Map<number | string, CachedMatch>(),
-    header: new Map<number | string, CachedMatch>(),
+    key: new BoundedMap<number | string, CachedMatch>(MAX_CACHED_MATCHES),
+    value: new BoundedMap<number | string, CachedMatch>(MAX_CACHED_MATCHES),
+    header: new BoundedMap<number | string, CachedMatch>(MAX_CACHED_MATCHES),
   };
 
   constructor(private readonly registry: SchemaRegistry) {}
@@ -37,7 +38,6 @@ export class RegistryLookup {
   async find(id: number | string, source: ValueSource, signal: AbortSignal): Promise<SchemaMatch> {
     const match = await this.request(id, source, signal);
     const matches = this.matches[source.role];
-    if (matches.size >= MAX_CACHED_MATCHES) matches.clear();
     if (!match.schema.isProvisional) matches.set(id, { ...match, topic: source.name });
     return match;
   }

@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../core/bounded-map";
 import type { RegisteredSchema } from "../../core/contract/decoding";
 import { text } from "../../core/text";
 import { DecodeError } from "../budget";
@@ -19,8 +20,10 @@ const MAX_CACHED_FILES = 1_000;
 
 /** Loads schema files with their imports, and parses a file again only after it has changed. */
 export class SchemaLoader {
-  private readonly schemas = new Map<string, RegisteredSchema>();
-  private readonly imports = new Map<string, { readonly source: string; readonly names: readonly string[] }>();
+  private readonly schemas = new BoundedMap<string, RegisteredSchema>(MAX_CACHED_FILES);
+  private readonly imports = new BoundedMap<string, { readonly source: string; readonly names: readonly string[] }>(
+    MAX_CACHED_FILES,
+  );
 
   constructor(private readonly files: SchemaFiles | undefined) {}
 
@@ -37,7 +40,6 @@ export class SchemaLoader {
     const known = this.schemas.get(path);
     if (known?.text === source && hasImports(known, imports)) return known;
     const schema = fileSchema(path, source, imports);
-    if (this.schemas.size >= MAX_CACHED_FILES) this.schemas.clear();
     this.schemas.set(path, schema);
     return schema;
   }
@@ -47,7 +49,6 @@ export class SchemaLoader {
     const known = this.imports.get(path);
     if (known?.source === source) return known.names;
     const names = IMPORTS[detectSchemaType(path)](source);
-    if (this.imports.size >= MAX_CACHED_FILES) this.imports.clear();
     this.imports.set(path, { source, names });
     return names;
   }

@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../core/bounded-map";
 import type { Gap } from "../../core/contract/coverage";
 import type { TableRemark } from "../../core/contract/search";
 import type { Fact } from "../../core/contract/system";
@@ -57,7 +58,9 @@ interface OpenFile {
 }
 
 class DirectoryTable implements Table {
-  private readonly tables = new Map<Part, Table>();
+  private readonly tables = new BoundedMap<Part, Table>(MAX_OPEN_FILES, {
+    onEvict: (table, { path }) => this.remarks.collect(table, path),
+  });
   private readonly remarks = new FileRemarks();
   private model: Table | undefined;
   /** where the last page ended, so that the next one need not go through all earlier parts */
@@ -293,11 +296,6 @@ class DirectoryTable implements Table {
       if (!part.skipped) part.rows = table.total ?? part.rows;
       this.model ??= table;
       this.tables.set(part, table);
-      for (const [oldest, closed] of this.tables) {
-        if (this.tables.size <= MAX_OPEN_FILES) break;
-        this.remarks.collect(closed, oldest.path);
-        this.tables.delete(oldest);
-      }
       return table;
     } catch (error) {
       skip(part, skipReason(error));

@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../core/bounded-map";
 import type { GroupSample, LagSample, LagSource, Missing, Retention } from "../../core/contract/lag";
 import { inSlices, withDeadline } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
@@ -31,7 +32,7 @@ const MAX_INCLUDED = 1_000;
 export class LagMonitor extends Monitor<LagSnapshot> {
   /** groups that a program has asked for: they count as visible for one read */
   private readonly requested = new Set<readonly string[]>();
-  private readonly topics = new Set<string>();
+  private readonly topics = new BoundedMap<string, true>(MAX_INCLUDED);
   private judge: LagJudge;
   /** groups whose members the next read must include, because their verdict depends on them */
   private silent: ReadonlySet<string> = new Set();
@@ -49,10 +50,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
 
   /** Reads the groups of this topic from now on, even if the source's scan does not find it. */
   include(topic: string): void {
-    this.topics.delete(topic);
-    this.topics.add(topic);
-    const [oldest] = this.topics;
-    if (oldest !== undefined && this.topics.size > MAX_INCLUDED) this.topics.delete(oldest);
+    this.topics.set(topic, true);
   }
 
   /** Runs an edit of a stopped group's offsets, whose commit must not be taken for that of a consumer. */
@@ -81,7 +79,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     const { judge } = this;
     const visible = new Set([...this.requested, ...this.readers().map(({ visibleRows }) => visibleRows)].flat());
     const describe = new Set([...visible, ...this.silent]);
-    const request = { describe, ...(this.topics.size ? { topics: [...this.topics] } : {}) };
+    const request = { describe, ...(this.topics.size ? { topics: [...this.topics.keys()] } : {}) };
     let sample = await this.source.run(signal, (source, inner) => source.sample(request, inner));
     const wants = await judge.take(sample, visible, signal);
     this.silent = wants.members;

@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../core/bounded-map";
 import type { Decoding } from "../../core/contract/decoding";
 import { getOrCreate } from "../../core/group-by";
 import { isSecretName } from "./secret-names";
@@ -76,7 +77,7 @@ export const compileMask = (
 
 /** Tells which fields are masked, at one level of a value. `maskValue` and `maskText` apply it. */
 export class Mask {
-  private readonly inner = new Map<string, Mask>();
+  private readonly inner = new BoundedMap<string, Mask>(MAX_CACHED_NAMES);
 
   constructor(
     /** what is left of each pattern at this level */
@@ -92,7 +93,6 @@ export class Mask {
     const known = this.inner.get(name);
     if (known) return known;
     const mask = this.computeInner(name);
-    if (this.inner.size >= MAX_CACHED_NAMES) this.inner.clear();
     if (name.length <= MAX_CACHED_LENGTH) this.inner.set(name, mask);
     return mask;
   }

@@ -1,4 +1,5 @@
 import type { Address } from "../../core/address";
+import { BoundedMap } from "../../core/bounded-map";
 import type { Edit, EditSource } from "../../core/contract/edit";
 import { Listeners } from "../../core/listeners";
 import type { LockStatus } from "../../features/locks/snapshot";
@@ -10,7 +11,7 @@ const MAX_CHANGES = 100;
 
 /** Offers the edits of locks, and keeps the last change of each lock for its details. */
 export class LockChanges {
-  private readonly changes = new Map<string, LockChange>();
+  private readonly changes = new BoundedMap<string, LockChange>(MAX_CHANGES);
   private readonly listeners = new Listeners();
   /** Returns a function that removes the listener. */
   readonly onDidChange = this.listeners.add;
@@ -34,20 +35,11 @@ export class LockChanges {
       access: service.mayEdit(connection) ? "edit" : "observe",
       openSource: (signal) => service.run(connection, signal, async (source) => source),
       onChange: (change) => {
-        this.keep(lockKey(connection, lock.id), change);
+        this.changes.set(lockKey(connection, lock.id), change);
+        this.listeners.fire();
         if (change.what === "extend") service.monitor(connection).ignoreExtension(lock.id);
         if (change.results) service.refresh(connection);
       },
     });
-  }
-
-  private keep(key: string, change: LockChange): void {
-    this.changes.delete(key);
-    this.changes.set(key, change);
-    for (const oldest of this.changes.keys()) {
-      if (this.changes.size <= MAX_CHANGES) break;
-      this.changes.delete(oldest);
-    }
-    this.listeners.fire();
   }
 }

@@ -1,4 +1,5 @@
 import type { Address } from "../../core/address";
+import { BoundedMap } from "../../core/bounded-map";
 import type { ItemState } from "../../core/contract/changes";
 import type { CodeName, CodeNames } from "../../core/contract/names";
 import type { Connection, Node, Page, PageRequest } from "../../core/contract/system";
@@ -63,7 +64,7 @@ export class KnownNames {
     const connection = this.isEnabled ? this.host.connection(address) : undefined;
     const codeNames = connection && this.host.codeNames(connection);
     if (!connection || !codeNames) return undefined;
-    const names = getOrCreate(this.byConnection, connection, (): Names => new Map());
+    const names = getOrCreate(this.byConnection, connection, (): Names => new BoundedMap(MAX_KNOWN_NAMES));
     return new NameRecorder(names, codeNames, address);
   }
 }
@@ -88,14 +89,12 @@ export class NameRecorder {
       this.forget((id) => (id === ownId ? !isOwnKept : id.startsWith(own) && !isListed(id)));
     }
     for (const node of nodes) this.addNode(node);
-    this.trim();
   }
 
   /** @param node undefined: there is nothing at the address */
   addFound(node: Node | undefined): void {
     if (node) this.addNode(node);
     else this.forgetAt([this.address]);
-    this.trim();
   }
 
   /** Adds names without facts. Those that are known keep their facts, and the time of these. */
@@ -104,7 +103,6 @@ export class NameRecorder {
       const name = this.codeNames.read(address);
       if (name && !this.names.has(toId(name.address))) this.add({ ...name, seenAt: Date.now() });
     }
-    this.trim();
   }
 
   addMarked(items: Iterable<MarkedItem>, takenAt: number): void {
@@ -113,7 +111,6 @@ export class NameRecorder {
       if (left-- === 0) break;
       this.addItem(address, state, takenAt, false);
     }
-    this.trim();
   }
 
   addChanges(changes: readonly Change[], comparedAt: number): void {
@@ -124,7 +121,6 @@ export class NameRecorder {
     for (const { address, kind, after } of batch)
       if (kind !== "deleted") this.addItem(address, after, comparedAt, kind === "added");
     this.forgetAt(batch.filter(({ kind }) => kind === "deleted").map(({ address }) => address));
-    this.trim();
   }
 
   private addNode({ address, kind, detail, displayDetail, readable, expandable, tone }: Node): void {
@@ -147,9 +143,7 @@ export class NameRecorder {
 
   private add(name: KnownName): void {
     if (name.text.length > MAX_NAME_LENGTH) return;
-    const id = toId(name.address);
-    this.names.delete(id);
-    this.names.set(id, name);
+    this.names.set(toId(name.address), name);
   }
 
   /** Forgets items with all below them, and the prefixes above them, which may be empty now. */
@@ -168,13 +162,6 @@ export class NameRecorder {
 
   private forget(isGone: (id: string, name: KnownName) => boolean | undefined): void {
     for (const [id, name] of this.names) if (isGone(id, name)) this.names.delete(id);
-  }
-
-  private trim(): void {
-    for (const id of this.names.keys()) {
-      if (this.names.size <= MAX_KNOWN_NAMES) return;
-      this.names.delete(id);
-    }
   }
 }
 

@@ -1,9 +1,10 @@
+import { BoundedMap } from "../../core/bounded-map";
 import { throwIfAborted } from "../../core/deadline";
 import { hasCode } from "../../core/failure";
 
 /** Caches recent values for a limited time. */
 export class RecentCache<V> {
-  private readonly entries = new Map<string, { readonly value: V; readonly at: number }>();
+  private readonly entries: Map<string, { readonly value: V; readonly at: number }>;
   private readonly loads = new SharedTask<V>();
 
   /**
@@ -12,8 +13,10 @@ export class RecentCache<V> {
    */
   constructor(
     private readonly lifetime: number,
-    private readonly maxEntries = 1,
-  ) {}
+    maxEntries = 1,
+  ) {
+    this.entries = new BoundedMap(maxEntries);
+  }
 
   get(key: string): V | undefined {
     const entry = this.entries.get(key);
@@ -21,9 +24,7 @@ export class RecentCache<V> {
   }
 
   set(key: string, value: V): void {
-    this.entries.delete(key);
     this.entries.set(key, { value, at: performance.now() });
-    for (const oldest of this.entries.keys()) if (this.entries.size > this.maxEntries) this.entries.delete(oldest);
   }
 
   /**

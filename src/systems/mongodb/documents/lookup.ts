@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../../core/bounded-map";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { TYPE, valueAt } from "../bson/elements";
@@ -29,8 +30,10 @@ export interface FoundDocument {
 /** Finds the document at an address. */
 export class DocumentLookup {
   /** documents with a locator, which the server may never return again: a view can compute other values each time */
-  private readonly kept = new Map<string, Buffer>();
-  private keptBytes = 0;
+  private readonly kept = new BoundedMap<string, Buffer>(MAX_KEPT, {
+    maxWeight: MAX_KEPT_BYTES,
+    weigh: ({ length }) => length,
+  });
   /** the last page of a search, which reads each document right after listing it */
   private searched = { documents: new Map<string, Buffer>(), until: 0 };
 
@@ -44,15 +47,8 @@ export class DocumentLookup {
     }
     for (const { name, document } of documents) {
       if (!parseLocator(name)) continue;
-      const key = toKey(name);
-      this.drop(key);
       // A copy, which does not hold on to the whole response.
-      this.kept.set(key, Buffer.from(document));
-      this.keptBytes += document.length;
-    }
-    for (const oldest of this.kept.keys()) {
-      if (this.kept.size <= MAX_KEPT && this.keptBytes <= MAX_KEPT_BYTES) break;
-      this.drop(oldest);
+      this.kept.set(toKey(name), Buffer.from(document));
     }
   }
 
@@ -104,11 +100,6 @@ export class DocumentLookup {
       if (!documents.length || (isComplete && documents.length < MAX_BATCH)) return undefined;
       skip += documents.length;
     }
-  }
-
-  private drop(key: string): void {
-    this.keptBytes -= this.kept.get(key)?.length ?? 0;
-    this.kept.delete(key);
   }
 }
 

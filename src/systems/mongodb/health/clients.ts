@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../../core/bounded-map";
 import { cancelled, withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isFailure, isUnanswered, orFailure } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
@@ -31,7 +32,7 @@ interface Recipient {
 
 /** A client for each server, whatever its role and the URL's read preference. Each closes its sockets when it is idle. */
 export class ServerClients {
-  private readonly clients = new Map<string, Client>();
+  private readonly clients = new BoundedMap<string, Client>(MAX_CLIENTS, { onEvict: (client) => client.close() });
   private isClosed = false;
 
   constructor(private readonly options: HealthOptions) {}
@@ -83,11 +84,6 @@ export class ServerClients {
 
   private clientFor({ host, loginFrom }: Recipient): Client {
     const logsIn = loginFrom !== undefined && this.logsIn(loginFrom);
-    for (const [key, oldest] of this.clients) {
-      if (this.clients.size < MAX_CLIENTS) break;
-      oldest.close();
-      this.clients.delete(key);
-    }
     return getOrCreate(this.clients, `${logsIn} ${formatHostPort(host)}`, () => {
       const options = new Map(logsIn ? [...loginFrom.options].filter(([name]) => LOGIN_OPTIONS.includes(name)) : []);
       return new Client({

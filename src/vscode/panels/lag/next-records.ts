@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../../core/bounded-map";
 import type { NextRecord, Position } from "../../../core/contract/lag";
 import { type Failure, isFailure, unexpected } from "../../../core/failure";
 
@@ -18,7 +19,7 @@ interface Entry {
 
 /** The records that the details of one connection's groups show. Each is read once, when it is first shown. */
 export class NextRecords {
-  private readonly entries = new Map<string, Entry>();
+  private readonly entries = new BoundedMap<string, Entry>(MAX_RECORDS);
 
   /** @param changed called when a read has ended */
   constructor(
@@ -48,8 +49,6 @@ export class NextRecords {
   }
 
   private keep(key: string, state: RecordState, isFinal: boolean): void {
-    this.entries.delete(key);
     this.entries.set(key, { state, expiresAt: isFinal ? Number.POSITIVE_INFINITY : this.now() + RETRY_AFTER });
-    for (const oldest of this.entries.keys()) if (this.entries.size > MAX_RECORDS) this.entries.delete(oldest);
   }
 }
