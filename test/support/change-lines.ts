@@ -14,3 +14,10 @@ export async function withApi<T>(connection: object, use: (api: ClusterObserverA
 /** The changes as sorted lines: `changed a/b: Replaced`. Addresses are relative to `base`. */
 export const listChanges = ({ changes }: ApiChanges<string>, base: string): string[] =>
   changes.map(({ kind, uri, note }) => `${kind} ${uri.replace(base, "")}${note ? `: ${note}` : ""}`).sort();
+
+/** The warnings as sorted lines: `unconsumed billing`. */
+export const listWarnings = ({ warnings }: ApiChanges<string>): string[] =>
+  warnings.map(({ rule, subject }) => `${rule} ${subject}`).sort();
+
+/** What the run consumed, as sorted sentences. */
+export const listConsumed = ({ consumed }: ApiChanges<string>): string[] => consumed.map(({ text }) => text).sort();

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { OwnNeighbour } from "../../../dev/servers/neighbours/neighbour";
 import { callManagement } from "../../../dev/servers/neighbours/rabbitmq-shop";
 import { coverageOf, coverageWarning } from "../../../src/core/coverage";
-import { listChanges, withApi } from "../../support/change-lines";
+import { listChanges, listConsumed, listWarnings, withApi } from "../../support/change-lines";
 import { NEVER, say, using } from "../../support/session";
 import { connected } from "./connected";
 import { opened, queueAt } from "./opened";
@@ -71,6 +71,50 @@ export function comparesWithMark(server: () => OwnNeighbour): void {
         });
       }),
     ));
+
+  it("names the messages that a run has left or lost", () =>
+    withApi({ system: "rabbitmq", url: `http://127.0.0.1:${server().port}` }, async (api) => {
+      const { id } = await api.mark(VHOST);
+      await inVhost(server(), async (channel) => {
+        const take = async (queue: string, noAck = false) =>
+          (await channel.get(queue, { noAck })) || assert.fail(`${queue} is empty`);
+        const fill = async (queue: string, options = {}) => {
+          await channel.assertQueue(queue, options);
+          for (let sent = 0; sent < 2; sent++) channel.sendToQueue(queue, Buffer.from("x"));
+          await channel.waitForConfirms();
+        };
+        for (const queue of ["output", "forgotten", "stopped", "looping", "retried", "automatic"]) await fill(queue);
+        await channel.assertQueue("attic");
+        await fill("picky", { deadLetterExchange: "", deadLetterRoutingKey: "attic" });
+        await fill("delay", { messageTtl: 3_600_000, deadLetterExchange: "", deadLetterRoutingKey: "output" });
+        for (const queue of ["stopped", "looping", "retried", "picky"]) channel.ack(await take(queue));
+        for (let attempt = 0; attempt < 20; attempt++) channel.nack(await take("looping"));
+        channel.nack(await take("retried"));
+        channel.ack(await take("retried"));
+        channel.reject(await take("picky"), false);
+        for (const queue of ["forgotten", "forgotten", "automatic", "automatic"])
+          await take(queue, queue === "automatic");
+        await channel.assertExchange("shop", "topic");
+        await channel.assertExchange("news", "fanout");
+        await channel.bindQueue("output", "shop", "order.*");
+        for (const exchange of ["shop", "news"]) channel.publish(exchange, "orders.paid", Buffer.from("x"));
+        await channel.waitForConfirms();
+      });
+      const result = await api.changes(id);
+      assert.deepEqual(listWarnings(result), [
+        "dead-letter attic",
+        "unacknowledged forgotten",
+        "unacknowledged looping",
+        "unconsumed stopped",
+        "unrouted shop",
+      ]);
+      assert.deepEqual(listConsumed(result), [
+        "Consumers acknowledged 0 of 2 messages of forgotten",
+        ...["looping", "picky", "stopped"].map((queue) => `Consumers acknowledged 1 of 2 messages of ${queue}`),
+        "Consumers acknowledged 2 of 2 messages of retried",
+        "Consumers took 2 of 2 messages of automatic",
+      ]);
+    }));
 
   it("says that a mark which cannot wait may have old counters", () =>
     using(opened(server()), async ({ changes }) => {

@@ -27,6 +27,8 @@ export interface HostRun {
   readonly exchanges: readonly ExchangeTraffic[];
   readonly unroutable: number;
   readonly hasCeleryWorker: boolean;
+  /** true: some queue passes its messages on, and has never delivered one. */
+  readonly hasDelayQueue: boolean;
 }
 
 export const countMessages = (queue: QueueTraffic | undefined): number =>
@@ -57,7 +59,15 @@ export function* compareHosts(before: HostTraffic | undefined, host: HostTraffic
     exchanges.some(({ name }) => isCeleryControlExchange(name)) ||
     host.exchanges.some(({ name }) => isCeleryControlExchange(name) && !oldExchanges.has(name)) ||
     queues.some(({ isCelery, delivered }) => isCelery && delivered);
-  return { host, queues, exchanges, unroutable: growth(host.unroutable ?? 0, before?.unroutable), hasCeleryWorker };
+  const hasDelayQueue = host.queues.some((queue) => queue.hasDeadLetterExchange && !countDeliveries(queue.counters));
+  return {
+    host,
+    queues,
+    exchanges,
+    unroutable: growth(host.unroutable ?? 0, before?.unroutable),
+    hasCeleryWorker,
+    hasDelayQueue,
+  };
 }
 
 function compareQueues(before: QueueTraffic | undefined, queue: QueueTraffic, isCelery: boolean): QueueRun {

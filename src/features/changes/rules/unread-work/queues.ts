@@ -56,6 +56,9 @@ export function judgeQueueRun(run: QueueRun, host: HostRun): Finding | undefined
   if (queue.consumers !== 0 || queue.unacknowledged) return undefined;
   // A program that takes as many messages as it writes leaves the backlog of earlier runs as it was.
   if (published && consumed >= published) return undefined;
+  // A retry comes back from its delay queue without being published, possibly after the consumer's end.
+  const hasSeenAll = consumed > 0 && delivered >= countMessages(marked) + published;
+  if (hasSeenAll && host.hasDelayQueue && (queue.hasDeadLetterExchange || !returned)) return undefined;
   // A worker of Celery holds the tasks that are scheduled for later, and returns them when it stops.
   const holdsScheduled = isCelery || host.hasCeleryWorker;
   if (returned && !holdsScheduled)
@@ -71,13 +74,10 @@ export function judgeQueueRun(run: QueueRun, host: HostRun): Finding | undefined
     );
   if (ready <= returned) return undefined;
   if (countDeliveries(run) || (marked?.consumers && published))
-    // A retry comes back from its delay queue without being published, possibly after the consumer's end.
-    return queue.hasDeadLetterExchange && delivered >= countMessages(marked) + published
-      ? undefined
-      : report(
-          "unconsumed",
-          text("The consumers of {0} stopped before it was empty (messages left: {1}).", name, count(ready)),
-        );
+    return report(
+      "unconsumed",
+      text("The consumers of {0} stopped before it was empty (messages left: {1}).", name, count(ready)),
+    );
   if (!published) return undefined;
   if (isCelery && host.hasCeleryWorker)
     return report(
