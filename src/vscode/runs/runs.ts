@@ -6,7 +6,6 @@ import { DebugRuns } from "../../observer/runs/debug-runs";
 import { register } from "../commands/command";
 import { report } from "../notifications";
 import { settings } from "../settings";
-import { MarkStatus } from "./mark-status";
 import type { RunHost } from "./run-host";
 
 /** Connects the window's mark with the debugger, tasks and the status bar. What marks is loaded on first use. */
@@ -42,7 +41,6 @@ export function registerRuns(host: RunHost): Disposable[] {
   };
   return [
     runs,
-    new MarkStatus(changes),
     debug.registerDebugConfigurationProvider("*", {
       // Called before the preLaunchTask, during which the code can load.
       async resolveDebugConfiguration(_, configuration) {

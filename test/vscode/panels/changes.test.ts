@@ -4,6 +4,7 @@ import { coverageOf, gap, placeGap } from "../../../src/core/coverage";
 import { english, text } from "../../../src/core/text";
 import { parseJson } from "../../../src/decoders/values/json";
 import type { Change } from "../../../src/features/changes/change";
+import type { FileChange, FileText } from "../../../src/features/changes/file-change";
 import type { Finding } from "../../../src/features/changes/finding";
 import type { JudgedReport } from "../../../src/features/changes/judge";
 import type { ChangeValues } from "../../../src/observer/changes/change-values";
@@ -322,6 +323,18 @@ describe("the Changes panel", () => {
     );
     for (const id of [rows[0]?.id, missing[0]?.link?.row]) await act("exclude", id ?? "");
     assert.deepEqual(calls, [{ ...REDIS, path: ["0", "cart:", ""] }, other]);
+  });
+
+  it("compares the lines of a file, or its metadata if one side is unknown", async () => {
+    const cases: [FileText, string][] = [
+      [{ before: "id\nann\n", after: "id\nbob\n" }, "+ bob, − ann"],
+      [{ appended: "eve\n" }, "+ eve"],
+      [{ after: "id\n" }, "length: 1 → 2"],
+    ];
+    for (const [content, difference] of cases) {
+      const file: FileChange = { ...createChange("out:a", '{"length":1}', '{"length":2}'), text: content };
+      await openPanel([file]).shows(["out: | ~1 | redis › db0", `a | changed | ${difference}`]);
+    }
   });
 
   it("offers Mark Now without a mark", async () => {

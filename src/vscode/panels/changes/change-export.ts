@@ -5,6 +5,7 @@ import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
 import { count, english, render, text } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
+import type { FileChange } from "../../../features/changes/file-change";
 import { type GroupedReport, getListedKind } from "../../../features/changes/groups";
 import type { JudgedReport } from "../../../features/changes/judge";
 import { findGroupName } from "../../../features/changes/names";
@@ -17,7 +18,7 @@ import type { Selection } from "./selection";
 const MAX_EXPORTED = 20_000;
 const MAX_EXPORTED_LENGTH = 64 * 1024 * 1024;
 
-const HEADER = ["uri", "group", "name", "kind", "findings", "note", "before", "after"] as const;
+const HEADER = ["uri", "group", "name", "kind", "findings", "note", "before", "after", "text"] as const;
 
 interface ExportSource {
   readonly selection: Selection;
@@ -47,7 +48,7 @@ export async function exportChanges(
   let [length, omitted] = [0, 0];
   const add = (
     texts: readonly (string | undefined)[],
-    sides: readonly (Decoded | undefined)[] = [undefined, undefined],
+    sides: readonly (Decoded | undefined)[] = [undefined, undefined, undefined],
   ): void => {
     const fields = [...texts, ...sides].flatMap((field, at) =>
       field === undefined ? [] : [[HEADER[at] ?? "", field] as const],
@@ -77,7 +78,7 @@ export async function exportChanges(
           .join(" "),
         change.note && render(change.note, locale),
       ];
-      add(texts, [toWhole(values.before), toWhole(values.after)]);
+      add(texts, [toWhole(values.before), toWhole(values.after), toFileText(change)]);
     }
   }
   const gaps = [
@@ -104,3 +105,6 @@ export async function exportChanges(
 function toWhole(side: ChangeValues["after"]): Decoded | undefined {
   return hasValue(side) ? (side.record?.whole ?? side.value) : undefined;
 }
+
+const toFileText = ({ text: content }: FileChange): Decoded | undefined =>
+  content && new Map(Object.entries(content).filter(([, part]) => part !== undefined));

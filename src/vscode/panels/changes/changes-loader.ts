@@ -1,5 +1,4 @@
 import { type Disposable, type Uri, window } from "vscode";
-import { Listeners } from "../../../core/listeners";
 import type { MarkState } from "../../../observer/changes/current-mark";
 import { register, type Target } from "../../commands/command";
 import type { Reports } from "../../edits/reports";
@@ -9,13 +8,10 @@ import type { EditorMark } from "./editor-mark";
 
 const NO_MARK: MarkState = { phase: "none" };
 
-/** Stands in for the window's mark, and loads it on first use. Reading or observing its state loads nothing. */
+/** Stands in for the window's mark, and loads it on first use. Reading its state loads nothing. */
 export class ChangesLoader {
-  private readonly listeners = new Listeners();
   private loading?: Promise<EditorMark>;
   private loaded?: EditorMark;
-
-  readonly onDidChange = this.listeners.add;
 
   constructor(
     private readonly host: FeatureHost,
@@ -45,7 +41,6 @@ export class ChangesLoader {
   load(): Promise<EditorMark> {
     this.loading ??= import("./editor-mark").then(({ EditorMark }) => {
       this.loaded = new EditorMark(this.host, this.reports);
-      this.loaded.current.onDidChange(() => this.listeners.fire());
       return this.loaded;
     });
     return this.loading;

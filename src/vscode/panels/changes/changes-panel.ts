@@ -192,7 +192,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     if (!change) return;
     if (action !== "diff" && action !== "value") return host.actOnChange(action, change);
     const write = new TableWriter(reader);
-    const values = await view.readValues(change, NEVER);
+    const values = await view.readShown(change, NEVER);
     return host.showDocuments(
       change,
       buildDocuments(change, values, getTimes(state), (message) => write.say(message)),

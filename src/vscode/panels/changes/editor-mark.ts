@@ -22,6 +22,7 @@ import { Panels } from "../panels";
 import { actOnChange, showDocuments } from "./change-actions";
 import { ChangesPanel } from "./changes-panel";
 import { ignoreFinding } from "./ignore-finding";
+import { MarkStatus } from "./mark-status";
 import { pickMarkedProfile, toMarkedAddress } from "./mark-target";
 import { excludePlace, includePlace, pickMarkedPlaces } from "./place-choices";
 import { TraceQuestions } from "./trace-questions";
@@ -55,6 +56,7 @@ const INTERVAL = 1_000;
 /** The window's mark in the editor: its commands, its questions and its panel. */
 export class EditorMark implements Disposable {
   readonly current = new CurrentMark();
+  private readonly status = new MarkStatus(this.current);
   private readonly traces: TraceQuestions;
   private readonly settingsListener: Disposable;
   private readonly panels: Panels<MarkState>;
@@ -170,6 +172,7 @@ export class EditorMark implements Disposable {
   dispose(): void {
     this.current.stop();
     this.settingsListener.dispose();
+    this.status.dispose();
     this.panels.dispose();
   }
 

@@ -18,6 +18,7 @@ import type { Choices } from "../../../webview/panel/protocol";
 import type { GroupFields } from "./change-details";
 import { MORE } from "./change-rows";
 import { formatPreview } from "./change-texts";
+import { toFileValues } from "./file-lines";
 import { type Selected, type SelectedGroup, selectChanges } from "./selection";
 
 /** What a row stands for: a change, or else its whole group. */
@@ -49,6 +50,9 @@ export class ReportView {
     readonly previews: WeakMap<Change, Text>,
   ) {}
 
+  /** Like `readValues`, but with the lines of a file where they are known. */
+  readonly readShown: ReadValues = async (change, signal) => toFileValues(change) ?? this.readValues(change, signal);
+
   /** Resolves with undefined if other choices or another report came first. */
   select({ filter, facets }: Choices): Promise<Selected | undefined> {
     const found = knownHints.get(this.report.changes) ?? NO_HINTS;
@@ -63,7 +67,7 @@ export class ReportView {
           grouped,
           hints,
           unexamined: found.unexamined,
-          selection: await selectChanges(grouped, hints, { filter, facets }, this.readValues, signal),
+          selection: await selectChanges(grouped, hints, { filter, facets }, this.readShown, signal),
         };
         if (!signal.aborted) this.selected = selected;
         return selected;
@@ -129,7 +133,7 @@ export class ReportView {
     const changes = ids.flatMap((id) => this.find(id)?.change ?? []).filter((change) => !this.previews.has(change));
     const slice = new TimeSlice();
     for (const change of changes) {
-      this.previews.set(change, formatPreview(change, await this.readValues(change, signal)));
+      this.previews.set(change, formatPreview(change, await this.readShown(change, signal)));
       this.hasNews = true;
       if (slice.isOver) await slice.next(signal);
     }
@@ -139,7 +143,7 @@ export class ReportView {
     const target = change ?? group;
     if (this.opened?.target === target) return;
     const decoded = change
-      ? { values: await this.readValues(change, signal) }
+      ? { values: await this.readShown(change, signal) }
       : { fields: await this.summarize(group, signal) };
     if (signal.aborted) return;
     this.opened = { target, ...decoded };

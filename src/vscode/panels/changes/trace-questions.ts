@@ -41,7 +41,7 @@ export class TraceQuestions {
       if (this.findAnswer(location) !== undefined) return;
       const trace = await withDeadline(verbatim(location.connection), MAX_DELAY_MS, signal, (limited) =>
         observer.withChanges(location, limited, async (source, inner) =>
-          source.kind === "items" ? source.trace?.(location, inner) : undefined,
+          source.kind === "items" ? ((await source.trace?.(location, inner)) ?? source.files?.trace) : undefined,
         ),
       );
       if (trace) await this.ask(location, trace, true);

@@ -1,9 +1,9 @@
 import { type Disposable, l10n, StatusBarAlignment, type StatusBarItem, ThemeColor, window } from "vscode";
-import { count } from "../../core/text";
-import { summarizeMark } from "../../observer/runs/mark-summary";
-import { localize } from "../localize";
-import type { ChangesLoader } from "../panels/changes/changes-loader";
-import { SECTION } from "../settings";
+import { count } from "../../../core/text";
+import type { CurrentMark } from "../../../observer/changes/current-mark";
+import { summarizeMark } from "../../../observer/runs/mark-summary";
+import { localize } from "../../localize";
+import { SECTION } from "../../settings";
 
 const TICK_MS = 1_000;
 
@@ -15,16 +15,16 @@ export class MarkStatus implements Disposable {
   /** what is on the screen; each update of the item closes its tooltip */
   private shown?: string;
 
-  constructor(private readonly changes: ChangesLoader) {
+  constructor(private readonly current: CurrentMark) {
     this.item.name = l10n.t("Changes Since the Mark");
     this.item.command = `${SECTION}.showChanges`;
-    this.stopListening = changes.onDidChange(() => this.update());
+    this.stopListening = current.onDidChange(() => this.update());
   }
 
   private update(): void {
     const { item } = this;
     clearTimeout(this.timer);
-    const summary = summarizeMark(this.changes.state, Date.now());
+    const summary = summarizeMark(this.current.state, Date.now());
     if (!summary) {
       this.shown = undefined;
       item.hide();
