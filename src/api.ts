@@ -582,6 +582,8 @@ export interface ApiChange<Link = Uri> {
   readonly ttlAfterMs?: number | null;
   /** The fields and list elements that differ, if the value has such parts. A side is absent if it lacks that part. */
   readonly fields?: readonly { readonly path: string; readonly before?: unknown; readonly after?: unknown }[];
+  /** The content of a small text file, where a trace is allowed. A large file has only `appended`. Not for agents. */
+  readonly text?: { readonly before?: string; readonly after?: string; readonly appended?: string };
 }
 
 export interface ApiChangeGroup<Link = Uri> {
@@ -593,6 +595,8 @@ export interface ApiChangeGroup<Link = Uri> {
   readonly changed: number;
   readonly deleted: number;
   readonly expired: number;
+  /** The few items that differ from the others, among at most 5,000 changes of the report. They need not be wrong. */
+  readonly unusual?: readonly { readonly text: string; readonly count: number; readonly example: Link }[];
 }
 
 /** What the consumers of a topic, stream or queue have committed or acknowledged since the mark. */

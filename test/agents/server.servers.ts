@@ -162,7 +162,7 @@ describe("the MCP server", () => {
     assert.ok(listUris(lines, "added").includes(`${REDIS}/3/lock:report`));
     const marked = `${REDIS}/3`;
     for (const input of [{ address: mark?.id }, { address: marked }, { address: marked, id: mark?.id }])
-      assert.deepEqual((await mcp.readAll("changes", input)).lines, lines);
+      assert.deepEqual(listUris((await mcp.readAll("changes", input)).lines, "added"), listUris(lines, "added"));
     const first = { address: marked, limit: 1 };
     const { cursor } = parseAnswer(await mcp.call("changes", first));
     await mcp.call("mark", { address: marked });

@@ -2,6 +2,8 @@ import type { ApiChange, ApiChangeGroup, ApiChanges, ApiChangeWarning, ApiPrevio
 import { shown } from "../../core/bytes";
 import { duration, english, render } from "../../core/text";
 import type { FieldChange } from "../../features/changes/fields";
+import { diffValues } from "../../features/changes/fields";
+import { splitLines } from "../../features/changes/file-change";
 import { LISTED_KINDS } from "../../features/changes/groups";
 import { describeChecked } from "../../features/changes/judge";
 import { printNote, printWarning } from "./messages";
@@ -27,6 +29,11 @@ export function printChanges(result: ApiChanges<string>, terminal: Terminal): vo
     ...findings.flatMap((finding) => formatFinding(finding.rule, finding, out)),
     ...warnings.flatMap((finding) => formatFinding(`${finding.rule} (warning)`, finding, out)),
     ...previous.flatMap((finding) => formatPrevious(finding, out)),
+    ...groups
+      .flatMap(({ unusual = [] }) => unusual)
+      .flatMap(({ text, count, example }) =>
+        formatLabeled("unusual:", "dim", `${text} (${example}${count > 1 ? ` and ${count - 1} more` : ""})`, out),
+      ),
     ...consumed.flatMap(({ text }) => formatLabeled("consumed:", "dim", text, out)),
     ...limitDetails(total > MAX_DETAILS ? groups.map(formatGroup) : [], out),
     ...sorted.flatMap((change) => formatChange(change, out)),
@@ -92,8 +99,19 @@ function formatChange(change: ApiChange<string>, out: Channel): readonly string[
       : [before, after].flatMap((value) => (value === undefined ? [] : formatJson(value)));
   return [
     `${out.paint(style, `${mark} ${shown(uri)}`)}${remarks && `  ${out.paint("dim", shown(remarks))}`}`,
-    ...limitDetails(values, out).map((line) => `    ${truncate(shown(line), out.width - 4)}`),
+    ...[values, formatLines(change)]
+      .flatMap((lines) => limitDetails(lines, out))
+      .map((line) => `    ${truncate(shown(line), out.width - 4)}`),
   ];
+}
+
+/** The lines that a text file has gained or lost. */
+function formatLines({ kind, text }: ApiChange<string>): readonly string[] {
+  if (text?.appended !== undefined) return splitLines(text.appended).map((line) => `+ ${line}`);
+  if (!text || (kind === "changed" && (text.before === undefined || text.after === undefined))) return [];
+  return diffValues(splitLines(text.before ?? ""), splitLines(text.after ?? "")).map(({ before, after }) =>
+    before === undefined ? `+ ${after}` : after === undefined ? `- ${before}` : "The same lines in another order.",
+  );
 }
 
 /** `status: "open" → "paid"` */

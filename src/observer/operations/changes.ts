@@ -2,12 +2,11 @@ import type { ApiChange, ApiChanges, ApiMark, ChangesOptions } from "../../api";
 import { type Address, containsAddress, formatAddress, parseAddress, root } from "../../core/address";
 import type { Gap } from "../../core/contract/coverage";
 import { coverageOf } from "../../core/coverage";
-import { inSlices, TimeSlice } from "../../core/deadline";
+import { TimeSlice } from "../../core/deadline";
 import { Failure } from "../../core/failure";
 import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
 import { MAX_CHANGES } from "../../features/changes/copy";
-import { groupChanges } from "../../features/changes/groups";
 import { judgeReport } from "../../features/changes/judge";
 import { narrowReport } from "../../features/changes/narrow";
 import { listMarkedLocations } from "../changes/locations";
@@ -17,7 +16,7 @@ import type { Observer } from "../observer";
 import type { Call } from "./call";
 import { apiCoverage } from "./completeness";
 import { exportChange } from "./export-change";
-import { exportSummary, type SummarizedReport } from "./export-summary";
+import { exportSummary, type SummarizedReport, summarizeReport } from "./export-summary";
 import { InvalidOption } from "./input";
 
 /** Programs cannot release a mark, so only the last ones are kept: this many, with at most this many items. */
@@ -137,7 +136,7 @@ async function compare(
   const place = within === undefined ? undefined : await resolveWithin(call, taken, within);
   const whole = await taken.compare({ hasEnded: ended }, signal);
   const report = place ? judgeReport(narrowReport(whole, place), observer.readFindingSettings()) : whole;
-  return { ...report, grouped: await inSlices(groupChanges(report), signal) };
+  return summarizeReport(call, taken, report);
 }
 
 /** A place that was not marked is refused, since "no changes" would be untrue. */

@@ -4,8 +4,9 @@ import type { Gap } from "../../core/contract/coverage";
 import { gap } from "../../core/coverage";
 import { formatReason, isFailure, orFailure } from "../../core/failure";
 import { english, render } from "../../core/text";
-import type { Change, Side } from "../../features/changes/change";
+import type { Side } from "../../features/changes/change";
 import { diffValues, mapSides } from "../../features/changes/fields";
+import type { FileChange } from "../../features/changes/file-change";
 import { WITHHELD } from "../../features/masking/mask";
 import { PARTLY_WITHHELD } from "../../features/masking/mask-value";
 import type { Mark } from "../changes/mark";
@@ -28,7 +29,7 @@ const SIDES: readonly Side[] = ["before", "after"];
 
 export async function exportChange<Link>(
   { observer, frontEnd, signal, mask }: Call<Link>,
-  change: Change,
+  change: FileChange,
   { mark, comparedAt, isBrief, gaps }: ChangeContext,
 ): Promise<ApiChange<Link>> {
   const { address, kind, isExpired } = change;
@@ -61,6 +62,8 @@ export async function exportChange<Link>(
     ...(isExpired && { expired: true }),
     ...(ttlBeforeMs !== undefined && { ttlBeforeMs }),
     ...(ttlAfterMs !== undefined && { ttlAfterMs }),
+    // An agent reads a file with `read`, which masks it by its columns.
+    ...(change.text && !mask && { text: change.text }),
     ...(hasFields && { fields: fields.map((field) => mapSides(field, (value) => toPlain(value))) }),
   };
 }

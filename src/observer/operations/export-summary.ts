@@ -1,16 +1,41 @@
-import type { ApiChangeFinding, ApiChanges, ApiChangeWarning } from "../../api";
+import type { ApiChangeFinding, ApiChangeGroup, ApiChanges, ApiChangeWarning } from "../../api";
 import { coverageOf } from "../../core/coverage";
+import { inSlices } from "../../core/deadline";
 import { english, render } from "../../core/text";
+import { findGroupPlace } from "../../features/changes/exclusion";
 import type { GroupedReport } from "../../features/changes/groups";
+import { type ChangeGroup, groupChanges } from "../../features/changes/groups";
 import type { JudgedFinding, JudgedReport } from "../../features/changes/judge";
 import { CHANGE_RULES } from "../../features/rules/catalog";
+import { readValues } from "../changes/change-values";
+import { findHints, type HintSource, type ReportHints } from "../changes/hints";
+import type { Mark } from "../changes/mark";
+import { maskAt } from "../masking/mask-at";
 import { screenFinding } from "../masking/screen-changes";
 import type { Call } from "./call";
 
 const MAX_GROUPS = 400;
+const MAX_HINTS_OF_GROUP = 5;
 
 export interface SummarizedReport extends JudgedReport {
   readonly grouped: GroupedReport;
+  readonly hints: ReportHints["hints"];
+}
+
+/** An agent's hints come from masked values, so that they tell nothing about a masked field. */
+export async function summarizeReport(
+  { observer, mask, signal }: Call,
+  mark: Mark,
+  report: JudgedReport,
+): Promise<SummarizedReport> {
+  const grouped = await inSlices(groupChanges(report), signal);
+  const source: HintSource = {
+    comparedAt: report.comparedAt,
+    readValues: (change) => readValues(observer, mark, change, signal, mask && maskAt(observer, mask, change.address)),
+  };
+  const { hints } = await findHints(grouped.groups.slice(0, MAX_GROUPS), source, signal);
+  // A finding says it better.
+  return { ...report, grouped, hints: hints.filter(({ changes }) => changes.some((one) => !grouped.flagged.has(one))) };
 }
 
 /** The members of a report that are the same on each of its pages. */
@@ -19,9 +44,11 @@ export async function exportSummary<Link>(
   report: SummarizedReport,
 ): Promise<Omit<ApiChanges<Link>, "changes" | "complete" | "coverage">> {
   const { frontEnd, screen, signal } = call;
-  const { findings, previous, grouped } = report;
+  const { findings, previous, grouped, hints } = report;
   await screen?.prepare(
-    [...findings, ...previous].flatMap(({ addresses }) => addresses),
+    [...findings, ...previous]
+      .flatMap(({ addresses }) => addresses)
+      .concat(hints.map(({ group }) => group.first.address)),
     signal,
   );
   const locale = english();
@@ -36,9 +63,7 @@ export async function exportSummary<Link>(
       .map((one) => exportFinding(call, one) as ApiChangeFinding<Link>),
     warnings: findings.filter(({ isWarning }) => isWarning).map((one) => exportFinding(call, one)),
     previous: previous.map((one) => ({ ...exportFinding(call, one), status: one.status, repeated: one.isRepeated })),
-    groups: grouped.groups
-      .slice(0, MAX_GROUPS)
-      .map((group) => ({ uri: frontEnd.toLink(group.first.address), name: group.name, ...group.counts })),
+    groups: grouped.groups.slice(0, MAX_GROUPS).map((group) => exportGroup(call, group, hints)),
     totalGroups: grouped.groups.length,
     consumed: report.consumed.map(({ address, isExact, text: sentence, ...figures }) => ({
       uri: frontEnd.toLink(address),
@@ -65,4 +90,25 @@ function exportFinding<Link>({ frontEnd, screen }: Call<Link>, finding: JudgedFi
     fix: render(CHANGE_RULES[rule].fix, locale),
     uris: addresses.map((address) => frontEnd.toLink(address)),
   };
+}
+
+function exportGroup<Link>(
+  { frontEnd }: Call<Link>,
+  group: ChangeGroup,
+  hints: ReportHints["hints"],
+): ApiChangeGroup<Link> {
+  const { first, name, counts } = group;
+  const unusual = hints
+    .filter((hint) => hint.group === group)
+    .slice(0, MAX_HINTS_OF_GROUP)
+    .map(({ text, changes }) => ({
+      text: render(text, english()),
+      count: changes.length,
+      example: frontEnd.toLink((changes[0] ?? first).address),
+    }));
+  const place = findGroupPlace(first) ?? {
+    ...first.address,
+    path: first.address.path.slice(0, first.name.scope ? 1 : 0),
+  };
+  return { uri: frontEnd.toLink(place), name, ...counts, ...(unusual.length > 0 && { unusual }) };
 }

@@ -1,0 +1,93 @@
+// @needs own:redis
+
+import assert from "node:assert/strict";
+import type { Redis } from "ioredis";
+import { callTool } from "../../src/agents/call-tool";
+import { createApi } from "../../src/observer/create-api";
+import type { Observer } from "../../src/observer/observer";
+import { createPlainObserver, TEXT_ADDRESSES } from "../../src/observer/plain-host";
+import { NEVER } from "../support/session";
+import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+
+const DB = "cluster://shop/redis/0";
+const DAY = 86_400_000;
+
+describe("the report of a run, for programs and agents", () => {
+  let server: OwnServer;
+  let redis: Redis;
+  let observer: Observer;
+  let id: string;
+  const ask = async (input: object) => (await callTool(observer, "changes", input, NEVER)).text;
+  const compare = (options: object = {}) => createApi(observer, TEXT_ADDRESSES).changes(id, options);
+
+  before(async () => {
+    server = await ownServer();
+    redis = writer(server);
+    const connections = [{ system: "redis", url: server.url, allowTrace: true }];
+    const profiles = [{ name: "shop", agents: { mask: ["salary"] }, connections }];
+    observer = createPlainObserver({ profiles, timeoutMs: 300_000 });
+    await redis.hset("stats", "salary", "canary-1", ...Array.from({ length: 900 }, (_, n) => [`page-${n}`, 1]).flat());
+    await redis.set("cart:1", "x", "PX", DAY);
+    ({ id } = await createApi(observer, TEXT_ADDRESSES).mark("cluster://shop"));
+    await redis.hset("stats", "page-7", 2, "salary", "canary-2");
+    await redis.set("cart:1", "y");
+    await redis.set("cart:2", "x", "PX", 3 * DAY);
+    for (let n = 0; n < 10; n++)
+      await redis.set(`staff:${n}`, JSON.stringify({ salary: n === 3 ? 900 : 9, hours: n === 4 ? 400 : 8 }));
+  });
+
+  after(async () => {
+    await observer.dispose();
+    redis.disconnect();
+    await server.stop();
+  });
+
+  it("has the totals of each prefix, whose address narrows it", async () => {
+    const { groups, findings } = await compare({ limit: 1 });
+    assert.deepEqual(
+      groups.map(({ uri, added, changed }) => [uri, added, changed]),
+      [
+        [`${DB}/staff:/`, 10, 0],
+        [`${DB}/cart:/`, 1, 1],
+        [DB, 0, 1],
+      ],
+    );
+    const first = await compare({ within: groups[0]?.uri, limit: 6 });
+    const second = await compare({ cursor: first.cursor });
+    assert.deepEqual([findings.length, first.findings.length, first.total, second.changes.length], [1, 0, 10, 4]);
+    assert.match(await ask({ address: `${DB}/cart:/` }), /^result .*"total":2,/m);
+  });
+
+  it("refuses to narrow to a place that was not marked", async () => {
+    await assert.rejects(compare({ within: "cluster://shop/kafka" }), { code: "notFound", message: /shop\/redis/ });
+    await assert.rejects(compare({ within: "cart:" }), { code: "invalid" });
+  });
+
+  it("has the time to live of each side", async () => {
+    const { changes } = await compare({ within: `${DB}/cart:/` });
+    const days = changes.map(({ kind, ttlBeforeMs, ttlAfterMs }) => [
+      kind,
+      [ttlBeforeMs, ttlAfterMs].map((ms) => ms && Math.round(ms / DAY)),
+    ]);
+    assert.deepEqual(Object.fromEntries(days), { changed: [1, null], added: [undefined, 3] });
+  });
+
+  it("has the differing fields of a large value on the first page, without masked ones", async () => {
+    const fields = '"fields":[{"path":"page-7","before":"1","after":"2"}]';
+    assert.ok((await ask({ id })).includes(`differs {"uri":"${DB}/stats",${fields}}`));
+    const brief = await ask({ id, brief: true });
+    assert.ok(brief.includes(fields));
+    assert.doesNotMatch(brief, /page-8|canary|"cursor"/);
+  });
+
+  it("names unusual items, but to an agent not for a masked field", async () => {
+    const [staff] = (await compare()).groups;
+    assert.deepEqual(
+      staff?.unusual?.map(({ example }) => example),
+      [`${DB}/staff:3`, `${DB}/staff:4`],
+    );
+    const line = /^group .*/m.exec(await ask({ id }))?.[0] ?? "";
+    assert.match(line, /staff:4/);
+    assert.doesNotMatch(line, /staff:3/);
+  });
+});
