@@ -12,6 +12,7 @@ import type { EntrySource } from "./entries";
 import type { HealthSource } from "./health";
 import type { LagSource, LagTarget } from "./lag";
 import type { LockSource, LockTarget, OpenedLock } from "./locks";
+import type { KeptMembers } from "./members";
 import type { CodeNames } from "./names";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
@@ -65,6 +66,8 @@ export interface System {
   readonly names?: CodeNames;
   /** what agents may see unmasked; absent: nothing but addresses, figures and masked values */
   readonly disclosure?: Disclosure;
+  /** Present if the items of its marks can be collections. */
+  loadMembers?(): Promise<KeptMembers>;
   /** Connects. Rejects with a `Failure` that names the cause; leaves no socket behind when it does. */
   open(connection: Connection, context: SessionContext, signal: AbortSignal): Promise<Session>;
 }

@@ -1,14 +1,19 @@
 // The types that outliers and rules tell apart, and how both state a difference.
-import { count, type Text, text, verbatim } from "../../core/text";
+import { count, type Text, text } from "../../core/text";
 
 export const TYPE_TITLES = {
   absent: text("missing"),
-  null: verbatim("null"),
+  null: text("null"),
   empty: text("empty"),
   placeholder: text("a placeholder"),
   boolean: text("a boolean"),
   number: text("a number"),
   text: text("text"),
+  dateText: text("an ISO date"),
+  date: text("a BSON date"),
+  objectId: text("an ObjectId"),
+  uuid: text("a binary UUID"),
+  other: text("binary data"),
   list: text("a list"),
   object: text("an object"),
 } as const satisfies Record<string, Text>;
@@ -18,7 +23,3 @@ export type FieldType = keyof typeof TYPE_TITLES;
 /** "text, but a number in 35 others" */
 export const describeContrast = (odd: Text, usual: Text, others: number): Text =>
   text("{0}, but {1} in {2} others", odd, usual, count(others));
-
-/** Whether a text is what some language prints for a missing value. */
-export const isPlaceholder = (value: string): boolean =>
-  /^(?:undefined|None|<nil>|NaN|-?Infinity|\[object Object\])$/.test(value);

@@ -2,8 +2,9 @@
 
 import { getOrCreate, groupBy } from "../../core/group-by";
 import { type Text, text } from "../../core/text";
-import { describeContrast, type FieldType, isPlaceholder, TYPE_TITLES } from "./field-types";
+import { describeContrast, type FieldType, TYPE_TITLES } from "./field-types";
 import type { Field } from "./fields";
+import { findPlaceholder } from "./placeholders";
 
 export interface Sample {
   readonly name: string;
@@ -70,7 +71,7 @@ function compareFields(samples: readonly Sample[]): Outlier[] {
 function getType(value = ""): FieldType {
   if (value === "null") return "null";
   if (value === '""') return "empty";
-  if (isPlaceholder(value)) return "placeholder";
+  if (findPlaceholder(value)?.token === value) return "placeholder";
   if (value === "true" || value === "false") return "boolean";
   if (/^\[.*[\]…]/.test(value) && !/^\[[A-Z]/.test(value)) return "list";
   if (value === "{}") return "object";

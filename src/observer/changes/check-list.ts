@@ -2,7 +2,7 @@ import type { ListedCheck } from "./checks";
 import { duplicateRecord } from "./checks/duplicate-record";
 import { FAILED_WORK } from "./checks/failed-work";
 import { lockLeft } from "./checks/lock-left";
-import { undecodable } from "./checks/undecodable";
+import { stillHasFormat, undecodable } from "./checks/undecodable";
 import { UNREAD_WORK } from "./checks/unread-work";
 import { noExpiry, similarName, stillExists, stillLacksExpiry } from "./checks/with-mark";
 import { WRONG_VALUES } from "./checks/wrong-values";
@@ -13,7 +13,7 @@ export const CHECKS: readonly ListedCheck[] = [
   { rules: ["no-expiry"], check: noExpiry, recheck: stillLacksExpiry, needs: "items" },
   { rules: ["similar-name"], check: similarName, recheck: stillExists },
   { rules: ["duplicate-record"], check: duplicateRecord, needs: "records" },
-  { rules: ["undecodable"], check: undecodable },
+  { rules: ["undecodable"], check: undecodable, recheck: stillHasFormat },
   ...UNREAD_WORK,
   ...FAILED_WORK,
   ...WRONG_VALUES,

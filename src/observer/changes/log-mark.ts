@@ -5,13 +5,20 @@ import type { ItemState } from "../../core/contract/changes";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
 import type { LoggedRecord, LogOffsets, LogRange, LogTopic, TopicList } from "../../core/contract/log-changes";
-import { coverageOf, gap, mergeGaps } from "../../core/coverage";
+import { coverageOf, mergeGaps, placeGap } from "../../core/coverage";
 import { formatReason, isFailure, orFailure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
 import type { Change, MarkedItem, Side } from "../../features/changes/change";
+import { MarkBudget } from "../../features/changes/copy";
 import { neverExisted } from "./copy-mark";
 import type { Comparison, LocationMark, Reading } from "./location-mark";
-import { type PartitionChanges, type RecordChange, readNewRecords, type WithLog } from "./new-records";
+import {
+  buildRecordChange,
+  type PartitionChanges,
+  type RecordChange,
+  readNewRecords,
+  type WithLog,
+} from "./new-records";
 
 /** Number of partitions that are read in parallel. */
 const MAX_PARALLEL_READS = 8;
@@ -30,6 +37,8 @@ export class LogMark implements LocationMark {
   readonly coverage: Coverage;
   /** The last page that was read on demand, since the next record is usually wanted next. */
   private page?: { readonly range: LogRange; readonly records: ReadonlyMap<bigint, LoggedRecord> };
+  /** The topics that were deleted and created again, whose older records are gone. */
+  private readonly replaced = new Set<string>();
 
   constructor(
     readonly address: Address,
@@ -53,6 +62,7 @@ export class LogMark implements LocationMark {
       before.delete(now.name);
       if (now.problem || then?.problem) return [];
       const isReplaced = then?.id !== undefined && now.id !== undefined && then.id !== now.id;
+      if (isReplaced) this.replaced.add(now.name);
       const results: PartitionChanges[] = [];
       return { now, old: isReplaced ? undefined : then, replaced: isReplaced ? then : undefined, results };
     });
@@ -78,8 +88,9 @@ export class LogMark implements LocationMark {
     for (const gone of before.values()) {
       // A list of all topics silently omits those that the user may no longer describe.
       const found = await this.listTopics(gone.address, reading).catch(orFailure(reading.signal));
-      if (isFailure(found)) gaps.push(gap(formatReason(found)));
-      else if (found.length) gaps.push(gap(text("The topic {0} changed while it was being read.", gone.name)));
+      if (isFailure(found)) gaps.push(placeGap(gone.address, formatReason(found)));
+      else if (found.length)
+        gaps.push(placeGap(gone.address, text("The topic {0} changed while it was being read.", gone.name)));
       else changes.push(buildTopicChange(gone, gone, undefined));
     }
     const absent =
@@ -102,6 +113,25 @@ export class LogMark implements LocationMark {
       source: { name: change.name.path, role: "value", headers, recordKey: key },
       ...(value === null && { isNull: true }),
     };
+  }
+
+  /** About `limit` of the last committed records before the mark, as if they were new. Offsets find them whatever their times. */
+  async readLastRecords(name: string, limit: number, signal: AbortSignal): Promise<readonly Change[]> {
+    const topic = this.marked.topics.find((one) => one.name === name);
+    if (!topic || this.replaced.has(name)) return [];
+    const filled = [...topic.partitions]
+      .flatMap(([partition, offsets]) =>
+        "why" in offsets || offsets.stable <= offsets.start ? [] : { partition, ...offsets },
+      )
+      .slice(0, MAX_PARALLEL_READS);
+    const budget = new MarkBudget();
+    const pages = filled.map(async ({ partition, start, stable }) => {
+      const from = stable - BigInt(Math.ceil(limit / filled.length));
+      const range = { topic: name, topicId: topic.id, partition, from: from > start ? from : start, to: stable };
+      const { records } = await this.withLog(signal, (log, inner) => log.read(range, inner));
+      return records.map((record) => buildRecordChange(topic.address, range, record, false, budget));
+    });
+    return (await Promise.all(pages)).flat();
   }
 
   private async listTopics(address: Address, { signal }: Reading): Promise<readonly LogTopic[]> {
@@ -130,7 +160,7 @@ export class LogMark implements LocationMark {
         partition,
         topic,
       );
-      return { changes: [], gaps: [gap(why)] };
+      return { changes: [], gaps: [placeGap(address, why)] };
     }
     // If a transaction that was open at the mark has ended, its records may have become visible.
     const from = now.stable > marked.stable ? marked.stable : marked.end;
@@ -169,7 +199,9 @@ function buildTopicChange({ address, name }: LogTopic, before?: LogTopic, after?
 /** The topics and partitions whose offsets are unknown. */
 const listGaps = (topics: readonly LogTopic[]): readonly Gap[] =>
   mergeGaps(
-    topics.flatMap(({ problem, partitions }) =>
-      problem ? [gap(problem)] : [...partitions.values()].filter((offsets) => "why" in offsets),
+    topics.flatMap(({ address, problem, partitions }) =>
+      problem
+        ? [placeGap(address, problem)]
+        : [...partitions.values()].flatMap((offsets) => ("why" in offsets ? { ...offsets, place: address } : [])),
     ),
   );

@@ -10,7 +10,7 @@ import type {
   RecordContent,
   TransactionEnd,
 } from "../../core/contract/log-changes";
-import { gap, mergeGaps } from "../../core/coverage";
+import { mergeGaps, placeGap } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { formatReason, isFailure, orFailure } from "../../core/failure";
 import { readAttempt } from "../../core/frameworks/dead-letters";
@@ -79,8 +79,9 @@ export async function readNewRecords(
   for (let { from } = range; from < range.to; ) {
     const rest = { ...range, from };
     const page = await withLog(signal, (log, inner) => log.read(rest, inner)).catch(orFailure(signal));
-    if (isFailure(page)) return finish(gap(formatReason(page), { count: Number(range.to - from), unit: "offsets" }));
-    gaps = mergeGaps([...gaps, ...page.gaps]);
+    if (isFailure(page))
+      return finish(placeGap(topicAddress, formatReason(page), { count: Number(range.to - from), unit: "offsets" }));
+    gaps = mergeGaps([...gaps, ...page.gaps.map((one) => ({ ...one, place: topicAddress }))]);
     const ends = page.transactionEnds.toReversed();
     for (const record of page.records) {
       const { offset, producer, isHeldBack } = record;
@@ -91,7 +92,7 @@ export async function readNewRecords(
       budget.items--;
       if (producer !== undefined && (isOld || isHeldBack))
         getOrCreate(undecided, producer, () => []).push(changes.length);
-      changes.push(buildChange(topicAddress, range, record, isOld, budget));
+      changes.push(buildRecordChange(topicAddress, range, record, isOld, budget));
       if (changes.length % 100 === 0 && slice.isOver) await slice.next(signal);
     }
     for (const end of ends.reverse()) endTransaction(end);
@@ -101,7 +102,7 @@ export async function readNewRecords(
   return finish();
 }
 
-function buildChange(
+export function buildRecordChange(
   { profile, connection, path }: Address,
   range: LogRange,
   record: LoggedRecord,

@@ -52,6 +52,7 @@ export const redis: System = {
     ),
     parseTyped,
   ),
+  loadMembers: () => import("./members"),
   disclosure: {
     plainKinds: [
       "redis.database",

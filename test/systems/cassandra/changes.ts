@@ -50,6 +50,25 @@ export function describeChanges(port: () => number): void {
       await client?.shutdown();
     });
 
+    it("warns of wrong units, and of a placeholder in a key", async () => {
+      await run(
+        "CREATE KEYSPACE units WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
+        "CREATE TABLE units.logins (id text PRIMARY KEY, since timestamp, until timestamp)",
+      );
+      const { id } = await api.mark(`${TOP}/units`);
+      const times = `${Math.round(Date.now() / 1_000)}, ${Date.now() * 1_000}`;
+      await run(`INSERT INTO units.logins (id, since, until) VALUES ('undefined', ${times}) USING TTL 3600000`);
+      const sentences = (await api.changes(id)).warnings.map(({ text }) => text).join("\n");
+      await run("DROP KEYSPACE units");
+      for (const expected of [
+        /1,000 times 1 h/,
+        /“id” contains undefined/,
+        /“since” .* 1970/,
+        /“until” .* after the year/,
+      ])
+        assert.match(sentences, expected);
+    });
+
     it("finds a new keyspace, without its views and Cassandra's own tables", async () => {
       const places = [
         TOP,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import { Binary, type Db, type Document, MongoClient } from "mongodb";
+import { Binary, type Db, type Document, Long, MongoClient, ObjectId } from "mongodb";
 import type { ClusterObserverApi } from "../../../src/api";
 import { openObserver } from "../../../src/standalone";
 import { compareRun, listChanges } from "../../support/marked";
@@ -36,6 +36,37 @@ export function describeChanges(port: () => number): void {
     after(async () => {
       await observer?.close();
       await client?.close();
+    });
+
+    it("warns of BSON types as text, replacements, wrong dates and documents that were inserted twice", async () => {
+      const create = (n: number) => ({
+        orderId: n,
+        customer: new ObjectId(),
+        total: [n, n + 0.5, Long.fromNumber(n)][n % 3],
+        at: new Date(),
+      });
+      const insert = (name: string, first: number, patch = {}) =>
+        db.collection(name).insertMany([0, 1, 2, 3, 4, 5].map((n) => ({ ...create(first + n), ...patch })));
+      for (const name of ["correct", "dates", "ids", "replaced"]) await insert(name, 0);
+      const { id } = await api.mark(DB);
+      await insert("correct", 10, { note: null });
+      await insert("dates", 10, { at: new Date().toISOString() });
+      await insert("ids", 10, { customer: new ObjectId().toHexString() });
+      await insert("future", 0, { at: new Date(Date.now() * 1_000) });
+      await insert("sums", 0, { total: Number.NaN });
+      for (const first of [0, 4]) await insert("twice", first, { customer: 1 });
+      await db.collection("replaced").replaceOne({ orderId: 1 }, { status: "paid" });
+      assert.deepEqual(
+        (await api.changes(id)).warnings.map(({ rule, subject, uris }) => `${subject} ${rule} ${uris.length}`).sort(),
+        [
+          "dates changed-shape 6",
+          "future wrong-unit 6",
+          "ids changed-shape 6",
+          "replaced changed-shape 1",
+          "sums missing-value 6",
+          "twice duplicate-record 2",
+        ],
+      );
     });
 
     it("lists the changes of a database, a collection and a document, without views and system collections", async () => {

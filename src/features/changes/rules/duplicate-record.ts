@@ -6,7 +6,7 @@ import type { Change, RecordFacts } from "../change";
 import type { Finding } from "../finding";
 
 /** Topics that repeat records by design: heartbeats and Kafka's own. */
-const REPEATING_TOPIC = /^_|(^|[._-])(heart[_-]?beats?|keep[_-]?alives?|health[_-]?checks?|pings?|ticks?)$/i;
+export const REPEATING_TOPIC = /^_|(^|[._-])(heart[_-]?beats?|keep[_-]?alives?|health[_-]?checks?|pings?|ticks?)$/i;
 /** Values that are a signal rather than data. */
 const SIGNAL = /^\s*("?(ping|pong|tick|heartbeat|alive|keep-?alive|null)"?|\{\s*\}|\[\s*\]|"")?\s*$/i;
 const MAX_SIGNAL_BYTES = 16;

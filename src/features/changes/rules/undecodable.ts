@@ -48,14 +48,18 @@ export function findUndecodable(
     const expected = usual ?? previous;
     return expected && isUnreadable(format, expected) ? [value] : [];
   });
-  const causes = groupBy(faults, ({ format }) => (format.kind === "malformed" ? "" : format.id));
+  const causes = groupBy(faults, ({ format }) => toCause(format));
   return [...causes.values()].flatMap((own) => {
     const changes = own.map(({ change }) => change);
     const [first] = own;
     if (!first || !hasAny(changes)) return [];
-    return [buildFinding("undecodable", describeFault(nameItems(changes), first, usual), changes)];
+    const finding = buildFinding("undecodable", describeFault(nameItems(changes), first, usual), changes);
+    return [{ ...finding, symptom: { format: toCause(first.format) } }];
   });
 }
+
+/** Equal for the formats that share one finding. */
+export const toCause = ({ kind, id }: ValueFormat): string => (kind === "malformed" ? kind : id);
 
 function describeFault(items: Text, { format, previous }: WrittenValue, usual: ValueFormat | undefined): Text {
   if (format.kind === "malformed") return text("A malformed value was written to {0} ({1}).", items, format.title);

@@ -3,7 +3,7 @@ import type { ItemName, ItemState } from "../../../core/contract/changes";
 import type { Gap } from "../../../core/contract/coverage";
 import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import type { SearchRequest } from "../../../core/contract/search";
-import { gap, mergeGaps } from "../../../core/coverage";
+import { gap, mergeGaps, placeGap } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { formatReason, isFailure, orFailure } from "../../../core/failure";
 import { holdsDeadLetters } from "../../../core/frameworks/dead-letters";
@@ -20,11 +20,17 @@ import {
   toNamedPattern,
   toNeighborPattern,
 } from "../../../features/changes/rules/named-siblings";
-import { findUndecodable, type ValueFormat, type WrittenValue } from "../../../features/changes/rules/undecodable";
+import {
+  findUndecodable,
+  toCause,
+  type ValueFormat,
+  type WrittenValue,
+} from "../../../features/changes/rules/undecodable";
 import { MAX_NEIGHBORS } from "../../../systems/kit/usual-format";
 import type { Observer } from "../../observer";
-import type { Check, CheckResult } from "../checks";
+import type { Check, CheckResult, Recheck } from "../checks";
 import type { LocationMark } from "../location-mark";
+import { LogMark } from "../log-mark";
 import { JSON_FORMAT, recognizeQuickly, toValueFormat } from "./value-format";
 
 /** Limit for one comparison. Valid JSON and numbers need no decoder, and do not count. */
@@ -42,11 +48,31 @@ const TOO_MANY_TOPICS = gap(
 export const undecodable: Check = {
   start:
     (observer, mark) =>
-    async ({ changes, signal }) => {
-      const decoder = (await observer.decoder(mark.address, signal)) ?? observer.createDecoder(mark.address.profile);
-      return new FormatCheck(observer, mark, decoder, signal).run(changes);
-    },
+    ({ changes, signal }) =>
+      checkFormats(observer, mark, changes, signal),
 };
+
+const results = new WeakMap<readonly Change[], Promise<CheckResult>>();
+
+/** Runs once for each comparison. The rules for fields ask too, so that they report no value a second time. */
+export const checkFormats = (
+  observer: Observer,
+  mark: LocationMark,
+  changes: readonly Change[],
+  signal: AbortSignal,
+): Promise<CheckResult> =>
+  getOrCreate(results, changes, async () => (await createCheck(observer, mark, signal)).run(changes));
+
+export const stillHasFormat: Recheck = async ({ symptom }, { observer, mark, items, signal }) => {
+  if (typeof symptom?.format !== "string" || (mark instanceof LogMark && !items.some(({ after }) => after?.size)))
+    return undefined;
+  return (await createCheck(observer, mark, signal)).hasCause(items, symptom.format);
+};
+
+async function createCheck(observer: Observer, mark: LocationMark, signal: AbortSignal): Promise<FormatCheck> {
+  const decoder = (await observer.decoder(mark.address, signal)) ?? observer.createDecoder(mark.address.profile);
+  return new FormatCheck(observer, mark, decoder, signal);
+}
 
 /** The values of one topic or name pattern. */
 interface Group {
@@ -98,6 +124,16 @@ class FormatCheck {
     }
     const skipped = [...this.skipped].map(([why, items]) => gap(unchecked(why), { count: items, unit: "items" }));
     return { findings, gaps: mergeGaps([...skipped, ...this.gaps]) };
+  }
+
+  /** Undefined if none of the values has it, but some could not be read. */
+  async hasCause(items: readonly Change[], cause: string): Promise<boolean | undefined> {
+    for (const item of items) {
+      if (this.slice.isOver) await this.slice.next(this.signal);
+      const format = await this.readFormat(item, "after");
+      if (format && toCause(format) === cause) return true;
+    }
+    return this.skipped.size || items.some(({ after, record }) => !record && !after?.value) ? undefined : false;
   }
 
   private async addMarkedNeighbors(groups: ReadonlyMap<string, Group>): Promise<void> {
@@ -164,7 +200,7 @@ class FormatCheck {
     for (let steps = 0; steps < MAX_SEARCH_STEPS && neighbors.length < MAX_NEIGHBORS; steps++) {
       const step = await observer.searchStep(topic, { ...request, cursor }, signal).catch(orFailure(signal));
       if (isFailure(step)) {
-        this.gaps.push(gap(unchecked(formatReason(step))));
+        this.gaps.push(placeGap(topic, unchecked(formatReason(step))));
         return;
       }
       for (const { address, sequence = 0n, outcome, item } of step.hits) {

@@ -41,7 +41,7 @@ async function check(
     },
   };
   const run = await undecodable.start(observer, mark as LocationMark, signal);
-  const { findings, gaps = [] } = await run({ changes, isPaused: false, signal });
+  const { findings, gaps = [] } = await run({ changes: [...changes], isPaused: false, signal });
   return [...toSentences(findings), ...gaps.map(({ why }) => render(why, english()))];
 }
 

@@ -1,0 +1,19 @@
+import type { KeptState } from "./changes";
+
+export type Pairs = readonly (readonly [name: Buffer, value: Buffer])[];
+
+/** A field of a hash, an entry of a stream, or an element of another collection. */
+export interface Member {
+  /** What identifies it: its name, its ID, or its bytes. */
+  readonly id: Buffer;
+  readonly content: Buffer | Pairs;
+  readonly score?: number;
+}
+
+/** Reads the collections that a mark has kept. Unlike their documents, it has all members, and their exact bytes. */
+export interface KeptMembers {
+  /** Undefined if the item is no collection. */
+  listMembers(state: KeptState): readonly Member[] | undefined;
+  /** Whether a stream has older entries than those that were kept. */
+  isCutStream(state: KeptState): boolean;
+}

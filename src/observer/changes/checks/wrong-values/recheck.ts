@@ -1,0 +1,33 @@
+import { TimeSlice } from "../../../../core/deadline";
+import type { Symptom } from "../../../../features/changes/rules/wrong-values/siblings";
+import { needsValues, showsInItem, showsInValue } from "../../../../features/changes/rules/wrong-values/symptoms";
+import type { Recheck } from "../../checks";
+import { LogMark } from "../../log-mark";
+import { createValueReader } from "./value-reader";
+
+/** Searches the items for the finding's symptom, whatever is usual among them by now. */
+export const stillHasSymptom: Recheck = async (finding, { observer, mark, items, signal }) => {
+  if (!Array.isArray(finding.symptom?.paths)) return undefined;
+  const symptom = finding.symptom as Symptom;
+  const now = Date.now();
+  // Records say nothing until there are new ones, and a time to live that is too short removes its own evidence.
+  if (!items.length) return mark instanceof LogMark || symptom.odd === "short" ? undefined : false;
+  const slice = new TimeSlice();
+  const ask = async <T>(all: readonly T[], shows: (symptom: Symptom, one: T, now: number) => boolean | undefined) => {
+    let answer: boolean | undefined;
+    for (const one of all) {
+      if (slice.isOver) await slice.next(signal);
+      answer = shows(symptom, one, now) ?? answer;
+      if (answer) break;
+    }
+    return answer;
+  };
+  if (!needsValues(symptom)) return ask(items, showsInItem);
+  // As in a topic, only the new entries of a stream count. Other collections are searched in full.
+  const whole = items.map((item) =>
+    item.before && item.after?.type !== "stream" ? { ...item, before: undefined } : item,
+  );
+  const { written, skipped } = await (await createValueReader(observer, mark, signal)).readWritten(whole);
+  const answer = await ask(written, showsInValue);
+  return answer || (skipped.size ? undefined : answer);
+};

@@ -1,0 +1,155 @@
+import type { Address } from "../../../../core/address";
+import type { Gap } from "../../../../core/contract/coverage";
+import { mergeGaps, placeGap } from "../../../../core/coverage";
+import { inSlices, TimeSlice } from "../../../../core/deadline";
+import { formatReason, isFailure, orFailure } from "../../../../core/failure";
+import { groupBy } from "../../../../core/group-by";
+import { count, type Text, text } from "../../../../core/text";
+import type { Change } from "../../../../features/changes/change";
+import { isContentChanged } from "../../../../features/changes/compare";
+import type { Finding, RuleId } from "../../../../features/changes/finding";
+import { toPattern } from "../../../../features/changes/names";
+import { findChangedItemType } from "../../../../features/changes/rules/wrong-values/changed-item-type";
+import type { FlatValue } from "../../../../features/changes/rules/wrong-values/flat-value";
+import { findFaults, type Reported, toFindings } from "../../../../features/changes/rules/wrong-values/judge-values";
+import { findMissingNames } from "../../../../features/changes/rules/wrong-values/missing-name";
+import { type Fault, mayRepeat, type RunTime } from "../../../../features/changes/rules/wrong-values/siblings";
+import { findWrongTtls } from "../../../../features/changes/rules/wrong-values/wrong-ttl";
+import type { Check, CheckResult } from "../../checks";
+import type { LocationMark } from "../../location-mark";
+import { LogMark } from "../../log-mark";
+import { getOpenFindings } from "../../open-findings";
+import { checkFormats } from "../undecodable";
+import { groupSiblings, type SiblingGroup } from "./sibling-groups";
+import { createValueReader, MAX_OLDER, type ValueReader } from "./value-reader";
+
+const MAX_SAMPLED_TOPICS = 50;
+const TOO_MANY_TOPICS = text(
+  "New records are compared with older ones in at most {0} topics.",
+  count(MAX_SAMPLED_TOPICS),
+);
+
+export const wrongValues: Check = {
+  start(observer, mark) {
+    const store = getOpenFindings(observer);
+    const earlier = store.list([store.locate(mark.address)]).flat();
+    return async ({ changes, signal }) => {
+      const run = { from: mark.takenAt, to: Date.now() };
+      const formats = await checkFormats(observer, mark, changes, signal);
+      const names = await inSlices(findMissingNames(changes, mark.listMarked()), signal);
+      const reported = { earlier, misnamed: toAddresses(names), malformed: toAddresses(formats.findings) };
+      const check = new ValueCheck(mark, await createValueReader(observer, mark, signal), run, reported, signal);
+      const result = await check.judgeAll(changes);
+      return { ...result, findings: [...names, ...result.findings] };
+    };
+  },
+};
+
+const toAddresses = (findings: readonly Finding[]) => new Set(findings.flatMap(({ addresses }) => addresses));
+
+const toId = ({ address }: Pick<Change, "address">): string => address.path.join("/");
+
+class ValueCheck {
+  private readonly findings: Finding[] = [];
+  private readonly applied = new Set<RuleId>(["missing-value"]);
+  private gaps: readonly Gap[] = [];
+  private sampledTopics = 0;
+
+  constructor(
+    private readonly mark: LocationMark,
+    private readonly reader: ValueReader,
+    private readonly run: RunTime,
+    private readonly reported: Reported & { readonly malformed: ReadonlySet<Address> },
+    private readonly signal: AbortSignal,
+  ) {}
+
+  async judgeAll(changes: readonly Change[]): Promise<CheckResult> {
+    const slice = new TimeSlice();
+    for (const group of await inSlices(groupSiblings(changes, this.mark), this.signal)) {
+      if (slice.isOver) await slice.next(this.signal);
+      const retyped = findChangedItemType(group.changes, group.marked);
+      if (retyped) await this.report(group.subject, [retyped]);
+      for (const [type, own] of groupBy(group.changes, ({ after }) => after?.type ?? "")) {
+        const typed = { ...group, changes: own, marked: group.marked.filter(({ state }) => state?.type === type) };
+        await this.judgeExpiry(type, typed);
+        await this.judgeValues(type, typed);
+      }
+    }
+    return { findings: this.findings, applied: [...this.applied], gaps: this.gaps };
+  }
+
+  private async judgeExpiry(type: string, { subject, changes, marked }: SiblingGroup): Promise<void> {
+    // A document expires by one of its dates, which is judged as a field.
+    if (type === "document" || !changes.some(({ after }) => after?.expiresAt)) return;
+    this.applied.add("wrong-unit");
+    await this.report(
+      subject,
+      findWrongTtls(
+        changes,
+        marked.flatMap(({ state }) => state ?? []),
+        this.run,
+      ),
+    );
+  }
+
+  private async judgeValues(type: string, group: SiblingGroup): Promise<void> {
+    const changes = await inSlices(this.listRewritten(group), this.signal);
+    const { written, older, skipped } = await this.reader.readWritten(changes);
+    for (const [why, items] of skipped) this.addGap(group, why, items);
+    if (!written.length) return;
+    for (const rule of ["changed-shape", "wrong-unit", "undecodable"] as const) this.applied.add(rule);
+    if (mayRepeat(type)) this.applied.add("duplicate-record");
+    const known = new Set(older.map(({ change }) => toId(change)));
+    const others = (await this.listOlder(group)).filter((item) => !known.has(toId(item)));
+    older.push(...(await this.reader.readOlder(others)));
+    // The streams `events:orders` and `events:users` have nothing in common.
+    const toOwnPattern = ({ isMember, change }: FlatValue) => (isMember ? toPattern(change.name) : undefined);
+    const olderByPattern = groupBy(older, toOwnPattern);
+    for (const [pattern, own] of groupBy(written, toOwnPattern)) {
+      const subject = pattern ?? group.subject;
+      const isNamed = group.isNamed && pattern === undefined;
+      await this.report(
+        subject,
+        findFaults({ subject, type, isNamed, run: this.run, written: own, older: olderByPattern.get(pattern) ?? [] }),
+      );
+    }
+  }
+
+  /** The items with new content, unless that has a finding for its format. */
+  private *listRewritten({ changes }: SiblingGroup): Generator<void, Change[]> {
+    const rewritten: Change[] = [];
+    for (const [at, change] of changes.entries()) {
+      if (at % 1_000 === 999) yield;
+      const { address, before, after } = change;
+      if (after && (!before || isContentChanged(before, after)) && !this.reported.malformed.has(address))
+        rewritten.push(change);
+    }
+    return rewritten;
+  }
+
+  private async listOlder(group: SiblingGroup): Promise<readonly Change[]> {
+    const { mark, signal } = this;
+    if (!(mark instanceof LogMark))
+      return group.marked.map(({ address, name, state }) => ({ address, name, kind: "added", after: state }));
+    if (this.sampledTopics >= MAX_SAMPLED_TOPICS) {
+      this.addGap(group, TOO_MANY_TOPICS);
+      return [];
+    }
+    const records = await mark.readLastRecords(group.subject, MAX_OLDER, signal).catch(orFailure(signal));
+    if (isFailure(records)) this.addGap(group, formatReason(records));
+    if (isFailure(records) || records.length) this.sampledTopics++;
+    return isFailure(records) ? [] : records;
+  }
+
+  private async report(subject: string, faults: Iterable<Fault | undefined>): Promise<void> {
+    this.findings.push(...(await inSlices(toFindings(subject, faults, this.reported), this.signal)));
+  }
+
+  private addGap({ changes: [first] }: SiblingGroup, why: Text, items?: number): void {
+    // In all systems, the address of a topic, collection or table has two segments.
+    const place =
+      first?.name.member === undefined ? this.mark.address : { ...first.address, path: first.address.path.slice(0, 2) };
+    const amount = items === undefined ? undefined : ({ count: items, unit: "items" } as const);
+    this.gaps = mergeGaps([...this.gaps, placeGap(place, text("Not all fields were checked: {0}", why), amount)]);
+  }
+}

@@ -1,0 +1,37 @@
+// The `KeptMembers` of Redis.
+
+import type { KeptState } from "../../core/contract/changes";
+import type { Member } from "../../core/contract/members";
+import { ReplyReader } from "./changes/encoding";
+import { arrayIn, bytesIn, bytesListIn, pairsIn } from "./client/replies";
+
+export function listMembers({ type, value }: KeptState): readonly Member[] | undefined {
+  const read = () => new ReplyReader(value).read();
+  switch (type) {
+    case "hash":
+      return pairsIn(bytesListIn(read())).map(([id, content]) => ({ id, content }));
+    case "zset":
+      return pairsIn(bytesListIn(read())).map(([id, score]) => ({
+        id,
+        content: id,
+        score: Number(`${score}`.replace("inf", "Infinity")),
+      }));
+    case "list":
+    case "set":
+      return bytesListIn(read()).map((id) => ({ id, content: id }));
+    case "stream":
+      return arrayIn(read()).map((entry) => {
+        const [id, fields] = arrayIn(entry);
+        return { id: bytesIn(id), content: pairsIn(bytesListIn(fields)) };
+      });
+    default:
+      return undefined;
+  }
+}
+
+export function isCutStream({ type, value }: KeptState): boolean {
+  if (type !== "stream") return false;
+  const reader = new ReplyReader(value);
+  reader.read();
+  return arrayIn(reader.read()).length > 0;
+}

@@ -1,0 +1,161 @@
+// @needs kafka own:redis
+
+import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
+import type { Redis } from "ioredis";
+import { servers } from "../../../dev/servers/shared";
+import { openObserver, type StandaloneObserver } from "../../../src/standalone";
+import { times } from "../../features/changes/rules/sample-changes";
+import { Tools } from "../../systems/kafka/tools";
+import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
+
+const { kafka } = servers();
+const tools = new Tools(kafka);
+const createTopic = tools.topicFactory("wrong-values.servers");
+
+describe("the warnings about wrong values", () => {
+  let server: OwnServer;
+  let redis: Redis;
+  let observer: StandaloneObserver;
+
+  before(async () => {
+    server = await ownServer();
+    redis = writer(server, 0);
+  });
+
+  beforeEach(async () => {
+    await redis.flushdb();
+    const connections = [
+      { system: "redis", url: server.url },
+      { system: "kafka", brokers: kafka.brokers },
+    ];
+    observer = openObserver({ profiles: [{ name: "p", connections }], timeoutMs: 120_000 });
+  });
+
+  afterEach(() => observer.close());
+
+  after(async () => {
+    redis.disconnect();
+    await server.stop();
+    await tools.cleanUp();
+  });
+
+  async function run(program: () => Promise<unknown>, place = "redis") {
+    const mark = await observer.api.mark(`cluster://p/${place}`, { allowTrace: true });
+    await program();
+    const { findings, warnings, previous, unchecked, complete } = await observer.api.changes(mark.id);
+    assert.ok(complete);
+    const list = (all: typeof warnings) => all.map(({ rule, subject }) => `${rule} ${subject}`).sort();
+    return {
+      findings: list(findings),
+      warnings: list(warnings),
+      previous: previous.map(({ status }) => status),
+      unchecked: `${unchecked ?? ""}`,
+    };
+  }
+
+  async function writeShop(isBuggy: boolean, first = 0): Promise<void> {
+    for (let id = first; id < first + 12; id++) {
+      const pick = <T>(wrong: T, right: T) => (isBuggy && id % 6 === 0 ? wrong : right);
+      const order = JSON.stringify({ id, total: pick<unknown>(`${id}`, id) });
+      await redis.set(`balance:${pick(undefined, id)}`, id);
+      await redis.set(`packed:${id}`, gzipSync(order), "EX", pick(3_600_000, 3_600));
+      await redis.set(`twice:${id}`, isBuggy ? JSON.stringify(order) : order);
+      await redis.hset(`user:${id}`, { points: pick(Number.NaN, id), address: pick(`${{}}`, '{"city":"Ulm"}') });
+      await redis.hset("orders", id, order);
+      await redis.rpush("outbox", pick(`{'id': ${id}}`, order));
+      await redis.sadd("buyers", pick("None", `C-${id}`));
+      await redis.zadd("due", Date.now() / pick(1_000, 1), id);
+      for (let copy = pick(2, 1); copy > 0; copy--)
+        await redis.xadd("paid", "*", "orderId", id, "at", Date.now() + copy);
+      await redis.hset(`jobs:mail:${id}`, { data: order, opts: "{}", timestamp: 1, returnvalue: "undefined" });
+    }
+  }
+
+  const BUGS = [
+    "changed-shape orders",
+    "changed-shape packed:*",
+    "duplicate-record paid",
+    "missing-value balance:undefined",
+    "missing-value buyers",
+    "missing-value user:*",
+    "undecodable outbox",
+    "undecodable twice:*",
+    "undecodable user:*",
+    "wrong-unit due",
+    "wrong-unit packed:*",
+  ];
+  const SILENT = { findings: [], warnings: [], previous: [], unchecked: "" };
+
+  it("names the bugs in each type of Redis on an empty server", async () =>
+    assert.deepEqual(await run(() => writeShop(true)), { ...SILENT, warnings: BUGS }));
+
+  it("is silent for correct runs, and then names each bug once, also at the end of a long list", async () => {
+    await redis.rpush("outbox", ...times(1_500, (id) => JSON.stringify({ id: -id - 1, total: 1 })));
+    for (const first of [0, 0, 12]) assert.deepEqual(await run(() => writeShop(false, first)), SILENT);
+    const findings = ["undecodable twice:*"];
+    assert.deepEqual(await run(() => writeShop(true, 24)), {
+      ...SILENT,
+      findings,
+      warnings: BUGS.filter((bug) => bug !== findings[0]),
+    });
+  });
+
+  it("remembers what has become usual, and does not blame the correction", async () => {
+    let round = 0;
+    const write = (isBuggy: boolean) => async () => {
+      round++;
+      for (let id = 0; id < 6; id++) {
+        await redis.set(
+          `price:${id}`,
+          JSON.stringify({ cents: isBuggy ? `${round}` : round }),
+          "EX",
+          isBuggy ? 3_600_000 : 3_600,
+        );
+        await redis.hset(`seen:${id}`, { round, at: Date.now() / (isBuggy ? 1_000 : 1) });
+        await redis.set(`user:${id}`, JSON.stringify({ round, [isBuggy ? "first_name" : "firstName"]: "Ann" }));
+        await redis.set(`note:${id}`, isBuggy ? `round=${round}` : JSON.stringify({ round }));
+        await redis.del(`cart:${id}`);
+        await (isBuggy ? redis.sadd(`cart:${id}`, round) : redis.rpush(`cart:${id}`, round));
+      }
+    };
+    await write(false)();
+    const { findings, warnings } = await run(write(true));
+    assert.equal(findings.length + warnings.length, 6, `${warnings}`);
+    assert.deepEqual(await run(write(true)), { ...SILENT, previous: times(6, () => "stillThere") });
+    assert.deepEqual(await run(write(false)), { ...SILENT, previous: times(6, () => "gone") });
+  });
+
+  it("says what it has skipped", async () => {
+    const { unchecked } = await run(() =>
+      redis.sadd(
+        "ids",
+        times(10_001, (id) => id),
+      ),
+    );
+    assert.match(unchecked, /10,000 of one kind/);
+  });
+
+  it("compares records with those before the mark, run after run", async () => {
+    const topic = await createTopic("orders");
+    let id = 0;
+    const produce = (isBuggy: boolean) => () =>
+      tools.produce(
+        topic,
+        times(20, () => ({
+          key: `O-${++id}`,
+          value: JSON.stringify({ id, total: isBuggy ? `${id}` : id }),
+          timestamp: `${Math.round(Date.now() / (isBuggy && id === 30 ? 1_000 : 1))}`,
+        })),
+      );
+    const place = `kafka/topics/${topic}`;
+    assert.deepEqual(await run(produce(false), place), SILENT);
+    assert.deepEqual(await run(produce(true), place), {
+      ...SILENT,
+      warnings: [`changed-shape ${topic}`, `wrong-unit ${topic}`],
+    });
+    assert.deepEqual(await run(produce(true), place), { ...SILENT, previous: ["stillThere", "gone"] });
+    assert.deepEqual(await run(async () => {}, place), { ...SILENT, previous: ["unknown"] });
+    assert.deepEqual(await run(produce(false), place), { ...SILENT, previous: ["gone"] });
+  });
+});
