@@ -54,6 +54,10 @@ describe("unread work in RabbitMQ", () => {
 
   const RUNS: Record<string, [expected: string, now: HostTraffic, before?: HostTraffic]> = {
     "a correct run of Celery": ["", host([invoices], celery, 1)],
+    "Celery when the server has lost the worker's counts": [
+      "",
+      host([queue("invoices", 1, { published: 5 })], celery, 1),
+    ],
     "tasks in a queue that Celery does not serve": ["unconsumed reports", host([invoices, reports], celery, 1)],
     "tasks without any worker": ["", host([invoices, reports], celery, 1), host([invoices], celery, 1)],
     "the output of a task": ["", host([invoices, queue("receipts", 5, { published: 5 })], celery, 1)],

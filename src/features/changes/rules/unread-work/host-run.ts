@@ -17,6 +17,8 @@ export interface QueueRun extends QueueCounters {
   readonly rejected: number;
   /** Deliveries that went back into the queue. */
   readonly returned: number;
+  /** false: more messages have left than were counted. Now and then, the server loses the counts of a closed channel. */
+  readonly isBalanced: boolean;
   readonly isCelery: boolean;
 }
 
@@ -83,5 +85,6 @@ function compareQueues(before: QueueTraffic | undefined, queue: QueueTraffic, is
   // If at least the old messages have vanished, the run may have begun with a purge.
   const purged = grown.published && marked && vanished >= marked.ready && queue.ready ? marked.ready : 0;
   const rejected = Math.min(open, vanished - purged);
-  return { ...grown, queue, marked, consumed, rejected, returned: open - rejected, isCelery };
+  const isBalanced = vanished - (grown.published ? countMessages(marked) : 0) <= open;
+  return { ...grown, isBalanced, queue, marked, consumed, rejected, returned: open - rejected, isCelery };
 }

@@ -14,7 +14,7 @@ const MAX_COMPARED_QUEUES = 200;
 export function describeQueueRun(run: QueueRun, isExact: boolean): Consumption | undefined {
   const { queue, consumed, rejected, taken } = run;
   const available = consumed + rejected + countMessages(queue);
-  if (!available || (!consumed && !run.delivered)) return undefined;
+  if (!available || (!consumed && !run.delivered) || (isExact && !run.isBalanced)) return undefined;
   const show = (amount: number) => (isExact ? count(amount) : text("up to {0}", count(amount)));
   const sentence = taken
     ? text("Consumers took {0} of {1} messages of {2}", show(consumed), show(available), queue.name)
@@ -72,13 +72,13 @@ export function judgeQueueRun(run: QueueRun, host: HostRun): Finding | undefined
         count(ready),
       ),
     );
-  if (ready <= returned) return undefined;
+  if (ready <= returned || (holdsScheduled && !run.isBalanced)) return undefined;
   if (countDeliveries(run) || (marked?.consumers && published))
     return report(
       "unconsumed",
       text("The consumers of {0} stopped before it was empty (messages left: {1}).", name, count(ready)),
     );
-  if (!published) return undefined;
+  if (!published || ready < published) return undefined;
   if (isCelery && host.hasCeleryWorker)
     return report(
       "unconsumed",
