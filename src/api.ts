@@ -151,6 +151,8 @@ export interface ApiGap {
   readonly unit?: string;
   /** true: `cursor` or `resume` continues there */
   readonly resumable: boolean;
+  /** "scanning": reading is in progress · "resume": it has paused at a limit or a failure · "final": it cannot continue */
+  readonly state: "scanning" | "resume" | "final";
 }
 
 export interface ApiNode<Link = Uri> {

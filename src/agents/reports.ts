@@ -1,6 +1,8 @@
 // What each tool runs, and the order of its lines: verdicts first and details last, since a reader may stop at any page.
-import type { ApiCompleteness, ApiCoverage, ApiGap, ApiPage } from "../api";
+
+import type { ApiCompleteness, ApiCoverage, ApiGap } from "../api";
 import { type Failure, isFailure } from "../core/failure";
+import { finishScan } from "../observer/operations/finish-scan";
 import { InvalidOption } from "../observer/operations/input";
 import type { OperationName, Results } from "../observer/operations/operations";
 import { COUNT_INPUT } from "../observer/operations/query-input";
@@ -122,11 +124,9 @@ async function listConnections({ run, address, options }: ToolCall): Promise<Rep
 }
 
 async function listNodes({ run, options }: ToolCall): Promise<Report> {
-  const end = performance.now() + MAX_SCAN_MS;
-  let page = await run("list", options);
   // A scan adds names anywhere in the order, so it is continued only before the first page.
-  while (options.cursor === undefined && isScanning(page) && performance.now() < end)
-    page = await run("list", { ...options, refresh: false, resume: true });
+  const maxMs = options.cursor === undefined ? MAX_SCAN_MS : 0;
+  const page = await finishScan((request) => run("list", request), options, { maxMs });
   const { nodes, ...result } = page;
   const lines = nodes.map(({ uri, label, kind, detail, expandable }) =>
     dataLine(expandable ? "parent" : "item", { uri, ...(!uri.endsWith(label) && { label }), kind, detail }),
@@ -136,10 +136,6 @@ async function listNodes({ run, options }: ToolCall): Promise<Report> {
   const advice = "The scan for names has not ended. To scan on and list from the start, call list with resume: true.";
   return { ...report, advice };
 }
-
-/** A scan that is in progress has no line in `why`, unlike one that has paused at a limit. */
-const isScanning = ({ coverage, why = "" }: ApiPage<string>): boolean =>
-  coverage.gaps.some((gap) => gap.resumable && !why.includes(gap.why));
 
 /** Returns the failures that mean "this address has no such thing", and throws the others. */
 function keepAbsence(error: unknown): Failure {

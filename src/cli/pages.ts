@@ -1,5 +1,6 @@
 import type { ApiCoverage } from "../api";
 import { hasCode } from "../core/failure";
+import { finishScan, type ScanOptions } from "../observer/operations/finish-scan";
 import type { Results } from "../observer/operations/operations";
 
 /** The member with the rows, for each operation that has a cursor. */
@@ -8,16 +9,10 @@ const ROWS = { list: "nodes", decode: "rows", search: "hits", changes: "changes"
 export type Paged = keyof typeof ROWS;
 type Page = Results<string>[Paged];
 
-/** How often a scan is resumed without any progress before its gap is reported. */
-const MAX_IDLE_RESUMES = 20;
-
-export interface Paging {
+export interface Paging extends ScanOptions {
   /** max rows of all pages together */
   readonly limit: number;
   readonly pageSize: number;
-  /** true: also continues a scan that has paused to spare the server */
-  readonly resumesPaused: boolean;
-  readonly onProgress: (line: string) => void;
 }
 
 export function getRows(operation: Paged, page: Page): readonly unknown[] {
@@ -29,24 +24,12 @@ export function getRows(operation: Paged, page: Page): readonly unknown[] {
 export async function* readPages<P extends Page>(
   operation: Paged,
   call: (options: object) => Promise<P>,
-  { limit, pageSize, resumesPaused, onProgress }: Paging,
+  { limit, pageSize, ...scan }: Paging,
 ): AsyncGenerator<P> {
   let cursor: string | undefined;
   for (let left = limit; left > 0; ) {
     const request = { limit: Math.min(left, pageSize), ...(cursor !== undefined && { cursor }) };
-    let page = await call(request);
-    // The rows of a running scan would be out of order, and those found later would be skipped.
-    for (let idle = 0, last = ""; operation === "list" && idle < MAX_IDLE_RESUMES; ) {
-      // Only a paused scan is named in `why`.
-      const scan = page.coverage.gaps.find(
-        ({ resumable, why }) => resumable && (resumesPaused || !page.why?.includes(why)),
-      );
-      if (!scan) break;
-      idle = scan.why === last ? idle + 1 : 0;
-      last = scan.why;
-      onProgress(scan.why);
-      page = await call({ ...request, resume: true });
-    }
+    const page = await (operation === "list" ? finishScan(call, request, scan) : call(request));
     yield page;
     const rows = getRows(operation, page).length;
     // A search that returns early has paused, at a failure or at its budget. One of keys or files keeps its cursor.

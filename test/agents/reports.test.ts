@@ -37,15 +37,14 @@ describe("the report of a tool", () => {
   });
 
   it("continues a scan for names before the first page, but not one that has paused", async () => {
-    const page = (why: string, shown?: string) => ({
+    const page = (state: string) => ({
       nodes: [],
       complete: false,
-      coverage: { read: 0, gaps: [{ why, resumable: true }] },
-      why: shown,
+      coverage: { read: 0, gaps: [{ why: "Scanned 10 keys.", resumable: true, state }] },
     });
-    const ended = await REPORTS.list(callWith({}, page("Scanning."), { ...COMPLETE, nodes: [] }));
+    const ended = await REPORTS.list(callWith({}, page("scanning"), { ...COMPLETE, nodes: [] }));
     assert.deepEqual([ended.hasGaps, ended.advice], [false, undefined]);
-    const paused = await REPORTS.list(callWith({}, page("Paused.", "Paused.")));
+    const paused = await REPORTS.list(callWith({}, page("resume")));
     assert.ok(paused.hasGaps);
     assert.match(paused.advice ?? "", /resume: true/);
   });

@@ -20,6 +20,7 @@ export function apiCoverage(coverage: Coverage): Pick<ApiPage, "complete" | "cov
     why: render(why, locale),
     ...amount,
     resumable: state !== "final",
+    state,
   }));
   return { complete: isComplete(coverage), coverage: { ...coverage, gaps }, ...explain(warningLines(coverage)) };
 }

@@ -26,7 +26,7 @@ export function addDroppedGaps<Result>(result: Result, observer: Observer, { pro
     complete: false,
     coverage: {
       ...coverage,
-      gaps: [...coverage.gaps, ...reasons.map((reason) => ({ why: reason, resumable: false }))],
+      gaps: [...coverage.gaps, ...reasons.map((reason) => ({ why: reason, resumable: false, state: "final" }))],
     },
     why: [why ?? [], reasons].flat().join("\n"),
   };
