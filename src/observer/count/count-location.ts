@@ -11,7 +11,7 @@ import { MaskedSearch } from "../../features/masking/mask-search";
 import { maskAt } from "../masking/mask-at";
 import type { Observer } from "../observer";
 import { openQueriedTable } from "../search/queried-table";
-import type { Query } from "../search/query";
+import { allowsRows, type Query } from "../search/query";
 import { checkCountedRange } from "../search/ranges";
 import { textFilter } from "../tables/row-filter";
 import { countRows, OUT_OF_TIME } from "./count-rows";
@@ -41,12 +41,13 @@ export async function countLocation(
 ): Promise<CountedLocation> {
   const { query, endsAt } = request;
   checkCountedRange(observer.connection(address), query.source);
-  const mayBeTable = !query.source.from && !query.chain && address.path.length > 0;
   const { by, measure } = counter.query;
   const counted = measure === undefined ? by : [...by, measure];
   const masked = mask && new MaskedSearch((at) => maskAt(observer, mask, at), address, counter.conditions, counted);
-  // The locations of a profile may be tables, too. Only the search can leave out files by their time.
-  const isTable = query.isTable || (mayBeTable && (await observer.isTabular(address, signal)));
+  // The locations of a profile have not been looked up yet.
+  const isTable = query.item
+    ? query.isTable
+    : allowsRows(query) && address.path.length > 0 && (await observer.isTabular(address, signal));
   if (!isTable) return countItems(observer, address, counter, request, signal, masked);
   try {
     const table = await openQueriedTable(observer, address, query, signal, mask);

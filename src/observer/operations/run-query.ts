@@ -9,11 +9,11 @@ import { type Text, text } from "../../core/text";
 import { compileFilter } from "../../features/search/filter";
 import { explainWildcards } from "../../features/search/wildcards";
 import { listLocations } from "../search/profile-locations";
-import type { Query } from "../search/query";
+import { allowsRows, type Query } from "../search/query";
 import { explainEmptyRange } from "../search/ranges";
 import { findKey, findLevels, tryFind } from "../search/scope";
 import { type LocationStep, searchLocations } from "../search/search-locations";
-import { isDataName, isTableChain } from "../tables/table-rule";
+import { isDataName } from "../tables/table-rule";
 import type { Call } from "./call";
 import { addHints } from "./completeness";
 import { parseFormat } from "./parse-format";
@@ -23,8 +23,8 @@ import { explainPattern } from "./run-in-scope";
 interface QueryOptions<Result> {
   /** true: the items of a data file are its rows */
   readonly hasRows: boolean;
-  /** for a call with a cursor: whether the first call has taken a condition as a pattern */
-  readonly wasPattern?: boolean;
+  /** For a call with a cursor: how the first call has taken the query. */
+  readonly first?: { readonly wasPattern: boolean; readonly wasTable: boolean };
   countMatches(result: Result): number;
 }
 
@@ -32,24 +32,26 @@ interface QueryOptions<Result> {
 export async function runQuery<Result extends ApiCompleteness>(
   call: Call,
   input: QueryInput,
-  { hasRows, wasPattern, countMatches }: QueryOptions<Result>,
+  { hasRows, first, countMatches }: QueryOptions<Result>,
   run: (query: Query) => Promise<Result>,
 ): Promise<Result> {
   const { observer, address, keys, paths } = call;
   const { text: wanted, matchCase, where, key, expression, timeZone, from, to, entries, as: format } = input;
   const chain = parseFormat(call, format);
-  const node = await findItem(call);
+  const source = { from, to, keys, paths, entries, format };
+  const node = first ? undefined : await findItem(call);
+  const isTabular = first ? first.wasTable && findLevels(observer, address) === "paths" : node?.tabular === true;
   const literal: Query = {
     conditions: { text: wanted, matchCase, where, key, expression, timeZone },
-    source: { from, to, keys, paths, entries, format },
+    source,
     chain,
-    // Times belong to files, and not to their rows.
-    isTable: hasRows && node?.tabular === true && !from && !to && (!chain?.format || isTableChain(chain)),
+    item: node,
+    isTable: hasRows && isTabular && allowsRows({ source, chain }),
   };
   const stores = listLocations(observer, address).filter((location) => findLevels(observer, location) === "keys");
   const byKey = stores.length ? readKeyAsPattern(literal) : undefined;
   const byText = readTextAsPattern(literal, stores.length > 0 && !node);
-  if (wasPattern !== undefined) return run((wasPattern && (byKey ?? byText)) || literal);
+  if (first) return run((first.wasPattern && (byKey ?? byText)) || literal);
 
   const pattern = byKey?.conditions.keyPattern;
   if (byKey && pattern !== undefined && !(await hasKey(call, stores, pattern)))
@@ -90,7 +92,7 @@ function pointToEntries({ offers, tabular, readable, label }: Node, hasRows: boo
 function withKeyPattern(query: Query, keyPattern: string, others: SearchQuery): Query {
   const matches = globber(encodeUtf8(keyPattern));
   const keys = (name: Uint8Array) => matches(name) && (query.source.keys?.(name) ?? true);
-  return { ...query, conditions: { ...others, keyPattern }, source: { ...query.source, keys }, isPattern: true };
+  return { ...query, conditions: { ...others, keyPattern }, source: { ...query.source, keys } };
 }
 
 /** The query with `key`, or a condition that the key equals a text, as a pattern; undefined if it has no wildcard. */
@@ -111,7 +113,7 @@ function readTextAsPattern(query: Query, hasKeys: boolean): Query | undefined {
   const { text: wanted = "", key, where, expression, matchCase } = query.conditions;
   if (!/[*?]/.test(wanted) || !/[^*?\s]/.test(wanted) || key !== undefined || where?.length || expression)
     return undefined;
-  if (query.isTable) return matchCase ? undefined : { ...query, conditions: {}, cellPattern: wanted, isPattern: true };
+  if (query.isTable) return matchCase ? undefined : { ...query, conditions: {}, cellPattern: wanted };
   return hasKeys ? withKeyPattern(query, wanted, {}) : undefined;
 }
 

@@ -29,6 +29,7 @@ import { isDataName } from "../tables/table-rule";
 import { type Call, chooseExport } from "./call";
 import { addHints, apiCoverage } from "./completeness";
 import type { SearchInput } from "./query-input";
+import { formatRowCursor, parseRowCursor } from "./row-cursor";
 
 /** Max characters of `found`; `row` has the whole row. */
 const MAX_FOUND = 200;
@@ -46,12 +47,12 @@ export async function searchRows<Link>(
 ): Promise<ApiSearch<Link> | undefined> {
   const { observer, address, pattern, signal, frontEnd, mask, screen } = call;
   const { conditions, cellPattern, source } = query;
-  // Other cursors belong to the search of something that is no table. A key is the name of a file.
-  const [, position] = /^row (\d+)$/.exec(cursor ?? "row 0") ?? [];
+  const position = cursor === undefined ? 0 : parseRowCursor(cursor);
+  // A key is the name of a file.
   if (position === undefined || conditions.key !== undefined) return undefined;
   const toKey = (row: number) =>
     inspect([formatAddress(address), pattern, source.format, conditions, row], { depth: 4 });
-  let searched = Number(position);
+  let searched = position;
   // A table that was masked for one agent is not continued for anyone else.
   const owner = mask ?? observer;
   const earlier = paused.get(owner)?.key === toKey(searched) ? paused.get(owner) : undefined;
@@ -95,7 +96,7 @@ export async function searchRows<Link>(
     hits,
     searched: [{ what, from: 0, to: searched, ...of }],
     ...apiCoverage(screen?.screenCoverage(coverage) ?? coverage),
-    ...(unfinished.length > 0 && { cursor: `row ${searched}` }),
+    ...(unfinished.length > 0 && { cursor: formatRowCursor(searched) }),
   };
   return addHints(
     result,
@@ -107,7 +108,7 @@ export async function searchRows<Link>(
 /** Undefined if the address is better searched as files. */
 async function openRows(call: Call, query: Query, isContinued: boolean): Promise<Table | undefined> {
   const { observer, address, signal, mask } = call;
-  const { conditions, source, chain } = query;
+  const { conditions, source, chain, item } = query;
   // Refuses conditions on masked fields.
   if (mask) new MaskedSearch((at) => maskAt(observer, mask, at), address, conditions);
   const isRequired = isContinued || chain?.format !== undefined;
@@ -119,8 +120,9 @@ async function openRows(call: Call, query: Query, isContinued: boolean): Promise
   const hasFields = conditions.expression?.trim() || conditions.where?.length;
   if (isRequired || hasFields || source.entries || !table?.format.includes("csv")) return table;
   // Prose with commas can pass for CSV, and is better searched as written.
-  const own = await observer.find(address, signal);
-  const nodes = own?.readable ? [own] : (await observer.children(address, { limit: MAX_CHECKED_NAMES }, signal)).nodes;
+  const nodes = item?.readable
+    ? [item]
+    : (await observer.children(address, { limit: MAX_CHECKED_NAMES }, signal)).nodes;
   const names = [
     call.pattern ?? "",
     ...nodes.map(({ label }) => label).filter((name) => source.paths?.([name], true) ?? true),

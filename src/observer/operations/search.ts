@@ -10,13 +10,14 @@ import { isLocalAddress } from "../local-files/addresses";
 import { maskAt } from "../masking/mask-at";
 import { searchScreened } from "../masking/screen-search";
 import { listLocations } from "../search/profile-locations";
-import type { Query } from "../search/query";
+import { isPattern, type Query } from "../search/query";
 import { buildRangeHint } from "../search/ranges";
 import { type LocationStep, searchLocations } from "../search/search-locations";
 import type { Call } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
 import { exportHit, type HitContent, readHitContent } from "./export-hit";
 import type { SearchInput } from "./query-input";
+import { parseRowCursor } from "./row-cursor";
 import { runQuery } from "./run-query";
 
 /** Begins the cursor of a search whose condition was taken as a pattern. */
@@ -24,15 +25,16 @@ const PATTERN_MARK = "*";
 
 /** Searches an address, or the default locations of a profile one after the other. */
 export function search<Link>(call: Call<Link>, input: SearchInput): Promise<ApiSearch<Link>> {
-  const wasPattern = input.cursor?.startsWith(PATTERN_MARK);
+  const wasPattern = input.cursor?.startsWith(PATTERN_MARK) ?? false;
   const cursor = wasPattern ? input.cursor?.slice(PATTERN_MARK.length) : input.cursor;
+  const first = cursor === undefined ? undefined : { wasPattern, wasTable: parseRowCursor(cursor) !== undefined };
   const hasRows = Boolean(input.entries || input.values) || isLocalAddress(call.address);
   const countMatches = ({ hits }: ApiSearch<Link>) => hits.length;
-  return runQuery(call, input, { hasRows, wasPattern, countMatches }, async (query) => {
+  return runQuery(call, input, { hasRows, first, countMatches }, async (query) => {
     const page = { ...input, cursor };
     const rows = query.isTable && (await (await import("./search-rows")).searchRows(call, query, page));
     const result = rows || (await searchItems(call, query, page));
-    return query.isPattern && result.cursor !== undefined
+    return isPattern(query) && result.cursor !== undefined
       ? { ...result, cursor: PATTERN_MARK + result.cursor }
       : result;
   });
