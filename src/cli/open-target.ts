@@ -6,10 +6,9 @@ import { connectionAddress, formatAddress, parseAddress, SCHEME, splitUri } from
 import type { FoundConnection } from "../core/contract/found-connection";
 import { isRecord } from "../core/is-record";
 import { remembered } from "../core/known-secrets";
-import { english, render } from "../core/text";
 import { withLocalFiles } from "../observer/local-files/addresses";
 import type { Observer } from "../observer/observer";
-import { rewordAdvice } from "../observer/operations/advice";
+import { createRenderer } from "../observer/operations/advice";
 import type { FrontEnd } from "../observer/operations/call";
 import { createPlainObserver, type PlainHostOptions, TEXT_ADDRESSES } from "../observer/plain-host";
 import { findSystem, systems } from "../systems/index";
@@ -34,6 +33,8 @@ export interface Target {
 
 /** Supplies the password of a connection string that has none, such as an address from a result. */
 const PASSWORD_VARIABLE = "CLUSTER_OBSERVER_PASSWORD";
+
+const render = createRenderer("commandLine");
 
 /** Connects to nothing yet. */
 export async function openTarget(invocation: Invocation, environment: Environment): Promise<Target> {
@@ -105,9 +106,7 @@ function openProfiles({ command, address }: Invocation, host: PlainHostOptions):
     throw new UsageError("An address looks like cluster://local/redis/0/cart:7. Write # as %23, and % as %25.");
   const written = (Array.isArray(host.profiles) ? host.profiles : []).filter(isRecord);
   const others = written.map(({ name }) => profileId(String(name))).filter((other) => other !== id);
-  const problems = observer.profiles.problems.filter(
-    ({ profile }) => !others.includes(profileId(render(profile, english()))),
-  );
+  const problems = observer.profiles.problems.filter(({ profile }) => !others.includes(profileId(render(profile))));
   const warnings = problems.map(formatProblem);
   const connections = observer.profiles.byId(id)?.connections ?? [];
   const name = parseAddress(address)?.connection;
@@ -169,7 +168,7 @@ function openConnection(
     observer,
     frontEnd: { ...TEXT_ADDRESSES, toLink, audience: "connectionString" },
     link: formatAddress(address),
-    warnings: [...found.notes.map((note) => render(note, english())), ...ignored, ...problems],
+    warnings: [...found.notes.map(render), ...ignored, ...problems],
   };
 }
 
@@ -189,4 +188,4 @@ function resolveSecrets(
 }
 
 export const formatProblem = ({ profile, field, why }: Problem): string =>
-  rewordAdvice(`${render(profile, english())}: ${`${field} ${render(why, english())}`.trim()}.`, "commandLine");
+  `${render(profile)}: ${`${field} ${render(why)}`.trim()}.`;

@@ -98,6 +98,11 @@ export function render(text: Text, reader: LocaleContext): string {
   return reader.translate(text.message, ...text.args.map((argument) => renderArgument(argument, reader)));
 }
 
+/** `render` for one reader. */
+export type RenderText = (text: Text) => string;
+
+export const inEnglish: RenderText = (text) => render(text, english());
+
 /** The parts of a row's description, in the order given. */
 export function renderAll(parts: readonly Text[] | undefined, reader: LocaleContext): string | undefined {
   return parts?.length ? parts.map((part) => render(part, reader)).join(" · ") : undefined;

@@ -1,4 +1,5 @@
 import type { ApiCompleteness, ClusterObserverApi } from "../api";
+import { inEnglish } from "../core/text";
 import type { Observer } from "./observer";
 import type { FrontEnd } from "./operations/call";
 import type { OperationName, Results } from "./operations/operations";
@@ -13,7 +14,7 @@ export function createApi<Link>(observer: Observer, frontEnd: FrontEnd<Link>): C
   return {
     version: 1,
     profiles() {
-      const { profiles, ...completeness } = listProfiles({ observer, frontEnd });
+      const { profiles, ...completeness } = listProfiles({ observer, frontEnd, render: inEnglish });
       return withCompleteness(profiles, completeness);
     },
     list: method("list"),

@@ -11,7 +11,7 @@ export async function searchScreened(
   { limit, cursor, maxSearchMs }: { readonly limit: number; readonly cursor?: string; readonly maxSearchMs?: number },
   signal: AbortSignal,
 ): Promise<LocationsResult> {
-  // The gaps are screened before a cursor takes them as plain text.
+  // The gaps are screened before a cursor takes them: quotes are known by identity, which a cursor loses.
   const screened = steps.map(
     (step): LocationStep =>
       async (left, after) => {

@@ -3,31 +3,30 @@ import type { Fact, Node, PageRequest, Range } from "../../core/contract/system"
 import { gap, missingGap } from "../../core/coverage";
 import { Failure } from "../../core/failure";
 import { matcher } from "../../core/matcher";
-import { english, render, renderAll, type Text, text } from "../../core/text";
+import { type Text, text } from "../../core/text";
 import { listScreened, screenFacts } from "../masking/screen-rows";
 import type { Call } from "./call";
 import { apiCompleteness, apiCoverage, apiOrigin, listOmissions } from "./completeness";
 
 export async function list<Link>(
-  { observer, address, signal, frontEnd, screen }: Call<Link>,
+  { observer, address, signal, frontEnd, screen, render }: Call<Link>,
   request: PageRequest,
 ): Promise<ApiPage<Link>> {
   const page = await (screen
     ? listScreened(observer, screen, address, request, signal)
     : observer.children(address, request, signal));
-  const locale = english();
   const hint = request.filter && explainFilter(request.filter, page.nodes);
   return {
     nodes: page.nodes.map(({ address: child, label, kind, detail, expandable }) => ({
       uri: frontEnd.toLink(child),
       label,
       kind,
-      detail: renderAll(detail, locale),
+      detail: detail?.length ? detail.map(render).join(" · ") : undefined,
       expandable,
     })),
     cursor: page.next,
-    ...(hint && { hint: render(hint, locale) }),
-    ...apiCoverage(page.coverage),
+    ...(hint && { hint: render(hint) }),
+    ...apiCoverage(page.coverage, render),
   };
 }
 
@@ -40,7 +39,7 @@ function explainFilter(filter: string, nodes: readonly Node[]): Text | undefined
   return text("A filter has only the wildcards * and ?. The address of a search or count also takes [a-z].");
 }
 
-export async function read({ observer, address, signal, mask }: Call, range: Range): Promise<ApiContent> {
+export async function read({ observer, address, signal, mask, render }: Call, range: Range): Promise<ApiContent> {
   if (mask) {
     const what = text("Agents cannot read raw bytes, since they cannot be masked.");
     throw new Failure({ code: "forbidden", what, fix: text("Read the decoded value instead.") });
@@ -52,7 +51,7 @@ export async function read({ observer, address, signal, mask }: Call, range: Ran
   return {
     bytes,
     total,
-    ...apiCompleteness([continues ? gap(rest) : undefined, ...listOmissions(part).map((why) => gap(why))]),
+    ...apiCompleteness([continues ? gap(rest) : undefined, ...listOmissions(part).map((why) => gap(why))], render),
     ...apiOrigin(origin),
   };
 }
@@ -61,14 +60,16 @@ export interface Description extends ApiCompleteness {
   readonly facts: readonly ApiFact[];
 }
 
-export async function describe({ observer, address, signal, screen }: Call): Promise<Description> {
+export async function describe({ observer, address, signal, screen, render }: Call): Promise<Description> {
   const described = await observer.describe(address, signal);
   const facts = screen ? screenFacts(described) : described;
-  const locale = english();
   const missing = facts.filter(isMissing);
   return {
-    facts: facts.map(({ label, value }) => ({ label: render(label, locale), value: render(value, locale) })),
-    ...apiCompleteness(missing.map(({ label, value }) => missingGap({ what: label, why: value }))),
+    facts: facts.map(({ label, value }) => ({ label: render(label), value: render(value) })),
+    ...apiCompleteness(
+      missing.map(({ label, value }) => missingGap({ what: label, why: value })),
+      render,
+    ),
   };
 }
 

@@ -1,17 +1,20 @@
 import type { Address, UriParts } from "../../core/address";
 import type { Decoded } from "../../core/decoded";
 import { jsonValue, plainValue } from "../../core/plain-value";
+import type { RenderText } from "../../core/text";
 import type { Mask } from "../../features/masking/mask";
 import type { Screen } from "../masking/screen";
 import type { Observer } from "../observer";
 import type { Scope } from "../search/scope";
-import type { Audience } from "./advice";
+import type { Audience } from "./advice-phrases";
 
 /** What an operation gets beside its input. `Link` is the front end's form of an address: a `Uri`, or text. */
 export interface Call<Link = unknown> extends Scope {
   readonly observer: Observer;
   readonly signal: AbortSignal;
   readonly frontEnd: FrontEnd<Link>;
+  /** Renders English, with the advice for the front end's audience. */
+  readonly render: RenderText;
   /** Set for an agent: nothing in the result may depend on a field that it masks. */
   readonly mask?: Mask;
   /** Set with `mask`: keeps values out of addresses, cursors and gaps. */

@@ -48,7 +48,7 @@ function dropOldest<T>(kept: Map<string, T>, maxCount: number, maxSize: number, 
 }
 
 export async function mark(
-  { observer, address, signal, screen }: Call,
+  { observer, address, signal, screen, render }: Call,
   { allowTrace }: { readonly allowTrace?: boolean },
 ): Promise<ApiMark> {
   const taken = await takeMark(
@@ -62,7 +62,7 @@ export async function mark(
   return {
     id: taken.id,
     takenAt: taken.takenAt,
-    ...apiCoverage(screen?.screenCoverage(taken.coverage) ?? taken.coverage),
+    ...apiCoverage(screen?.screenCoverage(taken.coverage) ?? taken.coverage, render),
   };
 }
 
@@ -122,7 +122,7 @@ export async function changes<Link>(
   return {
     changes: page,
     ...(await exportSummary(call, report)),
-    ...apiCoverage(screen?.screenCoverage(coverage) ?? coverage),
+    ...apiCoverage(screen?.screenCoverage(coverage) ?? coverage, call.render),
     ...(hasMore && { cursor: `${number}:${first + limit}` }),
   };
 }

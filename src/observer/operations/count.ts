@@ -3,7 +3,7 @@ import type { Coverage } from "../../core/contract/coverage";
 import type { ReadSource } from "../../core/contract/read-source";
 import { addCoverage, coverageOf, gap } from "../../core/coverage";
 import { formatReason, isFailure } from "../../core/failure";
-import { english, render, type Text } from "../../core/text";
+import type { Text } from "../../core/text";
 import { Counter } from "../../features/count/counter";
 import { type CountedLocation, countLocation } from "../count/count-location";
 import { listLocations } from "../search/profile-locations";
@@ -22,7 +22,7 @@ export function count(call: Call, input: CountInput): Promise<ApiCount> {
 }
 
 async function countQuery(
-  { observer, address, signal, frontEnd, mask, screen }: Call,
+  { observer, address, signal, frontEnd, mask, screen, render }: Call,
   query: Query,
   { by, measure, minCount, limit, allowTrace }: CountInput,
   endsAt: number,
@@ -34,7 +34,7 @@ async function countQuery(
   let origin: ReadSource | undefined;
   let hint: Text | undefined;
   const locations = listLocations(observer, address);
-  const onProgress = frontEnd.onProgress && ((line: Text) => frontEnd.onProgress?.(render(line, english())));
+  const onProgress = frontEnd.onProgress && ((line: Text) => frontEnd.onProgress?.(render(line)));
   for (const location of locations) {
     const counted = await countLocation(
       observer,
@@ -58,8 +58,8 @@ async function countQuery(
     groups: groups.map((group) => ({ ...group, values: group.values.map(chooseExport(frontEnd)) })),
     total,
     distinct,
-    ...apiCoverage(addCoverage(coverage, { read: 0, of: 0, gaps })),
-    ...(hint && { hint: render(hint, english()) }),
+    ...apiCoverage(addCoverage(coverage, { read: 0, of: 0, gaps }), render),
+    ...(hint && { hint: render(hint) }),
     ...apiOrigin(origin),
   };
 }

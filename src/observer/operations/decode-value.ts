@@ -4,7 +4,7 @@ import type { DocumentPart } from "../../core/contract/document";
 import { coverageOf, gap } from "../../core/coverage";
 import type { Decoded } from "../../core/decoded";
 import { plainValue } from "../../core/plain-value";
-import { size, text } from "../../core/text";
+import { inEnglish, size, text } from "../../core/text";
 import { problemText } from "../../decoders/decoding-text";
 import { type Mask, WITHHELD } from "../../features/masking/mask";
 import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
@@ -20,6 +20,7 @@ export async function exportedValue(
   signal: AbortSignal,
   mask?: Mask,
   toPlain: ExportValue = plainValue,
+  render = inEnglish,
 ): Promise<ApiDecoded> {
   const { bytes, total = bytes.length, next } = part;
   const item = await decodeItem(part, decoder, signal, { as, mask });
@@ -30,7 +31,7 @@ export async function exportedValue(
       format: [],
       chosen: "content",
       value,
-      ...apiDecodeCoverage(hidden.why ? coverageOf(0, gap(hidden.why)) : coverageOf(1)),
+      ...apiDecodeCoverage(hidden.why ? coverageOf(0, gap(hidden.why)) : coverageOf(1), render),
     };
   const { format, chosen, schema } = own;
   const reasons = (own.problems ?? []).map(problemText);
@@ -49,7 +50,7 @@ export async function exportedValue(
     ...(schema ? { schema } : {}),
     value,
     ...(guesses.length > 0 && { guesses }),
-    ...apiDecodeCoverage(coverageOf(1, ...reasons.map((why) => gap(why)))),
+    ...apiDecodeCoverage(coverageOf(1, ...reasons.map((why) => gap(why))), render),
   };
 }
 

@@ -2,7 +2,7 @@ import type { ApiDecoded } from "../../api";
 import { formatAddress } from "../../core/address";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, nothingAt } from "../../core/failure";
-import { english, render, text, verbatim } from "../../core/text";
+import { text, verbatim } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { binaryTable, decodeHead, HEAD, isUnicodeText, TABLE_FORMATS } from "../../decoders/file-kind";
 import type { Chain } from "../../decoders/rule";
@@ -42,7 +42,7 @@ const lastTables = new WeakMap<Observer, { readonly key: string; readonly table:
 
 /** A page of rows if the address is a table, and otherwise its value. */
 export async function decode(given: Call, input: DecodeInput): Promise<ApiDecoded> {
-  const { observer, address, signal } = given;
+  const { observer, address, signal, render } = given;
   const call = { ...given, mask: given.mask && maskAt(observer, given.mask, address) };
   const asked = parseFormat(call, input.as);
   const node = await observer.find(address, signal);
@@ -62,12 +62,12 @@ export async function decode(given: Call, input: DecodeInput): Promise<ApiDecode
     // No table: returns the value itself, and why there are no rows.
     const value = await decodeValue(call, undefined);
     const gaps = value.coverage.gaps.map(({ why }) => gap(verbatim(why)));
-    return { ...value, ...apiDecodeCoverage(coverageOf(0, gap(error.why), ...gaps)) };
+    return { ...value, ...apiDecodeCoverage(coverageOf(0, gap(error.why), ...gaps), render) };
   }
 }
 
 async function decodeValue(
-  { observer, address, signal, mask, frontEnd }: Call,
+  { observer, address, signal, mask, frontEnd, render }: Call,
   as: string | undefined,
 ): Promise<DecodedPart> {
   const range = { offset: 0, length: MAX_VALUE_BYTES, decoded: true };
@@ -75,10 +75,10 @@ async function decodeValue(
   const decoder = (await observer.decoder(address, signal)) ?? observer.createDecoder(address.profile);
   const next = frontEnd.isAgent && part.language && part.next && formatAddress({ ...address, part: part.next });
   return {
-    ...(await exportedValue(part, as, decoder, signal, mask, chooseExport(frontEnd))),
+    ...(await exportedValue(part, as, decoder, signal, mask, chooseExport(frontEnd), render)),
     ...apiOrigin(part.origin),
     ...(next && { next }),
-    ...(part.hasEntries && part.next !== undefined && { hint: render(ALL_ENTRIES, english()) }),
+    ...(part.hasEntries && part.next !== undefined && { hint: render(ALL_ENTRIES) }),
   };
 }
 
@@ -114,12 +114,15 @@ async function decodeRows(
   );
   return {
     format,
-    ...(hint && { hint: render(hint, english()) }),
+    ...(hint && { hint: call.render(hint) }),
     ...(schema ? { schema: { name: fileName(call.address), text: schema.text } } : {}),
     columns: columns.map(({ name, type }) => ({ name, type })),
     rows: rows.map((row) => columns.map((_, index) => (row[index] === undefined ? undefined : toPlain(row[index])))),
     ...(end || rows.length === 0 ? {} : { cursor: `${first + rows.length}` }),
-    ...apiDecodeCoverage(isWithheld ? { ...coverage, gaps: [...coverage.gaps, gap(PARTLY_WITHHELD)] } : coverage),
+    ...apiDecodeCoverage(
+      isWithheld ? { ...coverage, gaps: [...coverage.gaps, gap(PARTLY_WITHHELD)] } : coverage,
+      call.render,
+    ),
   };
 }
 

@@ -1,9 +1,9 @@
 import type { ApiPage } from "../../api";
 import { explainDropped } from "../../connections/profile";
 import type { Address } from "../../core/address";
-import { english, render } from "../../core/text";
 import type { Observer } from "../observer";
 import { profileLocations } from "../search/profile-locations";
+import type { Call } from "./call";
 
 /** Rejects an address for which invalid settings have left no connection, with their problem. */
 export function assertNotDropped(observer: Observer, address: Address): void {
@@ -15,12 +15,16 @@ export function assertNotDropped(observer: Observer, address: Address): void {
 }
 
 /** A result about all connections of a profile is partial if invalid settings have dropped one of them. */
-export function addDroppedGaps<Result>(result: Result, observer: Observer, { profile, connection }: Address): Result {
+export function addDroppedGaps<Result>(
+  result: Result,
+  { observer, address, render }: Pick<Call, "observer" | "address" | "render">,
+): Result {
+  const { profile, connection } = address;
   const dropped = connection ? [] : observer.profiles.dropped.filter((one) => one.profile === profile);
   if (!dropped.length || profileLocations(observer, profile).named.length) return result;
   // Every operation that takes a profile has these members.
   const { coverage, why } = result as Pick<ApiPage, "coverage" | "why">;
-  const reasons = dropped.map((one) => render(one.why, english()));
+  const reasons = dropped.map((one) => render(one.why));
   return {
     ...result,
     complete: false,

@@ -73,7 +73,7 @@ export async function exportSummary<Link>(
     })),
     ignored: report.ignored,
     checked: report.checked,
-    unchecked: (screen?.screenCoverage(unchecked) ?? unchecked).gaps.map(({ why }) => render(why, locale)),
+    unchecked: (screen?.screenCoverage(unchecked) ?? unchecked).gaps.map(({ why }) => call.render(why)),
     ...(hint && { hint }),
   };
 }

@@ -2,7 +2,7 @@ import type { ApiHealth } from "../../api";
 import type { Address } from "../../core/address";
 import type { NodeSample } from "../../core/contract/health";
 import { missingGap } from "../../core/coverage";
-import { english, render } from "../../core/text";
+import { inEnglish } from "../../core/text";
 import type { Health } from "../../features/health/snapshot";
 import { findHealthSubject } from "../../features/rules/apply-policy";
 import { apiCompleteness, apiMissing } from "./completeness";
@@ -16,8 +16,11 @@ const IS_UP: Readonly<Record<NodeSample["status"], boolean | null>> = {
 };
 
 /** A verdict for programs: in English, and with null for what is unknown. */
-export function apiHealth<Link>(health: Health, linkTo: (address: Address) => Link): ApiHealth<Link> {
-  const reader = english();
+export function apiHealth<Link>(
+  health: Health,
+  linkTo: (address: Address) => Link,
+  render = inEnglish,
+): ApiHealth<Link> {
   const isUp = new Map(health.nodes.map(({ id, status }) => [id, IS_UP[status]]));
   return {
     takenAt: health.takenAt,
@@ -25,7 +28,7 @@ export function apiHealth<Link>(health: Health, linkTo: (address: Address) => Li
     tolerates: health.tolerates ?? null,
     ...(health.failureUnit && { failureUnit: health.failureUnit }),
     critical: health.critical,
-    summary: render(health.summary, reader),
+    summary: render(health.summary),
     quorums: health.quorums.map(({ name, protocol, leader = null, term, members }) => ({
       name,
       protocol,
@@ -42,13 +45,13 @@ export function apiHealth<Link>(health: Health, linkTo: (address: Address) => Li
       rule,
       severity,
       ...(address?.path.length ? { subject: findHealthSubject({ address }) } : {}),
-      text: render(text, reader),
-      fix: render(fix, reader),
+      text: render(text),
+      fix: render(fix),
       ...(address && { uri: linkTo(address) }),
     })),
     ...apiIgnored(health.ignored),
     balance: health.balance.map(({ what, shares }) => ({ what, shares })),
-    missing: apiMissing(health.missing),
-    ...apiCompleteness(health.missing.map(missingGap)),
+    missing: apiMissing(health.missing, render),
+    ...apiCompleteness(health.missing.map(missingGap), render),
   };
 }

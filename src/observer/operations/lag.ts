@@ -3,7 +3,7 @@ import { shown } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import type { MemberSample, StreamFigures } from "../../core/contract/lag";
 import { missingGap } from "../../core/coverage";
-import { english, render, text, verbatim } from "../../core/text";
+import { inEnglish, type RenderText, text, verbatim } from "../../core/text";
 import { type GroupLag, type LagSnapshot, type PartitionLag, streamFigures } from "../../features/lag/snapshot";
 import { listLagRules } from "../../features/rules/catalog";
 import { countIgnored } from "../../features/rules/level";
@@ -14,17 +14,21 @@ import { apiIgnored, apiLevel } from "./levels";
  * A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist.
  * @param requested ids of groups that the caller has named. One that is absent is a gap, so that a typo does not look healthy.
  */
-export function apiLag({ takenAt, groups, missing }: LagSnapshot, requested: readonly string[] = []): ApiLag {
+export function apiLag(
+  { takenAt, groups, missing }: LagSnapshot,
+  requested: readonly string[] = [],
+  render = inEnglish,
+): ApiLag {
   const found = new Set(requested.length ? groups.map(({ sample }) => sample.id) : []);
   const absent = requested
     .filter((id) => !found.has(id))
     .map((id) => ({ what: verbatim(shown(id)), why: text("No such group was found.") }));
   return {
     takenAt,
-    groups: groups.map(apiGroup),
+    groups: groups.map((group) => apiGroup(group, render)),
     ...apiIgnored(countIgnored(groups)),
-    missing: apiMissing(missing),
-    ...apiCompleteness([...[...missing, ...absent].map(missingGap), ...groups.flatMap(groupGaps)]),
+    missing: apiMissing(missing, render),
+    ...apiCompleteness([...[...missing, ...absent].map(missingGap), ...groups.flatMap(groupGaps)], render),
   };
 }
 
@@ -36,9 +40,8 @@ function groupGaps({ sample, lag }: GroupLag): readonly Gap[] {
   return [missingGap({ what: verbatim(shown(sample.id)), why })];
 }
 
-function apiGroup(group: GroupLag): ApiGroupLag {
+function apiGroup(group: GroupLag, render: RenderText): ApiGroupLag {
   const { sample, verdict, lag, partitions } = group;
-  const reader = english();
   const stream = streamFigures(sample);
   return {
     group: sample.id,
@@ -47,15 +50,15 @@ function apiGroup(group: GroupLag): ApiGroupLag {
     verdict: {
       state: verdict.state,
       ...apiLevel(group, listLagRules(group)),
-      rule: render(verdict.rule, reader),
+      rule: render(verdict.rule),
       inputs: verdict.inputs,
-      text: render(verdict.text, reader),
+      text: render(verdict.text),
     },
     lag: lag.total?.toString() ?? null,
     complete: lag.complete,
-    partitions: partitions.map((partition) => apiPartition(partition, sample.leftTopics)),
+    partitions: partitions.map((partition) => apiPartition(partition, sample.leftTopics, render)),
     ...(stream ? { stream: apiStream(stream, sample.members) } : {}),
-    ...(sample.problem ? { problem: { kind: sample.problem.kind, why: render(sample.problem.why, reader) } } : {}),
+    ...(sample.problem ? { problem: { kind: sample.problem.kind, why: render(sample.problem.why) } } : {}),
   };
 }
 
@@ -75,7 +78,11 @@ function apiStream(stream: StreamFigures, members: readonly MemberSample[] | und
   };
 }
 
-function apiPartition({ sample, timeLag }: PartitionLag, leftTopics: readonly string[] | undefined): ApiPartitionLag {
+function apiPartition(
+  { sample, timeLag }: PartitionLag,
+  leftTopics: readonly string[] | undefined,
+  render: RenderText,
+): ApiPartitionLag {
   const { topic, partition, member, problem } = sample;
   const digits = (value: bigint | undefined): string | null => value?.toString() ?? null;
   return {
@@ -89,6 +96,6 @@ function apiPartition({ sample, timeLag }: PartitionLag, leftTopics: readonly st
     ...(timeLag ? { timeLag: { ms: Math.round(timeLag.ms), method: timeLag.method } } : {}),
     ...(member === undefined ? {} : { member }),
     ...(leftTopics?.includes(topic) ? { left: true } : {}),
-    ...(problem ? { problem: { kind: problem.kind, why: render(problem.why, english()) } } : {}),
+    ...(problem ? { problem: { kind: problem.kind, why: render(problem.why) } } : {}),
   };
 }

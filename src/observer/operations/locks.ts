@@ -1,7 +1,7 @@
 import type { ApiHolder, ApiLock, ApiLocks } from "../../api";
 import { shown } from "../../core/bytes";
 import { isComplete, missingGap } from "../../core/coverage";
-import { english, render } from "../../core/text";
+import { inEnglish, type RenderText } from "../../core/text";
 import { listHolders } from "../../features/locks/labels";
 import type { Holder, LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { listLockRules } from "../../features/rules/catalog";
@@ -10,7 +10,7 @@ import { apiCompleteness, apiMissing } from "./completeness";
 import { apiIgnored, apiLevel } from "./levels";
 
 /** A snapshot for programs: in English, with exact numbers, and null for what does not exist. */
-export function apiLocks({ takenAt, database, coverage, locks, missing }: LockSnapshot): ApiLocks {
+export function apiLocks({ takenAt, database, coverage, locks, missing }: LockSnapshot, render = inEnglish): ApiLocks {
   return {
     takenAt,
     coverage: coverage
@@ -20,16 +20,15 @@ export function apiLocks({ takenAt, database, coverage, locks, missing }: LockSn
           complete: isComplete(coverage),
         }
       : null,
-    locks: locks.map((lock) => apiLock(lock, lock.database ?? database)),
+    locks: locks.map((lock) => apiLock(lock, lock.database ?? database, render)),
     ...apiIgnored(countIgnored(locks)),
-    missing: apiMissing(missing),
-    ...apiCompleteness([...(coverage?.gaps ?? []), ...missing.map(missingGap)]),
+    missing: apiMissing(missing, render),
+    ...apiCompleteness([...(coverage?.gaps ?? []), ...missing.map(missingGap)], render),
   };
 }
 
-export function apiLock(lock: LockStatus, database: string | undefined): ApiLock {
+export function apiLock(lock: LockStatus, database: string | undefined, render: RenderText): ApiLock {
   const { acquiredCount, fencing, quorum, waiters, heldForMs, warning } = lock;
-  const reader = english();
   const holders = listHolders(lock).map(apiHolder);
   const [holder] = lock.holders;
   return {
@@ -39,7 +38,7 @@ export function apiLock(lock: LockStatus, database: string | undefined): ApiLock
     confidence: lock.confidence,
     state: lock.state,
     ...apiLevel(lock, listLockRules(lock)),
-    ...(warning ? { warning: render(warning, reader) } : {}),
+    ...(warning ? { warning: render(warning) } : {}),
     ...(heldForMs === undefined ? {} : { heldForMs }),
     ...(holder ? { holder: holder.decoded ?? shown(holder.id) } : {}),
     ...(holders.length ? { holders } : {}),
@@ -63,7 +62,7 @@ export function apiLock(lock: LockStatus, database: string | undefined): ApiLock
                 }
               : {}),
           },
-    evidence: lock.evidence.map((sentence) => render(sentence, reader)),
+    evidence: lock.evidence.map(render),
   };
 }
 

@@ -83,19 +83,27 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
     async (call, input) => (await import("./decode")).decode(call, input),
   ),
   describe: operation("address", {}, describe),
-  health: operation("address", {}, async ({ observer, address, signal, frontEnd }) => {
+  health: operation("address", {}, async ({ observer, address, signal, frontEnd, render }) => {
     const { health } = await observer.monitors();
-    return apiHealth(await health.readOnce(address, signal), frontEnd.toLink);
+    return apiHealth(await health.readOnce(address, signal), frontEnd.toLink, render);
   }),
-  lag: operation("address", { groups: v.optional(strings) }, async ({ observer, address, signal }, { groups }) => {
-    const { lag } = await observer.monitors();
-    const { group } = lag.target(address);
-    return apiLag(await lag.readOnce(address, groups, signal), groups ?? (group === undefined ? [] : [group]));
-  }),
+  lag: operation(
+    "address",
+    { groups: v.optional(strings) },
+    async ({ observer, address, signal, render }, { groups }) => {
+      const { lag } = await observer.monitors();
+      const { group } = lag.target(address);
+      return apiLag(
+        await lag.readOnce(address, groups, signal),
+        groups ?? (group === undefined ? [] : [group]),
+        render,
+      );
+    },
+  ),
   locks: operation("address", { patterns: v.optional(strings, []) }, async (call, { patterns }) => {
     if (call.screen) return (await import("./screen-locks")).readScreenedLocks(call, call.screen, patterns);
     const { locks } = await call.observer.monitors();
-    return apiLocks(await locks.readOnce(call.address, patterns, call.signal));
+    return apiLocks(await locks.readOnce(call.address, patterns, call.signal), call.render);
   }),
   search: operation("profile", SEARCH_INPUT, search),
   count: operation("profile", COUNT_INPUT, async (call, input) => (await import("./count")).count(call, input)),

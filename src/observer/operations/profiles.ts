@@ -2,7 +2,7 @@ import type { ApiCompleteness, ApiProfile } from "../../api";
 import type { Checked } from "../../connections/profile";
 import { connectionAddress } from "../../core/address";
 import { missingGap } from "../../core/coverage";
-import { english, render, text } from "../../core/text";
+import { inEnglish, text } from "../../core/text";
 import type { Profiles } from "../profiles";
 import type { Call } from "./call";
 import { apiCompleteness } from "./completeness";
@@ -15,7 +15,8 @@ export interface ProfileList<Link> extends ApiCompleteness {
 export function listProfiles<Link>({
   observer,
   frontEnd,
-}: Pick<Call<Link>, "observer" | "frontEnd">): ProfileList<Link> {
+  render,
+}: Pick<Call<Link>, "observer" | "frontEnd" | "render">): ProfileList<Link> {
   const { profiles: all, problems } = listVisible(observer.profiles, frontEnd.isAgent);
   return {
     profiles: all.map(({ id, name, access, connections }) => ({
@@ -33,6 +34,7 @@ export function listProfiles<Link>({
       problems.map(({ profile, field, why }) =>
         missingGap({ what: profile, why: field ? text("{0} {1}", field, why) : why }),
       ),
+      render,
     ),
   };
 }
@@ -44,7 +46,7 @@ function listVisible({ all, problems }: Profiles, isAgent = false): Pick<Checked
   return {
     profiles,
     problems: problems.filter((problem) =>
-      profiles.some(({ name, origin }) => origin === problem.origin && name === render(problem.profile, english())),
+      profiles.some(({ name, origin }) => origin === problem.origin && name === inEnglish(problem.profile)),
     ),
   };
 }

@@ -25,7 +25,7 @@ const TAKES: Readonly<Record<string, "pattern" | "prefix" | "name">> = {
  */
 export async function runInScope<Result extends object>(
   name: string,
-  { observer, address, signal, frontEnd }: Call,
+  { observer, address, signal, frontEnd, render }: Call,
   isContinued: boolean,
   run: (scope: Scope) => Promise<Result>,
 ): Promise<Result> {
@@ -37,10 +37,10 @@ export async function runInScope<Result extends object>(
   if (pattern === undefined) return run(scope).catch(replaceFix(adviseOnName(observer, address, takes === "pattern")));
   if (takes === "name" || (takes === "prefix" && (keys || paths))) {
     const advice = text("“{0}” was taken literally. Only search and count take every pattern.", pattern);
-    return addHints(await run({ address }).catch(replaceFix(advice)), advice);
+    return addHints(render, await run({ address }).catch(replaceFix(advice)), advice);
   }
   const result = await (paths && !isContinued ? requireMatch(scope, paths, run) : run(scope));
-  return pattern.includes("*") ? result : addHints(result, explainPattern(pattern));
+  return pattern.includes("*") ? result : addHints(render, result, explainPattern(pattern));
 }
 
 export const explainPattern = (pattern: string): Text =>

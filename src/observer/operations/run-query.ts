@@ -35,7 +35,7 @@ export async function runQuery<Result extends ApiCompleteness>(
   { hasRows, first, countMatches }: QueryOptions<Result>,
   run: (query: Query) => Promise<Result>,
 ): Promise<Result> {
-  const { observer, address, keys, paths } = call;
+  const { observer, address, keys, paths, render } = call;
   const { text: wanted, matchCase, where, key, expression, timeZone, from, to, entries, as: format } = input;
   const chain = parseFormat(call, format);
   const source = { from, to, keys, paths, entries, format };
@@ -55,18 +55,20 @@ export async function runQuery<Result extends ApiCompleteness>(
 
   const pattern = byKey?.conditions.keyPattern;
   if (byKey && pattern !== undefined && !(await hasKey(call, stores, pattern)))
-    return addHints(await run(byKey), explainPattern(pattern));
+    return addHints(render, await run(byKey), explainPattern(pattern));
   const result = await run(literal);
   const isEmpty = countMatches(result) === 0;
   const matched = isEmpty && result.complete && byText && (await run(byText));
   if (matched && countMatches(matched) > 0)
     return addHints(
+      render,
       matched,
       literal.isTable
         ? text("No cell contains “{0}”, so it was taken as a pattern for whole cells.", wanted ?? "")
         : text("Nothing contains “{0}”, so it was taken as a pattern for keys.", wanted ?? ""),
     );
   return addHints(
+    render,
     result,
     isEmpty && explainWildcards(literal.conditions),
     isEmpty && explainEmptyRange(input),

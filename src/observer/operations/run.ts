@@ -6,9 +6,9 @@ import { text, verbatim } from "../../core/text";
 import type { Mask } from "../../features/masking/mask";
 import { isLocalAddress } from "../local-files/addresses";
 import type { Observer } from "../observer";
-import { rewordFailure, rewordResult } from "./advice";
+import { createRenderer, renderFailure } from "./advice";
 import { admitAgent } from "./agent-gate";
-import type { FrontEnd } from "./call";
+import type { Call, FrontEnd } from "./call";
 import { addDroppedGaps, assertNotDropped } from "./dropped";
 import { InvalidOption, parseInput } from "./input";
 import { MARK_ID, OPERATIONS, type Operation, type OperationName, type Results } from "./operations";
@@ -27,18 +27,16 @@ export async function runOperation<Name extends OperationName, Link>(
   options: unknown,
 ): Promise<Results<Link>[Name]> {
   const { audience = frontEnd.isAgent ? "agent" : undefined } = frontEnd;
-  const running = checkAndRun(observer, frontEnd, name, link, options);
-  if (!audience) return running;
+  const render = createRenderer(audience);
   try {
-    return rewordResult(await running, audience);
+    return await checkAndRun({ observer, frontEnd, render }, name, link, options);
   } catch (error) {
-    throw isFailure(error) ? rewordFailure(error, audience) : error;
+    throw audience && isFailure(error) ? renderFailure(error, render) : error;
   }
 }
 
 async function checkAndRun<Name extends OperationName, Link>(
-  observer: Observer,
-  frontEnd: FrontEnd<Link>,
+  { observer, frontEnd, render }: Pick<Call<Link>, "observer" | "frontEnd" | "render">,
   name: Name,
   link: Link | undefined,
   options: unknown,
@@ -53,14 +51,14 @@ async function checkAndRun<Name extends OperationName, Link>(
     const address = resolveLink(link, target, frontEnd);
     const mask = frontEnd.isAgent ? await findMask(observer, name, address, options) : undefined;
     assertNotDropped(observer, address);
-    const given = { observer, frontEnd, signal, address };
+    const given = { observer, frontEnd, render, signal, address };
     const result = await runInScope(name, given, isRecord(options) && Boolean(options.cursor), async (scope) => {
       if (isLocalAddress(address) && observer.connection(address))
         await (await import("../local-files/check-call")).checkLocalCall(name, scope.address);
       const call = { ...given, ...scope };
       return mask ? runScreened(name, call, mask, (own) => run(own, options)) : run(call, options);
     });
-    return target === "profile" ? addDroppedGaps(result, observer, address) : result;
+    return target === "profile" ? addDroppedGaps(result, given) : result;
   } catch (error) {
     if (isFailure(error) || error instanceof InvalidOption) throw error;
     if (signal.aborted) throw cancelled(verbatim(name));

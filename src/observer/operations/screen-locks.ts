@@ -1,7 +1,7 @@
 import type { ApiLock, ApiLocks } from "../../api";
 import { type Address, shownPath } from "../../core/address";
 import { shown } from "../../core/bytes";
-import { english, mapStrings, render, type Text, text } from "../../core/text";
+import { mapStrings, type RenderText, type Text, text } from "../../core/text";
 import { binary, shownToken } from "../../features/locks/convention";
 import { listHolders, masterName } from "../../features/locks/labels";
 import type { Holder, LockStatus } from "../../features/locks/snapshot";
@@ -16,7 +16,7 @@ import { apiLock, apiLocks } from "./locks";
 
 /** The locks with pseudonyms for holders and waiters, which are stored values, and often the token that releases the lock. */
 export async function readScreenedLocks(
-  { observer, address, signal }: Call,
+  { observer, address, signal, render }: Call,
   screen: Screen,
   patterns: readonly string[],
 ): Promise<ApiLocks> {
@@ -33,24 +33,33 @@ export async function readScreenedLocks(
     const row = hasKeys ? await service.lockAddress(address, lock, signal) : undefined;
     if (row) await screen.prepare([row], signal);
     const sealed = row && screen.isHidden(row) ? screen.hide(row) : undefined;
-    screened.push(screenLock(lock, lock.database ?? snapshot.database, sealed));
+    screened.push(screenLock(lock, lock.database ?? snapshot.database, sealed, render));
   }
-  const summary = apiLocks({
-    ...snapshot,
-    locks: [],
-    coverage: coverage && { ...coverage, ...screen.screenCoverage(coverage) },
-    missing: missing.map(({ what, why }) => ({ what, why: withoutQuotes(why) })),
-  });
+  const summary = apiLocks(
+    {
+      ...snapshot,
+      locks: [],
+      coverage: coverage && { ...coverage, ...screen.screenCoverage(coverage) },
+      missing: missing.map(({ what, why }) => ({ what, why: withoutQuotes(why) })),
+    },
+    render,
+  );
   return { ...summary, ...apiIgnored(countIgnored(locks)), locks: screened };
 }
 
 const nameHolder = ({ id, decoded }: Pick<Holder, "id" | "decoded">): string => pseudonym(decoded ?? id);
 
 /** @param sealed the address of its row, if its name is a masked key */
-function screenLock(lock: LockStatus, database: string | undefined, sealed: Address | undefined): ApiLock {
+function screenLock(
+  lock: LockStatus,
+  database: string | undefined,
+  sealed: Address | undefined,
+  render: RenderText,
+): ApiLock {
   const { convention, confidence, state, heldForMs, ttlMs, acquiredCount, quorum, waiters, fencing, ...own } = apiLock(
     lock,
     database,
+    render,
   );
   const name = sealed ? shownPath(sealed.path) : own.name;
   // A convention of the profile can take any field for the fencing token.
@@ -68,11 +77,7 @@ function screenLock(lock: LockStatus, database: string | undefined, sealed: Addr
     [shownToken(binary(lock.name)), name],
     [shown(lock.name), name],
   ]);
-  const say = (sentence: Text) =>
-    render(
-      mapStrings(sentence, (part) => allowed.get(part) ?? WITHHELD),
-      english(),
-    );
+  const say = (sentence: Text) => render(mapStrings(sentence, (part) => allowed.get(part) ?? WITHHELD));
   const holders = listHolders(lock).map(({ mode, count, client, ...holder }) => ({
     id: nameHolder(holder),
     mode,

@@ -7,7 +7,7 @@ import type { SearchQuery } from "../../core/contract/search";
 import { coverageOf, gap, IN_PROGRESS, mergeGaps } from "../../core/coverage";
 import type { Decoded } from "../../core/decoded";
 import { Failure } from "../../core/failure";
-import { count, english, render, type Text, text } from "../../core/text";
+import { count, type Text, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { findRowShape, type Table } from "../../decoders/table";
 import { MaskedSearch } from "../../features/masking/mask-search";
@@ -45,7 +45,7 @@ export async function searchRows<Link>(
   query: Query,
   { limit, cursor, values }: Pick<SearchInput, "limit" | "cursor" | "values">,
 ): Promise<ApiSearch<Link> | undefined> {
-  const { observer, address, pattern, signal, frontEnd, mask, screen } = call;
+  const { observer, address, pattern, signal, frontEnd, mask, screen, render } = call;
   const { conditions, cellPattern, source } = query;
   const position = cursor === undefined ? 0 : parseRowCursor(cursor);
   // A key is the name of a file.
@@ -58,7 +58,7 @@ export async function searchRows<Link>(
   const earlier = paused.get(owner)?.key === toKey(searched) ? paused.get(owner) : undefined;
   const table = earlier?.table ?? (await openRows(call, query, cursor !== undefined));
   // Files have no cells, and without its pattern the query would match all of them.
-  if (!table) return cellPattern ? { hits: [], searched: [], ...apiCoverage(coverageOf(0)) } : undefined;
+  if (!table) return cellPattern ? { hits: [], searched: [], ...apiCoverage(coverageOf(0), render) } : undefined;
   const { filter, explainAbsentFields } = cellPattern
     ? { filter: textFilter(cellPattern) }
     : compileRowQuery(table, conditions);
@@ -82,7 +82,7 @@ export async function searchRows<Link>(
     const undecided = step.undecided ? [gap(step.undecided.why, { count: step.undecided.rows, unit: "rows" })] : [];
     // The next page reports the gaps of an unfinished batch again.
     gaps = mergeGaps([...gaps, ...(step.isConsumed ? step.gaps : []), ...undecided]);
-    frontEnd.onProgress?.(render(text("Rows read: {0}", count(searched)), english()));
+    frontEnd.onProgress?.(render(text("Rows read: {0}", count(searched))));
     if (step.state === "done" || (step.state === "searching" && performance.now() < end)) continue;
     unfinished = [IN_PROGRESS, ...(step.isConsumed ? [] : step.gaps)];
     break;
@@ -95,10 +95,11 @@ export async function searchRows<Link>(
   const result = {
     hits,
     searched: [{ what, from: 0, to: searched, ...of }],
-    ...apiCoverage(screen?.screenCoverage(coverage) ?? coverage),
+    ...apiCoverage(screen?.screenCoverage(coverage) ?? coverage, render),
     ...(unfinished.length > 0 && { cursor: formatRowCursor(searched) }),
   };
   return addHints(
+    render,
     result,
     cursor === undefined && explainAbsentFields?.(hits.length > 0),
     explainAssumptions(table, conditions),

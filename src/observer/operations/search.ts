@@ -3,7 +3,7 @@ import type { Gap } from "../../core/contract/coverage";
 import type { SearchedRange, SearchHit } from "../../core/contract/search";
 import { mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
-import { english, render } from "../../core/text";
+import type { RenderText } from "../../core/text";
 import { MaskedSearch } from "../../features/masking/mask-search";
 import { compileFilter } from "../../features/search/filter";
 import { isLocalAddress } from "../local-files/addresses";
@@ -41,7 +41,7 @@ export function search<Link>(call: Call<Link>, input: SearchInput): Promise<ApiS
 }
 
 async function searchItems<Link>(
-  { observer, address, signal, frontEnd, mask, screen }: Call<Link>,
+  { observer, address, signal, frontEnd, mask, screen, render }: Call<Link>,
   { conditions, source }: Query,
   { limit, cursor, order, values, allowTrace: traceOption }: SearchInput,
 ): Promise<ApiSearch<Link>> {
@@ -59,7 +59,7 @@ async function searchItems<Link>(
         { ...request, filter, allowTrace, limit: left, cursor: after },
         signal,
       );
-      frontEnd.onProgress?.(render(step.progress, english()));
+      frontEnd.onProgress?.(render(step.progress));
       const gaps: Gap[] = [];
       const slice = new TimeSlice();
       for (const hit of step.hits) {
@@ -82,18 +82,18 @@ async function searchItems<Link>(
   const hint = absent || buildRangeHint(observer, locations, request);
   return {
     hits: result.hits.map((hit) => exportHit(hit, contents.get(hit), frontEnd)),
-    searched: result.searched.map(apiSearched),
-    ...apiCoverage(result.coverage),
-    ...(hint && { hint: render(hint, english()) }),
+    searched: result.searched.map((range) => apiSearched(range, render)),
+    ...apiCoverage(result.coverage, render),
+    ...(hint && { hint: render(hint) }),
     ...apiOrigin(result.origin),
     ...(result.cursor === undefined ? {} : { cursor: result.cursor }),
   };
 }
 
-const apiSearched = ({ what, from, to, of, problem }: SearchedRange): ApiSearched => ({
+const apiSearched = ({ what, from, to, of, problem }: SearchedRange, render: RenderText): ApiSearched => ({
   what,
   from: Number(from),
   to: Number(to),
   ...(of === undefined ? {} : { of: Number(of) }),
-  ...(problem ? { problem: render(problem, english()) } : {}),
+  ...(problem ? { problem: render(problem) } : {}),
 });

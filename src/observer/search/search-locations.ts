@@ -4,7 +4,8 @@ import type { ReadSource } from "../../core/contract/read-source";
 import type { SearchedRange, SearchHit, SearchStep } from "../../core/contract/search";
 import { addCoverage, coverageOf, gap, IN_PROGRESS } from "../../core/coverage";
 import { Failure } from "../../core/failure";
-import { english, render, text, verbatim } from "../../core/text";
+import { text } from "../../core/text";
+import { buildTextSchema, toCursorText } from "./cursor-text";
 
 const index = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const amount = v.object({ count: v.number(), unit: v.picklist(UNITS) });
@@ -17,7 +18,7 @@ const cursorSchema = v.object({
   rest: v.optional(v.array(v.object({ place: index, cursor: v.optional(v.string()) }))),
   /** the coverage of the places that are finished */
   read: v.optional(index, 0),
-  gaps: v.optional(v.array(v.object({ why: v.string(), amount: v.optional(amount) })), []),
+  gaps: v.optional(v.array(v.object({ why: buildTextSchema(), amount: v.optional(amount) })), []),
 });
 
 interface OpenLocation {
@@ -100,8 +101,8 @@ export async function searchLocations(
 }
 
 function writeCursor([first, ...rest]: readonly OpenLocation[], { read, gaps }: Coverage): string | undefined {
-  const rendered = gaps.map((one) => ({ why: render(one.why, english()), amount: one.amount }));
-  return first && JSON.stringify({ ...first, rest, read, gaps: rendered });
+  const written = gaps.map((one) => ({ why: toCursorText(one.why), amount: one.amount }));
+  return first && JSON.stringify({ ...first, rest, read, gaps: written });
 }
 
 function readCursor(
@@ -114,7 +115,7 @@ function readCursor(
   const following = Array.from({ length: locationCount }, (_, at) => ({ place: at })).slice(place + 1);
   return {
     open: [{ place, cursor }, ...(rest ?? following)],
-    finished: coverageOf(read, ...gaps.map((one) => gap(verbatim(one.why), one.amount))),
+    finished: coverageOf(read, ...gaps.map((one) => gap(one.why, one.amount))),
   };
 }
 

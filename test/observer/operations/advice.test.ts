@@ -1,11 +1,15 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { messages } from "../../../scripts/messages";
+import { inEnglish, text, verbatim } from "../../../src/core/text";
 import { createApi } from "../../../src/observer/create-api";
-import { rewordAdvice, rewordResult } from "../../../src/observer/operations/advice";
+import { createRenderer, findPhrases } from "../../../src/observer/operations/advice";
+import { ADVICE } from "../../../src/observer/operations/advice-phrases";
 import { addDroppedGaps } from "../../../src/observer/operations/dropped";
 import { createPlainObserver, TEXT_ADDRESSES } from "../../../src/observer/plain-host";
 import { openObserver } from "../../../src/standalone";
+import { withTraceField } from "../../../src/systems/kit/search/trace";
 
 const SOURCE = join(__dirname, "../../../src");
 /** Code that no operation reaches. */
@@ -18,16 +22,27 @@ const OF_EDITS = "Refresh, review the change, and try again.";
 
 describe("advice outside the editor", () => {
   it("rewords every message that needs a window", () => {
-    const messages = readdirSync(SOURCE, { recursive: true, encoding: "utf8" })
+    const patterns = readdirSync(SOURCE, { recursive: true, encoding: "utf8" })
       .filter((file) => file.endsWith(".ts") && !EDITOR_ONLY.test(file.replaceAll("\\", "/")))
       .flatMap((file) => [...readFileSync(join(SOURCE, file), "utf8").matchAll(/\btext\(\s*(["'])(.*?)\1[,)]/g)])
       .map((match) => match[2] ?? "")
       .filter((message) => NEEDS_WINDOW.test(message) && message !== OF_EDITS);
-    assert.ok(messages.length > 40);
-    const left = messages
-      .map((message) => rewordAdvice(message, "commandLine"))
-      .filter((one) => NEEDS_WINDOW.test(one));
-    assert.deepEqual(left, []);
+    assert.ok(patterns.length > 40);
+    for (const audience of ["commandLine", "connectionString"] as const) {
+      const rendered = patterns.map((message) => text(message)).map(createRenderer(audience));
+      assert.deepEqual(
+        rendered.filter((one) => NEEDS_WINDOW.test(one)),
+        [],
+      );
+    }
+  });
+
+  it("has no phrase that no message uses", () => {
+    const used = new Set(messages(SOURCE).flatMap(findPhrases));
+    assert.deepEqual(
+      Object.keys(ADVICE).filter((phrase) => !used.has(phrase)),
+      [],
+    );
   });
 
   it("words a failure for each front end, and keeps the API's", async () => {
@@ -44,26 +59,26 @@ describe("advice outside the editor", () => {
 
   it("names no field of a profile for a connection string", () => {
     const advice = [
-      "Start it, or correct the port in the field “brokers”.",
-      "Enter it with “Edit Profile”. If the server has ACL users, also set the field “user”.",
+      text("Start it, or correct the port in the field “{0}”.", "brokers"),
+      text("Enter it with “Edit Profile”. If the server has ACL users, also set the field “user”."),
     ];
-    assert.deepEqual(
-      advice.map((one) => rewordAdvice(one, "connectionString")),
-      [
-        "Start it, or correct the port in the connection string.",
-        "Set the variable CLUSTER_OBSERVER_PASSWORD. If the server has ACL users, also put the user in the connection string.",
-      ],
-    );
+    assert.deepEqual(advice.map(createRenderer("connectionString")), [
+      "Start it, or correct the port in the connection string.",
+      "Set the variable CLUSTER_OBSERVER_PASSWORD. If the server has ACL users, also put the user in the connection string.",
+    ]);
   });
 
-  it("rewords gaps, and no data", () => {
-    const why = "Set “allowTrace” to search them.";
-    const reworded = { why: "Use --allow-trace to search them." };
-    assert.deepEqual(rewordResult({ why, coverage: { gaps: [{ why }] }, value: { why } }, "commandLine"), {
-      ...reworded,
-      coverage: { gaps: [reworded] },
-      value: { why },
-    });
+  it("words nested advice for each audience", () => {
+    const why = withTraceField(text("Set “{0}” to search them.", "allowTrace"));
+    assert.equal(createRenderer("connectionString")(why), "Use --allow-trace to search them.");
+    assert.match(createRenderer("commandLine")(why), /^Use --allow-trace .* field “allowTrace”/);
+    assert.equal(createRenderer("agent")(why), inEnglish(why));
+  });
+
+  it("changes no name or stored error that looks like advice", () => {
+    const [name, error] = ["Update your editor", "Bad host in the field “url”. Refresh the view."];
+    for (const audience of ["commandLine", "connectionString", "agent"] as const)
+      assert.equal(createRenderer(audience)(text("{0}: {1}", name, verbatim(error))), `${name}: ${error}`);
   });
 
   it("gives the problem of a connection that an unset variable has dropped", async () => {
@@ -78,7 +93,11 @@ describe("advice outside the editor", () => {
     const connections = [dropped, { system: "redis", name: "valid", url: "redis://localhost" }];
     const observer = createPlainObserver({ profiles: [{ name: "local", connections }], environment: {} });
     const whole = { complete: true, coverage: { read: 1, gaps: [] }, why: undefined };
-    const { complete, why } = addDroppedGaps(whole, observer, { profile: "local", connection: "", path: [] });
+    const { complete, why } = addDroppedGaps(whole, {
+      observer,
+      address: { profile: "local", connection: "", path: [] },
+      render: inEnglish,
+    });
     assert.equal(complete, false);
     assert.match(why ?? "", /UNSET/);
   });

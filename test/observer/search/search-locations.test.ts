@@ -3,7 +3,9 @@ import fc from "fast-check";
 import { root } from "../../../src/core/address";
 import type { Gap } from "../../../src/core/contract/coverage";
 import { coverageOf, gap, IN_PROGRESS, isComplete, searchStatus } from "../../../src/core/coverage";
-import { verbatim } from "../../../src/core/text";
+import { count, inEnglish, joinSentences, type Text, text, verbatim } from "../../../src/core/text";
+import { createRenderer } from "../../../src/observer/operations/advice";
+import { toCursorText } from "../../../src/observer/search/cursor-text";
 import { type LocationStep, searchLocations } from "../../../src/observer/search/search-locations";
 import { itemOf } from "../../features/search/items";
 
@@ -61,6 +63,43 @@ describe("a search of several places", () => {
       assert.equal(page.coverage.read, events.flat().length);
     });
     await fc.assert(property, { seed: 1 });
+  });
+
+  /** The gaps on the second page, after a first place that has ended with this one. */
+  async function carry(why: Text): Promise<readonly Text[]> {
+    const skipping: LocationStep = async (...step) => ({
+      ...(await placeOf([], 0)(...step)),
+      coverage: coverageOf(0, gap(why)),
+    });
+    const steps = [skipping, placeOf(["hit"], 1), skipping];
+    const { cursor } = await searchLocations(steps, 1);
+    return (await searchLocations(steps, 1, cursor)).coverage.gaps.map((one) => one.why);
+  }
+
+  it("keeps the advice of a gap apart from its names in a cursor", async () => {
+    const why = text("{0} ({1}, {2}): {3}", "Refresh the view.\n", count(1000n), 7n, text("Refresh the view."));
+    const steps = [placeOf([], 0)];
+    const { coverage } = await searchLocations(
+      steps,
+      1,
+      JSON.stringify({ place: 0, gaps: [{ why: toCursorText(why) }] }),
+    );
+    assert.deepEqual(
+      coverage.gaps.map((one) => createRenderer("agent")(one.why)),
+      ["Refresh the view.\\n (1,000, 7): Check the address."],
+    );
+  });
+
+  it("merges a gap of any depth with its repetition on a later page", async () => {
+    const deep = Array<Text>(30).fill(text("{0} and {0}.", "a")).reduce(joinSentences);
+    assert.deepEqual((await carry(deep)).map(inEnglish), [Array(30).fill("a and a.").join(" ")]);
+  });
+
+  it("takes the gaps of a released cursor, and no pattern that multiplies its arguments", async () => {
+    const resume = (why: unknown) =>
+      searchLocations([placeOf([], 0)], 1, JSON.stringify({ place: 0, gaps: [{ why }] }));
+    assert.deepEqual((await resume("Denied.")).coverage.gaps, [gap(verbatim("Denied."))]);
+    await assert.rejects(resume({ message: "{0}{00}", args: ["a"] }), { code: "invalid" });
   });
 
   it("continues a released cursor, and rejects an invalid one", async () => {

@@ -1,8 +1,8 @@
-import { count, joinSentences, type Text, text } from "../../../core/text";
+import { count, type Text, text } from "../../../core/text";
 
 /** Completes the advice for one call of a program with the field that answers for all calls. */
 export const withTraceField = (advice: Text): Text =>
-  joinSentences(advice, text("To allow it for good, set the connection's field “{0}” to true.", "allowTrace"));
+  text("{0} To allow it for good, set the connection's field “{1}” to true.", advice, "allowTrace");
 
 /** The trace of reading values on a server that tracks when each key was last used. */
 export function describeIdleReset(values: number, isCount: boolean): Text {
