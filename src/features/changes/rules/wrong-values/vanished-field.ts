@@ -1,7 +1,8 @@
 import { hash } from "node:crypto";
 import { groupBy } from "../../../../core/group-by";
 import { count, text } from "../../../../core/text";
-import { MIN_SIBLINGS } from "../evidence";
+import { isNearlyAll, MIN_SIBLINGS } from "../evidence";
+import { isKeyedBy } from "./changed-key";
 import type { Cell, FlatValue } from "./flat-value";
 import { dropOtherKinds, isNewHabit, isOtherSchema, namesKind } from "./kinds";
 import { type Fault, indexColumns, isLog, listOwners, nameFields, type Siblings, toWords } from "./siblings";
@@ -79,7 +80,7 @@ function* findDropped({ written, older, type, run, isNamed }: Siblings): Iterabl
 
 /** Whether fields look like a map with words as keys: counts by country, flags or settings by name. */
 const areCounts = (cells: readonly Cell[]): boolean =>
-  cells.every(({ type, path }) => type === cells[0]?.type && type !== "text" && !/(?:^| )id$/.test(toWords(path)));
+  cells.every(({ type, path }) => type === cells[0]?.type && type !== "text" && !namesId(path));
 
 function* compareObjects(siblings: Siblings): Iterable<Fault | undefined> {
   const { columns } = siblings;
@@ -148,14 +149,17 @@ function* judgeLoss(
     return isOtherSchema(odd, usual, [...from, ...to]) ? undefined : buildRename(from, to);
   }
 
-  // From here on, only the older values tell a required field from an optional one.
-  if (!isNewHabit(odd.length, written.length, older.length) || areCounts(own)) return undefined;
+  // From here on, only the older values tell a required field from an optional one, unless it is the value's identity.
+  const isEssential = isNearlyAll(usual.length, odd.length) && lost.some((path) => isIdentity(path, usual));
+  const isRequired = (lacking: number) =>
+    lacking > 0 && (isEssential || isNewHabit(lacking, written.length, older.length));
+  if (!isRequired(odd.length) || areCounts(own)) return undefined;
   const added = gained.filter((cell) => cell.parent === parent);
   const isUniform = isEverywhere && odd.length >= MIN_SIBLINGS;
   // A value with other fields in their place, or with few of the usual ones, is of another kind.
   if (!isUniform && (added.length || isNamed || lost.length * 2 > own.length)) return undefined;
   if (added.length && lost.length * 2 > own.length) return undefined;
-  if (!isLog(type) && !added.length) {
+  if (!isLog(type) && !added.length && !isEssential) {
     // A stored item gets times such as `lastLogin` later, and loses a token or a lease on purpose.
     if (cells.every((cell) => isTime(cell, run.to))) return undefined;
     if (first.previous ? !isUniform || type === "hash" || type === "document" : odd.length < MIN_SIBLINGS)
@@ -164,13 +168,26 @@ function* judgeLoss(
   const isSwap = added.length === lost.length && added.every((cell) => cells.some((other) => other.type === cell.type));
   const newPaths = added.map(({ path }) => path);
   const kept = yield* dropOtherKinds(odd, usual, isSwap ? [...lost, ...newPaths] : lost);
-  if (!isNewHabit(kept.length, written.length, older.length)) return undefined;
+  if (!isRequired(kept.length)) return undefined;
   if (isSwap && kept.length === odd.length) return buildRename(lost, newPaths);
   return {
     ...buildFault(kept, lost, ""),
     describe: (items, fields) => text("Missing from {0}, but present in {1} others: {2}.", items, others, fields),
   };
 }
+
+/** Whether a field is the key of its records, or an ID that comes first and differs in each value. */
+function isIdentity(path: string, values: readonly FlatValue[]): boolean {
+  if (values.every((value) => isKeyedBy(value, path))) return true;
+  const first = values[0]?.listChildren("").find((own) => own !== "_id");
+  return (
+    first === path &&
+    namesId(path) &&
+    new Set(values.map(({ fields }) => fields.get(path)?.content)).size === values.length
+  );
+}
+
+const namesId = (path: string): boolean => /(?:^| )id$/.test(toWords(path));
 
 const toLetters = (path: string): string => toWords(path).replaceAll(" ", "");
 

@@ -105,11 +105,11 @@ function findShort(
   const all = [...left, ...written.map(({ max }) => max)];
   const reference = findLongest(all);
   const cause = text("as if seconds were taken for milliseconds");
-  const isChosen = (one: Lifetime) => isMultiple(one, MINUTE / 2);
   // 86.4 seconds need no siblings, if the run was short enough to tell them from 90.
   const meant = [DAY, 7 * DAY, 30 * DAY].find((ms) =>
     written.every(
-      (one) => one.min <= ms / 1_000 && ms / 1_000 <= one.max && !isChosen(one) && !endsOnTime(one, MINUTE),
+      (one) =>
+        one.min <= ms / 1_000 && ms / 1_000 <= one.max && !isMultiple(one, MINUTE / 2) && !endsOnTime(one, MINUTE),
     ),
   );
   if (meant && written.length >= MIN_SIBLINGS && !left.length)
@@ -125,7 +125,9 @@ function findShort(
   const usual = all.filter((ms) => ms >= limit).length;
   const original = ROUND_LIFETIMES.find((ms) => ms >= reference * 0.98) ?? reference;
   const fits = (one: Lifetime) =>
-    [reference, original].some((ms) => one.min <= ms / 990 && ms / 1_010 <= one.max) && !isChosen(one);
+    [reference, original].some((ms) => one.min <= ms / 990 && ms / 1_010 <= one.max) &&
+    !isMultiple(one, MINUTE) &&
+    !includes(one, MINUTE / 2);
   if (!odd.length || usual < MIN_SIBLINGS || !odd.every(fits)) return undefined;
   // A cached miss or a marker of work in progress is meant to be brief, and looks unlike the other values.
   const lasting = [

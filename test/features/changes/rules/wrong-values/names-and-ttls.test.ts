@@ -70,13 +70,13 @@ describe("the rule wrong-unit, for times to live", () => {
   const DAY = 86_400;
   const toKeys = (seconds: readonly number[]) =>
     seconds.flatMap((one) => times(3, (n) => key(`page:${n}`, { expiresAt: NOW + one * 1_000 })));
-  const find = (written: readonly number[], older: readonly number[] = []) =>
+  const find = (written: readonly number[], older: readonly number[] = [], run = RUN) =>
     toSentences(
       report(
         findWrongTtls(
           toKeys(written).map(added),
           toKeys(older).map(({ state }) => state),
-          RUN,
+          run,
         ),
       ),
     ).join();
@@ -88,6 +88,7 @@ describe("the rule wrong-unit, for times to live", () => {
     );
     assert.match(find([317_000], [280]), /milliseconds were taken for seconds/);
     assert.match(find([86.4], [DAY - 900]), /seconds were taken for milliseconds/);
+    assert.match(find([86.4], [DAY], { ...RUN, from: NOW - 8_000 }), /seconds were taken for milliseconds/);
     assert.match(find([3.6, 3_600]), /seconds were taken for milliseconds/);
   });
 

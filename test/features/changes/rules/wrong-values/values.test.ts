@@ -52,6 +52,10 @@ const BUGS: Record<string, readonly [Case, RegExp]> = {
     used((n) => n < 5 && { total: Number.NaN }),
     /^changed-shape 5: .*“total” is null/,
   ],
+  "a few records without their ID": [
+    empty((n) => n < 2 && { orderId: undefined }),
+    /^changed-shape 2: Missing .*“orderId”/,
+  ],
   "a vanished field": [used(() => ({ total: undefined })), /^changed-shape 20: Missing .*“total”/],
   "a field that one event type lost": [
     used((n) => ({ ...events(n), total: undefined }), events),
