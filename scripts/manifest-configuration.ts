@@ -6,7 +6,7 @@ import { decodeSchema, PROFILE_FIELDS } from "../src/connections/profile-fields"
 import type { Field, System, SystemSetting } from "../src/core/contract/system";
 import { type LocaleContext, render, type Text } from "../src/core/text";
 import { features, MAX_SECONDS } from "../src/features/features";
-import { RULE_IDS } from "../src/features/rules/catalog";
+import { RULE_IDS, RULE_SUMMARIES } from "../src/features/rules/catalog";
 import { RULE_LEVELS } from "../src/features/rules/level";
 import { systems } from "../src/systems/index";
 import { ROUTE_FIELDS } from "../src/systems/kit/connection/route-fields";
@@ -173,10 +173,13 @@ function systemSetting(key: string, { fallback, range, options }: SystemSetting)
   };
 }
 
+export const ruleWords = (reader: LocaleContext): Record<string, string> =>
+  Object.fromEntries(RULE_SUMMARIES.map(([id, summary]) => [`rule.${id}`, render(summary, reader)]));
+
 function findingsSchema(): Entry {
   const object = (properties: Entry): Entry => ({ type: "object", additionalProperties: false, properties });
   const filled = { type: "string", minLength: 1 };
-  const rule = { type: "string", enum: [...RULE_IDS] };
+  const rule = { type: "string", enum: [...RULE_IDS], enumDescriptions: RULE_IDS.map((id) => `%rule.${id}%`) };
   const entry = object({ rule, subject: filled, reason: filled });
   return {
     ...object({

@@ -10,7 +10,7 @@ import { features } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { OWN_LANGUAGES, SAVE_SETTINGS } from "../src/vscode/documents/save-settings";
 import { withAllowed } from "./allowed-table";
-import { configuration, fieldWords, profileWords } from "./manifest-configuration";
+import { configuration, fieldWords, profileWords, ruleWords } from "./manifest-configuration";
 import { type Entry, ID, item, rowOfSystem, rowPattern, SINGLE_TREE, viewId } from "./manifest-entry";
 import {
   FEATURE_COMMANDS,
@@ -455,7 +455,7 @@ export function manifest(current: string): string {
  * @param translations English → the file's language; absent for English
  */
 export function words(current: string, translations?: Readonly<Record<string, string>>): string {
-  const kept = Object.entries(JSON.parse(current)).filter(([key]) => !/^(field|edit|filter|shortcut)\./.test(key));
+  const kept = Object.entries(JSON.parse(current)).filter(([key]) => !/^(field|edit|filter|rule|shortcut)\./.test(key));
   const reader = translations
     ? {
         translate: (message: string, ...args: string[]) => fill(translations[message] ?? message, ...args),
@@ -466,6 +466,7 @@ export function words(current: string, translations?: Readonly<Record<string, st
     ...Object.fromEntries(kept),
     ...profileWords({ ...reader, now: 0 }),
     ...fieldWords({ ...reader, now: 0 }),
+    ...ruleWords({ ...reader, now: 0 }),
     ...editWords({ ...reader, now: 0 }),
     ...filterWords({ ...reader, now: 0 }),
     ...Object.fromEntries(SHORTCUTS.map(({ id, title }) => [`shortcut.${id}`, render(title, { ...reader, now: 0 })])),

@@ -1,8 +1,9 @@
-// The rules and their severities. A health rule states its own, since that depends on the evidence.
+// The rules, with their summaries and severities. A health rule states its own severity, since that depends on the evidence.
 
 import { type Text, text } from "../../core/text";
 import type { GroupLag, VerdictState } from "../lag/snapshot";
 import type { LockState, LockStatus } from "../locks/snapshot";
+import { HEALTH_RULES } from "./health-rules";
 import type { Severity } from "./level";
 
 interface ChangeRule {
@@ -126,6 +127,15 @@ export const LAG_RULES = {
   REWOUND: "warning",
 } as const satisfies Problems<VerdictState>;
 
+const LAG_SUMMARIES: Readonly<Record<keyof typeof LAG_RULES, Text>> = {
+  DATA_LOSS: text("records deleted before they were read"),
+  STOPPED: text("waiting records without a consumer"),
+  STALLED: text("consumers that make no progress"),
+  TXN_BLOCKED: text("consumers blocked by an open transaction"),
+  FALLING_BEHIND: text("lag that grows or stays high"),
+  REWOUND: text("committed offsets that moved backwards"),
+};
+
 /** The states of locks that are problems. A lock that is held long keeps its state, and has a `warning`. */
 export const LOCK_RULES = {
   split: "error",
@@ -138,49 +148,41 @@ export const LOCK_RULES = {
   heldLong: "warning",
 } as const satisfies Problems<LockState | "heldLong">;
 
-/** The rules of health, in all systems. A cluster that cannot be read is a gap, which no setting hides. */
-export const HEALTH_RULES: readonly string[] = `
-  address-unreachable at-min-isr at-quorum broker-unreachable busy-script clients-at-limit clients-near-limit
-  cluster-down connected-to-replica connection-limit connections-near-limit connections-rejected corrupt-replicas
-  datanodes-full decommissioning disk-alarm evictions failed-name-directory failed-volumes file-descriptors
-  file-with-missing-blocks fsync-lock last-replica loading log-dir-offline low-auth-replication low-replication
-  low-space maintenance master-down master-is-replica master-suspected member-behind members-not-synced memory-alarm
-  memory-allocated memory-near-limit min-isr-capped min-isr-unreachable missing-blocks namenode-not-in-profile
-  network-partition no-active-namenode no-automatic-failover no-config-primary no-controller no-primary
-  no-promotable-replica no-quorum no-redundancy no-replica-set-config no-write-majority node-down node-gone
-  node-in-maintenance node-unreachable not-accepting offsets-topic-impossible out-of-memory outstanding-requests
-  partition-offline persistence-failed queue-at-risk queue-down queue-minority queue-no-leader queues-unreplicated
-  quorum-impossible quorum-lost read-only reassigning replica-link-down replication-exceeds-nodes resource-alarm
-  safe-mode schema-disagreement sentinel-no-quorum several-active-namenodes shared-machine slots-migrating
-  slots-unassigned slots-unserved slots-without-replica split-view too-few-datanodes too-few-masters
-  too-few-replicas unbalanced-bytes unbalanced-connections unbalanced-keys unbalanced-leaders unbalanced-ownership
-  unbalanced-queues unbalanced-slots unbalanced-space under-min-isr under-replicated unidentified-node-down
-  user-writes-blocked vhost-down writes-refused`
-  .trim()
-  .split(/\s+/);
+const LOCK_SUMMARIES: Readonly<Record<keyof typeof LOCK_RULES, Text>> = {
+  split: text("locks split between holders without a quorum"),
+  notLockShaped: text("other data under the name of a lock"),
+  leaked: text("locks without a time to live"),
+  stuck: text("locks renewed for too long"),
+  stalled: text("active jobs without their lock"),
+  fragile: text("locks with a quorum, but not on every master"),
+  residue: text("locks left on a minority of masters"),
+  heldLong: text("locks held for too long"),
+};
 
 export interface StateRule {
   readonly rule: string;
   readonly severity: Severity;
 }
 
-/** Gives each state the ID of its rule: `lag-data-loss`, `lock-held-long`. */
+/** The ID of the rule for a state: `lag-data-loss`, `lock-held-long`. */
+const toRuleId = (prefix: string, state: string): string =>
+  `${prefix}-${state.replace(/_|(?<=[a-z])(?=[A-Z])/g, "-").toLowerCase()}`;
+
 const indexRules = (prefix: string, states: Readonly<Record<string, Severity>>): ReadonlyMap<string, StateRule> =>
-  new Map(
-    Object.entries(states).map(([state, severity]) => [
-      state,
-      { rule: `${prefix}-${state.replace(/_|(?<=[a-z])(?=[A-Z])/g, "-").toLowerCase()}`, severity },
-    ]),
-  );
+  new Map(Object.entries(states).map(([state, severity]) => [state, { rule: toRuleId(prefix, state), severity }]));
 
 const lagRules = indexRules("lag", LAG_RULES);
 const lockRules = indexRules("lock", LOCK_RULES);
 
-export const RULE_IDS: readonly string[] = [
-  ...Object.keys(CHANGE_RULES),
-  ...[...lagRules.values(), ...lockRules.values()].map(({ rule }) => rule),
-  ...HEALTH_RULES,
+/** What each rule looks for, by its ID. */
+export const RULE_SUMMARIES: readonly (readonly [rule: string, summary: Text])[] = [
+  ...Object.entries(CHANGE_RULES).map(([rule, { summary }]) => [rule, summary] as const),
+  ...Object.entries(LAG_SUMMARIES).map(([state, summary]) => [toRuleId("lag", state), summary] as const),
+  ...Object.entries(LOCK_SUMMARIES).map(([state, summary]) => [toRuleId("lock", state), summary] as const),
+  ...Object.entries(HEALTH_RULES),
 ];
+
+export const RULE_IDS: readonly string[] = RULE_SUMMARIES.map(([rule]) => rule);
 
 export const listLagRules = ({ verdict }: GroupLag): readonly StateRule[] => [lagRules.get(verdict.state) ?? []].flat();
 

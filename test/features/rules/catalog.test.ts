@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { REPOSITORY } from "../../../dev/servers/folders";
-import { HEALTH_RULES, RULE_IDS } from "../../../src/features/rules/catalog";
+import { inEnglish } from "../../../src/core/text";
+import { RULE_IDS, RULE_SUMMARIES } from "../../../src/features/rules/catalog";
+import { HEALTH_RULES } from "../../../src/features/rules/health-rules";
 import { CONDITIONS } from "../../../src/systems/kafka/health/topic-problems";
 
 const readAll = (folder: string, path: RegExp): string =>
@@ -16,15 +18,21 @@ describe("the catalog of rules", () => {
     const named =
       readAll("src", /health.*\.ts$/).match(/(?<=\brule(?::| =) ")[a-z-]+/g) ?? assert.fail("There is no rule.");
     assert.deepEqual(
-      [...named, ...CONDITIONS].filter((rule) => !HEALTH_RULES.includes(rule)),
+      [...named, ...CONDITIONS].filter((rule) => !(rule in HEALTH_RULES)),
       [],
     );
   });
 
-  it("has only rules that the manual names", () => {
-    const manual = readAll("docs", /(health|findings).*\.md$/);
+  it("gives each rule an ID and a summary of its own", () => {
+    assert.equal(new Set(RULE_IDS).size, RULE_IDS.length);
+    assert.equal(new Set(RULE_SUMMARIES.map(([, summary]) => inEnglish(summary))).size, RULE_IDS.length);
+  });
+
+  it("has a heading or a row of a table in the manual for each rule", () => {
+    const places = readAll("docs", /(health|changes).*\.md$/).match(/^[#|].*/gm) ?? [];
+    const named = new Set(places.flatMap((line) => line.match(/(?<=`|^#+ )[a-z<>-]+(?=`|$)/g) ?? []));
     assert.deepEqual(
-      RULE_IDS.filter((rule) => !manual.includes(`\`${rule.replace(/^unbalanced-.*/, "unbalanced-<what>")}\``)),
+      RULE_IDS.filter((rule) => !named.has(rule.replace(/^unbalanced-.*/, "unbalanced-<what>"))),
       [],
     );
   });
