@@ -1,5 +1,7 @@
 // Cuts reports into answers. A report is kept until it has been read, since running it again would give other lines.
+
 import { randomBytes } from "node:crypto";
+import { BoundedMap } from "../core/bounded-map";
 import { findPageEnd, formatAnswer, roomAfter } from "./answer";
 import type { Report } from "./reports";
 
@@ -33,7 +35,10 @@ export interface Position {
 }
 
 export class Pager {
-  private readonly reports = new Map<string, KeptReport>();
+  private readonly reports = new BoundedMap<string, KeptReport>(MAX_REPORTS, {
+    maxWeight: MAX_CHARACTERS,
+    weigh: ({ data }) => data.length,
+  });
 
   async begin(query: Query, run: RunQuery): Promise<string> {
     return this.formatPage(prepare(query, await run(query, undefined)), 0);
@@ -70,21 +75,10 @@ export class Pager {
     const isCut = end < data.length && data[end] !== "\n";
     const hasMore = end < data.length || report.cursor !== undefined;
     if (hasMore) starts[page + 1] = data[end] === "\n" ? end + 1 : end;
-    if (hasMore || !isOnly) this.keep(report);
+    if (hasMore || !isOnly) this.reports.set(report.id, report);
     if (hasMore) return formatAnswer(isCut ? [...continued, cut] : continued, data.slice(start, end));
     const status = isOnly ? (hasGaps ? "partial" : "complete") : hasGaps ? "partial, last page" : "last page";
     return formatAnswer([`Status: ${status}.${gaps}`, ...notes], data.slice(start));
-  }
-
-  private keep(report: KeptReport): void {
-    this.reports.delete(report.id);
-    this.reports.set(report.id, report);
-    let characters = [...this.reports.values()].reduce((sum, { data }) => sum + data.length, 0);
-    for (const { id, data } of this.reports.values()) {
-      if (id === report.id || (this.reports.size <= MAX_REPORTS && characters <= MAX_CHARACTERS)) return;
-      this.reports.delete(id);
-      characters -= data.length;
-    }
   }
 }
 

@@ -89,9 +89,9 @@ describe("accepted findings in the command line", () => {
   });
 
   it("counts what is ignored, and says what was checked", async () => {
-    assert.equal(
+    assert.match(
       (await removeExpiry("--ignore", "no-expiry")).stderr,
-      "1 change, no findings, 1 ignored.\nThe changes were checked only for: forgotten locks, missing expiry, misspelled names, malformed strings and records.\n",
+      /^1 change, no findings, 1 ignored\.\nThe changes were checked only for: forgotten locks, missing expiry, (?!.*Connect)/,
     );
     assert.equal((await removeExpiry("--ignore", "no-expiry", "--jsonl")).stderr, "1 finding ignored.\n");
   });

@@ -50,7 +50,9 @@ export const CHANGE_RULES = {
   unconsumed: {
     severity: "warning",
     summary: text("unread messages"),
-    fix: text("Check whether the consumer fails at the first unread record, or exits before it commits."),
+    fix: text(
+      "Check that a consumer reads from there, and whether it fails at the first unread message or exits before it commits.",
+    ),
     quotesData: false,
   },
   unacknowledged: {

@@ -1,43 +1,29 @@
 import { randomBytes } from "node:crypto";
 import type { Address } from "../../core/address";
-import type { Coverage, Gap } from "../../core/contract/coverage";
+import type { Coverage } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
-import { coverageOf, gap, uniteGaps } from "../../core/coverage";
+import { coverageOf, uniteGaps } from "../../core/coverage";
 import { throwIfAborted } from "../../core/deadline";
-import { type Failure, formatReason, isFailure, orFailure } from "../../core/failure";
+import { isFailure, orFailure } from "../../core/failure";
 import { same } from "../../core/same";
-import { text } from "../../core/text";
 import type { Change, Side } from "../../features/changes/change";
 import { MAX_CHANGES } from "../../features/changes/copy";
-import type { RuleId } from "../../features/changes/finding";
 import { type CheckedReport, type JudgedReport, judgeReport } from "../../features/changes/judge";
-import type { NameRecorder } from "../names/known-names";
 import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
-import type { CheckResult, ListedCheck, LocationContent, RunCheck } from "./checks";
-import type { Comparison, LocationMark } from "./location-mark";
-import { failedCoverage, startReading, sumCoverage } from "./reading";
+import { CheckedLocation, type Marked, type ProgramState } from "./checked-location";
+import { startReading, sumCoverage } from "./reading";
 import { RunHistory } from "./run-history";
 
-export interface CompareOptions {
+export interface CompareOptions extends ProgramState {
   /** Reports the number of items that have been read. */
   onProgress?(items: number): void;
-  /** true: the program is stopped at a breakpoint */
-  readonly isPaused?: boolean;
-  /** true: the program is known to have exited */
-  readonly hasEnded?: boolean;
-  /** true: a program was started more than once since the mark */
-  readonly isRestarted?: boolean;
   /** Gets the report before it has all findings, since some rules wait for a few seconds. */
   onPartial?(report: JudgedReport): void;
 }
 
-export interface Marked {
-  readonly mark: LocationMark;
-  readonly checks: readonly (RunCheck | Failure)[];
-  readonly names?: NameRecorder;
-  readonly has: Readonly<Record<LocationContent, boolean>>;
-}
+const FINDING_CHECKS = CHECKS.filter(({ isWarning }) => !isWarning);
+const WARNING_CHECKS = CHECKS.filter(({ isWarning }) => isWarning);
 
 /** The state of some locations at one moment. It lives in memory, for as long as something refers to it. */
 export class Mark {
@@ -61,76 +47,45 @@ export class Mark {
 
   /** Reads what has changed since the mark, by anyone, and applies the rules. A location that fails is a gap. */
   async compare(options: CompareOptions, signal: AbortSignal): Promise<JudgedReport> {
-    const { marked } = this;
-    const { isPaused = false, hasEnded } = options;
     const comparedAt = Date.now();
     const reading = startReading(options, MAX_CHANGES, signal);
-    const comparisons = await Promise.all(
-      marked.map(async ({ mark, names }) => {
-        const result = await mark.compare(reading).catch(orFailure(signal));
-        if (!isFailure(result)) names?.addChanges(result.changes, comparedAt);
-        return isFailure(result) ? { changes: [], coverage: failedCoverage(result), hasFailed: true } : result;
+    const locations = await Promise.all(
+      this.marked.map(async (marked) => {
+        const result = await marked.mark.compare(reading).catch(orFailure(signal));
+        if (!isFailure(result)) marked.names?.addChanges(result.changes, comparedAt);
+        return new CheckedLocation(marked, result);
       }),
     );
     throwIfAborted(signal);
-    const changes = comparisons.flatMap((comparison) => comparison.changes);
-    const results: CheckResult[][] = marked.map(() => []);
-    const applied = new Set<RuleId>();
-    const listGaps = (at: number, ofWarnings: boolean) =>
-      CHECKS.flatMap(({ isWarning = false }, check) => (isWarning === ofWarnings && results[at]?.[check]?.gaps) || []);
-    const sum = (coverages: readonly Coverage[]) =>
-      sumCoverage(
-        marked.map(({ mark }) => mark.address),
-        coverages,
-        this.locations.length > 1,
+    const changes = locations.flatMap((location) => location.changes);
+    const buildReport = (history?: Partial<CheckedReport>): JudgedReport =>
+      judgeReport(
+        { comparedAt, changes, rechecked: [], ...this.sumResults(locations), ...history },
+        this.observer.readFindingSettings(),
       );
-    const buildReport = (history: Partial<CheckedReport> = {}): JudgedReport => {
-      const { read, gaps } = sum(
-        comparisons.map(({ coverage }, at) => coverageOf(coverage.read, ...coverage.gaps, ...listGaps(at, false))),
-      );
-      const ofWarnings = sum(marked.map((_, at) => coverageOf(0, ...listGaps(at, true))));
-      const report = {
-        comparedAt,
-        changes,
-        coverage: coverageOf(read, ...uniteGaps(this.coverage.gaps, gaps)),
-        found: CHECKS.flatMap((_, check) => results.flatMap((own) => own[check]?.findings ?? [])),
-        checked: [...new Set(CHECKS.flatMap(({ rules }) => rules).filter((rule) => applied.has(rule)))],
-        rechecked: [],
-        consumed: results.flat().flatMap(({ consumed = [] }) => consumed),
-        unchecked: ofWarnings.gaps.filter(({ why }) => !gaps.some((other) => same(other.why, why))),
-      };
-      return judgeReport({ ...report, ...history }, this.observer.readFindingSettings());
-    };
-    options.onPartial?.(buildReport());
-    const running = marked.flatMap(({ checks, has }, at) =>
-      checks.map(async (check, index) => {
-        const own = comparisons[at]?.changes ?? [];
-        const { rules, needs, isWarning, runsWithoutChanges } = CHECKS[index] as ListedCheck;
-        if (!own.length && !runsWithoutChanges) return;
-        if (options.isRestarted && rules.includes("duplicate-record")) {
-          if (!needs || has[needs]) (results[at] as CheckResult[])[index] = { findings: [], gaps: [RESTARTED] };
-          return;
-        }
-        const result = isFailure(check)
-          ? check
-          : await check({ changes: own, isPaused, hasEnded, signal }).catch(orFailure(signal));
-        (results[at] as CheckResult[])[index] = isFailure(result)
-          ? { findings: [], gaps: [unchecked(result)] }
-          : { ...result, findings: result.findings.map((finding) => ({ isWarning, ...finding })) };
-        if (isFailure(result)) return;
-        if (!needs || has[needs]) for (const rule of result.applied ?? rules) applied.add(rule);
-        if (result.findings.length) options.onPartial?.(buildReport());
-      }),
+    const reportPartial = () => options.onPartial?.(buildReport());
+    reportPartial();
+    await Promise.all(locations.map((location) => location.runChecks(options, reportPartial, signal)));
+    return buildReport(options.isPaused ? undefined : await this.history.update(locations, signal));
+  }
+
+  private sumResults(
+    locations: readonly CheckedLocation[],
+  ): Omit<CheckedReport, "comparedAt" | "changes" | "rechecked"> {
+    const places = locations.map(({ mark }) => mark.address);
+    const sum = (getCoverage: (location: CheckedLocation) => Coverage) =>
+      sumCoverage(places, locations.map(getCoverage), this.locations.length > 1);
+    const { read, gaps } = sum((one) =>
+      coverageOf(one.coverage.read, ...one.coverage.gaps, ...one.list("gaps", FINDING_CHECKS)),
     );
-    await Promise.all(running);
-    if (isPaused) return buildReport();
-    const locations = marked.map(({ mark }, at) => ({
-      ...(comparisons[at] as Comparison),
-      mark,
-      found: CHECKS.flatMap((_, check) => results[at]?.[check]?.findings ?? []),
-      partialRules: CHECKS.flatMap(({ rules }, check) => (results[at]?.[check]?.gaps?.length ? rules : [])),
-    }));
-    return buildReport(await this.history.update(locations, signal));
+    const ofWarnings = sum((one) => coverageOf(0, ...one.list("gaps", WARNING_CHECKS)));
+    return {
+      coverage: coverageOf(read, ...uniteGaps(this.coverage.gaps, gaps)),
+      found: CHECKS.flatMap((check) => locations.flatMap((one) => one.list("findings", [check]))),
+      checked: [...new Set(CHECKS.flatMap((check) => locations.flatMap((one) => one.list("applied", [check]))))],
+      consumed: locations.flatMap((one) => one.list("consumed")),
+      unchecked: ofWarnings.gaps.filter(({ why }) => !gaps.some((other) => same(other.why, why))),
+    };
   }
 
   /** The value of a change as `decode` would have read it; undefined if it was not read or not kept. */
@@ -143,7 +98,3 @@ export class Mark {
     return own?.mark.readDocument(change, side, signal);
   }
 }
-
-const RESTARTED = gap(text("A program ran twice since the mark, so duplicates are not reported."));
-
-const unchecked = (failure: Failure): Gap => gap(text("Not all rules were checked: {0}", formatReason(failure)));

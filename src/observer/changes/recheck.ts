@@ -1,27 +1,18 @@
 // Decides whether the findings of earlier runs are still there.
+
 import { type Address, containsAddress } from "../../core/address";
 import { inSlices } from "../../core/deadline";
 import { isFailure, orFailure } from "../../core/failure";
 import type { Change } from "../../features/changes/change";
-import type { Finding, RuleId } from "../../features/changes/finding";
+import type { Finding } from "../../features/changes/finding";
 import type { PreviousFinding } from "../../features/changes/judge";
 import { toSiblingKey } from "../../features/changes/rules/evidence";
 import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
+import type { CheckedLocation } from "./checked-location";
 import type { LaterRun } from "./checks";
-import type { Comparison, LocationMark } from "./location-mark";
 import { LogMark } from "./log-mark";
 import { type OpenFinding, toFingerprint } from "./open-findings";
-
-/** The comparison of one location, with the results of its rules. */
-export interface CheckedLocation extends Comparison {
-  readonly mark: LocationMark;
-  /** true: nothing could be read, so having no changes means nothing. */
-  readonly hasFailed?: boolean;
-  readonly found: readonly Finding[];
-  /** The rules that could not check everything. */
-  readonly partialRules: readonly RuleId[];
-}
 
 export interface EarlierFinding {
   readonly open: OpenFinding;
@@ -45,15 +36,18 @@ export async function recheckFindings(
   signal: AbortSignal,
 ): Promise<readonly (EarlierFinding & { readonly previous: PreviousFinding })[]> {
   let present: Present | undefined;
+  const found = location.list("findings");
   const results = [];
   for (const one of earlier) {
     const { finding } = one;
-    const isRepeated = location.found.some(({ rule, subject }) => rule === finding.rule && subject === finding.subject);
+    const isRepeated = found.some(({ rule, subject }) => rule === finding.rule && subject === finding.subject);
     let status: PreviousFinding["status"] = isRepeated ? "stillThere" : "unknown";
     if (!isRepeated && !location.hasFailed) {
       present ??= await inSlices(findPresent(location, earlier), signal);
       const run = { observer, mark: location.mark, items: listItems(one, present), signal };
-      const isThere = finding.symptom ? await askChecks(finding, run) : hasUnchangedItem(one.open, run, present);
+      const isThere = finding.symptom
+        ? await askChecks(finding, run)
+        : hasUnchangedItem(one.open, location, run.items, present);
       if (isThere) status = "stillThere";
       else if (isThere === false && wasSeenWhole(one, location, present)) status = "gone";
     }
@@ -99,8 +93,15 @@ async function askChecks(finding: Finding, run: LaterRun): Promise<boolean | und
 }
 
 /** Records never change, so there the question is whether the run has written others without the finding. */
-function hasUnchangedItem(open: OpenFinding, run: LaterRun, present: Present): boolean | undefined {
-  if (run.mark instanceof LogMark) return run.items.some(({ record }) => record) ? false : undefined;
+function hasUnchangedItem(
+  open: OpenFinding,
+  { mark, changes }: CheckedLocation,
+  items: readonly Change[],
+  present: Present,
+): boolean | undefined {
+  // A correct run writes nothing to a dead-letter topic.
+  const written = open.rule === "dead-letter" ? changes : items;
+  if (mark instanceof LogMark) return written.some(({ record }) => record) ? false : undefined;
   const pairs = open.items.flatMap(([path, old]) => {
     const state = present.items.get(toItemId({ path }))?.after;
     return state ? { old, now: toFingerprint(state) } : [];
@@ -111,8 +112,9 @@ function hasUnchangedItem(open: OpenFinding, run: LaterRun, present: Present): b
 
 /** Whether no part of a finding can hide in what was not marked, read, checked or remembered. */
 function wasSeenWhole({ open, finding }: EarlierFinding, location: CheckedLocation, present: Present): boolean {
-  const { mark, coverage, partialRules } = location;
-  if (partialRules.includes(finding.rule)) return false;
+  const { mark, coverage } = location;
+  const checks = CHECKS.filter(({ rules }) => rules.includes(finding.rule));
+  if (location.list("gaps", checks).length) return false;
   if (open.hasMoreItems && !(mark instanceof LogMark)) return false;
   if (finding.addresses.length && finding.addresses.every((address) => present.items.has(toItemId(address))))
     return true;

@@ -7,6 +7,7 @@ import type { Change } from "../../features/changes/change";
 import type { CheckedReport, PreviousFinding } from "../../features/changes/judge";
 import { toSiblingKey } from "../../features/changes/rules/evidence";
 import type { Observer } from "../observer";
+import type { CheckedLocation } from "./checked-location";
 import {
   type FindingPlace,
   getOpenFindings,
@@ -14,7 +15,7 @@ import {
   type OpenFindings,
   toFingerprint,
 } from "./open-findings";
-import { type CheckedLocation, type EarlierFinding, recheckFindings, toItemId } from "./recheck";
+import { type EarlierFinding, recheckFindings, toItemId } from "./recheck";
 
 /** The items that the findings of one location share. */
 const MAX_ITEMS = 10_000;
@@ -74,12 +75,13 @@ export class RunHistory {
     }
   }
 
-  private *record({ found, changes }: CheckedLocation, place: FindingPlace): Generator<void, readonly OpenFinding[]> {
+  private *record(location: CheckedLocation, place: FindingPlace): Generator<void, readonly OpenFinding[]> {
+    const found = location.list("findings");
     if (!found.length) return [];
     const max = Math.ceil(MAX_ITEMS / found.length);
     const wanted = new Set(found.flatMap(({ addresses }) => addresses.slice(0, max).map(toItemId)));
     const byId = new Map<string, Change>();
-    for (const [at, change] of changes.entries()) {
+    for (const [at, change] of location.changes.entries()) {
       if (at % 1_000 === 0) yield;
       const id = toItemId(change.address);
       if (wanted.has(id)) byId.set(id, change);

@@ -8,10 +8,11 @@ import { MAX_MARKED_ITEMS } from "../../features/changes/copy";
 import { findSystem } from "../../systems/index";
 import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
+import type { Marked } from "./checked-location";
 import { takeCopyMark } from "./copy-mark";
 import type { Reading } from "./location-mark";
 import { takeLogMark } from "./log-mark";
-import { Mark, type Marked } from "./mark";
+import { Mark } from "./mark";
 import { failedCoverage, startReading, sumCoverage } from "./reading";
 
 export interface MarkOptions {

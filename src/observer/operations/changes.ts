@@ -1,5 +1,6 @@
 import type { ApiChange, ApiChanges, ApiMark, ChangesOptions } from "../../api";
 import { type Address, containsAddress, formatAddress, parseAddress, root } from "../../core/address";
+import { BoundedMap } from "../../core/bounded-map";
 import type { Gap } from "../../core/contract/coverage";
 import { coverageOf } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
@@ -36,16 +37,14 @@ const keptByObserver = new WeakMap<Observer, Kept>();
 const markedAddresses = new WeakMap<Mark, Address>();
 
 const getKept = (observer: Observer): Kept =>
-  getOrCreate(keptByObserver, observer, () => ({ marks: new Map(), reports: new Map(), comparisons: 0 }));
-
-function dropOldest<T>(kept: Map<string, T>, maxCount: number, maxSize: number, measure: (value: T) => number): void {
-  let size = [...kept.values()].reduce((sum, value) => sum + measure(value), 0);
-  for (const [key, value] of kept) {
-    if (kept.size === 1 || (kept.size <= maxCount && size <= maxSize)) return;
-    kept.delete(key);
-    size -= measure(value);
-  }
-}
+  getOrCreate(keptByObserver, observer, () => ({
+    marks: new BoundedMap<string, Mark>(MAX_MARKS, { maxWeight: MAX_ITEMS, weigh: ({ coverage }) => coverage.read }),
+    reports: new BoundedMap<string, SummarizedReport>(MAX_REPORTS, {
+      maxWeight: MAX_CHANGES,
+      weigh: (report) => report.changes.length,
+    }),
+    comparisons: 0,
+  }));
 
 export async function mark(
   { observer, address, signal, screen, render }: Call,
@@ -58,7 +57,7 @@ export async function mark(
     signal,
   );
   markedAddresses.set(taken, address);
-  dropOldest(getKept(observer).marks.set(taken.id, taken), MAX_MARKS, MAX_ITEMS, ({ coverage }) => coverage.read);
+  getKept(observer).marks.set(taken.id, taken);
   return {
     id: taken.id,
     takenAt: taken.takenAt,
@@ -103,8 +102,7 @@ export async function changes<Link>(
       ? { number: ++kept.comparisons, report: await compare(call, taken, options), first: 0 }
       : resume(kept, id, cursor);
   const hasMore = first + limit < report.changes.length;
-  if (hasMore)
-    dropOldest(kept.reports.set(`${id} ${number}`, report), MAX_REPORTS, MAX_CHANGES, (one) => one.changes.length);
+  if (hasMore) kept.reports.set(`${id} ${number}`, report);
   const page: ApiChange<Link>[] = [];
   const gaps: Gap[] = [];
   const slice = new TimeSlice();
