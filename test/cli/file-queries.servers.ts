@@ -1,6 +1,7 @@
 // @needs hdfs @core
 
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { servers } from "../../dev/servers/shared";
 import { dfsOf } from "../../dev/servers/toolbox/toolbox";
 import { runOperation } from "../../src/observer/operations/run";
@@ -72,6 +73,36 @@ describe("queries of files in HDFS", () => {
     assert.equal((await run("count", "a[1].csv", "--text", "Os*")).rows[0].count, 1);
     for (const range of [[], ["--from", "1d"]])
       assert.equal((await run("count", "a1.csv", "--as", "csv(header=none)", ...range)).rows[0].count, 2);
+  });
+
+  describe("in a profile", () => {
+    const connections = [{ system: "hdfs", url: hdfs.url, user: "hdfs" }];
+    const profiles = [{ name: "shop", connections, search: [`hdfs/${TOP}/a1.csv`] }];
+    const observer = createPlainObserver({ profiles, timeoutMs: 300_000 });
+    after(() => observer.dispose());
+
+    it("count the rows of its locations, also in a chosen format", async () => {
+      const options = { as: "csv(header=none)" };
+      assert.equal((await runOperation(observer, TEXT_ADDRESSES, "count", "cluster://shop", options)).total, 2);
+    });
+
+    it("continue a pattern for cells without looking up the file again", async () => {
+      const options = { entries: true, text: "*m?", limit: 1 };
+      const search = (cursor?: string) =>
+        runOperation(observer, TEXT_ADDRESSES, "search", `cluster://shop/hdfs/${TOP}/cities.csv`, {
+          ...options,
+          cursor,
+        });
+      await write("cities.csv", "city,total\nRome,0\nOslo,10\nLima,5\n");
+      const first = await search();
+      const find = mock.method(observer, "find");
+      const second = await search(first.cursor).finally(() => find.mock.restore());
+      assert.deepEqual(
+        [...first.hits, ...second.hits].map(({ row }) => row?.cells.city),
+        ["Rome", "Lima"],
+      );
+      assert.equal(find.mock.callCount(), 0);
+    });
   });
 
   it("mask the rows for an agent, and give it a partial count at its time limit", async () => {
