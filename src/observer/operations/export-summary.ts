@@ -1,7 +1,6 @@
 import type { ApiChangeFinding, ApiChangeGroup, ApiChanges, ApiChangeWarning } from "../../api";
 import { coverageOf } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
-import { english, render } from "../../core/text";
 import { findGroupPlace } from "../../features/changes/exclusion";
 import type { GroupedReport } from "../../features/changes/groups";
 import { type ChangeGroup, groupChanges } from "../../features/changes/groups";
@@ -43,7 +42,7 @@ export async function exportSummary<Link>(
   call: Call<Link>,
   report: SummarizedReport,
 ): Promise<Omit<ApiChanges<Link>, "changes" | "complete" | "coverage">> {
-  const { frontEnd, screen, signal } = call;
+  const { frontEnd, screen, signal, render } = call;
   const { findings, previous, grouped, hints } = report;
   await screen?.prepare(
     [...findings, ...previous]
@@ -51,10 +50,9 @@ export async function exportSummary<Link>(
       .concat(hints.map(({ group }) => group.first.address)),
     signal,
   );
-  const locale = english();
   const unchecked = coverageOf(0, ...report.unchecked);
   const hint = [...report.settingProblems, report.storeProblem]
-    .flatMap((problem) => (problem ? render(problem, locale) : []))
+    .flatMap((problem) => (problem ? render(problem) : []))
     .join("\n");
   return {
     total: report.changes.length,
@@ -69,31 +67,30 @@ export async function exportSummary<Link>(
       uri: frontEnd.toLink(address),
       ...figures,
       exact: isExact,
-      text: render(sentence, locale),
+      text: render(sentence),
     })),
     ignored: report.ignored,
     checked: report.checked,
-    unchecked: (screen?.screenCoverage(unchecked) ?? unchecked).gaps.map(({ why }) => call.render(why)),
+    unchecked: (screen?.screenCoverage(unchecked) ?? unchecked).gaps.map(({ why }) => render(why)),
     ...(hint && { hint }),
   };
 }
 
-function exportFinding<Link>({ frontEnd, screen }: Call<Link>, finding: JudgedFinding): ApiChangeWarning<Link> {
+function exportFinding<Link>({ frontEnd, screen, render }: Call<Link>, finding: JudgedFinding): ApiChangeWarning<Link> {
   const { rule, severity, addresses } = finding;
   const { subject, text: sentence } = screen ? screenFinding(screen, finding) : finding;
-  const locale = english();
   return {
     rule,
     severity,
     subject,
-    text: render(sentence, locale),
-    fix: render(CHANGE_RULES[rule].fix, locale),
+    text: render(sentence),
+    fix: render(CHANGE_RULES[rule].fix),
     uris: addresses.map((address) => frontEnd.toLink(address)),
   };
 }
 
 function exportGroup<Link>(
-  { frontEnd }: Call<Link>,
+  { frontEnd, render }: Call<Link>,
   group: ChangeGroup,
   hints: ReportHints["hints"],
 ): ApiChangeGroup<Link> {
@@ -102,7 +99,7 @@ function exportGroup<Link>(
     .filter((hint) => hint.group === group)
     .slice(0, MAX_HINTS_OF_GROUP)
     .map(({ text, changes }) => ({
-      text: render(text, english()),
+      text: render(text),
       count: changes.length,
       example: frontEnd.toLink((changes[0] ?? first).address),
     }));
