@@ -53,7 +53,7 @@ const OWN_FLAGS: Readonly<Record<string, FlagType>> = {
 };
 
 /** Options that refer to the state of a process: its marks, its comparisons and its cache. */
-const WITHOUT_FLAG = ["changes.id", "changes.cursor", "list.refresh"];
+const WITHOUT_FLAG = ["changes.id", "changes.cursor", "changes.within", "changes.ended", "list.refresh"];
 
 export const toFlag = (option: string): string => `--${option.replace(/[A-Z]/g, "-$&").toLowerCase()}`;
 

@@ -154,6 +154,7 @@ const TABLE = {
     flags: {
       ...TRACE,
       ...limit("changes", 500),
+      brief: "of a changed value, only the fields that differ",
       check: "list all changes, and exit with 4 if there is a finding",
       strict: "with --check: exit with 4 for a warning too",
       ...ignore("no-expiry:cart:*"),

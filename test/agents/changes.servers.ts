@@ -90,4 +90,21 @@ describe("the report of a run, for programs and agents", () => {
     assert.match(line, /staff:4/);
     assert.doesNotMatch(line, /staff:3/);
   });
+
+  it("tells an agent the field or error of a warning, unless that is masked", async () => {
+    const other = writer(server, 1);
+    await other.set("user:1", JSON.stringify({ age: 30 }));
+    await other.set("pay:1", JSON.stringify({ salary: { canary: 1 } }));
+    const mark = await createApi(observer, TEXT_ADDRESSES).mark("cluster://shop/redis/1");
+    await other.set("user:1", JSON.stringify({ age: "30" }));
+    await other.set("pay:1", JSON.stringify({ salary: { canary: "1" } }));
+    await other.rpush("mail:dlq", JSON.stringify({ error: "The mailbox is full" }));
+    await other.rpush("pay:dlq", JSON.stringify({ error: "Refused: salary=canary" }));
+    other.disconnect();
+    const answer = await ask({ id: mark.id });
+    assert.match(answer, /"warnings":4/);
+    assert.match(answer, /^warning .*user:1, “age” is text/m);
+    assert.match(answer, /^warning .*The mailbox is full/m);
+    assert.doesNotMatch(answer, /canary/);
+  });
 });

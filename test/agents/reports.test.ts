@@ -19,6 +19,9 @@ describe("the report of a tool", () => {
       total: 3,
       warnings: [{ rule: "unconsumed", uris: [] }],
       unchecked: ["Denied."],
+      previous: [],
+      groups: [],
+      consumed: [],
       findings: [{ rule: "no-expiry", text: "No TTL.", uris }],
     };
     const changes = [

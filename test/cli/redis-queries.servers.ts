@@ -207,7 +207,7 @@ describe("queries of Redis", () => {
     await ask("mark", { address: `${DB}/price` });
     await redis.set("price", '{"total":"20.0"}');
     const report = await ask("changes", { address: `${DB}/price`, wait_for_previous: true });
-    assert.match(report, /"before":\{"total":20\.0\},"after":\{"total":"20\.0"\}\}/);
+    assert.match(report, /"before":\{"total":20\.0\},"after":\{"total":"20\.0"\}/);
   });
 
   it("ignore an agent's empty list, and name its empty range", async () => {

@@ -94,7 +94,7 @@ function formatChange(change: ApiChange<string>, out: Channel): readonly string[
     .filter(Boolean)
     .join(" · ");
   const values =
-    before !== undefined && after !== undefined
+    change.fields || (before !== undefined && after !== undefined)
       ? (change.fields ?? [{ path: "", before, after }]).flatMap(formatDifference)
       : [before, after].flatMap((value) => (value === undefined ? [] : formatJson(value)));
   return [

@@ -20,3 +20,14 @@ export interface Finding {
   /** What the `recheck` of its rule needs, such as a field and its type. It is stored, so it has no values of items. */
   readonly symptom?: Readonly<Record<string, string | number | boolean | readonly string[]>>;
 }
+
+type Identified = Pick<Finding, "rule" | "subject" | "symptom">;
+
+/** The members of a symptom that tell two findings about one subject apart. */
+const IDENTIFYING = ["kind", "odd", "format", "topic"] as const;
+
+/** Whether the findings of two runs have the same cause. */
+export const isSameFinding = (one: Identified, other: Identified): boolean =>
+  one.rule === other.rule &&
+  one.subject === other.subject &&
+  IDENTIFYING.every((member) => one.symptom?.[member] === other.symptom?.[member]);

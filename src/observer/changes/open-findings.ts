@@ -1,4 +1,5 @@
 // What one run leaves for the next: its findings, with names and digests but without values.
+
 import { hash } from "node:crypto";
 import * as v from "valibot";
 import { type Address, containsAddress } from "../../core/address";
@@ -8,6 +9,7 @@ import { type Text, text } from "../../core/text";
 import { hashValue } from "../../features/changes/copy";
 import type { Finding, RuleId } from "../../features/changes/finding";
 import { formatName } from "../../features/changes/rules/evidence";
+import { nameFields } from "../../features/changes/rules/wrong-values/siblings";
 import { CHANGE_RULES } from "../../features/rules/catalog";
 import type { Observer } from "../observer";
 
@@ -89,7 +91,9 @@ export class OpenFindings {
   }
 
   restore({ id, rule, subject, searchText, isWarning, symptom, items }: OpenFinding, place: Address): Finding {
-    const sentence = this.sentences.get(id) ?? text("{0}: {1}", formatName(subject), CHANGE_RULES[rule].summary);
+    const summary = text("{0}: {1}", formatName(subject), CHANGE_RULES[rule].summary);
+    const paths = typeof symptom?.paths === "object" ? symptom.paths : [];
+    const sentence = this.sentences.get(id) ?? (paths.length ? text("{0} ({1})", summary, nameFields(paths)) : summary);
     const addresses = items.map(([path]) => ({ ...place, path }));
     return { rule, subject, searchText, isWarning, symptom, text: sentence, addresses };
   }

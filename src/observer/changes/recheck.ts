@@ -4,7 +4,7 @@ import { type Address, containsAddress } from "../../core/address";
 import { inSlices } from "../../core/deadline";
 import { isFailure, orFailure } from "../../core/failure";
 import type { Change } from "../../features/changes/change";
-import type { Finding } from "../../features/changes/finding";
+import { type Finding, isSameFinding } from "../../features/changes/finding";
 import type { PreviousFinding } from "../../features/changes/judge";
 import { toSiblingKey } from "../../features/changes/rules/evidence";
 import type { Observer } from "../observer";
@@ -40,7 +40,7 @@ export async function recheckFindings(
   const results = [];
   for (const one of earlier) {
     const { finding } = one;
-    const isRepeated = found.some(({ rule, subject }) => rule === finding.rule && subject === finding.subject);
+    const isRepeated = found.some((other) => isSameFinding(other, finding));
     let status: PreviousFinding["status"] = isRepeated ? "stillThere" : "unknown";
     if (!isRepeated && !location.hasFailed) {
       present ??= await inSlices(findPresent(location, earlier), signal);

@@ -3,19 +3,50 @@ import type { ApiChange } from "../../api";
 import { mapStrings, type Text, text } from "../../core/text";
 import type { Change, Side } from "../../features/changes/change";
 import type { Finding } from "../../features/changes/finding";
-import { WITHHELD } from "../../features/masking/mask";
+import { formatItem } from "../../features/changes/rules/evidence";
+import { type Mask, WITHHELD } from "../../features/masking/mask";
 import { CHANGE_RULES } from "../../features/rules/catalog";
+import { type ChangeValues, hasValue } from "../changes/change-values";
+import { listAllFields } from "../changes/hints";
 import type { Observer } from "../observer";
 import type { Screen } from "./screen";
 import { withoutQuotes, withoutStrings } from "./screen-texts";
 
+/** A shorter text could occur in the visible fields by chance, which would give away a masked one. */
+const MIN_QUOTED_LENGTH = 12;
+
+/**
+ * Tells the parts of a warning that an agent can read in its first item anyway: names of fields, or a stored error.
+ * @param mask from `maskAt`
+ * @param masked the item's values under that mask
+ */
+export function findVisibleParts(
+  { symptom }: Finding,
+  { name }: Change,
+  mask: Mask,
+  masked: ChangeValues,
+): (part: string) => boolean {
+  const fields = Object.values(masked).filter(hasValue).flatMap(listAllFields);
+  // A field that has vanished is named only by the symptom.
+  const absent = [symptom?.paths, symptom?.odd]
+    .flat()
+    .filter((path) => typeof path === "string" && /^[a-z_.]{1,60}$/i.test(path) && !mask.withoutPaths().hides(path));
+  const names = new Set([name.path, formatItem(name), ...fields.map(([path]) => path), ...absent]);
+  return (part) =>
+    names.has(part) || (part.length >= MIN_QUOTED_LENGTH && fields.some(([, value]) => value.includes(part)));
+}
+
 /** The addresses of the finding must have been prepared. */
-export function screenFinding(screen: Pick<Screen, "isHidden">, finding: Finding): Pick<Finding, "text" | "subject"> {
+export function screenFinding(
+  screen: Pick<Screen, "isHidden">,
+  finding: Finding,
+  isVisible?: (part: string) => boolean,
+): Pick<Finding, "text" | "subject"> {
   const { rule, subject, text: sentence, addresses } = finding;
   if (addresses.some((address) => screen.isHidden(address)))
     return { text: withoutStrings(sentence), subject: WITHHELD };
   if (!CHANGE_RULES[rule].quotesData) return { text: withoutQuotes(sentence), subject };
-  return { text: mapStrings(sentence, (part) => (part === subject ? part : WITHHELD)), subject };
+  return { text: mapStrings(sentence, (part) => (part === subject || isVisible?.(part) ? part : WITHHELD)), subject };
 }
 
 const ONLY_MASKED = text("It differs only in what is masked or withheld.");

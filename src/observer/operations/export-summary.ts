@@ -2,15 +2,15 @@ import type { ApiChangeFinding, ApiChangeGroup, ApiChanges, ApiChangeWarning } f
 import { coverageOf } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
 import { findGroupPlace } from "../../features/changes/exclusion";
-import type { GroupedReport } from "../../features/changes/groups";
-import { type ChangeGroup, groupChanges } from "../../features/changes/groups";
+import type { Finding } from "../../features/changes/finding";
+import { type ChangeGroup, type GroupedReport, groupChanges } from "../../features/changes/groups";
 import type { JudgedFinding, JudgedReport } from "../../features/changes/judge";
 import { CHANGE_RULES } from "../../features/rules/catalog";
 import { readValues } from "../changes/change-values";
 import { findHints, type HintSource, type ReportHints } from "../changes/hints";
 import type { Mark } from "../changes/mark";
 import { maskAt } from "../masking/mask-at";
-import { screenFinding } from "../masking/screen-changes";
+import { findVisibleParts, screenFinding } from "../masking/screen-changes";
 import type { Call } from "./call";
 
 const MAX_GROUPS = 400;
@@ -19,6 +19,8 @@ const MAX_HINTS_OF_GROUP = 5;
 export interface SummarizedReport extends JudgedReport {
   readonly grouped: GroupedReport;
   readonly hints: ReportHints["hints"];
+  /** For an agent: what it may see of each warning. */
+  readonly visible: ReadonlyMap<Finding, (part: string) => boolean>;
 }
 
 /** An agent's hints come from masked values, so that they tell nothing about a masked field. */
@@ -33,8 +35,20 @@ export async function summarizeReport(
     readValues: (change) => readValues(observer, mark, change, signal, mask && maskAt(observer, mask, change.address)),
   };
   const { hints } = await findHints(grouped.groups.slice(0, MAX_GROUPS), source, signal);
+  const visible = new Map<Finding, (part: string) => boolean>();
+  for (const [change, findings] of mask ? grouped.flagged : [])
+    for (const finding of findings) {
+      if (!mask || !finding.isWarning || finding.addresses[0] !== change.address) continue;
+      const own = maskAt(observer, mask, change.address);
+      visible.set(finding, findVisibleParts(finding, change, own, await source.readValues(change, signal)));
+    }
   // A finding says it better.
-  return { ...report, grouped, hints: hints.filter(({ changes }) => changes.some((one) => !grouped.flagged.has(one))) };
+  return {
+    ...report,
+    grouped,
+    visible,
+    hints: hints.filter(({ changes }) => changes.some((one) => !grouped.flagged.has(one))),
+  };
 }
 
 /** The members of a report that are the same on each of its pages. */
@@ -59,7 +73,9 @@ export async function exportSummary<Link>(
     findings: findings
       .filter(({ isWarning }) => !isWarning)
       .map((one) => exportFinding(call, one) as ApiChangeFinding<Link>),
-    warnings: findings.filter(({ isWarning }) => isWarning).map((one) => exportFinding(call, one)),
+    warnings: findings
+      .filter(({ isWarning }) => isWarning)
+      .map((one) => exportFinding(call, one, report.visible.get(one))),
     previous: previous.map((one) => ({ ...exportFinding(call, one), status: one.status, repeated: one.isRepeated })),
     groups: grouped.groups.slice(0, MAX_GROUPS).map((group) => exportGroup(call, group, hints)),
     totalGroups: grouped.groups.length,
@@ -76,9 +92,13 @@ export async function exportSummary<Link>(
   };
 }
 
-function exportFinding<Link>({ frontEnd, screen, render }: Call<Link>, finding: JudgedFinding): ApiChangeWarning<Link> {
+function exportFinding<Link>(
+  { frontEnd, screen, render }: Call<Link>,
+  finding: JudgedFinding,
+  isVisible?: (part: string) => boolean,
+): ApiChangeWarning<Link> {
   const { rule, severity, addresses } = finding;
-  const { subject, text: sentence } = screen ? screenFinding(screen, finding) : finding;
+  const { subject, text: sentence } = screen ? screenFinding(screen, finding, isVisible) : finding;
   return {
     rule,
     severity,
