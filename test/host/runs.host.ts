@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { connect, type Socket } from "node:net";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { ConfigurationTarget, commands, debug, tasks, window, workspace } from "vscode";
@@ -109,5 +109,39 @@ describe("marks around runs", () => {
     await hasSeen("build", "scan", "program", "scan");
     await commands.executeCommand("workbench.action.debug.continue");
     await hasSeen("build", "scan", "program", "scan", "scan");
+  });
+
+  it("marks again for Restart of a debugger that has no restart request, like Python's", async () => {
+    const adapter = createServer((socket) => {
+      let received = "";
+      socket.on("error", () => {});
+      socket.setEncoding("latin1").on("data", (data) => {
+        received += data;
+        for (;;) {
+          const [header, length] = /^Content-Length: (\d+)\r\n\r\n/.exec(received) ?? [];
+          if (!header || received.length < header.length + Number(length)) return;
+          const { seq, command } = JSON.parse(received.slice(header.length, header.length + Number(length)));
+          received = received.slice(header.length + Number(length));
+          if (command === "launch") seen.push("program");
+          const response = JSON.stringify({ type: "response", request_seq: seq, command, success: true, body: {} });
+          socket.write(`Content-Length: ${response.length}\r\n\r\n${response}`);
+        }
+      });
+    }).listen(0, "127.0.0.1");
+    try {
+      await once(adapter, "listening");
+      const debugServer = (adapter.address() as AddressInfo).port;
+      assert.ok(
+        await debug.startDebugging(folder, { type: "node", request: "launch", name: "plain", program, debugServer }),
+      );
+      await hasSeen("scan", "program");
+      // Without a mark, the end of the first start is not compared, so the next scan can only be a new mark.
+      await commands.executeCommand("clusterObserver.clearMark");
+      await commands.executeCommand("workbench.action.debug.restart");
+      await hasSeen("scan", "program", "scan", "program");
+    } finally {
+      await debug.stopDebugging();
+      adapter.close();
+    }
   });
 });

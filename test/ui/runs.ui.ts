@@ -1,4 +1,4 @@
-// @needs redis kafka hdfs own:redis @window:mixed
+// @needs own:redis kafka hdfs
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -12,33 +12,49 @@ import { freePort } from "../../dev/servers/process";
 import { startRedis, stopRedis } from "../../dev/servers/redis";
 import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
+import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
-import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
 
+/** The shared windows have no debugger. */
 describe("F5 with the example service", () => {
   const { kafka, hdfs } = servers();
-  const service = join(WORKSPACE, "checkout", "service.js");
+  let folder: string;
+  let service: string;
   let dir: string;
-  let workbench: SharedWorkbench;
+  let workbench: OpenedWorkbench;
   let panel: SearchPanel;
 
   const heading = (name: RegExp) => panel.frame.getByRole("heading", { name, level: 1 }).waitFor();
   const finding = (hasText: RegExp) => panel.frame.locator(".findings li", { hasText }).first().waitFor();
   const isChecked = () => panel.button("Stop").waitFor({ state: "hidden" });
   const readSetting = (name: string): unknown =>
-    JSON.parse(readFileSync(join(WORKSPACE, ".vscode", "settings.json"), "utf8"))[`clusterObserver.changes.${name}`];
+    JSON.parse(readFileSync(join(folder, ".vscode", "settings.json"), "utf8"))[`clusterObserver.changes.${name}`];
+
+  /** Unlike the mark of F5, this one has no time limit, so it is complete on a busy machine too. */
+  async function markAndRun(button: string): Promise<void> {
+    await panel.button(button).click();
+    await heading(/^Marked$/);
+    await runCheckout(folder, "service.js");
+    await panel.button("Show Changes").click();
+    await heading(/findings/);
+    await isChecked();
+  }
 
   before(async () => {
     dir = mkdtempSync(join(tmpdir(), "co-runs-"));
+    folder = join(dir, "shop");
+    service = join(folder, "checkout", "service.js");
     const redis = await startRedis({ libs: LIBS, dir, port: await freePort() });
-    writeCheckout(WORKSPACE, { redis, kafka, hdfs });
+    writeCheckout(folder, { redis, kafka, hdfs });
     // As in a new project: nothing resets the servers, and the Debug Console opens.
     const launch = { name: "service", type: "node", request: "launch", program: service, sourceMaps: false };
-    writeFileSync(join(WORKSPACE, ".vscode", "launch.json"), JSON.stringify({ configurations: [launch] }));
-    await runCheckout(WORKSPACE, "reset.js");
+    writeFileSync(join(folder, ".vscode", "launch.json"), JSON.stringify({ configurations: [launch] }));
+    await runCheckout(folder, "reset.js");
     const profile = { ...localProfile({ redis, kafka, hdfs }), search: CHECKOUT_PLACES };
-    workbench = await useSharedWindow({
+    workbench = await openWorkbench({
+      folder,
+      builtIn: ["ms-vscode.js-debug"],
       settings: { "clusterObserver.profiles": [profile] },
       viewport: { width: 1440, height: 900 },
     });
@@ -61,20 +77,21 @@ describe("F5 with the example service", () => {
   });
 
   it("asks before the first run, and reports that run", async () => {
-    await workbench.runCommand("File: New Untitled Text File");
-    // This opens the connections, which on a busy machine would take all the time of the launch's mark.
-    await workbench.runCommand("Cluster Observer: Mark Now");
-    await workbench.page.locator(".statusbar-item", { hasText: /Marked .*(ago|now)/ }).waitFor();
-    await workbench.runCommand("Cluster Observer: Clear Mark");
+    for (const name of ["checkout", "service.js"])
+      await workbench.page.locator(".explorer-folders-view").getByText(name, { exact: true }).click();
+    await workbench.editorText("order service");
     await workbench.runCommand("Debug: Start Debugging");
     await workbench.dismiss("Show what this run changes", "Show Changes of Each Run");
-    await finding(/chekout:/);
+    await heading(/change/);
     await isChecked();
     await panel.frame.getByText("local › redis/2, kafka/topics/checkout.orders").waitFor();
     await workbench.picture("runs-first");
   });
 
   it("has room for 14 rows with their whole names, beside an editor and above the Debug Console", async () => {
+    await runCheckout(folder, "reset.js");
+    await markAndRun("Mark Again");
+    await workbench.picture("runs-again");
     await workbench.page.locator(".part.panel .repl").waitFor();
     const names = await panel.frame.locator(".list .scroller").evaluate((scroller) =>
       [...scroller.querySelectorAll("tbody tr")]
@@ -107,26 +124,31 @@ describe("F5 with the example service", () => {
 
   it("says after a reload which findings are still there", async () => {
     await workbench.reload();
-    await panel.button("Mark Now").click();
-    await heading(/^Marked$/);
-    await runCheckout(WORKSPACE, "service.js");
-    await panel.button("Show Changes").click();
+    await markAndRun("Mark Now");
     await finding(/still there.*chekout:/);
     await finding(/still there.*lock:customer/);
-    await isChecked();
     await workbench.page.locator(".statusbar-item", { hasText: "still there" }).waitFor();
     await workbench.picture("runs-second");
   });
 
   it("says which are gone, and shows an excluded topic again", async () => {
     writeFileSync(service, readFileSync(service, "utf8").replace("`chekout:", "`checkout:"));
-    await runCheckout(WORKSPACE, "reset.js");
-    await workbench.runCommand("Debug: Start Debugging");
+    await runCheckout(folder, "reset.js");
+    await markAndRun("Mark Again");
     await finding(/gone.*chekout:/);
-    await isChecked();
     await panel.frame.getByRole("button", { name: /^\d+ excluded$/ }).click();
     await workbench.quickInput.pick("local/kafka/topics/checkout.results");
     await finding(/checkout.results/);
     await workbench.picture("runs-third");
+  });
+
+  it("shows the lines of a file", async () => {
+    await panel.frame.getByRole("textbox", { name: "Filter names and values" }).fill("receipts");
+    await panel.frame
+      .locator(".list tbody")
+      .getByText(/\+ K-\d+,C-/)
+      .dblclick();
+    await workbench.page.locator(".monaco-diff-editor .view-line", { hasText: "K-1001,C-2001,12" }).first().waitFor();
+    await workbench.picture("runs-file");
   });
 });

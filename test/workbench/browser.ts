@@ -63,6 +63,8 @@ export interface BrowserWorkbench {
   readonly extension?: string;
   /** the folder of a second extension */
   readonly companion?: string;
+  /** further extensions of VS Code itself */
+  readonly builtIn?: readonly string[];
   readonly viewport?: { readonly width: number; readonly height: number };
 }
 
@@ -102,7 +104,7 @@ export async function openWorkbench(options: BrowserWorkbench = {}): Promise<Ope
     const port = await freePort();
     server = await startWorkbench({
       ...{ dir: scratch, port, extension, companion, folder, settings, locale, asksForTrust },
-      builtIn: BUILT_IN,
+      builtIn: [...BUILT_IN, ...(options.builtIn ?? [])],
       idleLimit: 300,
     });
     browser = await chromium.launchPersistentContext(join(scratch, "chromium"), {

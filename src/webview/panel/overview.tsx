@@ -75,7 +75,11 @@ export function OverviewSection({ model, overview, chosen }: OverviewProps) {
         </div>
       ) : null}
       {totals.length ? (
-        <ul class="totals" aria-label={words.totals}>
+        <ul
+          class="totals"
+          aria-label={words.totals}
+          onWheel={({ currentTarget, deltaY }) => currentTarget.scrollBy(deltaY, 0)}
+        >
           {totals.map((total) => (
             <li key={total.value}>
               <button title={total.title} class={total.tone === "muted" ? "muted" : undefined} {...toToggle(total)}>

@@ -176,9 +176,9 @@ describe("the Changes panel", () => {
       assert.deepEqual(
         sections.flatMap((one) => (one.kind === "sentences" ? one.lines.slice(1).map((line) => line.text) : [])),
         [
-          "Unusual: TTL: far smaller than most others (4 s in 7 and 1 more)",
-          "Unusual: total: missing, but present in 80 others (80)",
-          "Unusual: total: null, but a number in 79 others (null in 77)",
+          "Unusual: TTL: far smaller than most others (4 s in order:7 and 1 more)",
+          "Unusual: total: missing, but present in 80 others (order:80)",
+          "Unusual: total: null, but a number in 79 others (null in order:77)",
         ],
       );
     });

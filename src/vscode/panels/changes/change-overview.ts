@@ -30,7 +30,7 @@ export type ShownState = MarkState<Pick<Mark, "takenAt" | "locations" | "coverag
 const MAX_TOTALS = 10;
 /** Smaller groups that are named too because something was deleted in them. */
 const MAX_DELETION_TOTALS = 5;
-/** Number of rules up to which the verdict names them. Its tooltip names all. */
+/** Number of rules up to which the verdict names them. Otherwise a click does. */
 const MAX_NAMED_RULES = 3;
 
 export function formatHeading(state: ShownState, grouped: GroupedReport | undefined): Text {

@@ -119,9 +119,9 @@ function listPreviewed(change: Change, value: ChangeValue): Field[] {
   return fields.sort((one, other) => Number(one[1] === key) - Number(other[1] === key));
 }
 
-/** `points: text, but a number in 35 others ("245" in P-1002 and 4 more)` */
+/** `points: text, but a number in 35 others ("245" in awards 0@19 and 4 more)` */
 export function describeHint({ changes, text: difference, example }: Hint): Text {
-  const name = changes[0] ? clip(formatShortName(changes[0]), 60) : "";
+  const name = changes[0] ? clip(formatName(changes[0]), 100) : "";
   const items = changes.length > 1 ? text("{0} and {1} more", name, count(changes.length - 1)) : name;
   return text("{0} ({1})", difference, example ? text("{0} in {1}", example, items) : items);
 }

@@ -5,7 +5,7 @@ import type { JudgedFinding, JudgedReport } from "../../../features/changes/judg
 import { CHANGE_RULES } from "../../../features/rules/catalog";
 import type { FindingLine } from "../../../webview/panel/protocol";
 import type { TableWriter } from "../table-writer";
-import { describeHint, formatGroupName } from "./change-texts";
+import { describeHint } from "./change-texts";
 import type { Selected } from "./selection";
 
 export const MAX_FINDINGS = 100;
@@ -58,9 +58,7 @@ export function buildFindingLines(report: JudgedReport, selected: Selected, writ
     help: write.say(text("A few items differ from the rest of their group, which may be intended.")),
     actions: [],
   });
-  const hints = [...selected.hints]
-    .slice(0, MAX_HINTS)
-    .map(([value, hint]) => toHintLine(value, text("{0} · {1}", describeHint(hint), formatGroupName(hint.group))));
+  const hints = [...selected.hints].slice(0, MAX_HINTS).map(([value, hint]) => toHintLine(value, describeHint(hint)));
   const rest = selected.hints.size - hints.length;
   if (rest) hints.push(toHintLine("more hints", text("and {0} more", count(rest))));
   return findings.toSpliced(selected.grouped.findings.size, 0, ...hints);
