@@ -59,7 +59,7 @@ describe("the findings of the previous run", () => {
     assert.equal((await run(bugs("first"))).code, 4);
     const second = await run(bugs("second"), ["--strict"]);
     assert.equal(second.code, 0);
-    assert.match(second.stdout, /no-expiry \(still there\): session:\*/);
+    assert.match(second.stdout, /no-expiry \(earlier run, still there\): session:\*/);
     assert.match(second.stderr, /no new findings, 3 still there/);
     assert.deepEqual(
       await listPrevious([]),

@@ -24,7 +24,10 @@ export function printChanges(result: ApiChanges<string>, terminal: Terminal): vo
   const previous = listPrevious(result);
   const left = previous.filter(({ status }) => status === "stillThere").length;
   const culprits = new Set(all.flatMap(({ uris }) => uris));
-  const sorted = changes.toSorted((one, other) => Number(culprits.has(other.uri)) - Number(culprits.has(one.uri)));
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  const sorted = changes.toSorted(
+    (one, other) => Number(culprits.has(other.uri)) - Number(culprits.has(one.uri)) || compare(one.uri, other.uri),
+  );
   out.writeLines([
     ...findings.flatMap((finding) => formatFinding(finding.rule, finding, out)),
     ...warnings.flatMap((finding) => formatFinding(`${finding.rule} (warning)`, finding, out)),
@@ -59,14 +62,15 @@ export function printFindingNotes(result: ApiChanges<string>, failing: readonly 
   const printed = new Set(failing);
   for (const { text } of [...result.findings, ...result.warnings])
     if (!printed.has(text)) printWarning("warning", text, terminal);
-  for (const { status, text } of listPrevious(result)) printWarning("note", `${STATUSES[status]}: ${text}`, terminal);
+  for (const { status, text } of listPrevious(result))
+    printWarning("note", `Earlier run, ${STATUSES[status]}: ${text}`, terminal);
 }
 
 const listPrevious = ({ previous }: ApiChanges<string>): readonly ApiPreviousFinding<string>[] =>
   previous.filter(({ repeated }) => !repeated);
 
 function formatPrevious(finding: ApiPreviousFinding<string>, out: Channel): readonly string[] {
-  const label = `${finding.rule} (${STATUSES[finding.status]})`;
+  const label = `${finding.rule} (earlier run, ${STATUSES[finding.status]})`;
   if (finding.status === "stillThere") return formatFinding(label, finding, out);
   return [...formatLabeled(`${label}:`, "dim", finding.text, out), ""];
 }

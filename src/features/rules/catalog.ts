@@ -85,6 +85,14 @@ export const CHANGE_RULES = {
     fix: text("Correct the connector's configuration or its input, and restart the task."),
     quotesData: true,
   },
+  "open-transaction": {
+    severity: "warning",
+    summary: text("transactions that were left open"),
+    fix: text(
+      "Commit or abort on every path. Until its timeout, the transaction blocks consumers that read only committed records.",
+    ),
+    quotesData: false,
+  },
   "unfinished-output": {
     severity: "warning",
     summary: text("half-written output"),
@@ -100,7 +108,9 @@ export const CHANGE_RULES = {
   "changed-shape": {
     severity: "warning",
     summary: text("fields that changed their type or vanished"),
-    fix: text("Write the field as its readers expect it, or update them first."),
+    fix: text(
+      "Write the field as its readers expect it. To keep the other fields of an item, update it instead of replacing it.",
+    ),
     quotesData: true,
   },
   "missing-value": {

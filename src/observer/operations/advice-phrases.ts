@@ -72,6 +72,9 @@ export const ADVICE: Readonly<Record<string, Wordings>> = {
     all: "Set a fresh delegation token",
     agent: "Ask the user to set a fresh delegation token",
   },
+  "Correct “{0}” and “{1}” in the profile.": {
+    connectionString: `Correct the login in the connection string, or set ${PASSWORD_VARIABLE}.`,
+  },
   "also set the field “user”": { connectionString: "also put the user in the connection string" },
   "Set your username in the field “{0}”": { connectionString: "Put your username in the connection string" },
   "the username in the field “{0}” of the connection": { connectionString: "the username in the connection string" },

@@ -122,6 +122,24 @@ describe("changes in Kafka", () => {
     );
   });
 
+  it("warns of a transaction that is open after the program has ended", async () => {
+    const topic = await createTopic("left-open");
+    const producer = tools.client.producer({ transactionalId: topic, idempotent: true, transactionTimeout: 900_000 });
+    const { id } = await api.mark(toUri(topic));
+    const listRules = async (ended: boolean) => (await api.changes(id, { ended })).warnings.map(({ rule }) => rule);
+    try {
+      await producer.connect();
+      const transaction = await producer.transaction();
+      await transaction.send({ topic, messages: [{ value: "paid" }] });
+      assert.deepEqual([await listRules(false), await listRules(true)], [[], ["open-transaction"]]);
+      await transaction.commit();
+      await eventually(async () => assert.deepEqual(await tools.offsets(topic, -1), { [`${topic}:0`]: "2" }));
+      assert.deepEqual(await listRules(true), []);
+    } finally {
+      await producer.disconnect();
+    }
+  });
+
   it("leaves out aborted records, and says which ones an open transaction affects", async () => {
     const topic = await createTopic("transactions");
     const producers = ["slow", "fast"].map((name) =>

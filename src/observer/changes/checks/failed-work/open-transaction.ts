@@ -1,0 +1,26 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { throwIfAborted } from "../../../../core/deadline";
+import type { Change } from "../../../../features/changes/change";
+import { listUnstable, reportOpenTransactions } from "../../../../features/changes/rules/failed-work/open-transaction";
+import type { Check } from "../../checks";
+
+/** The coordinator writes the end of a transaction after it has responded, so the offsets are watched for 3 s. */
+const POLLS = 10;
+const POLL_INTERVAL_MS = 300;
+
+export const openTransaction: Check = {
+  start:
+    (observer, { address }) =>
+    async ({ changes, hasEnded, signal }) => {
+      if (!hasEnded) return { findings: [], applied: [] };
+      let open: readonly Change[] = changes.filter(({ record }) => record?.isUncommitted);
+      for (let polls = 0; open.length && polls < POLLS; polls++) {
+        await sleep(POLL_INTERVAL_MS, undefined, { signal }).catch(() => throwIfAborted(signal));
+        const topics = await observer.withChanges(address, signal, async (source, inner) =>
+          source.kind === "log" ? (await source.listTopics(address, false, inner)).topics : [],
+        );
+        open = listUnstable(open, topics);
+      }
+      return { findings: reportOpenTransactions(open) };
+    },
+};
