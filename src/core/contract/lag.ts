@@ -104,7 +104,14 @@ export interface Missing {
   readonly why: Text;
 }
 
+/**
+ * What a row of Consumer Lag is. "group": a consumer group with offsets · "queue": a broker's queue, of which only the
+ * backlog is known · "stream": the consumer group of a Redis stream · "jobs": the queue of a job library
+ */
+export type LagKind = "group" | "queue" | "stream" | "jobs";
+
 export interface GroupSample {
+  readonly kind: LagKind;
   readonly id: string;
   /** `classic`, `consumer`, `share`, `streams`, or the system's own term; absent if it is not reported */
   readonly type?: string;

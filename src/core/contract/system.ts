@@ -10,7 +10,7 @@ import type { DocumentPart } from "./document";
 import type { Edit, EditSource } from "./edit";
 import type { EntrySource } from "./entries";
 import type { HealthSource } from "./health";
-import type { LagSource, LagTarget } from "./lag";
+import type { LagKind, LagSource, LagTarget } from "./lag";
 import type { LockSource, LockTarget, OpenedLock } from "./locks";
 import type { KeptMembers } from "./members";
 import type { CodeNames } from "./names";
@@ -420,10 +420,8 @@ interface UsageOffer extends Offer {
 }
 
 interface LagOffer extends Offer, Pick<FeatureRows<LagTarget>, "target"> {
-  /** true: the rows are queues, of which only the backlog is known; absent: they are consumer groups with offsets */
-  readonly areQueues?: boolean;
-  /** true: they are the consumer groups of streams, and a stream is their topic */
-  readonly areStreams?: boolean;
+  /** The kinds of rows that a connection can have. The first is that of the groups and topics in `target`. */
+  readonly kinds: readonly [LagKind, ...LagKind[]];
 }
 
 /** The offer of a feature whose items are also rows of the tree. `row` and `list` need not be repeated in `menu`. */

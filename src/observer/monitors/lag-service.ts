@@ -24,7 +24,7 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
 
   /** Returns the stream at an address, which is read from now on: the scan for streams may not reach it. */
   includeStream(address: Address): string | undefined {
-    const stream = this.offer(address)?.areStreams ? this.target(address).topic : undefined;
+    const stream = this.offer(address)?.kinds.includes("stream") ? this.target(address).topic : undefined;
     if (stream !== undefined) this.monitor(address).include(stream);
     return stream;
   }
@@ -70,7 +70,7 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
     const node = await this.parts.pool
       .run(address, signal, (session, inner) => session.find(address, inner))
       .catch(orFailure(signal));
-    const isStream = this.offer(address)?.areStreams;
+    const isStream = this.offer(address)?.kinds.includes("stream");
     const what = isStream ? text("The stream {0}", name) : text("The topic {0}", name);
     if (isFailure(node)) return [{ what, why: node.what }];
     if (!isStream) return node ? [] : [{ what, why: text("There is no such topic or partition.") }];

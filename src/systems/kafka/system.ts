@@ -43,7 +43,13 @@ export const kafka: System = {
   ],
   offers: {
     health: HEALTH_OFFER,
-    lag: { row: "kafka.group", list: "kafka.groups", menu: ["kafka.topic", "kafka.topics"], target: parseLagTarget },
+    lag: {
+      kinds: ["group"],
+      row: "kafka.group",
+      list: "kafka.groups",
+      menu: ["kafka.topic", "kafka.topics"],
+      target: parseLagTarget,
+    },
     search: {
       hasTimes: true,
       follows: () => true,

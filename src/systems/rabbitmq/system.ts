@@ -36,7 +36,7 @@ export const rabbitmq: System = {
       row: "rabbitmq.queue",
       list: "rabbitmq.queues",
       menu: ["rabbitmq.vhost"],
-      areQueues: true,
+      kinds: ["queue"],
       target: parseLagTarget,
     },
     search: {

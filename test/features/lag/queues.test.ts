@@ -7,7 +7,16 @@ import { MINUTE, Scenario, SECOND, START } from "./scenario";
 function queue(backlog: number, figures: QueueFigures, more: Partial<GroupSample> = {}): GroupSample {
   const partition: PartitionSample = { topic: "mail", partition: 0, lag: BigInt(backlog), queue: figures };
   const members = [{ id: "consumer-1", clientId: "mailer", host: "10.0.0.1", assigned: [] }];
-  return { id: "mail", type: "quorum", state: "running", phase: "stable", members, partitions: [partition], ...more };
+  return {
+    kind: "queue",
+    id: "mail",
+    type: "quorum",
+    state: "running",
+    phase: "stable",
+    members,
+    partitions: [partition],
+    ...more,
+  };
 }
 
 describe("lag of a queue without offsets", () => {

@@ -41,7 +41,7 @@ export const EMPTY: Partial<GroupSample> = { type: "classic", state: "Empty", ph
 export const OWNED: Partial<GroupSample> = { ...STABLE, members: [member("consumer-1", 3)] };
 
 export function group(partitions: readonly PartitionSample[], more: Partial<GroupSample> = STABLE): GroupSample {
-  return { id: "billing", phase: "stable", partitions, ...more };
+  return { kind: "group", id: "billing", phase: "stable", partitions, ...more };
 }
 
 /** Samples in, a snapshot out, with a clock of its own. */

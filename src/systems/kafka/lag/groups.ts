@@ -152,6 +152,7 @@ export function groupSample(reading: GroupResponses, partitions: Partitions): Gr
   const members = details?.members.map((member): MemberSample => memberSample(member, details, partitions));
   const leftTopics = toPhase(state) === "stable" ? findLeftTopics(reading) : [];
   return {
+    kind: "group",
     id: listing.id,
     ...(listing.type ? { type: listing.type } : {}),
     ...(state ? { state } : {}),

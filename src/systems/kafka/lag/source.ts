@@ -246,6 +246,7 @@ async function deniedGroups(cluster: Cluster, ids: readonly string[]): Promise<r
     .list("groups")
     .filter((group) => group.number("errorCode") === ErrorCode.groupDenied)
     .map((group) => ({
+      kind: "group",
       id: group.string("groupId"),
       phase: "unknown",
       partitions: [],

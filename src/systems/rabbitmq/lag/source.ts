@@ -101,6 +101,7 @@ function buildGroupSample(id: string, queue: Queue, members: readonly MemberSamp
     ...(unacknowledged === undefined ? {} : { unacknowledged }),
   };
   return {
+    kind: "queue",
     id,
     ...(type ? { type } : {}),
     ...(state ? { state } : {}),

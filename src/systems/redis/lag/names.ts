@@ -22,6 +22,6 @@ export function parseStream(id: string): StreamKey | undefined {
 export const lagOffer: Offers["lag"] = {
   menu: [],
   onMarkedRows: true,
-  areStreams: true,
+  kinds: ["stream", "jobs"],
   target: ({ path }) => (path.length === 2 && path[1] !== "" ? { topic: path.join("/") } : {}),
 };

@@ -277,6 +277,7 @@ function buildGroupSample(
   };
   const [topic, queue] = [stream.id, { oldestAt, stream: figures }];
   return {
+    kind: "stream",
     id: backlog.id,
     type: "stream",
     phase: group.consumers ? "stable" : "empty",

@@ -72,7 +72,7 @@ export function activateLag(context: FeatureContext, service: LagService, search
       },
     },
     words: {
-      getName: (id, connection) => groupName(id, service.offer(connection)?.areStreams),
+      getName: (id, connection) => groupName(id, service.offer(connection)?.kinds.includes("stream")),
       noWatches: text("No groups or queues are being watched."),
       selectWatches: text("Select what to stop watching"),
       watching: (name) => text("You will be notified when “{0}” becomes unhealthy or recovers.", name),
@@ -137,8 +137,8 @@ function lagPanel(
   const readGroupAddress = (connection: Address, group: string) =>
     service.groupAddress(connection, group, new AbortController().signal);
 
-  const areQueues = (connection: Address) => service.offer(connection)?.areQueues === true;
-  const areStreams = (connection: Address) => service.offer(connection)?.areStreams === true;
+  const areQueues = (connection: Address) => service.offer(connection)?.kinds.includes("queue") === true;
+  const areStreams = (connection: Address) => service.offer(connection)?.kinds.includes("stream") === true;
 
   const actions = (connection: Address) => (group: string) => [
     "reveal",

@@ -18,7 +18,7 @@ function group(commits: readonly (number | undefined)[], more: Partial<GroupSamp
   const partitions = commits.flatMap((committed, partition) =>
     committed === undefined ? [] : { topic: "orders", partition, committed: BigInt(committed), logStart: 0n },
   );
-  return { id: "billing", phase: "empty", partitions, ...more };
+  return { kind: "group", id: "billing", phase: "empty", partitions, ...more };
 }
 
 const LIVE = { phase: "stable" } as const;

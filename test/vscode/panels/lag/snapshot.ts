@@ -33,6 +33,7 @@ export function group(
   const known = partitions.flatMap((one) => (one.sample.lag === undefined ? [] : [one.sample.lag]));
   return {
     sample: {
+      kind: "group",
       id,
       type: "classic",
       state: "Stable",

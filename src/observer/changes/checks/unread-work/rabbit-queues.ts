@@ -27,7 +27,7 @@ export const rabbitQueues: Check = {
     const { lag } = await observer.monitors();
     const read = (signal: AbortSignal) =>
       lag.run(mark.address, signal, async (source, inner) => source.readTraffic?.(mark.address, inner));
-    const marked = lag.offer(mark.address)?.areQueues && (await read(markSignal));
+    const marked = lag.offer(mark.address)?.kinds.includes("queue") && (await read(markSignal));
     if (!marked) return async () => NOT_APPLIED;
     return async (comparison) => {
       lastRuns.delete(mark);

@@ -26,7 +26,7 @@ type Streams = Pick<StreamsSample, "gaps"> & { readonly addresses: readonly Addr
 export const redisStreams: Check = {
   async start(observer, mark, signal) {
     const { lag } = await observer.monitors();
-    if (!lag.offer(mark.address)?.areStreams) return async () => ({ findings: [], applied: [] });
+    if (!lag.offer(mark.address)?.kinds.includes("stream")) return async () => ({ findings: [], applied: [] });
     const streams = await inSlices(
       findStreams(mark.listMarked("stream"), ({ state }) => state),
       signal,
