@@ -34,10 +34,16 @@ export interface Convention {
    * if the library does not write such entries.
    */
   recognise(name: string, entries: readonly Entry[]): Recognised | undefined;
-  /** For a job queue: the names of the locks that should be held now, because their jobs are active. */
-  expects?(name: string, entries: readonly Entry[]): readonly string[];
+  /** For a job queue: the locks of its active jobs. */
+  expects?(name: string, entries: readonly Entry[]): readonly JobLock[];
   /** Interprets the entries, which are in the order of `reads`. */
   read(name: string, entries: readonly Entry[], around: ReadContext): InterpretedLock;
+}
+
+export interface JobLock {
+  readonly name: string;
+  /** true: the library takes it in the same step that makes the job active, so its absence means a stalled job. */
+  readonly isRequired: boolean;
 }
 
 export interface Reads {

@@ -2,8 +2,8 @@ import type { Missing } from "../../core/contract/lag";
 import type { LockSample, LockSource, Notice } from "../../core/contract/locks";
 import { TimeSlice } from "../../core/deadline";
 import { type Text, text } from "../../core/text";
+import { type ActiveJobs, findActiveJobs } from "./active-jobs";
 import type { Reads } from "./convention";
-import { bullmq } from "./conventions/job-locks";
 import { plainKey, unknownConvention } from "./conventions/string-locks";
 import type { HoldMemory, RememberedHold } from "./hold-memory";
 import { type LockHistory, noted, withoutExpiry } from "./lock-history";
@@ -12,7 +12,6 @@ import { LIMITS, type Limits } from "./rules";
 import {
   byKey,
   decodeValues,
-  expectedBy,
   isHidden,
   isThere,
   keepAges,
@@ -50,8 +49,6 @@ const MAX_REREADS = 3;
 /** Turns samples into snapshots, and remembers what is needed to compare them. */
 export class LockJudge {
   private histories: ReadonlyMap<string, LockHistory> = new Map();
-  /** the locks that should have been held by the last sample */
-  private expected: ReadonlySet<string> = new Set();
   /** the decoded values of the plain locks of the last sample, by the value in binary text */
   private decoded: ReadonlyMap<string, string | undefined> = new Map();
 
@@ -63,23 +60,15 @@ export class LockJudge {
 
   async take(taken: Taken, signal: AbortSignal): Promise<LockSnapshot> {
     const { tracker, asked, sample } = taken;
-    const sampled = await this.recognised(taken, sampledLocks(asked, sample), signal);
+    const first = await this.recognised(taken, sampledLocks(asked, sample), signal);
+    const jobs = await findActiveJobs(first, tracker, (locks) => readAgain(taken, locks));
+    const sampled = first.filter(({ lock }) => !jobs.absent.has(lock)).concat([...jobs.absent.values()]);
     this.decoded = await decodeValues(sampled, this.decoded, taken.decode, signal);
     const limits = { ...LIMITS, ...this.limits };
     const clients = new Map(sample.masters.map(({ id, clients = [] }) => [id, clients]));
     const histories = new Map<string, LockHistory>();
     const locks: LockStatus[] = [];
     const lasting: RememberedHold[] = [];
-    // A single sample proves nothing: the job may have ended or begun between two commands.
-    const expected = new Set<string>();
-    for (const one of sampled) {
-      for (const name of expectedBy(one)) {
-        expected.add(trackedKey(name, one.lock.database));
-        tracker.expect(name, one.lock.database, bullmq);
-      }
-    }
-    const before = this.expected;
-    this.expected = expected;
     const storedKey = ({ name, database }: Pick<Tracked, "name" | "database">) =>
       trackedKey(name, database ?? taken.database);
     const context: CaseContext = {
@@ -93,11 +82,9 @@ export class LockJudge {
       if (slice.isOver) await slice.next(signal);
       // A key from a scan that no convention recognises is no lock and is left out, unless it could not be read.
       const known = one.lock.by !== undefined || one.lock.given !== undefined || isHidden(one);
-      const { name, database, by, given } = one.lock;
-      const key = trackedKey(name, database);
+      const { by, given } = one.lock;
       const isShown = known && (given !== undefined || by?.expects === undefined);
-      const missed = expected.has(key) && before.has(key);
-      const judged = isShown ? buildCases(one, context, missed).map((lock) => judge(lock, limits)) : [];
+      const judged = isShown ? buildCases(one, context, jobs).map((lock) => judge(lock, limits)) : [];
       for (const { status, history } of judged) {
         histories.set(status.id, history);
         locks.push(status);
@@ -137,8 +124,8 @@ export class LockJudge {
     for (let round = 0; round < MAX_REREADS && !signal.aborted; round++) {
       const changed = unsettled.filter((one) => needsRecognition(one) && tracker.recognise(one.lock, byKey(one)));
       if (!changed.length) break;
-      const asked = changed.map(({ lock }) => ({ lock, reads: tracker.reads(lock) }));
-      unsettled = sampledLocks(asked, await taken.again(asked)).map((one, index) => keepAges(one, changed[index]));
+      const locks = changed.map(({ lock }) => lock);
+      unsettled = (await readAgain(taken, locks)).map((one, index) => keepAges(one, changed[index]));
       for (const one of unsettled) latest.set(one.lock, one);
     }
     return latest.size ? sampled.map((one) => latest.get(one.lock) ?? one) : sampled;
@@ -166,6 +153,11 @@ export class LockJudge {
     }
     this.histories = histories;
   }
+}
+
+async function readAgain(taken: Taken, locks: readonly Tracked[]): Promise<readonly SampledLock[]> {
+  const asked = locks.map((lock) => ({ lock, reads: taken.tracker.reads(lock) }));
+  return sampledLocks(asked, await taken.again(asked));
 }
 
 const ENDS: ReadonlySet<TimelineEntry["what"]> = new Set(["released", "expired", "gone"]);
@@ -215,7 +207,7 @@ interface CaseContext extends Pick<LockToJudge, "clients" | "recall"> {
 function buildCases(
   { lock, masters, found }: SampledLock,
   { histories, decoded, clients, recall }: CaseContext,
-  expected: boolean,
+  jobs: ActiveJobs,
 ): readonly LockToJudge[] {
   const by = lock.by ?? (lock.asked === "key" ? plainKey : unknownConvention);
   const observations = masters.map((master, index) => observe(by, lock.name, master, found[index], decoded));
@@ -231,7 +223,8 @@ function buildCases(
     isLibraryGuess,
     clients,
     recall,
-    expected,
+    hasActiveJob: jobs.locks.has(trackedKey(name, database)),
+    expected: jobs.absent.has(lock),
     asked: asked !== undefined,
     isWatched: asked === "watch",
     observations,

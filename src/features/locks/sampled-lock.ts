@@ -44,10 +44,6 @@ export function byKey({ reads, found }: SampledLock): readonly ReadonlyMap<strin
 export const isThere = ({ found }: SampledLock): boolean =>
   found.some((one) => one?.entries.some(({ type }) => type !== "none" && type !== "failed"));
 
-/** The locks that should be held by what was read of a queue. */
-export const expectedBy = ({ lock, found }: SampledLock): readonly string[] =>
-  lock.by?.expects ? found.flatMap((one) => (one && lock.by?.expects?.(lock.name, one.entries)) ?? []) : [];
-
 /** Whether there is a key that is named like a lock but may not be read. */
 export const isHidden = ({ lock, found }: SampledLock): boolean =>
   isNamedLikeLock(lock.name) && found.some((one) => one?.entries.some(({ type }) => type === "failed"));

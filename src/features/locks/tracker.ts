@@ -79,12 +79,13 @@ export class Tracker {
     return this.locks.has(trackedKey(name, database));
   }
 
-  /** Follows a lock that should be held, though it may not be there. */
-  expect(name: string, database: string | undefined, by: Convention): void {
-    if (this.follows(name, database)) return;
+  /** Follows a lock that should be held, though it may not be there. Undefined if there are too many. */
+  expect(name: string, database: string | undefined, by: Convention): Tracked | undefined {
+    if (this.follows(name, database)) return this.locks.get(trackedKey(name, database));
     this.add({ name: bytesOfBinary(name), database });
     const lock = this.locks.get(trackedKey(name, database));
     if (lock) lock.by = by;
+    return lock;
   }
 
   /** Stops following a requested name. A scan may find it again. */

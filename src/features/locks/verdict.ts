@@ -1,5 +1,6 @@
 import type { ExtendPlan, ReleasePlan } from "../../core/contract/lock-actions";
 import type { LockClient } from "../../core/contract/locks";
+import { isLibraryLock } from "../../core/frameworks/library-locks";
 import { duration, type Text, text } from "../../core/text";
 import { bytesOfBinary, type Convention, type HeldLock, shownToken } from "./convention";
 import { SET_NX_LOCK } from "./conventions/plain-lock";
@@ -130,8 +131,9 @@ export class Verdict implements LockStatus {
 }
 
 /** Why a long hold of this lock is no reason for a warning; undefined if it is one. */
-export function findExemption({ by, name, confidence, isWatched }: LockToJudge, held: HeldLock): Text | undefined {
-  if (by.isHeldLong || held.isHeldLong)
+export function findExemption(lock: LockToJudge, held: HeldLock): Text | undefined {
+  const { by, name, confidence, isWatched, hasActiveJob } = lock;
+  if (by.isHeldLong || held.isHeldLong || hasActiveJob || isLibraryLock(name, held.ttl))
     return text("Locks of this kind are meant to be held long, so it gets no warning.");
   if (suggestsElection(name))
     return text("Its name suggests a leader election, so it gets no warning for a long hold.");
@@ -252,7 +254,9 @@ export interface LockToJudge {
   /** a person or a program has asked for it */
   readonly asked: boolean;
   readonly isWatched: boolean;
-  /** it should be held: its job is being worked on */
+  /** A queue lists its job as active. */
+  readonly hasActiveJob: boolean;
+  /** It must be held, since its job was active before and after it was read. */
   readonly expected: boolean;
   /** of all masters, or of the one that it is on */
   readonly observations: readonly Observation[];

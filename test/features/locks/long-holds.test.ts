@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { children, said, string } from "./entries";
-import { A, B, lk, START, Story } from "./story";
+import { A, B, CLIENT, lk, START, Story } from "./story";
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -87,7 +87,32 @@ describe("the warning for a long hold", () => {
     });
   }
 
-  for (const name of ["lock:leaderboard", "lock:selection", "lock:primary-address:5"]) {
+  for (const [name, value, ttl] of [
+    ["rq:scheduler-lock:invoices", A, 61_000],
+    ["shop:scheduler-lock:invoices", A, 61_000],
+    ["rq:clean_registries:locks", "1", 899_000],
+    ["shop_unacked_mutex", A, 5 * MINUTE],
+    ["shop::lock", A, 25 * MINUTE],
+    ["shop:mail:7:lock", CLIENT, 30_000],
+    [`asynq:{default}:unique:card:lock:${B}`, A, HOUR],
+    ["arq:in-progress:lock-7", "1", HOUR],
+  ] as const)
+    it(`is not given for a library's own ${name}, which is never stuck either`, async () => {
+      const story = new Story(name);
+      assert.ok((await story.step(0, { [name]: string(value, ttl) })).mayBeHeldLong);
+      for (let step = 0; step < 40; step++) {
+        const { state, warning } = await story.step(20_000, { [name]: string(value, ttl) });
+        assert.deepEqual([state, warning], ["renewing", undefined]);
+      }
+    });
+
+  for (const name of [
+    "app:scheduler-lock:daily",
+    "stock::lock",
+    "lock:leaderboard",
+    "lock:selection",
+    "lock:primary-address:5",
+  ]) {
     it(`is given for ${name}`, async () => {
       const story = new Story(name);
       await story.step(0, { [name]: string(A, HOUR) });

@@ -181,6 +181,41 @@ describe("the search for locks", () => {
     assert.deepEqual(shown(), ["bull:mail:42:lock held", "bull:mail:43:lock free"]);
   });
 
+  for (const [title, active, states] of [
+    ["finds a stalled job in a single read", ["43"], ["stalled"]],
+    ["takes no job that ends during the read for a stalled one", [], []],
+  ] as const)
+    it(title, async () => {
+      const { keyspace, monitor } = begin(0);
+      keyspace.entries.set("bull:mail:active", list("43"));
+      keyspace.entries.set("bull:mail:meta", hash({ version: "bullmq:5.61.0" }, null));
+      const { sample } = keyspace.source;
+      keyspace.source.sample = (request, signal) => {
+        if (request.locks.some(({ name }) => Buffer.from(name).includes(":43:")))
+          keyspace.entries.set("bull:mail:active", list(...active));
+        return sample(request, signal);
+      };
+      const { locks } = await monitor.once(new AbortController().signal);
+      assert.deepEqual(
+        locks.map(({ state }) => state),
+        states,
+      );
+    });
+
+  it("tells Bull's job lock under any prefix from a program's, and lists no counter of a queue", async () => {
+    const { keyspace, monitor } = begin(0);
+    keyspace.entries.set("shop:mail:active", list("7", "8"));
+    for (const name of ["shop:mail:id", "bull:lock-cards:id", "asynq:{locks}:processed"])
+      keyspace.entries.set(name, string("8", null));
+    for (const name of ["shop:mail:7:lock", "shop:order:7:lock"])
+      keyspace.entries.set(name, string("0b3c1f0e-9d0b-4f5e-8a43-6cf3d7e1d001"));
+    const { locks } = await monitor.once(new AbortController().signal);
+    assert.deepEqual(locks.map(({ name, mayBeHeldLong }) => `${Buffer.from(name)} ${mayBeHeldLong}`).sort(), [
+      "shop:mail:7:lock true",
+      "shop:order:7:lock false",
+    ]);
+  });
+
   it("recognises a queue again if it has changed its kind between two reads of one sample", async () => {
     const { keyspace, monitor } = begin(0);
     const writer = [`${TOKEN}__lock__0000000000`, "writer", "0x1"] as const;

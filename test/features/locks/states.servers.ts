@@ -120,7 +120,6 @@ describe("the states of locks that real libraries hold", () => {
     await watching.end();
     watching = await Watching.begin(server, {});
     // Also where its lock was never seen; and its queue is no row.
-    await watching.all();
     const { locks } = await watching.all();
     assert.deepEqual(
       locks.map(({ name, state }) => [Buffer.from(name).toString(), state]),

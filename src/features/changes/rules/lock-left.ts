@@ -1,5 +1,6 @@
 import { encodeUtf8 } from "../../../core/bytes";
 import type { Entry, LockName, LockReads, LockSource, MasterSample } from "../../../core/contract/locks";
+import { isJobData, isLibraryLock } from "../../../core/frameworks/library-locks";
 import { mentionsLockOrLease } from "../../../core/frameworks/lock-names";
 import { isRateCounter } from "../../../core/frameworks/rate-limiters";
 import { groupBy } from "../../../core/group-by";
@@ -154,6 +155,7 @@ export class LockWatch {
     const held = this.mayRead(one.change) ? this.readLock(one, entries, sample) : guessLock(one.lock, own);
     if (!held) return false;
     const { token, ttl } = held;
+    if (isLibraryLock(one.lock.name, ttl)) return false;
     one.first ??= { at: sample.receivedAt, token, ttl, latestEnd: sample.receivedAt + (ttl ?? 0) };
     const { first } = one;
     if (token !== first.token || (ttl === null) !== (first.ttl === null)) return false;
@@ -191,8 +193,8 @@ function guessLock(
 ): Pick<HeldLock, "token" | "ttl"> | undefined {
   if (entry?.type !== "other" || (entry.is !== "string" && entry.is !== "hash")) return undefined;
   if (CONVENTIONS.some((by) => by.releasedByLibrary?.hasUsualName(name))) return undefined;
-  const isCounter = entry.is === "string" && isRateCounter(name, entry.ttl);
+  const isData = isJobData(name) || (entry.is === "string" && isRateCounter(name, entry.ttl));
   const isLock =
-    confidence === "pattern" || (isLockName(name) && !isCounter && (entry.is === "string" || entry.ttl !== null));
+    confidence === "pattern" || (isLockName(name) && !isData && (entry.is === "string" || entry.ttl !== null));
   return isLock ? { token: "", ttl: entry.ttl } : undefined;
 }

@@ -3,6 +3,7 @@ import {
   binary,
   type Convention,
   combinedToken,
+  decimal,
   describeOtherValue,
   FREE,
   guess,
@@ -27,6 +28,8 @@ export const bullmq: Convention = {
   id: "bullmq",
   title: verbatim("BullMQ"),
   releasedByLibrary: { hasUsualName: (name) => /^\{?bull.*:lock$/s.test(name) },
+  // It is renewed for as long as the job takes.
+  isHeldLong: true,
   parseLockName: (name) => (NAME.test(name) ? name : undefined),
   reads: (name) => ({ entries: [{ key: name, as: "string" }] }),
   recognise(name, [entry]) {
@@ -68,16 +71,17 @@ export const bullmqQueue: Convention = {
     entries: [
       { key: name, as: "list", max: JOBS },
       { key: `${ACTIVE.exec(name)?.[1] ?? name}:meta`, as: "hash" },
+      { key: `${ACTIVE.exec(name)?.[1] ?? name}:id`, as: "string" },
     ],
   }),
   recognise: (name, [jobs]) =>
     jobs?.type === "list" && isActiveList(name) ? shape("Its name matches BullMQ's list of active jobs.") : undefined,
-  expects(name, [jobs, meta]) {
+  expects(name, [jobs, meta, counter]) {
     const queue = ACTIVE.exec(name)?.[1];
-    // Other software has lists with this name, too. Only BullMQ identifies itself in the queue's hash.
+    // Other software has lists with this name, too. Only BullMQ identifies itself in the queue's hash; Bull has a counter.
     const own = meta?.type === "hash" && meta.fields.some(([field, value]) => isOwn(binary(field), binary(value)));
-    if (queue === undefined || jobs?.type !== "list" || !own) return [];
-    return jobs.items.map((job) => `${queue}:${binary(job)}:lock`);
+    if (queue === undefined || jobs?.type !== "list" || !(own || decimal(counter))) return [];
+    return jobs.items.map((job) => ({ name: `${queue}:${binary(job)}:lock`, isRequired: own }));
   },
   read: (_, [jobs]) => (!jobs || jobs.type === "none" ? FREE : notShaped(describeOtherValue(jobs))),
 };

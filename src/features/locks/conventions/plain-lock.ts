@@ -1,3 +1,4 @@
+import { isJobData } from "../../../core/frameworks/library-locks";
 import { isRateCounter } from "../../../core/frameworks/rate-limiters";
 import { DAY_MS } from "../../../core/input/time";
 import { type Text, text } from "../../../core/text";
@@ -33,6 +34,7 @@ export const casLock: Convention = {
   recognise(name, [entry]) {
     const value = wholeString(entry);
     if (value === undefined || entry?.type !== "string" || isRateCounter(name, entry.ttl, value)) return undefined;
+    if (isJobData(name)) return undefined;
     if (suggestsLock(name) && /^[\x21-\x7e]{8,200}$/.test(value) && !OFF.test(value))
       return guess("Its name suggests a lock, and its value looks like an ID.");
     const isShort =

@@ -139,6 +139,9 @@ describe("the rule lock-left", () => {
     "a cached lease": ["lease:7", held('{"tenant":"ann"}', HOUR)],
     ShedLock: ["job-lock:default:report", held("ADDED:2026-12-26T10:00:00Z@host", HOUR)],
     BullMQ: ["bull:mail:7:lock", held(`${UUID}:3`, 30_000)],
+    "RQ's scheduler": ["rq:scheduler-lock:invoices", held(UUID, 61_000)],
+    kombu: ["unacked_mutex", held(UUID, 300_000)],
+    asynq: ["asynq:{default}:unique:card:lock:", held(UUID, HOUR)],
     RedBeat: ["redbeat::lock", held(UUID, HOUR)],
   };
   for (const [title, [name, timeline]] of Object.entries(ordinary))
