@@ -10,6 +10,7 @@ import type { DocumentPart } from "./document";
 import type { Edit, EditSource } from "./edit";
 import type { EntrySource } from "./entries";
 import type { HealthSource } from "./health";
+import type { JobQueueSource } from "./job-queues";
 import type { LagKind, LagSource, LagTarget } from "./lag";
 import type { LockSource, LockTarget, OpenedLock } from "./locks";
 import type { KeptMembers } from "./members";
@@ -221,6 +222,8 @@ export interface Session {
   readonly health?: HealthSource;
   /** how far consumers are behind, if the system has consumer groups or queues */
   readonly lag?: LagSource;
+  /** the queues that job libraries keep in this system */
+  readonly jobQueues?: JobQueueSource;
   /** who holds which locks, if the system has locks */
   readonly locks?: LockSource;
   /** true: some of its rows are `tabular` */

@@ -1,0 +1,140 @@
+import type { Address } from "../address";
+import type { Decoded } from "../decoded";
+import type { Missing, Problem } from "./lag";
+
+/** Reads the queues of job libraries such as Celery, as `session.jobQueues`. It only reads, and runs no script. */
+export interface JobQueueSource {
+  /** Continues the scan for queues, and reads those that it knows. */
+  sample(request: JobQueueRequest, signal: AbortSignal): Promise<JobQueuesSample>;
+  /** Reads the queues that some keys reveal, without a scan. The other calls then know these queues. */
+  recognize(keys: readonly SeenKey[], signal: AbortSignal): Promise<JobQueuesSample>;
+  /** One page of the jobs in a state: waiting jobs in the order of delivery, ended jobs with the newest first. */
+  readJobs(request: JobRequest, signal: AbortSignal): Promise<JobPage>;
+  /** The ended jobs in keys whose owner has `isResult`. No queue lists these jobs. */
+  readResults(keys: readonly Address[], signal: AbortSignal): Promise<readonly Job[]>;
+  /** Makes a quick lookup of the owners of keys. It sends no request. */
+  indexKeys(queues: readonly JobQueue[]): (key: Address) => KeyOwner | undefined;
+}
+
+export interface JobQueueRequest {
+  /** Only the queues with these IDs; absent: all. */
+  readonly queues?: readonly string[];
+}
+
+export interface SeenKey {
+  readonly address: Address;
+  /** The response to TYPE. Celery's queues are lists with any name. */
+  readonly type?: string;
+}
+
+export interface JobQueuesSample {
+  /** Milliseconds since 1970, like all times in this file. */
+  readonly takenAt: number;
+  /** Sorted by ID. */
+  readonly queues: readonly JobQueueSample[];
+  readonly missing: readonly Missing[];
+}
+
+export interface JobQueue {
+  /** `0/bullmq/bull:/invoices`: database, library, prefix and name. The ID of a stream's group has three parts. */
+  readonly id: string;
+  readonly db: number;
+  /** The library's name as its authors write it: `BullMQ`. */
+  readonly library: string;
+  /** The configurable start of its keys, with the delimiter. May be empty. */
+  readonly prefix: string;
+  readonly name: string;
+}
+
+export interface JobQueueSample extends JobQueue, JobFigures {
+  /** The key of the waiting jobs, which does not exist while there are none. */
+  readonly address: Address;
+  /** Why the figures could not be read. */
+  readonly problem?: Problem;
+}
+
+/**
+ * "waiting": due, of any priority · "active": taken by a worker · "delayed": for later, or after other jobs ·
+ * "retrying": failed, and scheduled for another attempt · "failed": given up · "finished": succeeded, and still stored
+ */
+export const JOB_STATES = ["waiting", "active", "delayed", "retrying", "failed", "finished"] as const;
+export type JobState = (typeof JOB_STATES)[number];
+
+/** The number of jobs in each state, and what else a library records. An absent figure is unknown. */
+export interface JobFigures extends Readonly<Partial<Record<JobState, number>>> {
+  /** The live workers. Empty only if it is certain that there are none. */
+  readonly workers?: readonly JobWorker[];
+  readonly isPaused?: boolean;
+  /** Since when the oldest of the next jobs has been waiting. */
+  readonly oldestAt?: number;
+  /** Identifies the next waiting jobs, and changes when a worker takes one. Not for display. */
+  readonly head?: string;
+  /** True: `waiting` may include jobs for later, because there are too many to read. */
+  readonly mayIncludeDelayed?: boolean;
+  /** A counter of all jobs that succeeded, stored or not. */
+  readonly totalFinished?: number;
+}
+
+export interface JobWorker {
+  readonly name: string;
+  /** Its last heartbeat. */
+  readonly seenAt?: number;
+}
+
+export interface JobRequest {
+  /** The ID of a queue. */
+  readonly queue: string;
+  readonly state: JobState;
+  /** The approximate size of the page. */
+  readonly limit: number;
+  readonly cursor?: string;
+  /** True: arguments are not decoded. */
+  readonly skipArguments?: boolean;
+  /** True: the first page adds recently ended jobs that were removed, if the library logs them. */
+  readonly includeRemoved?: boolean;
+}
+
+export interface JobPage {
+  /** May be empty before the end, where queues or states share a key. */
+  readonly jobs: readonly Job[];
+  /** Absent on the last page. */
+  readonly cursor?: string;
+}
+
+export interface Job extends JobFacts {
+  /** The key that holds the job. */
+  readonly address: Address;
+  readonly arguments?: Decoded;
+}
+
+/** What a library stores about a job. IDs, errors and tracebacks can contain application data. */
+export interface JobFacts {
+  /** The same in every state and attempt. */
+  readonly id: string;
+  readonly state: JobState;
+  /** The name of its queue. Celery's results have none by default. */
+  readonly queue?: string;
+  readonly task?: string;
+  /** The attempts that have ended. */
+  readonly attempts?: number;
+  /** The error of the last failed attempt. A job that is retried at once has it while it waits. */
+  readonly error?: string;
+  readonly traceback?: string;
+  readonly enqueuedAt?: number;
+  readonly dueAt?: number;
+  readonly startedAt?: number;
+  /** When the last attempt failed or succeeded. */
+  readonly endedAt?: number;
+  /** True: the job is active, and its worker is known to be gone. */
+  readonly isAbandoned?: boolean;
+}
+
+export interface KeyOwner {
+  readonly library: string;
+  /** The ID of the queue; absent if the key's name does not tell, or queues share the key. */
+  readonly queue?: string;
+  /** True: only workers write the key, so one has run if it was added or changed. */
+  readonly isFromWorker?: boolean;
+  /** True: `readResults` can read the key. */
+  readonly isResult?: boolean;
+}

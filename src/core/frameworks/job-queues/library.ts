@@ -1,0 +1,68 @@
+import type { JobFacts, JobFigures, JobState } from "../../contract/job-queues";
+import type { Decoded } from "../../decoded";
+import type { Collection, JobStore, StoredEntry } from "./store";
+
+/** What a job library keeps in Redis. It knows no server: all its reads go through a `JobStore`. */
+export interface JobLibrary {
+  /** As its authors write it. In lower case, it is part of a queue's ID. */
+  readonly name: string;
+  /** Matches the keys that a scan passes to `findQueues`: a few for each queue, and none for each job. No flags. */
+  readonly clue: RegExp;
+  /** Matches its keys under the default prefix. Rules about the application's values skip them. */
+  readonly defaultKeys: RegExp;
+  /** Sets of fields that identify its values under any name. */
+  readonly signatures?: readonly (readonly string[])[];
+  /** Matches keys that get a time to live only when their job ends. */
+  readonly expiringAfterJob?: RegExp;
+  /** Only for a library whose ended jobs are in no collection. */
+  readonly results?: JobResults;
+
+  /**
+   * The queues that some keys reveal, each confirmed by what is stored. Duplicates are allowed.
+   * @param keys the clues of all libraries from a scan, or any keys from Changes
+   */
+  findQueues(store: JobStore, keys: readonly NamedKey[]): Promise<readonly QueueName[]>;
+  listKeys(queue: QueueName): QueueKeys;
+  /** Runs at each refresh, so the amount that it reads must have a limit. */
+  readFigures(store: JobStore, queue: QueueName): Promise<JobFigures>;
+  /** Where the jobs of a state are. The collections may also hold jobs of other states and queues. */
+  locateJobs(store: JobStore, queue: QueueName, state: JobState): Promise<readonly Collection[]>;
+  /** The job of an entry, with its true state and queue; undefined if the entry is no job. */
+  readJob(store: JobStore, queue: QueueName, entry: StoredEntry, wanted: JobState): Promise<StoredJob | undefined>;
+  /** The recently ended jobs that are only in the library's log, with the newest first. */
+  readRemovedJobs?(store: JobStore, queue: QueueName): Promise<readonly StoredJob[]>;
+}
+
+export interface JobResults {
+  readonly key: RegExp;
+  read(store: JobStore, key: string): Promise<StoredJob | undefined>;
+}
+
+export interface NamedKey {
+  readonly name: string;
+  /** Absent in a scan. */
+  readonly type?: string;
+}
+
+export interface QueueName {
+  /** The configurable start of its keys, with the delimiter. May be empty. */
+  readonly prefix: string;
+  readonly name: string;
+}
+
+/** Names of keys. A final `*` matches any rest, and the longest match counts. */
+export interface QueueKeys {
+  /** The key that the queue's row opens. */
+  readonly waiting: string;
+  readonly own: readonly string[];
+  /** Keys that queues share, or whose names do not tell the queue. */
+  readonly shared?: readonly string[];
+  /** Those of the own and shared keys that only workers write. */
+  readonly fromWorker?: readonly string[];
+}
+
+export interface StoredJob extends JobFacts {
+  readonly key: string;
+  /** Called only for jobs that are shown. */
+  readArguments?(): Promise<Decoded | undefined>;
+}

@@ -1,0 +1,87 @@
+import type { JobFacts, JobFigures, JobQueue, JobRequest } from "../../contract/job-queues";
+import type { Decoded } from "../../decoded";
+import { JOB_LIBRARIES } from "./libraries";
+import type { NamedKey, StoredJob } from "./library";
+import { getLibrary, toJobQueue } from "./queue-ids";
+import { type JobDatabase, JobStore } from "./store";
+import { gather } from "./values";
+
+/** A job with the name of its key, from which the source makes an address. */
+export interface KeyedJob extends JobFacts {
+  readonly key: string;
+  readonly arguments?: Decoded;
+}
+
+export interface FoundQueues {
+  readonly queues: readonly JobQueue[];
+  /** The errors of reads that failed. Queues may be missing then. */
+  readonly errors: readonly unknown[];
+}
+
+/** Max reads for one page, where most entries are of other queues or states. */
+const MAX_PAGE_STEPS = 20;
+
+/**
+ * Reads the queues of all libraries in one database. It caches what queues share, so it serves one refresh. Calls that
+ * start together share their round trips.
+ */
+export class QueueReader {
+  private readonly store: JobStore;
+
+  constructor(private readonly database: JobDatabase) {
+    this.store = new JobStore(database);
+  }
+
+  async findQueues(keys: readonly NamedKey[]): Promise<FoundQueues> {
+    const errors: unknown[] = [];
+    const queues = await gather(JOB_LIBRARIES, async (library) => {
+      const names = await library.findQueues(this.store, keys).catch((error) => void errors.push(error));
+      return (names ?? []).map((name) => toJobQueue(this.database.db, library, name));
+    });
+    return { queues: [...new Map(queues.map((queue) => [queue.id, queue])).values()], errors };
+  }
+
+  /** Rejects with the error of a read that failed. */
+  readFigures(queue: JobQueue): Promise<JobFigures> {
+    return getLibrary(queue).readFigures(this.store, queue);
+  }
+
+  /** A cursor is the index of a collection and the position in it. */
+  async readJobs(queue: JobQueue, request: Omit<JobRequest, "queue">): Promise<{ jobs: KeyedJob[]; cursor?: string }> {
+    const { store } = this;
+    const { state, limit } = request;
+    const library = getLibrary(queue);
+    const isWanted = (job?: StoredJob): job is StoredJob =>
+      job?.state === state && (job.queue ?? queue.name) === queue.name;
+    const collections = await library.locateJobs(store, queue, state);
+    const start = /^(\d+):(\d+)$/.exec(request.cursor ?? "");
+    let [index, position] = [Number(start?.[1] ?? 0), start?.[2]];
+    let jobs: StoredJob[] = [];
+    for (let step = 0; step < MAX_PAGE_STEPS && jobs.length < limit; step++) {
+      const collection = collections[index];
+      if (!collection) break;
+      const page = await store.page(collection, limit, position);
+      const read = await Promise.all(page.entries.map((entry) => library.readJob(store, queue, entry, state)));
+      jobs = jobs.concat(read.filter(isWanted));
+      position = page.cursor;
+      if (position === undefined) index++;
+    }
+    if (request.includeRemoved && !start && (state === "failed" || state === "finished"))
+      jobs = jobs.concat((await library.readRemovedJobs?.(store, queue))?.filter(isWanted) ?? []);
+    return {
+      jobs: await Promise.all(jobs.map((job) => completeJob({ ...job, queue: queue.name }, request.skipArguments))),
+      cursor: index < collections.length ? `${index}:${position ?? 0}` : undefined,
+    };
+  }
+
+  readResults(keys: readonly string[]): Promise<KeyedJob[]> {
+    return gather(keys, async (key) => {
+      const job = await JOB_LIBRARIES.find(({ results }) => results?.key.test(key))?.results?.read(this.store, key);
+      return job ? [await completeJob(job)] : [];
+    });
+  }
+}
+
+async function completeJob({ readArguments, ...job }: StoredJob, skipArguments = false): Promise<KeyedJob> {
+  return skipArguments ? job : { ...job, arguments: await readArguments?.() };
+}
