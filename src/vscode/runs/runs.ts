@@ -65,8 +65,8 @@ export function registerRuns(host: RunHost): Disposable[] {
   ];
 }
 
-/** The latest tracker of each session. A restart keeps the session, and the old adapter may exit after the new one has started. */
-const trackers = new WeakMap<DebugSession, DebugAdapterTracker>();
+/** The number of adapters that each session has had. A restart keeps the ID of a session, but not its object. */
+const starts = new Map<string, number>();
 
 /** A tracker exists before the program does, whereas the start event can follow the first breakpoint. */
 async function trackSession(runs: DebugRuns, session: DebugSession): Promise<DebugAdapterTracker> {
@@ -75,8 +75,11 @@ async function trackSession(runs: DebugRuns, session: DebugSession): Promise<Deb
     const event = readDebugMessage(message);
     if (event) runs[event](id);
   };
+  const start = (starts.get(id) ?? 0) + 1;
+  starts.set(id, start);
+  // The old adapter may exit after the new one has started.
   const onEnd = (): void => {
-    if (trackers.get(session) === tracker) runs.ended(id);
+    if (starts.get(id) === start) runs.ended(id);
   };
   const tracker: DebugAdapterTracker = {
     onWillReceiveMessage: onMessage,
@@ -85,8 +88,7 @@ async function trackSession(runs: DebugRuns, session: DebugSession): Promise<Deb
     onWillStopSession: onEnd,
     onExit: onEnd,
   };
-  const released = trackers.has(session) && !session.parentSession ? runs.beforeRestart(id) : undefined;
-  trackers.set(session, tracker);
+  const released = start > 1 && !session.parentSession ? runs.beforeRestart(id) : undefined;
   runs.started(id, findRoot(session).id, {
     name: session.name,
     isAttached: session.configuration.request === "attach",

@@ -131,7 +131,7 @@ function ttlCell(lock: LockStatus, write: TableWriter): Cell {
   const { ttlMs, expiresAt, state } = lock;
   if (expiresAt !== undefined) return { kind: "countdown", to: expiresAt, sort: expiresAt };
   if (ttlMs !== null) return write.muted(lifeText(lock));
-  return write.cell(lifeText(lock), { tone: state === "leaked" ? "error" : undefined, sort: NEVER });
+  return write.cell(lifeText(lock), { tone: state === "leaked" ? chooseTone(lock, "error") : undefined, sort: NEVER });
 }
 
 const NEVER = Number.MAX_SAFE_INTEGER;
