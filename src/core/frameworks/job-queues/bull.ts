@@ -3,22 +3,12 @@ import type { JobFigures, JobState, JobWorker } from "../../contract/job-queues"
 import { groupBy } from "../../group-by";
 import type { JobLibrary, NamedKey, QueueName, StoredJob } from "./library";
 import type { Collection, JobStore, StoredEntry } from "./store";
-import {
-  findEarliest,
-  findPrefixes,
-  gather,
-  MAX_INSPECTED,
-  parseJson,
-  parseRecord,
-  toList,
-  toNumber,
-  toText,
-  toTime,
-} from "./values";
+import { findEarliest, findPrefixes, gather, parseJson, parseRecord, toList, toNumber, toText, toTime } from "./values";
 
 const QUEUE_PART = /:(?:meta|id|wait|paused|active|delayed|failed|completed|events|stalled-check)$/;
 /** The score of a delayed job is its time, followed by twelve bits that keep the order. */
 const SCORES_PER_MS = 4_096;
+const MAX_ACTIVE = 100;
 const MAX_EVENTS = 2_000;
 
 const PARTS = {
@@ -125,7 +115,7 @@ async function readFigures(store: JobStore, queue: QueueName, paused: Promise<bo
     paused,
     Promise.all(locateState(queue, "waiting").map((line) => readLine(store, queue, line))),
     count("active"),
-    countDelayed(store, queue),
+    store.countLater(locate(queue, "delayed"), ({ value }) => hasFailed(store, toKey(queue, String(value)))),
     count("waiting-children"),
     count("failed"),
     count("completed"),
@@ -160,14 +150,8 @@ async function readLine(store: JobStore, queue: QueueName, line: Collection) {
   return { size: size - markers, id, since: due && Math.min(due, store.now) };
 }
 
-async function countDelayed(store: JobStore, queue: QueueName): Promise<{ delayed: number; retrying?: number }> {
-  const size = await store.count(locate(queue, "delayed"));
-  if (size > MAX_INSPECTED) return { delayed: size };
-  const entries = size ? await store.first(locate(queue, "delayed"), size) : [];
-  const jobs = await Promise.all(entries.map(({ value }) => store.fields(toKey(queue, `${value}`), "failedReason")));
-  const retrying = jobs.filter(({ failedReason }) => failedReason).length;
-  return { delayed: size - retrying, retrying };
-}
+const hasFailed = async (store: JobStore, key: string): Promise<boolean> =>
+  (await store.fields(key, "failedReason")).failedReason !== undefined;
 
 async function groupClients(store: JobStore) {
   const clients = await store.listClients();
@@ -225,7 +209,7 @@ async function isAbandoned(store: JobStore, queue: QueueName, id: string): Promi
   if (workers?.length === 0) return true;
   // Bull takes the lock after the job, and a job that has just ended has none either.
   if (isLocked || !(await store.fields(toKey(queue, id), "processedOn")).processedOn) return false;
-  const active = await store.first(locate(queue, "active"), MAX_INSPECTED);
+  const active = await store.first(locate(queue, "active"), MAX_ACTIVE);
   return active.some(({ value }) => String(value) === id) && !(await store.exists(toKey(queue, `${id}:lock`)));
 }
 

@@ -14,11 +14,14 @@ export function indexQueueKeys(queues: readonly JobQueue[]): (key: string) => Ke
     for (const pattern of fromWorker) workerKeys.push([pattern, true]);
   }
   const [findOwner, isFromWorker] = [indexPatterns(owners), indexPatterns(workerKeys)];
+  const present = [...new Set(queues.map(getLibrary))];
   return (key) => {
     const library = JOB_LIBRARIES.find(({ results }) => results?.key.test(key));
     if (library) return { library: library.name, isResult: true, isFromWorker: true };
     const owner = findOwner(key);
-    return owner && isFromWorker(key) ? { ...owner, isFromWorker: true } : owner;
+    if (owner) return isFromWorker(key) ? { ...owner, isFromWorker: true } : owner;
+    const named = present.find((one) => one.workerKeys?.test(key));
+    return named && { library: named.name, isFromWorker: true };
   };
 }
 

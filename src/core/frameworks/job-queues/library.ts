@@ -9,7 +9,9 @@ export interface JobLibrary {
   /** Matches the keys that a scan passes to `findQueues`: a few for each queue, and none for each job. No flags. */
   readonly clue: RegExp;
   /** Matches its keys under the default prefix. Rules about the application's values skip them. */
-  readonly defaultKeys: RegExp;
+  readonly defaultKeys?: RegExp;
+  /** Matches keys that workers name after themselves, which `listKeys` cannot list. */
+  readonly workerKeys?: RegExp;
   /** Sets of fields that identify its values under any name. */
   readonly signatures?: readonly (readonly string[])[];
   /** Matches keys that get a time to live only when their job ends. */

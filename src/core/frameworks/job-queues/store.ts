@@ -63,6 +63,8 @@ interface PendingRead {
 const COUNT = { list: "LLEN", zset: "ZCARD", set: "SCARD", hash: "HLEN" } as const;
 /** Max members of a registry of queues or workers. */
 const MAX_MEMBERS = 10_000;
+/** Max jobs that one refresh reads to tell their states, in all queues together. */
+const MAX_INSPECTED = 1_000;
 
 /**
  * The reads of job libraries. Those that start together share a round trip, across all queues. A key that is missing or
@@ -71,6 +73,7 @@ const MAX_MEMBERS = 10_000;
 export class JobStore {
   readonly now: number;
   private pending: PendingRead[] = [];
+  private inspected = 0;
   private readonly shared = new Map<unknown, Map<string, unknown>>();
   private clients?: Promise<readonly RedisClient[] | undefined>;
 
@@ -88,6 +91,30 @@ export class JobStore {
   listClients(): Promise<readonly RedisClient[] | undefined> {
     this.clients ??= this.database.listClients().then((all) => all?.filter(({ db }) => db === this.database.db));
     return this.clients;
+  }
+
+  /** Whether it is certain that no such connection exists. A live worker has one, unlike a killed one whose keys remain. */
+  async hasNoClient(matches: (client: RedisClient) => boolean = () => true): Promise<boolean> {
+    return (await this.listClients())?.some(matches) === false;
+  }
+
+  /** Whether this refresh may read that many more jobs. One caller gets at most half of what is left. */
+  mayInspect(jobs: number): boolean {
+    const isAllowed = jobs <= (MAX_INSPECTED - this.inspected) / 2;
+    if (isAllowed) this.inspected += jobs;
+    return isAllowed;
+  }
+
+  /** Counts a collection that has both delayed and retrying jobs. If it is too large to read, all count as delayed. */
+  async countLater(
+    collection: Collection,
+    isRetry: (entry: StoredEntry) => boolean | Promise<boolean>,
+  ): Promise<{ delayed: number; retrying?: number }> {
+    const size = await this.count(collection);
+    if (!this.mayInspect(size)) return { delayed: size };
+    const entries = size ? await this.first(collection, size) : [];
+    const retrying = (await Promise.all(entries.map(isRetry))).filter(Boolean).length;
+    return { delayed: entries.length - retrying, retrying };
   }
 
   /** Returns the bytes if they do not decode. @param format as in a rule, such as `pickle`; absent: detected */

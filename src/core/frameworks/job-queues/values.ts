@@ -1,12 +1,11 @@
 // Lenient readers of what job libraries store: a value of an unexpected type is undefined.
+import type { JobFacts, JobState } from "../../contract/job-queues";
 import type { Decoded } from "../../decoded";
 import { isRecord } from "../../is-record";
 import type { NamedKey } from "./library";
 
-/** Max jobs that a refresh reads from one queue's key to tell their states. */
-export const MAX_INSPECTED = 100;
-/** The same for a key that all queues share. */
-export const MAX_SHARED_INSPECTED = 1_000;
+/** Max jobs that a refresh reads from a key that all queues share. */
+export const MAX_SHARED_JOBS = 1_000;
 /** The times that a `Date` can hold. */
 const MAX_TIME_MS = 8.64e15;
 
@@ -60,6 +59,14 @@ export function joinArguments(args: Decoded | undefined, kwargs: Decoded | undef
 /** `ValueError: card declined`, from the parts that are stored. */
 export const joinError = (type: unknown, message: unknown): string | undefined =>
   [toText(type), toText(message)].filter(Boolean).join(": ") || undefined;
+
+/** The first line of the exception that ended a Python traceback; of other text, the first line. */
+export function findLastException(traceback: string | undefined): string | undefined {
+  return traceback && /^\S.*/m.exec(traceback.slice(traceback.lastIndexOf('\n  File "') + 1))?.[0];
+}
+
+export const countState = (jobs: readonly JobFacts[], state: JobState): number =>
+  jobs.filter((job) => job.state === state).length;
 
 export function findEarliest(times: readonly (number | undefined)[]): number | undefined {
   const known = times.filter((time) => time !== undefined);

@@ -1,5 +1,5 @@
 import type { ItemName, ItemState } from "../../../core/contract/changes";
-import { expiresAfterJob } from "../../../core/frameworks/job-queues";
+import { expiresAfterJob } from "../../../core/frameworks/bookkeeping";
 import { getOrCreate } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
 import type { Change, MarkedItem } from "../change";

@@ -1,0 +1,193 @@
+// RQ: `<prefix>:<part>:<queue>` for a queue's list and registries, and a hash for each job.
+import type { JobFigures, JobState, JobWorker } from "../../contract/job-queues";
+import type { Decoded } from "../../decoded";
+import type { JobLibrary, QueueName, StoredJob } from "./library";
+import type { Collection, JobStore, StoredEntry } from "./store";
+import { findLastException, findPrefixes, gather, joinArguments, parseTime, toText, toTime } from "./values";
+
+const KEY_AFTER_PREFIX = /(?<=:)(?:queues$|(?:queue|wip|scheduled|deferred|failed|finished|worker):)/;
+const PARTS: Readonly<Record<JobState, readonly string[]>> = {
+  waiting: ["queue"],
+  active: ["wip"],
+  delayed: ["scheduled", "deferred"],
+  retrying: ["scheduled"],
+  failed: ["failed"],
+  finished: ["finished"],
+};
+const WORKER_PARTS = ["wip", "failed", "finished", "workers", "clean_registries", "clean_started_registry"];
+const OTHER_PARTS = ["scheduled", "deferred", "ready", "canceled", "scheduler-lock"];
+const SHARED_WORKER_KEYS = ["results:*", "workers", "workers:*", "worker:*", "execution:*", "executions:*", "clean_*"];
+/** The `type` of a result. */
+const SUCCESSFUL = "1";
+
+export const rq: JobLibrary = {
+  name: "RQ",
+  clue: /:queues$/,
+  defaultKeys: /^\{?rq\}?[:.]/,
+  signatures: [["origin", "created_at", "worker_name", "data"]],
+  // It also removes the time to live of a job when it starts.
+  expiringAfterJob: /(?:^|\W)rq\}?:(?:job|results):/,
+  findQueues: (store, keys) =>
+    gather(findPrefixes(keys, KEY_AFTER_PREFIX), async (prefix) => {
+      const start = `${prefix}queue:`;
+      const lists = (await store.type(`${prefix}queues`)) === "set" ? await store.members(`${prefix}queues`) : [];
+      const queues = lists
+        .filter((key) => key.startsWith(start))
+        .map((key) => ({ prefix, name: key.slice(start.length) }));
+      return prefix === "rq:" || (await hasJob(store, queues)) ? queues : [];
+    }),
+  listKeys(queue) {
+    const own = (parts: readonly string[]) => parts.map((part) => toKey(queue, part));
+    const shared = (keys: readonly string[]) => keys.map((key) => queue.prefix + key);
+    return {
+      waiting: toKey(queue, "queue"),
+      own: [...own(WORKER_PARTS), ...own(OTHER_PARTS), `${toKey(queue, "queue")}:intermediate*`],
+      shared: shared([...SHARED_WORKER_KEYS, "queues", "job:*", "scheduler:*", "scheduler-lock:*", "suspended"]),
+      fromWorker: [...own(WORKER_PARTS), ...shared(SHARED_WORKER_KEYS)],
+    };
+  },
+  readFigures,
+  locateJobs: async (_, queue, state) => PARTS[state].map((part) => locate(queue, part)),
+  readJob,
+};
+
+const toKey = ({ prefix, name }: QueueName, part: string): string => `${prefix}${part}:${name}`;
+
+const locate = (queue: QueueName, part: string): Collection => ({
+  key: toKey(queue, part),
+  type: part === "queue" ? "list" : "zset",
+  isReversed: part === "failed" || part === "finished",
+});
+
+/** Since version 2, the ID of an active job is followed by that of its execution. */
+const toJobId = (queue: QueueName, { key, value }: StoredEntry): string =>
+  key === toKey(queue, "wip") ? String(value).replace(/:[\da-f]{32}$/, "") : String(value);
+
+async function hasJob(store: JobStore, queues: readonly QueueName[]): Promise<boolean> {
+  const signs = await gather(queues, async (queue) => {
+    if (await store.exists(toKey(queue, "clean_registries"))) return [true];
+    const entries = await gather(Object.values(PARTS).flat(), (part) => store.first(locate(queue, part), 1));
+    return gather(entries, async (entry) => {
+      const { origin } = await store.fields(`${queue.prefix}job:${toJobId(queue, entry)}`, "origin");
+      return [toText(origin) === queue.name];
+    });
+  });
+  return signs.includes(true);
+}
+
+const isSuspended = (store: JobStore, prefix: string) => store.exists(`${prefix}suspended`);
+
+async function readFigures(store: JobStore, queue: QueueName): Promise<JobFigures> {
+  // The score of an ended job is its expiry. It stays in the registry until the next cleanup.
+  const countKept = (part: string) => store.countScores(toKey(queue, part), `${store.now / 1_000}`, "+inf");
+  const [waiting, next, active, later, deferred, failed, finished, workers, isPaused] = await Promise.all([
+    store.count(locate(queue, "queue")),
+    readNext(store, queue),
+    store.count(locate(queue, "wip")),
+    store.countLater(locate(queue, "scheduled"), ({ value }) => isRetry(store, queue, String(value))),
+    store.count(locate(queue, "deferred")),
+    countKept("failed"),
+    countKept("finished"),
+    store.share(listWorkers, queue.prefix),
+    store.share(isSuspended, queue.prefix),
+  ]);
+  return {
+    waiting,
+    active,
+    delayed: later.delayed + deferred,
+    retrying: later.retrying,
+    failed,
+    finished,
+    workers: workers.filter(({ queues }) => queues.includes(queue.name)).map(({ name, seenAt }) => ({ name, seenAt })),
+    isPaused,
+    ...next,
+  };
+}
+
+async function readNext(store: JobStore, queue: QueueName): Promise<JobFigures> {
+  const head = toText((await store.first(locate(queue, "queue"), 1))[0]?.value);
+  if (head === undefined) return {};
+  return { head, oldestAt: parseTime((await store.fields(`${queue.prefix}job:${head}`, "enqueued_at")).enqueued_at) };
+}
+
+/** A scheduled job that has run before is a retry, unless it succeeded and repeats. */
+async function isRetry(store: JobStore, { prefix }: QueueName, id: string): Promise<boolean> {
+  const startedAt = parseTime((await store.fields(`${prefix}job:${id}`, "started_at")).started_at);
+  if (startedAt === undefined) return false;
+  const [result] = await store.lastEvents(`${prefix}results:${id}`, 1);
+  return result?.fields.get("type") !== SUCCESSFUL;
+}
+
+/** The hash of a killed worker remains for minutes, so the connections decide. */
+async function listWorkers(store: JobStore, prefix: string): Promise<(JobWorker & { queues: string[] })[]> {
+  const registered = await gather(await store.members(`${prefix}workers`), async (key) => {
+    const { queues, death, last_heartbeat } = await store.fields(key, "queues", "death", "last_heartbeat");
+    const name = key.slice(`${prefix}worker:`.length);
+    return queues && !death ? [{ name, seenAt: parseTime(last_heartbeat), queues: String(queues).split(",") }] : [];
+  });
+  const clients = await store.listClients();
+  if (!clients) return registered;
+  const names = new Set(clients.map(({ name }) => name));
+  const named = registered.filter(({ name }) => names.has(name));
+  // A worker that has reconnected has lost its name, but subscribes to its commands again.
+  const subscribers = clients.filter(({ command }) => command === "subscribe" || command === "ping");
+  return subscribers.length > named.length ? registered : named;
+}
+
+const JOB_FIELDS = [
+  "description",
+  "status",
+  "worker_name",
+  "enqueued_at",
+  "started_at",
+  "ended_at",
+  "exc_info",
+] as const;
+
+async function readJob(
+  store: JobStore,
+  queue: QueueName,
+  entry: StoredEntry,
+  wanted: JobState,
+): Promise<StoredJob | undefined> {
+  const id = toJobId(queue, entry);
+  const key = `${queue.prefix}job:${id}`;
+  const job = await store.fields(key, ...JOB_FIELDS);
+  if (!job.status) return undefined;
+  const isScheduled = entry.key === toKey(queue, "scheduled");
+  const laterState = isScheduled && (await isRetry(store, queue, id)) ? "retrying" : "delayed";
+  const traceback =
+    wanted === "failed" ? await readTraceback(store, `${queue.prefix}results:${id}`, job.exc_info) : undefined;
+  const workers = toText(job.status) === "started" ? await store.share(listWorkers, queue.prefix) : undefined;
+  return {
+    id,
+    key,
+    state: isScheduled ? laterState : wanted,
+    // The description is the call, unless the application has set it.
+    task: /^[\w.]+(?=\()/.exec(toText(job.description) ?? "")?.[0] ?? toText((await readCall(store, key))[0]),
+    error: findLastException(traceback),
+    traceback,
+    enqueuedAt: parseTime(job.enqueued_at),
+    dueAt: isScheduled ? toTime(entry.score, 1_000) : undefined,
+    startedAt: parseTime(job.started_at),
+    endedAt: parseTime(job.ended_at),
+    isAbandoned: toText(job.worker_name) ? workers?.every(({ name }) => name !== toText(job.worker_name)) : undefined,
+    async readArguments() {
+      const [, , args, kwargs] = await readCall(store, key);
+      return joinArguments(args, kwargs);
+    },
+  };
+}
+
+/** The function, its instance, and the positional and named arguments. */
+async function readCall(store: JobStore, key: string): Promise<readonly Decoded[]> {
+  const call = await store.decode((await store.fields(key, "data")).data, key);
+  return Array.isArray(call) ? call : [];
+}
+
+/** @param inJob where versions without a stream of results have it */
+async function readTraceback(store: JobStore, key: string, inJob: Buffer | undefined): Promise<string | undefined> {
+  const stored = (await store.lastEvents(key, 1))[0]?.fields.get("exc_string");
+  const traceback = await store.decode(stored ? Buffer.from(stored, "base64") : inJob, key, "zlib > text");
+  return typeof traceback === "string" ? traceback : undefined;
+}
