@@ -151,11 +151,17 @@ export interface KeySpace {
 export interface PatternRemoval<Context extends KeyEditContext, Key extends EditedKey, Space extends KeySpace>
   extends KeyRemoval<Context, Key> {
   resolveSpace(targets: readonly Address[], context: Context): Space;
-  /** what a scan can miss, if the server does not guarantee a complete list */
-  readonly caveat?: Text;
   keyIn(space: Space, key: Buffer): Key;
-  /** Passes every matching key to `found`, possibly twice. `found` throws once there are too many keys. */
-  scan(context: Context, space: Space, pattern: string, found: (keys: readonly Buffer[]) => void): Promise<void>;
+  /**
+   * Passes every matching key to `found`, possibly twice. `found` throws once there are too many keys. Returns what the
+   * scan can have missed.
+   */
+  scan(
+    context: Context,
+    space: Space,
+    pattern: string,
+    found: (keys: readonly Buffer[]) => void,
+  ): Promise<Text | undefined>;
 }
 
 /** Escapes text so that it matches only itself in a pattern. */
@@ -183,9 +189,9 @@ export const patternDeletion = <Context extends KeyEditContext, Key extends Edit
   async draft(context, targets, answers) {
     const space = removal.resolveSpace(targets, context);
     const pattern = required(answers, "pattern");
-    const keys = await matching(removal, context, space, pattern);
+    const { keys, caveat } = await matching(removal, context, space, pattern);
     if (keys.length === 0)
-      throw new Failure({ code: "notFound", what: text("No key matches {0}.", pattern), why: removal.caveat });
+      throw new Failure({ code: "notFound", what: text("No key matches {0}.", pattern), why: caveat });
     return {
       question:
         keys.length === 1
@@ -195,7 +201,7 @@ export const patternDeletion = <Context extends KeyEditContext, Key extends Edit
       sideEffects: [],
       writes: [],
       detail: [
-        ...(removal.caveat ? [removal.caveat] : []),
+        ...(caveat ? [caveat] : []),
         ...(space.about ? [space.about] : []),
         ...(/^\*+$/.test(pattern) ? [text("This pattern matches every key.")] : []),
         text("Keys that are created later are not deleted. This cannot be undone."),
@@ -219,10 +225,10 @@ async function matching<Context extends KeyEditContext, Key extends EditedKey, S
   context: Context,
   space: Space,
   pattern: string,
-): Promise<readonly Buffer[]> {
+): Promise<{ readonly keys: readonly Buffer[]; readonly caveat?: Text }> {
   const found = new Map<string, Buffer>();
   let bytes = 0;
-  await removal.scan(context, space, pattern, (keys) => {
+  const caveat = await removal.scan(context, space, pattern, (keys) => {
     for (const key of keys) {
       found.set(key.toString("latin1"), key);
       bytes += key.length;
@@ -231,7 +237,7 @@ async function matching<Context extends KeyEditContext, Key extends EditedKey, S
     if (bytes > MAX_NAMES_BYTES)
       throw tooMany(text("The names of the keys that match {0} exceed {1} in total.", pattern, size(MAX_NAMES_BYTES)));
   });
-  return [...found.values()].sort(compareBytes);
+  return { keys: [...found.values()].sort(compareBytes), caveat };
 }
 
 const tooMany = (what: Text): Failure =>

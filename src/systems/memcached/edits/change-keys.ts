@@ -74,7 +74,6 @@ export const deletion = keyDeletion(removal);
 export const deletionByPattern = patternDeletion({
   ...removal,
   resolveSpace,
-  caveat: text("Memcached's list can miss keys that were used recently. Repeat this later, or use “Go to Key…”."),
   keyIn: ({ database }, key) => ({ database, key }),
   async scan({ client, signal }: MemcachedEditContext, _, pattern, found) {
     const matches = globber(Buffer.from(pattern));
@@ -86,5 +85,6 @@ export const deletionByPattern = patternDeletion({
     } finally {
       dump.close();
     }
+    return text("Memcached's list can miss keys that were used recently. Repeat this later, or use “Go to Key…”.");
   },
 });

@@ -3,7 +3,7 @@ import { text } from "../../../core/text";
 import { type KeyRemoval, keyDeletion, patternDeletion } from "../../kit/keys/deletion";
 import type { Outcome } from "../client/client";
 import { ifUnavailable, numberIn } from "../client/replies";
-import { Scan } from "../tree/scanner";
+import { KEYS_MOVED, KeyWalk, planWalk } from "../key-walk";
 import type { KeyTarget } from "../tree/target";
 import { createReader, keyAt, type RedisEditContext, resolveSpace } from "./context";
 import { readStored, storedText } from "./stored";
@@ -36,18 +36,20 @@ export const deletionByPattern = patternDeletion({
   },
   keyIn: ({ db, database }, key) => ({ db, database, key }),
   /** Scans every master to its end. A key that moves between them meanwhile may be missing; it is then not deleted. */
-  async scan({ opened, signal }, { db }, pattern, found) {
-    for (const node of await opened.deployment.nodes(signal)) {
-      const scan = new Scan((command, inner) => node.scan(1, db, command, inner), Buffer.from(pattern));
-      let cursor = "0";
-      do {
-        const page = await scan.scan(cursor, signal);
-        // The list would be incomplete.
-        if (page.tooLong) throw page.tooLong;
-        cursor = page.cursor;
-        found(page.items);
-      } while (cursor !== "0");
+  async scan({ opened: { deployment }, signal }, { db }, pattern, found) {
+    const walk = new KeyWalk(deployment, await planWalk(deployment, [db], signal), {
+      pattern: Buffer.from(pattern),
+      // No node may be left out, so each gets the whole timeout.
+      send: ({ node }, command, inner) => node.scan(1, db, command, inner),
+    });
+    while (!walk.isDone) {
+      const { items, tooLong } = await walk.scan(signal);
+      // The list would be incomplete.
+      if (tooLong) throw tooLong;
+      found(items.toArray());
+      if (walk.isPartListed) walk.nextPart();
     }
+    return (await walk.hasMoved(signal)) ? KEYS_MOVED : undefined;
   },
 });
 

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { type Address, child } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
 import type { ReadSource } from "../../../core/contract/read-source";
@@ -6,15 +5,13 @@ import type { UsageEntry, UsageSource, UsageStep } from "../../../core/contract/
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { literal } from "../../kit/keys/deletion";
 import type { Opened, Routed } from "../client/connect";
 import { refusalText } from "../client/refusals";
+import { KeyWalk, planWalk, toPrefixPattern, type WalkPosition } from "../key-walk";
 import { FROM_REPLICAS } from "../replicas/origin";
-import { pinned, unpinned } from "../replicas/pins";
 import type { Reads } from "../replicas/reads";
 import { countKeys, readDatabases } from "../tree/databases";
 import { KeySummaries } from "../tree/keys";
-import { Scan } from "../tree/scanner";
 import { type RedisTarget, requireTarget } from "../tree/target";
 import { measureKeys } from "./measure";
 
@@ -22,13 +19,8 @@ import { measureKeys } from "./measure";
 const STEP = 500;
 
 interface Position {
-  /** number of servers that have been scanned */
-  done: number;
-  /** SCAN cursor of the next one */
-  at: string;
-  /** digest of the slot assignment at the start; empty if slots were moving */
-  readonly topology: string;
-  /** of the replica that `at` belongs to */
+  readonly walk: WalkPosition;
+  /** The replica that the walk's cursor belongs to. */
   readonly pin?: string;
 }
 
@@ -46,7 +38,7 @@ export class RedisUsage implements UsageSource {
     const { deployment, home } = this.opened;
     const target = requireTarget(address);
     const { db, database, prefix } = resolveScope(target, address, home);
-    const position = cursor === undefined ? await this.start(signal) : parseCursor(cursor);
+    const position = cursor === undefined ? await this.start(db, signal) : (JSON.parse(cursor) as Position);
     const nodes = await deployment.nodes(signal);
     const entries: UsageEntry[] = [];
     const counts = { ...this.opened, deployment: this.reads.route("databases") };
@@ -54,32 +46,34 @@ export class RedisUsage implements UsageSource {
     let route = this.reads.route("analysis", position.pin);
     let origin: ReadSource | undefined;
     const end = performance.now() + STEP;
+    const walk = new KeyWalk(deployment, position.walk, {
+      pattern: prefix && toPrefixPattern(prefix),
+      send: (part, command, inner) => route.at(part.node).scan(part.nodes, db, command, inner),
+    });
     do {
-      const node = nodes[position.done];
-      if (!node) break;
-      const scan = new Scan(
-        (command, inner) => route.at(node).scan(nodes.length, db, command, inner),
-        prefix && patternFor(prefix),
-      );
-      const step = await scan.scan(position.at, signal).catch(orFailure(signal));
+      const step = await walk.scan(signal).catch(orFailure(signal));
       if (isFailure(step)) {
         if (nodes.length === 1) throw step;
-        gaps.push(gap(text("Keys on {0} are missing. {1}", node.hostPort, step.what)));
-        position.at = "0";
+        gaps.push(gap(text("Keys on {0} are missing. {1}", walk.hostPort, step.what)));
       } else {
-        const measured = await measureKeys(this.opened, route, this.summaries, db, step.items.map(Buffer.from), signal);
+        const measured = await measureKeys(
+          this.opened,
+          route,
+          this.summaries,
+          db,
+          step.items.toArray().map(Buffer.from),
+          signal,
+        );
         entries.push(...measured.entries);
         gaps.push(...measured.gaps, step.tooLong && gap(step.tooLong.what));
-        position.at = step.cursor;
       }
       origin = route.origin ?? origin;
-      if (position.at === "0") {
-        position.done++;
+      if (isFailure(step) || walk.isPartListed) {
+        walk.nextPart();
         route = this.reads.route("analysis");
       }
-    } while (performance.now() < end);
-    const { done, at, topology } = position;
-    if (done >= nodes.length && (!topology || topology !== (await this.topology(signal))))
+    } while (!walk.isDone && performance.now() < end);
+    if (walk.isDone && (await walk.hasMoved(signal)))
       gaps.push(gap(text("Slots moved between nodes during the scan: keys may be missing. Refresh to scan again.")));
     const of = prefix ? undefined : await countKeys(counts, db, signal);
     return {
@@ -87,20 +81,15 @@ export class RedisUsage implements UsageSource {
       delimiter: this.delimiter().toString(),
       entries,
       coverage: { ...coverageOf(entries.length, ...gaps), of },
-      ...(done < nodes.length ? { cursor: pinned(`${done} ${at} ${topology}`, route.pin) } : {}),
+      ...(!walk.isDone && { cursor: JSON.stringify({ walk: walk.position, pin: route.pin } satisfies Position) }),
       // The label of a step stands for the whole analysis.
       ...(origin && { origin: nodes.length > 1 ? FROM_REPLICAS : origin }),
     };
   }
 
-  private async start(signal: AbortSignal): Promise<Position> {
+  private async start(db: number, signal: AbortSignal): Promise<Position> {
     this.summaries.forgetRefusals();
-    return { done: 0, at: "0", topology: await this.topology(signal) };
-  }
-
-  private async topology(signal: AbortSignal): Promise<string> {
-    const topology = await this.opened.deployment.topology(signal);
-    return topology === undefined ? "" : createHash("sha256").update(topology).digest("base64");
+    return { walk: await planWalk(this.opened.deployment, [db], signal) };
   }
 }
 
@@ -121,12 +110,6 @@ async function otherDatabases(opened: Routed, signal: AbortSignal): Promise<Gap 
   });
 }
 
-function parseCursor(cursor: string): Position {
-  const { position = "", pin } = unpinned(cursor);
-  const [done, at = "0", topology = ""] = position.split(" ");
-  return { done: Number(done), at, topology, pin };
-}
-
 function resolveScope(target: RedisTarget, address: Address, home: number) {
   switch (target.kind) {
     case "root":
@@ -139,6 +122,3 @@ function resolveScope(target: RedisTarget, address: Address, home: number) {
       throw new Failure({ code: "invalid", what: text("Only databases and prefixes can be analyzed.") });
   }
 }
-
-/** Latin-1 keeps every byte. */
-const patternFor = (prefix: Buffer): Buffer => Buffer.from(`${literal(prefix.toString("latin1"))}*`, "latin1");
