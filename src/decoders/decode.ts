@@ -7,6 +7,7 @@ import type {
   ValueDecoder,
   ValueSource,
 } from "../core/contract/decoding";
+import { mayBeKombuMessage } from "../core/frameworks/kombu";
 import { Budget, type Limits } from "./budget";
 import { detectHadoopCodec } from "./compression/hadoop-codec";
 import { decompressAvailable } from "./compression/truncated";
@@ -16,6 +17,7 @@ import { byLocation } from "./frameworks/by-location";
 import { byCacheClient } from "./frameworks/cache-clients";
 import { isWindowedLong } from "./frameworks/kafka-streams";
 import { findScalar } from "./frameworks/memcached-flags";
+import { addKombuBody } from "./frameworks/packed-fields";
 import { springHeader } from "./frameworks/spring";
 import { type Chain, compileRules, type DecodeRules, hasRule, isSchemaFormat, parseChain } from "./rule";
 import { SchemaDecoder } from "./schemas/schema-decoder";
@@ -122,6 +124,10 @@ class Decoder implements ValueDecoder {
     const decodePart = shared
       ? undefined
       : (part: Uint8Array, budget: Budget) => this.unasked(part, source, signal, [], budget);
+    if (decodePart && source.isCached && mayBeKombuMessage(bytes)) {
+      const value = await addKombuBody(content.value, (part) => decodePart(part, this.budget()));
+      if (value) return withProblems({ format: content.format, value, chosen: "content", isExtended: true }, problems);
+    }
     // Unlike a zero byte and a number, a header proves that there is a schema.
     const hasSchema = unresolved.length > 0 && namedSchema(bytes, source)?.begin === 0;
     const isPlaced = hasSchema || findScalar(bytes, source.flags ?? 0) !== undefined;

@@ -48,6 +48,7 @@ const TITLES: Readonly<Record<string, Text | string>> = {
   spring: "Spring Kafka",
   "spring-embedded-headers": "Spring Cloud Stream",
   "redisson-map-cache": "Redisson RMapCache",
+  faststream: "FastStream",
   "kafka-list": "Kafka ListSerializer",
   "streams-window": "Kafka Streams",
   "streams-session": "Kafka Streams",

@@ -19,6 +19,8 @@ export interface Decoding {
   readonly value: Decoded;
   /** one for each format that was expected and does not fit; `value` then holds what could be read nevertheless */
   readonly problems?: readonly DecodingProblem[];
+  /** true: `value` is the stored JSON with an added member `$decoded`, which has the content of its Base64 fields */
+  readonly isExtended?: boolean;
   /** 2, 3, …: an earlier value of the same document looks the same, but has other bytes */
   readonly variant?: number;
 }

@@ -5,6 +5,7 @@ import { type Budget, LimitError } from "../budget";
 import { attempt, type Content, type Search } from "../detect";
 import { Reader } from "../reader";
 import { decodeKryo, kryoEvidence } from "../values/kryo/kryo";
+import { fastStreamFrame } from "./faststream";
 import { subscriptionFrame } from "./foreign-key-join";
 import type { Frame, ReadFrame } from "./frame";
 import { guessId, guessScalar, listFrame } from "./kafka-client";
@@ -29,10 +30,10 @@ const RECORD_FRAMES = [
 ];
 
 const framesAt = (source: ValueSource): readonly ReadFrame[] =>
-  isRecordPart(source) ? RECORD_FRAMES : [source.isCached ? mapCacheFrame : embeddedHeadersFrame];
+  isRecordPart(source) ? RECORD_FRAMES : [fastStreamFrame, source.isCached ? mapCacheFrame : embeddedHeadersFrame];
 
 /**
- * Reads what Java's frameworks write by default in this place. Undefined if nothing fits better than `content`.
+ * Reads what frameworks write by default in this place. Undefined if nothing fits better than `content`.
  * @param content what the bytes say themselves
  */
 export async function byLocation(

@@ -10,6 +10,7 @@ import {
   type Undecided,
 } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
+import { mayBeKombuMessage } from "../../core/frameworks/kombu";
 import { trackAbsentFields } from "./absent-fields";
 import { equalsByValue, toComparedField } from "./compared-field";
 import { parseExpression } from "./expression";
@@ -187,7 +188,11 @@ async function findInPart(
   const bytes = item[role];
   if (bytes === null) return undefined;
   const text = item.text(role);
-  if (text !== undefined) return find(text) ?? forms.inText(text);
+  if (text !== undefined) {
+    const found = find(text) ?? forms.inText(text);
+    // The body of a Celery message may be compressed or binary.
+    if (found !== undefined || !mayBeKombuMessage(bytes)) return found;
+  }
   const result = findInValue(await item.decoded(role), find, forms);
   const undecided = undecoded(item, role);
   return typeof result === "string" || !undecided ? result : (find(looseText(bytes)) ?? undecided);

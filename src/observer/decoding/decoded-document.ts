@@ -67,7 +67,7 @@ export async function decodeValue(
 
 /** JSON is formatted from its bytes, so that numbers, escapes and repeated names stay as they are stored. */
 export function formatDecoded(bytes: Uint8Array, decoding: Decoding, localize: (text: Text) => string): DecodedText {
-  const isJson = decoding.format.join() === "json" && isAsWritten(decoding);
+  const isJson = decoding.format.join() === "json" && isAsWritten(decoding) && !decoding.isExtended;
   return isJson ? { bytes: layOutJson(bytes), language: "json" } : decodedText(decoding, localize);
 }
 

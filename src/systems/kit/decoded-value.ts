@@ -4,6 +4,7 @@ import type { Decoding, DecodingProblem, ValueDecoder, ValueSource } from "../..
 import { TimeSlice } from "../../core/deadline";
 import { type Decoded, Tagged } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
+import { mayBeKombuMessage } from "../../core/frameworks/kombu";
 import { getOrCreate } from "../../core/group-by";
 import { english, render, type Text } from "../../core/text";
 import { problemText, schemaTitle } from "../../decoders/decoding-text";
@@ -80,7 +81,7 @@ export async function searchedValue(
   decoder: ValueDecoder,
   signal: AbortSignal,
 ): Promise<{ readonly value: Decoded; readonly problem?: Text; readonly unanswered?: Text; readonly format?: string }> {
-  if (plain?.startsWith("{")) {
+  if (plain?.startsWith("{") && !mayBeKombuMessage(bytes)) {
     // Parsed directly, since the decoder would take several times as long for each of a million records.
     try {
       return { value: parseJson(plain) };
@@ -155,9 +156,10 @@ export class DocumentDecoder {
     const next = this.last.then(async () => {
       if (this.slice.isOver) await this.slice.next(this.signal);
       const decoding = await (this.left > 0 ? this.decoder : UNDECODED).decode(bytes, source, this.signal);
-      if (isAsWritten(decoding)) return decoding;
+      if (isAsWritten(decoding) && !decoding.isExtended) return decoding;
       const line = decodedLine(decoding.value, this.left);
       this.left -= line.length;
+      if (decoding.isExtended) return decoding;
       const variant = this.numberVariant(`${source.name} ${source.role} ${formatText(decoding)} ${line}`, bytes);
       return variant > 1 ? { ...decoding, variant } : decoding;
     });

@@ -1,13 +1,15 @@
 import { isReadable, utf8 } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
+import { decodedJson } from "../../../core/decoded-json";
 import { isJsonText } from "../../../core/json-layout";
 import { isBase64Gzip, mayBeKryoNumber } from "../../../decoders/frameworks/location";
+import { DECODED_MEMBER, hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
 import { DocumentDecoder, isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { aboutKey, type Command } from "../allowed";
 import { ask, type KeyAccess, requireReply } from "../client/deployment";
 import { ifRefused } from "../client/refusals";
-import { bigIn, numberIn, type Reply } from "../client/replies";
+import { bigIn, bytesListIn, numberIn, type Reply } from "../client/replies";
 import { decodedMemberJson, MAX_MEMBER_BYTES, memberJson, type Pair, pairsJson } from "./json-text";
 
 /** Runs the commands for one key. */
@@ -15,6 +17,7 @@ export class KeyReader {
   /** whether the document contains binary or JSON members, undecoded */
   hasEncodedMembers = false;
   private readonly decoder?: DocumentDecoder;
+  private isPacked?: boolean;
 
   /** @param decoder decodes binary members; absent: the document shows their exact bytes */
   constructor(
@@ -39,6 +42,18 @@ export class KeyReader {
 
   members(all: readonly Uint8Array[]): Promise<readonly string[]> {
     return Promise.all(all.map((bytes) => this.member(bytes)));
+  }
+
+  /** The member that a decoded stream entry has beside its fields, if some of them are packed. */
+  async unpacked(fields: readonly Reply[]): Promise<readonly Pair[]> {
+    const { decoder } = this;
+    this.isPacked ??= hasPackedFields(keyValue(this.key));
+    if (!this.isPacked) return [];
+    this.hasEncodedMembers ||= !decoder;
+    const source = { ...keyValue(this.key), role: "header" } as const;
+    const contents = decoder && (await unpackFields(bytesListIn(fields), (bytes) => decoder.decode(bytes, source)));
+    if (!contents) return [];
+    return [[Buffer.from(DECODED_MEMBER), decodedJson(contents, { indent: "    ", maxLength: MAX_MEMBER_BYTES })]];
   }
 
   /** Fields and values as JSON. The values are JSON already. */

@@ -78,6 +78,7 @@ async function entryIn(reader: KeyReader, reply: Reply): Promise<Entry> {
   const pairs = await Promise.all(
     pairsIn(items).map(async ([name, value]): Promise<Pair> => [bytesIn(name), await reader.member(bytesIn(value))]),
   );
+  pairs.push(...(await reader.unpacked(items)));
   return { id: name, json: `{ "id": ${JSON.stringify(name)}, "fields": ${await reader.pairs(pairs, "  ")} }` };
 }
 

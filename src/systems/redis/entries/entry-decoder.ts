@@ -1,8 +1,11 @@
 import { clip, utf8 } from "../../../core/bytes";
 import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import type { CollectionType, Entry, EntryContent } from "../../../core/contract/entries";
+import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
+import { mayBeKombuMessage } from "../../../core/frameworks/kombu";
 import { problemText } from "../../../decoders/decoding-text";
+import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
 import { DocumentDecoder, formatText, isAsWritten, mayBeEncoded } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { pairsIn } from "../client/replies";
@@ -48,9 +51,19 @@ export class EntryDecoder {
     return type === "zset" ? { ...named, score: content.toString() } : named;
   }
 
-  private fields({ fields = [] }: StoredEntry): Promise<Entry["fields"]> {
+  private async fields({ fields = [] }: StoredEntry): Promise<Entry["fields"]> {
+    const unpacked = hasPackedFields(this.valueSource)
+      ? await unpackFields(fields, (bytes) => this.budgeted.decode(bytes, this.nameSource))
+      : undefined;
+    const readValue = (name: Buffer, value: Buffer) => {
+      const content = unpacked?.get(name.toString());
+      if (content === undefined) return this.content(value);
+      return bounded({ text: toLine(content), size: value.length, format: "base64" });
+    };
     return Promise.all(
-      pairsIn(fields).map(([name, value]) => Promise.all([this.content(name, this.nameSource), this.content(value)])),
+      pairsIn(fields).map(([name, value]) =>
+        Promise.all([this.content(name, this.nameSource), readValue(name, value)]),
+      ),
     );
   }
 
@@ -58,16 +71,19 @@ export class EntryDecoder {
     if (typeof bytes === "number") return { text: "", size: bytes, isTruncated: true };
     const size = bytes.length;
     const exact = utf8(bytes);
-    if (exact !== undefined && !mayBeEncoded(bytes, source, this.decoder)) return bounded({ text: exact, size });
+    if (exact !== undefined && !mayBeEncoded(bytes, source, this.decoder) && !mayBeKombuMessage(bytes))
+      return bounded({ text: exact, size });
     const decoding = await this.budgeted.decode(bytes, source);
     const [failed] = decoding.problems ?? [];
     const problem = failed && problemText(failed);
-    if (exact !== undefined && isAsWritten(decoding)) return bounded({ text: exact, size, problem });
-    const { value } = decoding;
-    const text = typeof value === "string" ? value : decodedLine(value, 2 * MAX_FIELD_BYTES);
-    return bounded({ text, size, problem, format: formatText(decoding) });
+    if (exact !== undefined && isAsWritten(decoding) && !decoding.isExtended)
+      return bounded({ text: exact, size, problem });
+    return bounded({ text: toLine(decoding.value), size, problem, format: formatText(decoding) });
   }
 }
+
+const toLine = (value: Decoded): string =>
+  typeof value === "string" ? value : decodedLine(value, 2 * MAX_FIELD_BYTES);
 
 /** A function of its own, so that the closure keeps no response buffer alive. */
 const createTarget =

@@ -4,6 +4,7 @@ import type { SearchMask } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
 import { type Decoded, decodesToItself, MAX_ISO_TIME_MS, Tagged } from "../../../core/decoded";
 import { type Text, text } from "../../../core/text";
+import { DECODED_MEMBER, hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
 import { INCOMPLETE_MARK } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import type { Content, DecodedContent } from "../../kit/search/items";
@@ -97,6 +98,10 @@ export class EntryContents {
         if (typeof decoded.value !== "string") problem ??= decoded.problem;
         pairs.push([name.decoded, decoded.value]);
       }
+      const contents =
+        hasPackedFields(this.valueSource) &&
+        (await unpackFields(fields, (bytes) => this.decoder.decode(bytes, this.nameSource, signal)));
+      if (contents) pairs.push([DECODED_MEMBER, contents]);
       const named = new Map(pairs);
       const toPair = ([name, value]: readonly [Decoded, Decoded]) =>
         new Map([
