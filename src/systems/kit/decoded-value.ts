@@ -151,11 +151,14 @@ export class DocumentDecoder {
     private readonly signal: AbortSignal,
   ) {}
 
-  /** Rejects only when the signal is aborted. */
-  decode(bytes: Uint8Array, source: ValueSource): Promise<Decoding> {
+  /** Rejects only when the signal is aborted. @param format as a rule writes it; absent: detected */
+  decode(bytes: Uint8Array, source: ValueSource, format?: string): Promise<Decoding> {
     const next = this.last.then(async () => {
       if (this.slice.isOver) await this.slice.next(this.signal);
-      const decoding = await (this.left > 0 ? this.decoder : UNDECODED).decode(bytes, source, this.signal);
+      const decoder = this.left > 0 ? this.decoder : UNDECODED;
+      const decoding = await (format
+        ? decoder.decodeAs(bytes, format, source, this.signal)
+        : decoder.decode(bytes, source, this.signal));
       if (isAsWritten(decoding) && !decoding.isExtended) return decoding;
       const line = decodedLine(decoding.value, this.left);
       this.left -= line.length;

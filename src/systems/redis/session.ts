@@ -15,6 +15,7 @@ import { RedisEntries } from "./entries/source";
 import { parseEntry } from "./entries/target";
 import { openDuringOutage } from "./health/open-during-outage";
 import { redisHealth } from "./health/source";
+import { RedisJobQueues } from "./job-queues/source";
 import { StreamLag } from "./lag/source";
 import { RedisLocks } from "./locks/source";
 import { readsFromReplicas } from "./replicas/read-fields";
@@ -49,6 +50,7 @@ export async function openSession(connection: Connection, context: SessionContex
     decoder,
     health,
     lag,
+    jobQueues: new RedisJobQueues(opened, top, decoder),
     locks,
     changes: new RedisChanges(
       opened,

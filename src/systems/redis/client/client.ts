@@ -9,6 +9,7 @@ import { portFix, toFailure } from "./failures";
 import { connectorFor, GuardedRedis, RequestLog } from "./guarded";
 import { type HangUps, Suspects } from "./hang-ups";
 import type { KeyPipeline } from "./key-pipeline";
+import type { MixedPipeline } from "./mixed-pipeline";
 import { isConnectionRejected } from "./refusals";
 import { isReply, isReplyError, MAX_LINES, type Reply, type Scanned, scanIn } from "./replies";
 import { ScanReply } from "./scan-reply";
@@ -169,21 +170,42 @@ export class Client {
   }
 
   /** Undefined if other commands are under way, whose replies the library has to read: use `batch` then. */
-  sendForKeys(pipeline: KeyPipeline, signal: AbortSignal) {
+  async sendForKeys(pipeline: KeyPipeline, signal: AbortSignal) {
+    (this.options.permit ?? allowLooking)([pipeline.command]);
+    const commands = new Array<Command>(pipeline.keys.length).fill(pipeline.command);
+    const isRead = await this.sendEncoded(pipeline, commands, (chunk) => pipeline.push(chunk), signal);
+    return isRead ? pipeline.replies : undefined;
+  }
+
+  /** Like `sendForKeys`. The pipeline limits the size of its responses itself. */
+  async sendMixed(pipeline: MixedPipeline, signal: AbortSignal) {
+    (this.options.permit ?? allowLooking)(pipeline.commands);
+    const read = (chunk: Buffer) => {
+      this.startReply();
+      return pipeline.push(chunk);
+    };
+    return (await this.sendEncoded(pipeline, pipeline.commands, read, signal)) ? pipeline.responses : undefined;
+  }
+
+  /** The caller has checked that the commands are allowed. */
+  private sendEncoded(
+    pipeline: KeyPipeline | MixedPipeline,
+    commands: readonly Command[],
+    read: (chunk: Buffer) => unknown,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     return this.inTime(signal, async () => {
-      if (this.underWay || this.ended || this.options.onMessage) return undefined;
-      (this.options.permit ?? allowLooking)([pipeline.command]);
+      if (this.underWay || this.ended || this.options.onMessage) return false;
       const send = async () => {
-        await this.redis.sendAlone(pipeline.request(), (chunk) => pipeline.push(chunk)).catch(this.refuse);
+        await this.redis.sendAlone(pipeline.request(), read).catch(this.refuse);
         this.startReply();
         return [pipeline.error];
       };
-      const commands = new Array<Command>(pipeline.keys.length).fill(pipeline.command);
       const sending = this.counted(() => this.sending?.run(commands, this.redis.stream, send) ?? send());
       this.alone = sending.catch(() => {});
       await sending;
       // A pipeline cannot be sent twice, so the new login is left to `batch`.
-      return pipeline.error && asksForLogin(pipeline.error) ? undefined : pipeline.replies;
+      return !(pipeline.error && asksForLogin(pipeline.error));
     });
   }
 

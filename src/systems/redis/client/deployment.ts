@@ -7,6 +7,7 @@ import type { Command } from "../allowed";
 import type { Client, Outcome } from "./client";
 import type { HangUps } from "./hang-ups";
 import type { KeyPipeline } from "./key-pipeline";
+import { type ByteBudget, MixedPipeline, type TextCommand } from "./mixed-pipeline";
 import { cannotList, isRefusal } from "./refusals";
 import { type Reply, type Scanned, textIn } from "./replies";
 
@@ -69,6 +70,15 @@ export class ServerNode {
 
   sendForKeys(db: number, pipeline: KeyPipeline, signal: AbortSignal) {
     return this.noting(signal, () => this.using(db, signal, (client) => client.sendForKeys(pipeline, signal)));
+  }
+
+  /** See `Client.sendMixed`, and `callAmong` for `servers`. */
+  sendMixed(servers: number, db: number, commands: readonly TextCommand[], budget: ByteBudget, signal: AbortSignal) {
+    const send = (inner: AbortSignal) =>
+      this.noting(inner, () =>
+        this.using(db, inner, (client) => client.sendMixed(new MixedPipeline(commands, budget), inner)),
+      );
+    return servers < 2 ? send(signal) : this.briefly(signal, send);
   }
 
   /** Like `batch`, with a share of the timeout. */

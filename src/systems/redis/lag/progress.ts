@@ -1,6 +1,8 @@
 // What a mark needs of stream groups beyond their lag: the pending entries, and who could still acknowledge them.
+
 import { shown } from "../../../core/bytes";
 import type { PendingEntry, StreamClient, StreamGroup } from "../../../core/contract/queue-progress";
+import { orFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import type { Opened } from "../client/connect";
 import type { KeyCommand } from "../client/deployment";
@@ -40,27 +42,39 @@ export const toStreamGroup = (
   entries,
 });
 
-/** The clients by database; undefined if they may not be listed, or are too many. */
+/** The fields of other programs' connections to all masters; undefined if they may not be listed, or are too many. */
+export async function listClients(
+  opened: Opened,
+  permissions: Permissions,
+  signal: AbortSignal,
+): Promise<readonly ReadonlyMap<string, string>[] | undefined> {
+  if (!permissions.may("clients")) return undefined;
+  const connected = await countClients(opened, signal);
+  if (connected === undefined || connected > MAX_CLIENTS) return undefined;
+  const nodes = await opened.deployment.nodes(signal);
+  const lists: ReturnType<typeof otherClientsIn>[] = [];
+  for (const node of nodes) {
+    const outcome = await node
+      .callAmong(nodes.length, opened.home, ["CLIENT", "LIST"], signal)
+      .catch(orFailure(signal));
+    const listed = permissions.learn("clients", outcome, otherClientsIn);
+    if (!listed) return undefined;
+    lists.push(listed);
+  }
+  return lists.flat();
+}
+
+/** The clients of `listClients` by database. */
 export async function readClients(
   opened: Opened,
   permissions: Permissions,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<number, readonly StreamClient[]> | undefined> {
-  if (!permissions.may("clients")) return undefined;
-  const connected = await countClients(opened, signal);
-  if (connected === undefined || connected > MAX_CLIENTS) return undefined;
-  const clients: (StreamClient & { readonly db: number })[] = [];
-  for (const node of await opened.deployment.nodes(signal)) {
-    const [outcome] = await node.batch(opened.home, [["CLIENT", "LIST"]], signal);
-    const listed = permissions.learn("clients", outcome, otherClientsIn);
-    if (!listed) return undefined;
-    for (const fields of listed)
-      clients.push({
-        db: Number(fields.get("db") ?? 0),
-        age: Number(fields.get("age") ?? 0) * 1_000,
-        isReader: fields.get("cmd") === "xreadgroup",
-        isBlocked: fields.get("flags")?.includes("b") === true,
-      });
-  }
-  return groupBy(clients, ({ db }) => db);
+  const clients = (await listClients(opened, permissions, signal))?.map((fields) => ({
+    db: Number(fields.get("db") ?? 0),
+    age: Number(fields.get("age") ?? 0) * 1_000,
+    isReader: fields.get("cmd") === "xreadgroup",
+    isBlocked: fields.get("flags")?.includes("b") === true,
+  }));
+  return clients && groupBy(clients, ({ db }) => db);
 }

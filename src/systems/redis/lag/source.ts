@@ -22,9 +22,10 @@ import { isCommandRefused, isKeyDenied, Permissions, refusalText } from "../clie
 import { arrayIn, serverMessage } from "../client/replies";
 import { countLost, countUndelivered } from "./backlog";
 import { type Backlog, EntryCounter, rangeAfter } from "./count";
-import { RESCAN_MS, StreamDiscovery } from "./discovery";
+import { StreamDiscovery } from "./discovery";
 import { groupId, parseStream, type StreamKey } from "./names";
 import { listPending, pendingIn, readClients, toStreamGroup } from "./progress";
+import { RESCAN_MS } from "./scan-rounds";
 import { SkippedEntries } from "./skipped";
 import { consumersIn, entryIdIn, formatEntryId, groupsIn, parseIdTime, streamIn } from "./xinfo";
 

@@ -268,7 +268,7 @@ describe("stream groups", () => {
     client.disconnect();
     await withSession({ url: server.url }, {}, async (session) => {
       // Each step of the scan takes one second.
-      const [began, scan] = [performance.now(), mock.method(Scan.prototype, "scan")];
+      const [began, scan] = [performance.now(), mock.method(Scan.prototype, "scanPacked")];
       mock.method(performance, "now", () => began + scan.mock.callCount() * 1_000);
       const { groups, missing } = await sample(session).finally(() => mock.restoreAll());
       assert.deepEqual([groups.length, missing], [20, []]);

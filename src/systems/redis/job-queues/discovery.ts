@@ -1,0 +1,88 @@
+import { utf8 } from "../../../core/bytes";
+import type { JobQueue } from "../../../core/contract/job-queues";
+import { type Failure, formatReason } from "../../../core/failure";
+import { isQueueClue } from "../../../core/frameworks/job-queues/libraries";
+import type { NamedKey } from "../../../core/frameworks/job-queues/library";
+import { count, type Text, text } from "../../../core/text";
+import type { ByteList } from "../../kit/names/byte-list";
+import { LONG_NAME } from "../../kit/names/name-tree";
+import type { Opened } from "../client/connect";
+import { isKeyDenied, isLost } from "../client/refusals";
+import { type ScanGaps, ScanRounds } from "../lag/scan-rounds";
+import type { JobDatabases } from "./databases";
+
+const MAX_QUEUES = 5_000;
+/** The causes of gaps that hide the same keys in every round. */
+const LASTING_GAPS: readonly string[] = ["INFO", "keys", "many"];
+const KEYS_DENIED = text("Your user is not authorized to read some keys that are named like those of a job queue.");
+
+/**
+ * Finds the job queues of a connection by the names of their keys. It has a cursor of its own: streams are found by a
+ * filter on the server, which returns no other names, and must not wait for a million keys that look like clues.
+ */
+export class QueueDiscovery {
+  /** By ID, with the number of the round in which each was last seen. */
+  private readonly known = new Map<string, { readonly queue: JobQueue; readonly round: number }>();
+  private round = 0;
+  private readonly rounds: ScanRounds;
+
+  constructor(
+    private readonly opened: Opened,
+    private readonly databases: JobDatabases,
+  ) {
+    this.rounds = new ScanRounds(opened, {
+      take: async (db, keys, gaps, signal) => void (await this.examine(db, listClues(keys), gaps, signal)),
+      explain: ({ what }) => what,
+      endRound: (gaps) => this.endRound(gaps),
+    });
+  }
+
+  get queues(): readonly JobQueue[] {
+    return Array.from(this.known.values(), ({ queue }) => queue);
+  }
+
+  /** Continues the scan, and returns what it has not covered. */
+  step(signal: AbortSignal): Promise<readonly Text[]> {
+    return this.rounds.step(signal);
+  }
+
+  /** Finds and remembers the queues that some keys reveal. */
+  async examine(db: number, keys: readonly NamedKey[], gaps: ScanGaps, signal: AbortSignal): Promise<JobQueue[]> {
+    if (!keys.length) return [];
+    // One key of another tenant must not hide all queues of its library.
+    const excuse = (failure: Failure) => {
+      if (isKeyDenied(failure)) gaps.set("keys", KEYS_DENIED);
+      else gaps.set(failure.code, formatReason(failure));
+      return !isLost(failure) || this.opened.deployment.mode === "cluster";
+    };
+    const { queues, errors } = await (await this.databases.open(db, signal, { excuse })).findQueues(keys);
+    if (errors.length) throw errors[0];
+    return queues.filter((queue) => {
+      const fits = this.known.size < MAX_QUEUES || this.known.has(queue.id);
+      if (fits) this.known.set(queue.id, { queue, round: this.round });
+      else gaps.set("many", text("Only {0} job queues are read.", count(MAX_QUEUES)));
+      return fits;
+    });
+  }
+
+  /** Forgets the queues whose keys are gone, unless the round may have missed them. */
+  private endRound(gaps: ScanGaps): void {
+    if ([...gaps.keys()].every((cause) => LASTING_GAPS.includes(cause))) {
+      // In a cluster, a key can escape one round by moving.
+      const oldest = this.opened.deployment.mode === "cluster" ? this.round - 1 : this.round;
+      for (const [id, { round }] of this.known) if (round < oldest) this.known.delete(id);
+    }
+    this.round++;
+  }
+}
+
+function listClues(keys: ByteList): readonly NamedKey[] {
+  const all = keys.bytes.toString("latin1");
+  const clues: NamedKey[] = [];
+  for (let at = 0; at < keys.length; at++) {
+    if (keys.size(at) >= LONG_NAME || !isQueueClue(all.slice(keys.start(at), keys.end(at)))) continue;
+    const name = utf8(keys.at(at));
+    if (name !== undefined) clues.push({ name });
+  }
+  return clues;
+}

@@ -1,0 +1,115 @@
+import { type Failure, isFailure, orFailure } from "../../../core/failure";
+import { count, type Text, text } from "../../../core/text";
+import type { ByteList } from "../../kit/names/byte-list";
+import { SharedTask } from "../../kit/recent-cache";
+import type { Opened } from "../client/connect";
+import { isRefusal, refusalText } from "../client/refusals";
+import { KEYS_MOVED, KeyWalk, type KeyWalkOptions, planWalk, type WalkPosition } from "../key-walk";
+import { readDatabases } from "../tree/databases";
+
+/** One refresh scans this many keys, or for this long, and the next one continues. */
+const STEP_KEYS = 200_000;
+const STEP_MS = 500;
+/** A keyspace up to this size is scanned at every refresh; a larger one after a pause. */
+const SMALL_KEYS = 10_000;
+/** The time for a small keyspace, so that a single call is complete on a slow machine or network too. */
+const SMALL_STEP_MS = 5_000;
+export const RESCAN_MS = 60_000;
+
+/** What a round has missed, by cause, so that each is reported once. */
+export type ScanGaps = Map<string, Text>;
+
+/** What is looked for among the keys. */
+export interface KeyFinder extends Pick<KeyWalkOptions, "send"> {
+  /** Gets the keys of one response. After a rejection, they are listed again. */
+  take(db: number, keys: ByteList, gaps: ScanGaps, signal: AbortSignal): void | Promise<void>;
+  explain(failure: Failure): Text;
+  endRound?(gaps: ScanGaps): void;
+}
+
+/** One scan of all databases on all masters. */
+interface Round {
+  position: WalkPosition;
+  readonly nodes: number;
+  readonly keys?: number;
+  scanned: number;
+  isRefused?: boolean;
+  hasFailed?: boolean;
+  readonly gaps: ScanGaps;
+}
+
+/** Scans a connection again and again, in one bounded step for each refresh. It touches no key. */
+export class ScanRounds {
+  private round?: Round;
+  private finished?: Round;
+  private nextRoundAt = 0;
+  private readonly stepping = new SharedTask<void>();
+
+  constructor(
+    private readonly opened: Opened,
+    private readonly finder: KeyFinder,
+  ) {}
+
+  /** Continues the scan, and returns what it has not covered. */
+  async step(signal: AbortSignal): Promise<readonly Text[]> {
+    await this.stepping.run(signal, async () => {
+      if (!this.round && performance.now() >= this.nextRoundAt) this.round = await this.begin(signal);
+      if (this.round) await this.advance(this.round, signal);
+    });
+    const gaps = [...((this.finished ?? this.round)?.gaps.values() ?? [])];
+    return this.round && !this.finished ? [progressText(this.round), ...gaps] : gaps;
+  }
+
+  private async begin(signal: AbortSignal): Promise<Round> {
+    const { deployment, home } = this.opened;
+    const databases = await readDatabases(this.opened, signal);
+    const gaps: ScanGaps = new Map();
+    const facts = isFailure(databases) ? undefined : databases.facts;
+    if (isFailure(databases) && deployment.mode !== "cluster")
+      gaps.set("INFO", text("Other databases may hold keys, too: {0}.", refusalText("INFO", databases)));
+    // Finders keep what they have, so one undisturbed round is enough.
+    const ignoresMoves = this.finished !== undefined && !this.finished.gaps.has("moved");
+    const position = await planWalk(deployment, [home, ...(facts?.keys() ?? [0])], signal, { ignoresMoves });
+    const keys = facts && [...facts.values()].reduce((sum, database) => sum + database.keys, 0);
+    return { position, nodes: (await deployment.nodes(signal)).length, keys, scanned: 0, gaps };
+  }
+
+  private async advance(round: Round, signal: AbortSignal): Promise<void> {
+    const stepMs = round.keys !== undefined && round.keys <= SMALL_KEYS ? SMALL_STEP_MS : STEP_MS;
+    const [maxScanned, end] = [round.scanned + STEP_KEYS, performance.now() + stepMs];
+    const walk = new KeyWalk(this.opened.deployment, round.position, { send: this.finder.send });
+    while (!walk.isDone) {
+      if (round.scanned >= maxScanned || performance.now() >= end) return;
+      const failure = await this.scan(round, walk, signal).catch(orFailure(signal));
+      if (failure) {
+        if (round.nodes === 1 && !isRefusal(failure) && failure.code !== "notFound") throw failure;
+        round.hasFailed = true;
+        round.isRefused ||= isRefusal(failure);
+        round.gaps.set(walk.hostPort, this.finder.explain(failure));
+      }
+      if (failure || walk.isPartListed) walk.nextPart();
+      round.position = walk.position;
+    }
+    if (!round.hasFailed && (await walk.hasMoved(signal))) round.gaps.set("moved", KEYS_MOVED);
+    const isCheap = (round.keys ?? round.scanned) <= SMALL_KEYS && !round.isRefused && !round.gaps.has("tooLong");
+    this.nextRoundAt = isCheap ? 0 : performance.now() + RESCAN_MS;
+    this.finished = round;
+    this.round = undefined;
+    this.finder.endRound?.(round.gaps);
+  }
+
+  private async scan(round: Round, walk: KeyWalk, signal: AbortSignal): Promise<undefined> {
+    const { items, asked, tooLong } = await walk.scan(signal);
+    if (tooLong) round.gaps.set("tooLong", tooLong.what);
+    await this.finder.take(walk.db, items, round.gaps, signal);
+    round.scanned += asked;
+  }
+}
+
+function progressText({ scanned, keys }: Round): Text {
+  const progress =
+    keys === undefined
+      ? text("Scanned {0} keys.", count(scanned))
+      : text("Scanned {0} of about {1} keys.", count(Math.min(scanned, keys)), count(keys));
+  return text("{0} The scan continues with each refresh.", progress);
+}
