@@ -554,6 +554,7 @@ export interface ApiChanges<Link = Uri> extends ApiCompleteness {
   readonly groups: readonly ApiChangeGroup<Link>[];
   readonly totalGroups: number;
   readonly consumed: readonly ApiConsumption<Link>[];
+  readonly jobQueues: readonly ApiQueueActivity<Link>[];
   /** The number of findings and warnings that the setting `clusterObserver.findings` leaves out. */
   readonly ignored: number;
   /** The rules that were applied to some changes. */
@@ -586,6 +587,8 @@ export interface ApiChange<Link = Uri> {
   readonly fields?: readonly { readonly path: string; readonly before?: unknown; readonly after?: unknown }[];
   /** The content of a small text file, where a trace is allowed. A large file has only `appended`. Not for agents. */
   readonly text?: { readonly before?: string; readonly after?: string; readonly appended?: string };
+  /** The `id` of the entry in `jobQueues` whose bookkeeping this key is. */
+  readonly jobQueue?: string;
 }
 
 export interface ApiChangeGroup<Link = Uri> {
@@ -597,8 +600,32 @@ export interface ApiChangeGroup<Link = Uri> {
   readonly changed: number;
   readonly deleted: number;
   readonly expired: number;
+  /** As in `ApiChange`. */
+  readonly jobQueue?: string;
   /** The few items that differ from the others, among at most 5,000 changes of the report. They need not be wrong. */
   readonly unusual?: readonly { readonly text: string; readonly count: number; readonly example: Link }[];
+}
+
+/** The jobs that have entered each state since the mark. A count is absent if the library has recorded none. */
+export interface ApiQueueActivity<Link = Uri> {
+  readonly id: string;
+  /** The key of the waiting jobs, which may not exist. Without `name`, one of the library's keys. */
+  readonly uri: Link;
+  readonly library: string;
+  /** Absent for the keys and results of a library that name no queue. */
+  readonly name?: string;
+  readonly finished?: number;
+  readonly failed?: number;
+  readonly retrying?: number;
+  readonly delayed?: number;
+  readonly active?: number;
+  readonly waiting?: number;
+  /** false: not all jobs were read, so the counts are lower bounds. */
+  readonly exact: boolean;
+  /** The number of changed keys that it stands for. */
+  readonly changes: number;
+  /** Such as "invoices: 6 finished, 1 failed". */
+  readonly text: string;
 }
 
 /** What the consumers of a topic, stream or queue have committed or acknowledged since the mark. */

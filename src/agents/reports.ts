@@ -175,18 +175,26 @@ async function read({ run, options, address }: ToolCall): Promise<Report> {
   return "next" in result ? { ...report, advice } : report;
 }
 
+const FOLDED = 'The lines "jobs" stand for the keys of job queues. A call with "within" lists these keys.';
+
 async function changes({ run, options }: ToolCall): Promise<Report> {
   const {
-    changes: page,
+    changes: whole,
     findings,
     warnings,
     previous,
-    groups,
+    groups: allGroups,
     consumed,
+    jobQueues,
     unchecked,
     ...result
   } = await run("changes", options);
   const all = [...findings, ...warnings];
+  const culprits = new Set(all.flatMap(({ uris }) => uris));
+  const isListed = ({ uri, jobQueue }: { uri: string; jobQueue?: string }) =>
+    jobQueue === undefined || options.within !== undefined || culprits.has(uri);
+  const [page, groups] = [whole.filter(isListed), allGroups.filter(isListed)];
+  const folded = page.length < whole.length ? FOLDED : undefined;
   // Every page of the operation has all findings. They open the first one, and their other addresses end the last one.
   const opening = (options.cursor === undefined ? all : []).map(({ uris, ...finding }, index) =>
     dataLine(index < findings.length ? "finding" : "warning", {
@@ -207,6 +215,7 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
       ),
     ...toLines("unchecked", unchecked),
     ...toLines("consumed", consumed),
+    ...toLines("jobs", jobQueues),
     ...toLines("group", groups.slice(0, MAX_LEADING_GROUPS)),
   ];
   const lines = page.map(({ kind, ...change }) => dataLine(kind, change));
@@ -216,7 +225,7 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
     .map(({ uri, fields }) => dataLine("differs", { uri, fields }))
     .filter(({ length }) => length <= MAX_CHANGE_LENGTH);
   return buildReport(
-    { id: options.id, within: options.within, findings: findings.length, warnings: warnings.length, ...result },
+    { id: options.id, within: options.within, findings: findings.length, warnings: warnings.length, ...result, folded },
     [
       ...opening,
       ...(options.cursor === undefined ? summary : []),

@@ -7,6 +7,7 @@ import type { DiskUsageSource } from "../core/contract/disk-usage";
 import type { DocumentPart } from "../core/contract/document";
 import type { EditSource, RecordOrigin } from "../core/contract/edit";
 import type { EntryPage, EntryRequest } from "../core/contract/entries";
+import type { JobQueueSource } from "../core/contract/job-queues";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
 import type { Connection, Fact, Node, Page, PageRequest, Range, Suggestion } from "../core/contract/system";
@@ -153,6 +154,16 @@ export class Sessions {
   ): Promise<T> {
     return this.pool.run(address, signal, ({ changes }, inner) =>
       call(required(changes, text("This connection cannot be marked.")), inner),
+    );
+  }
+
+  withJobQueues<T>(
+    address: Address,
+    signal: AbortSignal,
+    call: (source: JobQueueSource, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    return this.pool.run(address, signal, ({ jobQueues }, inner) =>
+      call(required(jobQueues, text("This connection has no job queues.")), inner),
     );
   }
 

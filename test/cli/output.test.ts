@@ -72,6 +72,7 @@ function printAll(s: string, terminal: Terminal): void {
       groups: [],
       totalGroups: 0,
       consumed: [],
+      jobQueues: [],
       unchecked: [],
     },
     terminal,
@@ -140,6 +141,7 @@ describe("the output of the command line", () => {
       groups: [],
       totalGroups: 0,
       consumed: [],
+      jobQueues: [],
       unchecked: [],
     };
     assert.deepEqual(

@@ -18,14 +18,15 @@ const STATUSES = { stillThere: "still there", gone: "gone", unknown: "not checke
 const MAX_DETAILS = 8;
 
 export function printChanges(result: ApiChanges<string>, terminal: Terminal): void {
-  const { changes, total, findings, warnings, consumed, groups, ignored, checked, complete } = result;
+  const { changes, total, findings, warnings, consumed, jobQueues, groups, ignored, checked, complete } = result;
   const { out } = terminal;
   const all = [...findings, ...warnings];
   const previous = listPrevious(result);
   const left = previous.filter(({ status }) => status === "stillThere").length;
   const culprits = new Set(all.flatMap(({ uris }) => uris));
   const { compare } = new Intl.Collator("en", { numeric: true });
-  const sorted = changes.toSorted(
+  const listed = changes.filter(({ uri, jobQueue }) => jobQueue === undefined || culprits.has(uri));
+  const sorted = listed.toSorted(
     (one, other) => Number(culprits.has(other.uri)) - Number(culprits.has(one.uri)) || compare(one.uri, other.uri),
   );
   out.writeLines([
@@ -38,7 +39,18 @@ export function printChanges(result: ApiChanges<string>, terminal: Terminal): vo
         formatLabeled("unusual:", "dim", `${text} (${example}${count > 1 ? ` and ${count - 1} more` : ""})`, out),
       ),
     ...consumed.flatMap(({ text }) => formatLabeled("consumed:", "dim", text, out)),
-    ...limitDetails(total > MAX_DETAILS ? groups.map(formatGroup) : [], out),
+    ...jobQueues.flatMap(({ text, library, name, changes: keys }) =>
+      formatLabeled(
+        "jobs:",
+        "dim",
+        `${text} (${name === undefined ? "" : `${library}, `}${formatAmount(keys, "key")})`,
+        out,
+      ),
+    ),
+    ...limitDetails(
+      total > MAX_DETAILS ? groups.filter(({ jobQueue }) => jobQueue === undefined).map(formatGroup) : [],
+      out,
+    ),
     ...sorted.flatMap((change) => formatChange(change, out)),
   ]);
   const counts = [
@@ -51,6 +63,7 @@ export function printChanges(result: ApiChanges<string>, terminal: Terminal): vo
     ignored && `${ignored} ignored`,
   ];
   printNote(`${counts.filter(Boolean).join(", ")}${complete ? "" : " in the part that was compared"}.`, terminal);
+  if (listed.length < changes.length) printNote("--json lists the keys of job queues too.", terminal);
   if (total && !all.length) printNote(render(describeChecked(checked), english()), terminal);
 }
 

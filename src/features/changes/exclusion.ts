@@ -7,6 +7,7 @@ import { listOpenFindings } from "./earlier-findings";
 import type { Finding } from "./finding";
 import type { JudgedReport } from "./judge";
 import { findGroupName } from "./names";
+import { filterQueues } from "./queue-activity";
 
 /** How much of a report is excluded. */
 export interface ExcludedCounts {
@@ -33,6 +34,7 @@ export class Exclusion {
       findings: whole.findings.filter(keepsFinding),
       previous: whole.previous.filter(keepsFinding),
       consumed: whole.consumed.filter(({ address }) => this.keeps(address)),
+      queues: filterQueues(whole.queues, (address) => this.keeps(address)),
       coverage: { ...whole.coverage, gaps: this.filterGaps(whole.coverage.gaps) },
       unchecked: this.filterGaps(whole.unchecked),
     };
@@ -56,12 +58,11 @@ export class Exclusion {
 }
 
 /** The topic, collection, table, prefix or directory of a change's group; undefined if that group is no place. */
-export function findGroupPlace({ address, name }: Change): Address | undefined {
+export function findGroupPlace({ address, name }: Change, group = findGroupName(name)): Address | undefined {
   const { path } = address;
   const cut = (length: number): Address => ({ ...address, path: path.slice(0, length), part: undefined });
   // In each system, the container of members is the second segment: `topics/orders`, `shop/carts`.
   if (name.member !== undefined) return cut(2);
-  const group = findGroupName(name);
   if (!group) return undefined;
   if (segmentText(path.at(-1) ?? "") === name.path) return { ...address, path: [...child(cut(-1), group).path, ""] };
   const directory = cut(group.split("/").length - 2);

@@ -19,6 +19,8 @@ export interface Finding {
   readonly isWarning?: boolean;
   /** What the `recheck` of its rule needs, such as a field and its type. It is stored, so it has no values of items. */
   readonly symptom?: Readonly<Record<string, string | number | boolean | readonly string[]>>;
+  /** For masking a sentence that quotes more than its first item: the plain names in it, and the quoted items. */
+  readonly quotes?: { readonly names: readonly string[]; readonly from: readonly Address[] };
 }
 
 type Identified = Pick<Finding, "rule" | "subject" | "symptom">;

@@ -3,6 +3,7 @@ import { getOrCreate } from "../../core/group-by";
 import type { Change, ChangeKind } from "./change";
 import type { JudgedFinding, JudgedReport } from "./judge";
 import { findGroupName } from "./names";
+import { indexQueues, type QueueActivity } from "./queue-activity";
 
 /** The kind of a change in lists and counts, which keep scheduled expiry apart from deletions. */
 export type ListedKind = ChangeKind | "expired";
@@ -18,12 +19,14 @@ export const createCounts = (): KindCounts => ({ added: 0, changed: 0, deleted: 
 /** The number of changes that somebody made. */
 export const countMade = ({ added, changed, deleted }: KindCounts): number => added + changed + deleted;
 
-/** The changes of one prefix, topic, directory, collection or table. */
+/** The changes of one prefix, topic, directory, collection, table or job queue. */
 export interface ChangeGroup {
   /** the same in each comparison */
   readonly id: string;
-  readonly name: string;
-  /** its first change, whose connection and scope all others share */
+  /** Of a job queue, the prefix that its changed keys share. */
+  name: string;
+  readonly queue?: QueueActivity;
+  /** its first change, whose connection all others share */
   readonly first: Change;
   readonly changes: Change[];
   readonly counts: KindCounts;
@@ -37,6 +40,8 @@ export interface GroupedReport {
   readonly findings: ReadonlyMap<string, JudgedFinding>;
   /** the findings about each change that has any */
   readonly flagged: ReadonlyMap<Change, readonly JudgedFinding[]>;
+  /** The job queue of each change that is its bookkeeping. */
+  readonly folded: ReadonlyMap<Change, QueueActivity>;
 }
 
 const toKey = ({ profile, connection, path }: Address): string => `${profile}/${connection}/${path.join("/")}`;
@@ -64,11 +69,21 @@ export function* groupChanges(report: JudgedReport): Generator<void, GroupedRepo
   const groups = new Map<string, ChangeGroup>();
   const flagged = new Map<Change, readonly JudgedFinding[]>();
   const counts = createCounts();
+  const folded = yield* indexQueues(report.queues);
   for (const change of report.changes) {
     const { address } = change;
     const name = findGroupName(change.name);
-    const id = `${address.profile}/${address.connection}/${change.name.scope ?? ""}/${name}`;
-    const group = getOrCreate(groups, id, () => ({ id, name, first: change, changes: [], counts: createCounts() }));
+    const queue = folded.size ? folded.get(change) : undefined;
+    const id = `${address.profile}/${address.connection}/${queue ? `jobs ${queue.id}` : `${change.name.scope ?? ""}/${name}`}`;
+    const group = getOrCreate(groups, id, () => ({
+      id,
+      name,
+      queue,
+      first: change,
+      changes: [],
+      counts: createCounts(),
+    }));
+    if (queue) group.name = findSharedPrefix(group, change);
     const kind = getListedKind(change);
     group.changes.push(change);
     group.counts[kind]++;
@@ -81,5 +96,12 @@ export function* groupChanges(report: JudgedReport): Generator<void, GroupedRepo
   const all = [...groups.values()];
   if (all.length <= MAX_SORTED_NAMES) all.sort((one, other) => (one.id < other.id ? -1 : 1));
   const sorted = all.sort((one, other) => countMade(other.counts) - countMade(one.counts));
-  return { groups: sorted, counts, findings, flagged };
+  return { groups: sorted, counts, findings, flagged, folded };
+}
+
+function findSharedPrefix({ name, first }: ChangeGroup, change: Change): string {
+  const { path, delimiter = "", scope } = change.name;
+  let prefix = scope === first.name.scope ? name : "";
+  while (!path.startsWith(prefix)) prefix = findGroupName({ path: prefix.slice(0, -delimiter.length), delimiter });
+  return prefix;
 }

@@ -6,6 +6,7 @@ import { FindingPolicy } from "../rules/policy";
 import type { ChangeReport } from "./change";
 import type { Consumption } from "./consumption";
 import type { Finding, RuleId } from "./finding";
+import type { QueueActivity } from "./queue-activity";
 
 export interface JudgedFinding extends Finding {
   readonly severity: Severity;
@@ -28,6 +29,7 @@ export interface CheckedReport extends ChangeReport {
   /** Why the next run will not know these findings. */
   readonly storeProblem?: Text;
   readonly consumed: readonly Consumption[];
+  readonly queues: readonly QueueActivity[];
   /** The rules that were applied to some changes. */
   readonly checked: readonly RuleId[];
   /** What could not be checked for warnings. It is apart from the coverage, so that a new rule makes no result partial. */

@@ -1,6 +1,7 @@
 import { type Address, containsAddress } from "../../core/address";
 import type { Finding } from "./finding";
 import type { CheckedReport } from "./judge";
+import { filterQueues } from "./queue-activity";
 
 /** The part of a report that is about one place. All gaps stay, and a finding keeps all its items. */
 export function narrowReport(report: CheckedReport, place: Address): CheckedReport {
@@ -10,6 +11,7 @@ export function narrowReport(report: CheckedReport, place: Address): CheckedRepo
     ...report,
     changes: report.changes.filter(isInside),
     consumed: report.consumed.filter(isInside),
+    queues: filterQueues(report.queues, (address) => isInside({ address })),
     found: report.found.filter(concerns),
     rechecked: report.rechecked.filter(concerns),
   };

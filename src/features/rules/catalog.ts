@@ -79,6 +79,24 @@ export const CHANGE_RULES = {
     fix: text("Correct the cause of the error, and then send the message again."),
     quotesData: true,
   },
+  "failed-job": {
+    severity: "warning",
+    summary: text("failed jobs"),
+    fix: text("Correct the cause of the error, and then retry the job."),
+    quotesData: true,
+  },
+  "unserved-queue": {
+    severity: "warning",
+    summary: text("jobs in a queue without a worker"),
+    fix: text("Send the jobs to a queue that a worker serves, or add this queue to a worker."),
+    quotesData: true,
+  },
+  "abandoned-job": {
+    severity: "warning",
+    summary: text("workers that ended inside a job"),
+    fix: text("Find out why the worker ended, and let it finish its jobs before the process exits."),
+    quotesData: true,
+  },
   "failed-task": {
     severity: "warning",
     summary: text("failed Connect tasks"),

@@ -1,6 +1,7 @@
 import type { ListedCheck } from "./checks";
 import { duplicateRecord } from "./checks/duplicate-record";
 import { FAILED_WORK } from "./checks/failed-work";
+import { JOBS } from "./checks/jobs";
 import { lockLeft } from "./checks/lock-left";
 import { stillHasFormat, undecodable } from "./checks/undecodable";
 import { UNREAD_WORK } from "./checks/unread-work";
@@ -11,9 +12,10 @@ import { WRONG_VALUES } from "./checks/wrong-values";
 export const CHECKS: readonly ListedCheck[] = [
   { rules: ["lock-left"], check: lockLeft, needs: "locks" },
   { rules: ["no-expiry"], check: noExpiry, recheck: stillLacksExpiry, needs: "items" },
-  { rules: ["similar-name"], check: similarName, recheck: stillExists },
+  { rules: ["similar-name"], check: similarName, recheck: stillExists, seesIdleQueues: true },
   { rules: ["duplicate-record"], check: duplicateRecord, needs: "records" },
   { rules: ["undecodable"], check: undecodable, recheck: stillHasFormat },
+  JOBS,
   ...UNREAD_WORK,
   ...FAILED_WORK,
   ...WRONG_VALUES,

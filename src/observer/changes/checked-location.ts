@@ -1,12 +1,15 @@
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import { gap } from "../../core/coverage";
+import { inSlices } from "../../core/deadline";
 import { type Failure, formatReason, isFailure, orFailure } from "../../core/failure";
 import { text } from "../../core/text";
 import type { Change } from "../../features/changes/change";
 import type { RuleId } from "../../features/changes/finding";
+import { dropBookkeeping } from "../../features/changes/queue-activity";
 import type { NameRecorder } from "../names/known-names";
 import { CHECKS } from "./check-list";
 import type { CheckResult, ListedCheck, LocationContent, RunCheck } from "./checks";
+import { JOBS } from "./checks/jobs";
 import type { Comparison, LocationMark } from "./location-mark";
 import { failedCoverage } from "./reading";
 
@@ -49,13 +52,23 @@ export class CheckedLocation implements Comparison {
     this.coverage = isFailure(comparison) ? failedCoverage(comparison) : comparison.coverage;
   }
 
+  /** Call it before `runChecks`. */
+  async checkJobs(state: ProgramState, signal: AbortSignal): Promise<void> {
+    await this.run(JOBS, this.changes, state, signal);
+  }
+
   async runChecks(state: ProgramState, onFound: () => void, signal: AbortSignal): Promise<void> {
-    const running = CHECKS.map(async (listed, at) => {
-      const check = this.marked.checks[at];
-      if (!check || this.hasFailed || !(this.changes.length || listed.runsWithoutChanges)) return;
-      const result = await this.runCheck(listed, check, state, signal);
-      this.results.set(listed, result);
-      if (result.findings.length) onFound();
+    const queues = this.list("queues");
+    const named = new Set(this.list("findings").map(({ subject }) => subject));
+    const worked = queues.filter(
+      ({ name = "", counts }) => named.has(name) || Object.keys(counts).join() !== "waiting",
+    );
+    const own = await inSlices(dropBookkeeping(this.changes, queues), signal);
+    const withIdle =
+      worked.length < queues.length ? await inSlices(dropBookkeeping(this.changes, worked), signal) : own;
+    const running = CHECKS.filter((listed) => listed !== JOBS).map(async (listed) => {
+      await this.run(listed, listed.seesIdleQueues ? withIdle : own, state, signal);
+      if (this.results.get(listed)?.findings.length) onFound();
     });
     await Promise.all(running);
   }
@@ -65,13 +78,24 @@ export class CheckedLocation implements Comparison {
     return checks.flatMap<NonNullable<CheckResult[Member]>[number]>((check) => this.results.get(check)?.[member] ?? []);
   }
 
+  private async run(
+    listed: ListedCheck,
+    changes: readonly Change[],
+    state: ProgramState,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const check = this.marked.checks[CHECKS.indexOf(listed)];
+    if (!check || this.hasFailed || !(changes.length || listed.runsWithoutChanges)) return;
+    this.results.set(listed, await this.runCheck(listed, check, changes, state, signal));
+  }
+
   private async runCheck(
     { rules, needs, isWarning }: ListedCheck,
     check: RunCheck | Failure,
+    changes: readonly Change[],
     { isPaused = false, hasEnded, isRestarted }: ProgramState,
     signal: AbortSignal,
   ): Promise<CheckResult> {
-    const { changes } = this;
     const result = isFailure(check)
       ? check
       : await check({ changes, isPaused, hasEnded, signal }).catch(orFailure(signal));

@@ -2,6 +2,7 @@ import type { Gap } from "../../core/contract/coverage";
 import type { Change } from "../../features/changes/change";
 import type { Consumption } from "../../features/changes/consumption";
 import type { Finding, RuleId } from "../../features/changes/finding";
+import type { QueueActivity } from "../../features/changes/queue-activity";
 import type { Observer } from "../observer";
 import type { LocationMark } from "./location-mark";
 
@@ -15,7 +16,7 @@ export interface Check {
 export type RunCheck = (comparison: CheckedComparison) => Promise<CheckResult>;
 
 export interface CheckedComparison {
-  /** those of the location; empty only for a check with `runsWithoutChanges` */
+  /** those of the location, without the keys of job queues; empty only for a check with `runsWithoutChanges` */
   readonly changes: readonly Change[];
   /** true: the program is stopped at a breakpoint, so it may still release its locks and read its records */
   readonly isPaused: boolean;
@@ -29,6 +30,7 @@ export interface CheckResult {
   /** Those of its rules that had something to examine; absent: all. */
   readonly applied?: readonly RuleId[];
   readonly consumed?: readonly Consumption[];
+  readonly queues?: readonly QueueActivity[];
   /** what could not be checked */
   readonly gaps?: readonly Gap[];
 }
@@ -46,6 +48,8 @@ export interface ListedCheck {
   readonly isWarning?: boolean;
   /** true: it also runs where nothing was written, since a run may only consume. */
   readonly runsWithoutChanges?: boolean;
+  /** true: it also gets the keys of a job queue that only received jobs, and has no warning. */
+  readonly seesIdleQueues?: boolean;
   /** For the findings of its rules that have a `symptom`. Any other is still there while one of its items is unchanged. */
   readonly recheck?: Recheck;
 }
@@ -62,5 +66,6 @@ export interface LaterRun {
   readonly mark: LocationMark;
   /** The finding's items that still exist, and the siblings that this run wrote. Of a topic, only the new records. */
   readonly items: readonly Change[];
+  readonly queues?: readonly QueueActivity[];
   readonly signal: AbortSignal;
 }

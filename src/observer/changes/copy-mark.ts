@@ -1,4 +1,4 @@
-import { type Address, formatAddress } from "../../core/address";
+import { type Address, formatAddress, segmentText } from "../../core/address";
 import type { FileSource, ItemSource, ItemState, ScannedItem } from "../../core/contract/changes";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
@@ -113,10 +113,23 @@ class CopyMark implements LocationMark {
   }
 
   *listMarked(type?: string): Iterable<MarkedItem> {
-    for (const [id, index] of type === undefined ? this.copy.entries() : this.copy.entriesOfType(type)) {
-      const address = this.toAddress(id);
-      yield { address, name: this.location.nameItem(address), state: this.copy.at(index) };
+    for (const [id, index] of type === undefined ? this.copy.entries() : this.copy.entriesOfType(type))
+      yield this.toItem(id, index);
+  }
+
+  get readsValues(): boolean {
+    return this.location.readsValues;
+  }
+
+  async findKeys(test: (name: string) => boolean, max: number, signal: AbortSignal): Promise<readonly MarkedItem[]> {
+    const found: MarkedItem[] = [];
+    const slice = new TimeSlice();
+    for (const [id, index] of this.copy.entries()) {
+      if (index % 1_000 === 0 && slice.isOver) await slice.next(signal);
+      if (!test(segmentText(id.slice(id.lastIndexOf("/") + 1)) ?? "")) continue;
+      if (found.push(this.toItem(id, index)) === max) break;
     }
+    return found;
   }
 
   async compare(reading: Reading): Promise<Comparison> {
@@ -215,6 +228,11 @@ class CopyMark implements LocationMark {
       note: describeChange?.(before, after) ?? note,
     };
     return before && after?.type === "file" && !isSameFile?.(before, after) ? { ...change, isReplaced: true } : change;
+  }
+
+  private toItem(id: string, index: number): MarkedItem {
+    const address = this.toAddress(id);
+    return { address, name: this.location.nameItem(address), state: this.copy.at(index) };
   }
 
   private toAddress(id: string): Address {

@@ -48,7 +48,9 @@ export async function findHints(
   source: HintSource,
   signal: AbortSignal,
 ): Promise<ReportHints> {
-  const candidates = groups.filter(({ counts }) => counts.added + counts.changed >= MIN_GROUP_SIZE).reverse();
+  const candidates = groups
+    .filter(({ counts, queue }) => !queue && counts.added + counts.changed >= MIN_GROUP_SIZE)
+    .reverse();
   const hints: ReportHints["hints"][] = [];
   const slice = new TimeSlice();
   let [left, unexamined] = [MAX_EXAMINED, 0];

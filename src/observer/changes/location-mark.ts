@@ -15,6 +15,10 @@ export interface LocationMark {
    * @param type items of other types may be left out
    */
   listMarked(type?: string): Iterable<MarkedItem>;
+  /** True for a copy of items whose values may be read. */
+  readonly readsValues?: boolean;
+  /** The first marked items whose last name passes a test. It is much faster than `listMarked`. */
+  findKeys?(test: (name: string) => boolean, max: number, signal: AbortSignal): Promise<readonly MarkedItem[]>;
   /** Rejects with a `Failure` if nothing can be read. */
   compare(reading: Reading): Promise<Comparison>;
   /** The value of a change as `decode` would have read it; undefined if it was not read or not kept. */

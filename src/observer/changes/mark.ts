@@ -53,7 +53,9 @@ export class Mark {
       this.marked.map(async (marked) => {
         const result = await marked.mark.compare(reading).catch(orFailure(signal));
         if (!isFailure(result)) marked.names?.addChanges(result.changes, comparedAt);
-        return new CheckedLocation(marked, result);
+        const location = new CheckedLocation(marked, result);
+        await location.checkJobs(options, signal);
+        return location;
       }),
     );
     throwIfAborted(signal);
@@ -84,6 +86,7 @@ export class Mark {
       found: CHECKS.flatMap((check) => locations.flatMap((one) => one.list("findings", [check]))),
       checked: [...new Set(CHECKS.flatMap((check) => locations.flatMap((one) => one.list("applied", [check]))))],
       consumed: locations.flatMap((one) => one.list("consumed")),
+      queues: locations.flatMap((one) => one.list("queues")),
       unchecked: ofWarnings.gaps.filter(({ why }) => !gaps.some((other) => same(other.why, why))),
     };
   }

@@ -44,7 +44,13 @@ export async function recheckFindings(
     let status: PreviousFinding["status"] = isRepeated ? "stillThere" : "unknown";
     if (!isRepeated && !location.hasFailed) {
       present ??= await inSlices(findPresent(location, earlier), signal);
-      const run = { observer, mark: location.mark, items: listItems(one, present), signal };
+      const run = {
+        observer,
+        mark: location.mark,
+        items: listItems(one, present),
+        queues: location.list("queues"),
+        signal,
+      };
       const isThere = finding.symptom
         ? await askChecks(finding, run)
         : hasUnchangedItem(one.open, location, run.items, present);

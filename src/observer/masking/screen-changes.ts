@@ -36,6 +36,22 @@ export function findVisibleParts(
     names.has(part) || (part.length >= MIN_QUOTED_LENGTH && fields.some(([, value]) => value.includes(part)));
 }
 
+/**
+ * Like `findVisibleParts`, for a finding with `quotes`. A library may store the class and the message of an error in two
+ * fields, and a task as the start of a call.
+ * @param masked the values of the quoted items
+ */
+export function findVisibleQuotes({ quotes }: Finding, masked: readonly ChangeValues[]): (part: string) => boolean {
+  const values = masked
+    .flatMap(({ after }) => (hasValue(after) ? listAllFields(after) : []))
+    .map(([, value]) => value.replace(/^"(.*)"$/s, "$1"));
+  const isStored = (part: string) =>
+    values.some((value) =>
+      part.length >= MIN_QUOTED_LENGTH ? value.includes(part) : value === part || value.startsWith(`${part}(`),
+    );
+  return (part) => quotes?.names.includes(part) || isStored(part) || part.split(/: (.*)/s, 2).every(isStored);
+}
+
 /** The addresses of the finding must have been prepared. */
 export function screenFinding(
   screen: Pick<Screen, "isHidden">,

@@ -114,7 +114,9 @@ export async function changes<Link>(
   const context = { mark: taken, comparedAt: report.comparedAt, isBrief: brief, gaps };
   for (const change of listed) {
     if (slice.isOver) await slice.next(signal);
-    page.push(await exportChange(call, change, context));
+    const queue = report.grouped.folded.get(change);
+    const exported = await exportChange(call, change, context);
+    page.push(queue ? { ...exported, jobQueue: queue.id } : exported);
   }
   const coverage = coverageOf(report.coverage.read, ...report.coverage.gaps, ...gaps);
   return {

@@ -1,16 +1,19 @@
 import type { ApiChangeFinding, ApiChangeGroup, ApiChanges, ApiChangeWarning } from "../../api";
+import { formatAddress } from "../../core/address";
 import { coverageOf } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
+import type { Change } from "../../features/changes/change";
 import { findGroupPlace } from "../../features/changes/exclusion";
 import type { Finding } from "../../features/changes/finding";
 import { type ChangeGroup, type GroupedReport, groupChanges } from "../../features/changes/groups";
 import type { JudgedFinding, JudgedReport } from "../../features/changes/judge";
+import { describeActivity } from "../../features/changes/queue-activity";
 import { CHANGE_RULES } from "../../features/rules/catalog";
 import { readValues } from "../changes/change-values";
 import { findHints, type HintSource, type ReportHints } from "../changes/hints";
 import type { Mark } from "../changes/mark";
 import { maskAt } from "../masking/mask-at";
-import { findVisibleParts, screenFinding } from "../masking/screen-changes";
+import { findVisibleParts, findVisibleQuotes, screenFinding } from "../masking/screen-changes";
 import type { Call } from "./call";
 
 const MAX_GROUPS = 400;
@@ -38,10 +41,14 @@ export async function summarizeReport(
   const visible = new Map<Finding, (part: string) => boolean>();
   for (const [change, findings] of mask ? grouped.flagged : [])
     for (const finding of findings) {
-      if (!mask || !finding.isWarning || finding.addresses[0] !== change.address) continue;
+      if (!mask || !finding.isWarning || finding.quotes || finding.addresses[0] !== change.address) continue;
       const own = maskAt(observer, mask, change.address);
       visible.set(finding, findVisibleParts(finding, change, own, await source.readValues(change, signal)));
     }
+  for (const [finding, quoted] of mask ? await inSlices(findQuoted(report), signal) : []) {
+    const values = await Promise.all(quoted.map((change) => source.readValues(change, signal)));
+    visible.set(finding, findVisibleQuotes(finding, values));
+  }
   // A finding says it better.
   return {
     ...report,
@@ -49,6 +56,17 @@ export async function summarizeReport(
     visible,
     hints: hints.filter(({ changes }) => changes.some((one) => !grouped.flagged.has(one))),
   };
+}
+
+/** The changes from which each finding with `quotes` has them. */
+function* findQuoted({ findings, queues }: JudgedReport): Generator<void, ReadonlyMap<Finding, readonly Change[]>> {
+  const quoting = findings.flatMap((one) =>
+    one.quotes ? [[one, new Set(one.quotes.from.map(formatAddress))] as const] : [],
+  );
+  const changes = new Map<string, Change>();
+  for (const queue of quoting.length ? queues : [])
+    for (const change of queue.changes) if (changes.set(formatAddress(change.address), change).size % 500 === 0) yield;
+  return new Map(quoting.map(([finding, keys]) => [finding, [...keys].flatMap((key) => changes.get(key) ?? [])]));
 }
 
 /** The members of a report that are the same on each of its pages. */
@@ -85,6 +103,16 @@ export async function exportSummary<Link>(
       exact: isExact,
       text: render(sentence),
     })),
+    jobQueues: report.queues.map((queue) => ({
+      id: queue.id,
+      uri: frontEnd.toLink(queue.address),
+      library: queue.library,
+      ...(queue.name !== undefined && { name: queue.name }),
+      ...queue.counts,
+      exact: queue.partial.length === 0,
+      changes: queue.changes.length,
+      text: render(describeActivity(queue)),
+    })),
     ignored: report.ignored,
     checked: report.checked,
     unchecked: (screen?.screenCoverage(unchecked) ?? unchecked).gaps.map(({ why }) => render(why)),
@@ -114,7 +142,7 @@ function exportGroup<Link>(
   group: ChangeGroup,
   hints: ReportHints["hints"],
 ): ApiChangeGroup<Link> {
-  const { first, name, counts } = group;
+  const { first, name, counts, queue } = group;
   const unusual = hints
     .filter((hint) => hint.group === group)
     .slice(0, MAX_HINTS_OF_GROUP)
@@ -123,9 +151,15 @@ function exportGroup<Link>(
       count: changes.length,
       example: frontEnd.toLink((changes[0] ?? first).address),
     }));
-  const place = findGroupPlace(first) ?? {
+  const place = findGroupPlace(first, name) ?? {
     ...first.address,
-    path: first.address.path.slice(0, first.name.scope ? 1 : 0),
+    path: first.address.path.slice(0, first.name.scope && !queue ? 1 : 0),
   };
-  return { uri: frontEnd.toLink(place), name, ...counts, ...(unusual.length > 0 && { unusual }) };
+  return {
+    uri: frontEnd.toLink(place),
+    name,
+    ...counts,
+    ...(queue && { jobQueue: queue.id }),
+    ...(unusual.length > 0 && { unusual }),
+  };
 }

@@ -9,6 +9,7 @@ export const createReport = (parts: Partial<CheckedReport> = {}, ...settings: un
       found: [],
       rechecked: [],
       consumed: [],
+      queues: [],
       checked: [],
       unchecked: [],
       coverage: coverageOf(0),

@@ -27,6 +27,7 @@ function status(by: Convention, name: string, entry: Entry) {
     asked: false,
     isWatched: false,
     recall: () => undefined,
+    hasActiveJob: false,
     expected: false,
     observations: [observe(by, name, server, { entries, subscribers: [] })],
     quorum: false,

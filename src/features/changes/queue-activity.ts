@@ -1,0 +1,75 @@
+import type { Address } from "../../core/address";
+import { JOB_STATES, type JobState } from "../../core/contract/job-queues";
+import { count, type Text, text } from "../../core/text";
+import type { Change } from "./change";
+import { formatName } from "./rules/evidence";
+
+/** What has happened in a job queue since the mark. Lists show it instead of the library's keys. */
+export interface QueueActivity {
+  /** Unique in its connection. */
+  readonly id: string;
+  readonly address: Address;
+  readonly library: string;
+  /** Absent for the keys and results of a library that name no queue. */
+  readonly name?: string;
+  /** The jobs that have entered each state since the mark, and are still in it. A state without any is absent. */
+  readonly counts: Readonly<Partial<Record<JobState, number>>>;
+  /** The states of which not all jobs were read. */
+  readonly partial: readonly JobState[];
+  readonly changes: readonly Change[];
+}
+
+const COUNTS: Readonly<Record<JobState, (jobs: Text) => Text>> = {
+  finished: (jobs) => text("{0} finished", jobs),
+  failed: (jobs) => text("{0} failed", jobs),
+  retrying: (jobs) => text("{0} to be retried", jobs),
+  delayed: (jobs) => text("{0} delayed", jobs),
+  active: (jobs) => text("{0} active", jobs),
+  waiting: (jobs) => text("{0} waiting", jobs),
+};
+
+export const countJobs = (jobs: number, isPartial: boolean): Text =>
+  isPartial ? text("{0} or more", count(jobs)) : count(jobs);
+
+export const formatQueueName = ({ name, library }: Pick<QueueActivity, "name" | "library">): string =>
+  formatName(name ?? library);
+
+/** `6 finished, 1 failed` */
+export function describeJobCounts({ counts, partial }: QueueActivity): Text {
+  const parts = JOB_STATES.toReversed().flatMap((state) =>
+    counts[state] ? COUNTS[state](countJobs(counts[state], partial.includes(state))) : [],
+  );
+  if (!parts.length) return partial.length ? text("jobs not counted") : text("bookkeeping only");
+  return parts.reduce((first, second) => text("{0}, {1}", first, second));
+}
+
+export const describeActivity = (queue: QueueActivity): Text =>
+  text("{0}: {1}", formatQueueName(queue), describeJobCounts(queue));
+
+/** The queues that have a change in a part of a report, or else their own key. */
+export const filterQueues = (queues: readonly QueueActivity[], keeps: (address: Address) => boolean): QueueActivity[] =>
+  queues.filter(({ address, changes }) =>
+    changes.length ? changes.some((one) => keeps(one.address)) : keeps(address),
+  );
+
+/** The queue of each change that has one. Yields often. */
+export function* indexQueues(queues: readonly QueueActivity[]): Generator<void, ReadonlyMap<Change, QueueActivity>> {
+  const index = new Map<Change, QueueActivity>();
+  for (const queue of queues)
+    for (const change of queue.changes) if (index.set(change, queue).size % 1_000 === 0) yield;
+  return index;
+}
+
+export function* dropBookkeeping(
+  changes: readonly Change[],
+  queues: readonly QueueActivity[],
+): Generator<void, readonly Change[]> {
+  if (!queues.length) return changes;
+  const index = yield* indexQueues(queues);
+  const rest: Change[] = [];
+  for (const [at, change] of changes.entries()) {
+    if (at % 5_000 === 0) yield;
+    if (!index.has(change)) rest.push(change);
+  }
+  return rest;
+}

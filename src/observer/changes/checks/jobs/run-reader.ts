@@ -1,0 +1,199 @@
+import type { Address } from "../../../../core/address";
+import type { Gap } from "../../../../core/contract/coverage";
+import {
+  JOB_STATES,
+  type Job,
+  type JobFigures,
+  type JobQueueSample,
+  type JobQueueSource,
+  type JobState,
+  type KeyOwner,
+  type SeenKey,
+} from "../../../../core/contract/job-queues";
+import { gap, missingGap } from "../../../../core/coverage";
+import { inSlices, TimeSlice } from "../../../../core/deadline";
+import { isQueueClue } from "../../../../core/frameworks/job-queues/libraries";
+import { getOrCreate } from "../../../../core/group-by";
+import { count, text } from "../../../../core/text";
+import type { Change } from "../../../../features/changes/change";
+import {
+  assignShared,
+  hasEnded,
+  isNewJob,
+  NEW_QUEUE,
+  type QueueRun,
+  toKeyId,
+} from "../../../../features/changes/rules/jobs/queue-run";
+import type { Observer } from "../../../observer";
+import type { LocationMark } from "../../location-mark";
+
+/** Limits of the keys that may reveal a queue, of the jobs in one state of a queue, and of all jobs of a location. */
+const MAX_CLUES = 5_000;
+const MAX_JOBS = 1_000;
+const MAX_ALL_JOBS = 20_000;
+const PAGE_SIZE = 200;
+
+const TOO_MANY_CLUES = gap(text("Only {0} keys were examined for job queues.", count(MAX_CLUES)));
+const TOO_MANY_JOBS = gap(text("Not all jobs were checked, since there are too many."));
+
+/** The queues at the mark. */
+export interface MarkedQueues {
+  readonly clues: readonly SeenKey[];
+  readonly figures: ReadonlyMap<string, JobFigures>;
+  readonly isComplete: boolean;
+}
+
+/** Reads the job queues of one location, for one mark or comparison. */
+export class RunReader {
+  readonly gaps = new Set<Gap>();
+  /** The changes of the libraries' keys. */
+  private readonly byKey = new Map<string, Change>();
+  private readonly slice = new TimeSlice();
+  private jobsLeft = MAX_ALL_JOBS;
+
+  constructor(
+    private readonly observer: Observer,
+    private readonly mark: LocationMark,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  async readMarked(): Promise<MarkedQueues> {
+    const found = (await this.mark.findKeys?.(isQueueClue, MAX_CLUES, this.signal)) ?? [];
+    const clues = found.map(({ address, state }) => ({ address, type: state?.type }));
+    const queues = await this.recognize(clues);
+    const isComplete = clues.length < MAX_CLUES && !this.gaps.size && !this.mark.coverage.gaps.length;
+    return { clues, figures: new Map(queues.map((queue) => [queue.id, queue])), isComplete };
+  }
+
+  /** The runs of each library whose keys have changed. */
+  async readRuns(marked: MarkedQueues, changes: readonly Change[]): Promise<readonly (readonly QueueRun[])[]> {
+    const { signal } = this;
+    const queues = await this.recognize([...marked.clues, ...(await inSlices(this.listClues(changes), signal))]);
+    const runs = new Map<string, QueueRun>();
+    for (const now of queues) {
+      const before = marked.figures.get(now.id) ?? (marked.isComplete ? NEW_QUEUE : undefined);
+      runs.set(now.id, { ...createRun(now.id, now.library, now.address), name: now.name, now, marked: before });
+    }
+    const findOwner = await this.call(async (source) => source.indexKeys(queues));
+    const results = await inSlices(this.claim(changes, findOwner, runs), signal);
+    const libraries = [...Map.groupBy(runs.values(), ({ library }) => library).values()];
+    for (const library of libraries) {
+      const shared = library.find(({ now }) => !now);
+      const own = library.filter(({ now }) => now);
+      for (const run of own) if (run.changes.length || shared) await this.readQueue(run);
+      if (!shared) continue;
+      await this.addResults(shared, results.get(shared) ?? []);
+      await inSlices(assignShared(shared, own), signal);
+    }
+    return libraries.filter((library) => library.some((run) => run.changes.length));
+  }
+
+  /** @param wantsLatest for ended jobs: includes those of the log, and stops at a page without a wanted one */
+  async readJobs(queue: string, state: JobState, isWanted: (job: Job) => boolean, wantsLatest = false) {
+    const jobs: Job[] = [];
+    let cursor: string | undefined;
+    for (let read = 0; read < MAX_JOBS && this.jobsLeft > 0; read += PAGE_SIZE) {
+      const request = { queue, state, cursor, limit: PAGE_SIZE, skipArguments: true, includeRemoved: wantsLatest };
+      const page = await this.call((source, inner) => source.readJobs(request, inner));
+      const { length } = jobs;
+      for (const job of page.jobs) {
+        if (this.slice.isOver) await this.slice.next(this.signal);
+        if (isWanted(job)) jobs.push(job);
+      }
+      this.jobsLeft -= page.jobs.length;
+      cursor = page.cursor;
+      if (cursor === undefined || (wantsLatest && page.jobs.length && jobs.length === length))
+        return { jobs, isPartial: false };
+    }
+    return { jobs, isPartial: true };
+  }
+
+  readResults(keys: readonly Address[]): Promise<readonly Job[]> {
+    return this.call((source, inner) => source.readResults(keys, inner));
+  }
+
+  private call<T>(read: (source: JobQueueSource, signal: AbortSignal) => Promise<T>): Promise<T> {
+    return this.observer.withJobQueues(this.mark.address, this.signal, read);
+  }
+
+  private async recognize(keys: readonly SeenKey[]): Promise<readonly JobQueueSample[]> {
+    if (!keys.length) return [];
+    const { queues, missing } = await this.call((source, inner) => source.recognize(keys, inner));
+    for (const one of missing) this.gaps.add(missingGap(one));
+    for (const { problem } of queues)
+      if (problem) this.gaps.add(gap(text("Not all rules were checked: {0}", problem.why)));
+    return queues.filter(({ problem }) => !problem);
+  }
+
+  /** The clues, and as many other collections: a queue may be a list of any name. */
+  private *listClues(changes: readonly Change[]): Generator<void, readonly SeenKey[]> {
+    const [clues, others]: [SeenKey[], SeenKey[]] = [[], []];
+    for (const [at, { address, name, after }] of changes.entries()) {
+      if (at % 1_000 === 0) yield;
+      if (!after) continue;
+      const list = isQueueClue(name.path) ? clues : after.type === "list" || after.type === "zset" ? others : undefined;
+      if (list && list.length < MAX_CLUES) list.push({ address, type: after.type });
+      else if (list === clues) this.gaps.add(TOO_MANY_CLUES);
+    }
+    return [...clues, ...others];
+  }
+
+  /** Gives each run its changes, and returns the keys with new results. */
+  private *claim(
+    changes: readonly Change[],
+    findOwner: (key: Address) => KeyOwner | undefined,
+    runs: Map<string, QueueRun>,
+  ) {
+    const results = new Map<QueueRun, Address[]>();
+    for (const [at, change] of changes.entries()) {
+      if (at % 500 === 0) yield;
+      const { address, after } = change;
+      const owner = findOwner(address);
+      if (!owner) continue;
+      const id = owner.queue ?? owner.library.toLowerCase();
+      const run = getOrCreate(runs, id, () => createRun(id, owner.library, address));
+      run.changes.push(change);
+      this.byKey.set(toKeyId(address), change);
+      if (after && owner.isFromWorker) run.hasWorkerWrite = true;
+      if (after && owner.isResult) getOrCreate(results, run, () => []).push(address);
+    }
+    return results;
+  }
+
+  private async readQueue(run: QueueRun): Promise<void> {
+    // Ended jobs may be only in a log, which no figure counts.
+    const states = JOB_STATES.filter((state) => run.now?.[state] !== 0 || (hasEnded(state) && run.changes.length));
+    const lists = states.map(async (state) => {
+      const { jobs, isPartial } = await this.readJobs(run.id, state, (job) => this.isNew(job), hasEnded(state));
+      // A library trims its log.
+      const logged = jobs.filter((job) => this.byKey.get(toKeyId(job.address))?.after?.type === "stream");
+      if (isPartial || logged.length >= PAGE_SIZE) run.partial.add(state);
+      if (isPartial && state !== "finished" && state !== "delayed") this.gaps.add(TOO_MANY_JOBS);
+      return jobs;
+    });
+    // A job that moves on during the reads counts in its later state.
+    run.jobs = [...new Map((await Promise.all(lists)).flat().map((job) => [job.id, job])).values()];
+  }
+
+  private async addResults(run: QueueRun, keys: readonly Address[]): Promise<void> {
+    for (let at = 0; at < Math.min(keys.length, MAX_ALL_JOBS); at += PAGE_SIZE)
+      run.jobs.push(...(await this.readResults(keys.slice(at, at + PAGE_SIZE))).filter((job) => this.isNew(job)));
+    if (keys.length <= MAX_ALL_JOBS) return;
+    run.partial.add("finished").add("failed");
+    this.gaps.add(TOO_MANY_JOBS);
+  }
+
+  private isNew(job: Job): boolean {
+    return isNewJob(job, this.byKey.get(toKeyId(job.address)), this.mark.takenAt);
+  }
+}
+
+const createRun = (id: string, library: string, address: Address): QueueRun => ({
+  id,
+  library,
+  address,
+  jobs: [],
+  partial: new Set(),
+  changes: [],
+  hasWorkerWrite: false,
+});
