@@ -46,3 +46,9 @@ export const decodesToItself = (text: string): boolean => /^[\w-](?![:;])/.test(
 
 /** The last millisecond of the year 9999, after which ISO 8601 needs a sign and more digits. */
 export const MAX_ISO_TIME_MS = 253_402_300_799_999;
+
+/**
+ * The member that decoding adds beside Base64 fields, with their content. It has the fields under their own names, so
+ * that a mask for a field also covers its content.
+ */
+export const DECODED_MEMBER = "$decoded";

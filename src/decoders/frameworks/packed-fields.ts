@@ -1,9 +1,6 @@
 // Fields that job queues store as Base64. Programs read them as they are, so their content is added beside them.
 import type { Decoding, ValueSource } from "../../core/contract/decoding";
-import type { Decoded } from "../../core/decoded";
-
-/** The added member. It has the fields under their own names, so that a mask for a field also covers its content. */
-export const DECODED_MEMBER = "$decoded";
+import { DECODED_MEMBER, type Decoded } from "../../core/decoded";
 
 type DecodePart = (bytes: Uint8Array) => Promise<Decoding>;
 

@@ -1,6 +1,6 @@
 import { encodeUtf8, isReadable, utf8 } from "../../core/bytes";
 import type { Decoding } from "../../core/contract/decoding";
-import { Decimal, type Decoded, Tagged } from "../../core/decoded";
+import { DECODED_MEMBER, Decimal, type Decoded, Tagged } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
@@ -169,7 +169,9 @@ class ValueMasker {
     const copy = new Map<Decoded, Decoded>();
     for (const [key, value] of map) {
       const name = readName(key);
-      const inner = enterPairs(pairs, name, mask).enter(name);
+      const named = enterPairs(pairs, name, mask).enter(name);
+      // As in the Base64 beside it. Celery's body has no level `kwargs`, which a user may have written.
+      const inner = name === DECODED_MEMBER ? named.withoutPaths() : named;
       const isWithheld =
         !inner.hidesAll &&
         // Binary data that a document has written as Base64.

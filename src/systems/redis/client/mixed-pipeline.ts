@@ -2,7 +2,7 @@ import { unexpected } from "./replies";
 
 const [RETURN, DOLLAR, STAR, PLUS, MINUS, ZERO, COLON] = [0x0d, 0x24, 0x2a, 0x2b, 0x2d, 0x30, 0x3a];
 /** Approximate memory of one value beside its bytes. */
-export const VALUE_OVERHEAD = 64;
+const VALUE_OVERHEAD = 64;
 /** Limits beyond which the bytes are no response of Redis. */
 const [MAX_LINE_BYTES, MAX_DEPTH] = [64 * 1024, 8];
 const NOTHING: Buffer = Buffer.alloc(0);

@@ -1,9 +1,10 @@
 import { isReadable, utf8 } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
+import { DECODED_MEMBER } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
 import { isJsonText } from "../../../core/json-layout";
 import { isBase64Gzip, mayBeKryoNumber } from "../../../decoders/frameworks/location";
-import { DECODED_MEMBER, hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
+import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
 import { DocumentDecoder, isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { aboutKey, type Command } from "../allowed";

@@ -2,9 +2,9 @@ import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding"
 import type { CollectionType } from "../../../core/contract/entries";
 import type { SearchMask } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
-import { type Decoded, decodesToItself, MAX_ISO_TIME_MS, Tagged } from "../../../core/decoded";
+import { DECODED_MEMBER, type Decoded, decodesToItself, MAX_ISO_TIME_MS, Tagged } from "../../../core/decoded";
 import { type Text, text } from "../../../core/text";
-import { DECODED_MEMBER, hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
+import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
 import { INCOMPLETE_MARK } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import type { Content, DecodedContent } from "../../kit/search/items";
