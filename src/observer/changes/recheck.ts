@@ -1,6 +1,7 @@
 // Decides whether the findings of earlier runs are still there.
 
-import { type Address, containsAddress } from "../../core/address";
+import { type Address, containsAddress, toParentAddress } from "../../core/address";
+import type { Gap } from "../../core/contract/coverage";
 import { inSlices } from "../../core/deadline";
 import { isFailure, orFailure } from "../../core/failure";
 import type { Change } from "../../features/changes/change";
@@ -120,12 +121,18 @@ function hasUnchangedItem(
 function wasSeenWhole({ open, finding }: EarlierFinding, location: CheckedLocation, present: Present): boolean {
   const { mark, coverage } = location;
   const checks = CHECKS.filter(({ rules }) => rules.includes(finding.rule));
-  if (location.list("gaps", checks).length) return false;
+  const mayHide = ({ place }: Gap) =>
+    !place ||
+    !finding.addresses.length ||
+    finding.addresses.some(
+      (address) => containsAddress(place, address) || containsAddress(toParentAddress(address) ?? address, place),
+    );
+  if (location.list("gaps", checks).some(mayHide)) return false;
   if (open.hasMoreItems && !(mark instanceof LogMark)) return false;
   if (finding.addresses.length && finding.addresses.every((address) => present.items.has(toItemId(address))))
     return true;
   const isMarked =
     containsAddress(mark.address, { ...mark.address, path: open.location }) ||
     finding.addresses.every((address) => containsAddress(mark.address, address));
-  return isMarked && !coverage.gaps.length && !mark.coverage.gaps.length;
+  return isMarked && ![...coverage.gaps, ...mark.coverage.gaps].some(mayHide);
 }

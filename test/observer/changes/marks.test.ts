@@ -71,6 +71,28 @@ const markWithin = (store: Store, budget: MarkBudget) =>
     { budget, signal: NEVER, onRead() {} },
   );
 
+describe("an earlier finding whose item is missing", () => {
+  for (const [closed, status] of [
+    ["other", "gone"],
+    ["own", "unknown"],
+  ] as const)
+    it(`is ${status} if the ${closed} directory cannot be read`, async () => {
+      const store = new Store().set({ "own/token": "x" }, { expiresAt: Date.now() + 3_600_000 });
+      const { api } = observe({ a: store });
+      const first = await api.mark("cluster://p");
+      store.set({ "own/token": "x" }, { expiresAt: null });
+      await api.changes(first.id);
+      store.items.clear();
+      const place = child(root("p", "a"), closed);
+      store.alter = (page) => ({ ...page, unlisted: [place], gaps: [{ ...gap(verbatim("Denied.")), place }] });
+      const { previous } = await api.changes((await api.mark("cluster://p")).id);
+      assert.deepEqual(
+        previous.map((one) => one.status),
+        [status],
+      );
+    });
+});
+
 describe("the changes since a mark", () => {
   it("are the difference of the two states, whatever part of the values is kept", async () => {
     const state = fc.dictionary(
