@@ -10,7 +10,12 @@ import { LIBS } from "../../dev/servers/folders";
 import { freePort } from "../../dev/servers/process";
 import { startRedis, stopRedis } from "../../dev/servers/redis";
 import { servers } from "../../dev/servers/shared";
+import { child, root } from "../../src/core/address";
+import { CurrentMark } from "../../src/observer/changes/current-mark";
+import { takeMark } from "../../src/observer/changes/take-mark";
+import { createObserver } from "../../src/observer/observer";
 import { openObserver, type StandaloneObserver } from "../../src/standalone";
+import { testHost } from "../observer/test-host";
 import { type McpSession, parseAnswer, pickLines, startMcp } from "../support/mcp";
 
 /** The corrections that the service's README gives. */
@@ -92,5 +97,24 @@ describe("the example service of npm start", () => {
     assert.deepEqual([...findings, ...warnings], []);
     // An order, a result and a cached order for each cart, then the revenue and the receipts.
     assert.equal(total, 3 * 30 + 2);
+  });
+
+  it("has no duplicates if it was restarted under one mark, also after a refresh", async () => {
+    const value = [{ name: "p", connections: [{ system: "kafka", brokers: servers().kafka.brokers }] }];
+    const own = createObserver(
+      testHost({ sources: (setting) => (setting === "profiles" ? [{ origin: "user", value }] : []) }),
+    );
+    const topic = child(root("p", "kafka"), "topics", "checkout.results");
+    const current = new CurrentMark();
+    const listRules = async (isRestarted?: boolean) =>
+      (await current.compare({ isRestarted }))?.findings.map(({ rule }) => rule);
+    try {
+      await current.take((_, signal) => takeMark(own, [topic], { allowTrace: () => false }, signal));
+      await runCheckout(workspace, "service.js");
+      await runCheckout(workspace, "service.js");
+      assert.deepEqual([await listRules(), await listRules(true), await listRules()], [["duplicate-record"], [], []]);
+    } finally {
+      await own.dispose();
+    }
   });
 });
