@@ -91,7 +91,7 @@ export class OpenFindings {
   }
 
   restore({ id, rule, subject, searchText, isWarning, symptom, items }: OpenFinding, place: Address): Finding {
-    const summary = text("{0}: {1}", formatName(subject), CHANGE_RULES[rule].summary);
+    const summary = text("{0} · {1}", formatName(subject), CHANGE_RULES[rule].summary);
     const paths = typeof symptom?.paths === "object" ? symptom.paths : [];
     const sentence = this.sentences.get(id) ?? (paths.length ? text("{0} ({1})", summary, nameFields(paths)) : summary);
     const addresses = items.map(([path]) => ({ ...place, path }));

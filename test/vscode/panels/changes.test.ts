@@ -258,29 +258,20 @@ describe("the Changes panel", () => {
     );
   });
 
-  it("lists and exports earlier findings, and never calls a run clean while one may be left", async () => {
+  it("lists earlier findings, and never calls a run clean while one may be left", async () => {
     const read = async (status: "stillThere" | "gone" | "unknown", isRepeated = false) => {
-      const { table, panel, state } = openPanel([paid], {
+      const { table } = openPanel([paid], {
         found: isRepeated ? [finding] : [],
         rechecked: [{ ...finding, status, isRepeated }],
       });
-      const { summary, overview, rows } = await table();
-      const { lines } = await panel.exported(
-        state,
-        rows.map(({ id }) => id),
-      );
+      const { summary, overview } = await table();
       const listed = overview?.findings.map(({ tag, tone }) => `${tag} ${tone}`).join();
-      return [summary, listed, lines[1]?.[3], overview?.verdict?.text.split(".")[0]];
+      return [summary, listed, overview?.verdict?.text.split(".")[0]];
     };
-    const still = ["1 change · 1 finding · 1 still there", "still there warning", "still there", undefined];
+    const still = ["1 change · 1 finding · 1 still there", "still there warning", undefined];
     assert.deepEqual([await read("stillThere"), await read("stillThere", true)], [still, still]);
-    assert.deepEqual(await read("unknown"), [
-      "1 change · 1 not checked",
-      "not checked muted",
-      "not checked",
-      "No new findings",
-    ]);
-    assert.deepEqual(await read("gone"), ["1 change · 1 gone", "gone muted", "gone", "No findings"]);
+    assert.deepEqual(await read("unknown"), ["1 change · 1 not checked", "not checked muted", "No new findings"]);
+    assert.deepEqual(await read("gone"), ["1 change · 1 gone", "gone muted", "No findings"]);
   });
 
   it("lists hints without a click, and narrows to one", async () => {

@@ -1,4 +1,5 @@
 import { formatAddress } from "../../../core/address";
+import type { Coverage } from "../../../core/contract/coverage";
 import { coverageOf, gap } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
@@ -7,12 +8,10 @@ import { count, english, render, text } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
 import type { FileChange } from "../../../features/changes/file-change";
 import { type GroupedReport, getListedKind } from "../../../features/changes/groups";
-import type { JudgedReport } from "../../../features/changes/judge";
 import { findGroupName } from "../../../features/changes/names";
 import { type ChangeValues, hasValue, type ReadValues } from "../../../observer/changes/change-values";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
-import { formatName, toPlaceId } from "./change-texts";
-import { STATUS_WORDS } from "./finding-lines";
+import { formatName } from "./change-texts";
 import type { Selection } from "./selection";
 
 const MAX_EXPORTED = 20_000;
@@ -23,17 +22,14 @@ const HEADER = ["uri", "group", "name", "kind", "findings", "note", "before", "a
 interface ExportSource {
   readonly selection: Selection;
   readonly grouped: GroupedReport;
-  readonly report: JudgedReport;
+  readonly coverage: Coverage;
   readonly readValues: ReadValues;
 }
 
-/**
- * The row of a group stands for all its matching changes, also those that the table does not list. The whole table is
- * followed by what was consumed, and by the findings of earlier runs.
- */
+/** The row of a group stands for all its matching changes, also those that the table does not list. */
 export async function exportChanges(
   ids: readonly string[],
-  { selection, grouped, report, readValues }: ExportSource,
+  { selection, grouped, coverage, readValues }: ExportSource,
   signal: AbortSignal,
 ): Promise<ExportedRows> {
   const wanted = new Set(ids);
@@ -46,21 +42,6 @@ export async function exportChanges(
   const lines: (string | undefined)[][] = [];
   const json: string[] = [];
   let [length, omitted] = [0, 0];
-  const add = (
-    texts: readonly (string | undefined)[],
-    sides: readonly (Decoded | undefined)[] = [undefined, undefined, undefined],
-  ): void => {
-    const fields = [...texts, ...sides].flatMap((field, at) =>
-      field === undefined ? [] : [[HEADER[at] ?? "", field] as const],
-    );
-    const line = decodedLine(new Map(fields));
-    length += line.length;
-    json.push(`${line}\n`);
-    lines.push([
-      ...texts,
-      ...sides.map((side) => (side === undefined || typeof side === "string" ? side : decodedLine(side))),
-    ]);
-  };
   for (const list of lists) {
     for (const change of list) {
       if (lines.length === MAX_EXPORTED || length > MAX_EXPORTED_LENGTH) break;
@@ -78,7 +59,17 @@ export async function exportChanges(
           .join(" "),
         change.note && render(change.note, locale),
       ];
-      add(texts, [toWhole(values.before), toWhole(values.after), toFileText(change)]);
+      const sides = [toWhole(values.before), toWhole(values.after), toFileText(change)];
+      const fields = [...texts, ...sides].flatMap((field, at) =>
+        field === undefined ? [] : [[HEADER[at] ?? "", field] as const],
+      );
+      const line = decodedLine(new Map(fields));
+      length += line.length;
+      json.push(`${line}\n`);
+      lines.push([
+        ...texts,
+        ...sides.map((side) => (side === undefined || typeof side === "string" ? side : decodedLine(side))),
+      ]);
     }
   }
   const gaps = [
@@ -86,19 +77,11 @@ export async function exportChanges(
     omitted > 0 && text("Changes without their values: {0}.", count(omitted)),
     selection.unsearched > 0 && text("Values not searched: {0}", count(selection.unsearched)),
   ].map((why) => (why ? gap(why) : undefined));
-  const isReport = isAll && selection.isWhole;
-  for (const { address, source, group, text: note } of report.consumed)
-    if (isReport || wanted.has(toPlaceId(address)))
-      add([formatAddress(address), source, group, "consumed", undefined, render(note, locale)]);
-  for (const { addresses, subject, status, rule, text: note } of isReport ? report.previous : []) {
-    const uri = addresses[0] && formatAddress(addresses[0]);
-    add([uri, undefined, subject, render(STATUS_WORDS[status], locale), rule, render(note, locale)]);
-  }
   return {
     header: HEADER,
     lines,
     jsonLines: () => json.join(""),
-    coverage: coverageOf(lines.length, ...gaps, ...report.coverage.gaps),
+    coverage: coverageOf(lines.length, ...gaps, ...coverage.gaps),
   };
 }
 

@@ -161,7 +161,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
   async exported(_: MarkState<M>, ids: readonly string[]): Promise<ExportedRows> {
     const { view } = this;
     if (!view?.selected) return { header: [], lines: [], json: [] };
-    return exportChanges(ids, { ...view.selected, report: view.report, readValues: view.readValues }, NEVER);
+    return exportChanges(ids, { ...view.selected, coverage: view.report.coverage, readValues: view.readValues }, NEVER);
   }
 
   async act(action: string, id: string, _: unknown, state: MarkState<M> | undefined, reader: LocaleContext) {

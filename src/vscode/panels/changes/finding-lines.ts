@@ -11,7 +11,7 @@ import type { Selected } from "./selection";
 export const MAX_FINDINGS = 100;
 const MAX_HINTS = 20;
 
-export const STATUS_WORDS: Readonly<Record<EarlierStatus, Text>> = {
+const STATUS_WORDS: Readonly<Record<EarlierStatus, Text>> = {
   stillThere: text("still there"),
   unknown: text("not checked"),
   gone: text("gone"),
