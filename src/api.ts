@@ -44,10 +44,13 @@ export interface ClusterObserverApi<Link = Uri> {
 
   /**
    * The lag and the verdict of consumer groups and queues, from a new sample and the history that the Consumer Lag panel
-   * has collected. `uri` is that of a connection, a Kafka group or topic, or a Redis stream. It joins no group, and
-   * commits and creates nothing.
+   * has collected. `uri` is that of a connection, a Kafka group or topic, a Redis stream, or a database or key of
+   * job queues. It joins no group, and commits and creates nothing.
    */
   lag(uri: Link, options?: LagOptions): Promise<ApiLag>;
+
+  /** One page of the jobs of a job queue. `uri` is that of a Redis connection, a database, or a key of the queue. It takes no job. */
+  jobs(uri: Link, options?: JobsOptions): Promise<ApiJobs<Link>>;
 
   /**
    * The locks and their holders, from a new sample and the history that the Lock Status panel has collected. `uri` is
@@ -312,7 +315,8 @@ export interface ApiLevel {
 export interface LagOptions {
   /**
    * ids of the groups to return; default: all. In Redis, an id is `<database>/<stream>/<group>`. Members and exact record
-   * times are read for the named groups, and for all groups if there are at most 100.
+   * times are read for the named groups, and for all groups if there are at most 100. A job queue is selected by its
+   * `group` or `id`.
    */
   readonly groups?: readonly string[];
   readonly signal?: AbortSignal;
@@ -325,6 +329,78 @@ export interface ApiLag extends ApiCompleteness, ApiIgnored {
   readonly groups: readonly ApiGroupLag[];
   /** what could not be read, such as a broker that did not respond */
   readonly missing: readonly ApiMissing[];
+  /** the queues of job libraries in Redis, worst first */
+  readonly jobQueues: readonly ApiJobQueue[];
+  /** what could not be read about job queues; it does not affect `complete` */
+  readonly unchecked: readonly string[];
+  /** says that there are job queues outside of the address */
+  readonly hint?: string;
+}
+
+/** "waiting": due · "delayed": for later · "retrying": scheduled for another attempt · "failed": given up */
+export type ApiJobState = "waiting" | "active" | "delayed" | "retrying" | "failed" | "finished";
+
+/** It has the number of stored jobs in each state. null: the library does not record it, or it was not read. */
+export interface ApiJobQueue
+  extends Pick<ApiGroupLag, "verdict" | "problem">,
+    Readonly<Record<Exclude<ApiJobState, "waiting">, number | null>> {
+  /** the queue's plain name, which other libraries, prefixes and databases may use too */
+  readonly group: string;
+  /** unique in its connection */
+  readonly id: string;
+  /** `Celery`, `BullMQ`, … */
+  readonly library: string;
+  readonly database: number;
+  readonly prefix: string;
+  /** the jobs that are due and waiting, in decimal digits */
+  readonly lag: string | null;
+  /** false: `lag` is unknown, or may include jobs for later */
+  readonly exact: boolean;
+  readonly workers: number | null;
+  readonly paused: boolean | null;
+  /** how long the oldest waiting job has waited; also null if there is none */
+  readonly oldestAgeMs: number | null;
+}
+
+export interface JobsOptions {
+  /** the `group` or `id` of a job queue; not needed if `uri` has only one */
+  readonly queue?: string;
+  /** default: failed, retrying, active, waiting and delayed jobs, in this order */
+  readonly state?: ApiJobState;
+  /** default: 100 */
+  readonly limit?: number;
+  readonly cursor?: string;
+  readonly signal?: AbortSignal;
+}
+
+export interface ApiJobs<Link = Uri> extends ApiCompleteness {
+  /** the queue's `id` */
+  readonly queue: string;
+  readonly jobs: readonly ApiJob<Link>[];
+  readonly cursor?: string;
+  readonly coverage: ApiCoverage;
+  /** names the states whose jobs are unknown */
+  readonly hint?: string;
+}
+
+/** What a library does not store is absent. Times are milliseconds since 1970. */
+export interface ApiJob<Link = Uri> {
+  readonly id: string;
+  readonly state: ApiJobState;
+  /** the key that holds the job */
+  readonly uri: Link;
+  readonly task?: string;
+  readonly arguments?: unknown;
+  /** the attempts that have ended */
+  readonly attempts?: number;
+  readonly error?: string;
+  readonly traceback?: string;
+  readonly enqueuedAt?: number;
+  readonly dueAt?: number;
+  readonly startedAt?: number;
+  readonly endedAt?: number;
+  /** true: the job is active, and its worker is gone */
+  readonly abandoned?: boolean;
 }
 
 export interface ApiGroupLag {

@@ -1,6 +1,6 @@
 // What each tool runs, and the order of its lines: verdicts first and details last, since a reader may stop at any page.
 
-import type { ApiCompleteness, ApiCoverage, ApiGap } from "../api";
+import type { ApiCompleteness, ApiCoverage, ApiGap, ApiGroupLag } from "../api";
 import { type Failure, isFailure } from "../core/failure";
 import { finishScan } from "../observer/operations/finish-scan";
 import { InvalidOption } from "../observer/operations/input";
@@ -59,20 +59,20 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
     return { ...report, hasGaps: true, advice: "Only the largest groups are listed. For more, raise limit." };
   },
   async lag({ run, options }) {
-    const { groups, missing: _inWhy, ...result } = await run("lag", options);
-    return buildReport({ groups: groups.length, ...result }, [
+    const { groups, jobQueues, unchecked, missing: _inWhy, ...result } = await run("lag", options);
+    return buildReport({ groups: groups.length, jobQueues: jobQueues.length || undefined, ...result }, [
+      ...toLines("unchecked", unchecked.slice(0, MAX_LEADING)),
       ...groups.map(({ partitions, verdict, ...group }) =>
-        dataLine("group", {
-          ...group,
-          verdict: verdict.state,
-          severity: verdict.severity,
-          ignored: verdict.ignored,
-          text: verdict.text,
-          partitions: partitions.length,
-        }),
+        dataLine("group", { ...group, ...flattenVerdict(verdict), partitions: partitions.length }),
       ),
+      ...jobQueues.map(({ verdict, ...queue }) => dataLine("jobQueue", { ...queue, ...flattenVerdict(verdict) })),
+      ...toLines("unchecked", unchecked.slice(MAX_LEADING)),
       ...groups.flatMap(({ group, partitions }) => partitions.map((one) => dataLine("partition", { group, ...one }))),
     ]);
+  },
+  async jobs({ run, options }) {
+    const { jobs, ...result } = await run("jobs", options);
+    return buildReport(result, toLines("job", jobs));
   },
   async locks({ run, options }) {
     const { locks, missing: _inWhy, coverage, ...result } = await run("locks", options);
@@ -93,6 +93,13 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
 
 const toLines = (label: string, items: readonly unknown[]): readonly string[] =>
   items.map((item) => dataLine(label, item));
+
+const flattenVerdict = ({ state, severity, ignored, text }: ApiGroupLag["verdict"]) => ({
+  verdict: state,
+  severity,
+  ignored,
+  text,
+});
 
 const isFinal = ({ resumable }: ApiGap): boolean => !resumable;
 

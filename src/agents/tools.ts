@@ -16,7 +16,7 @@ export interface ToolDefinition {
 /** What the server is for. Other clients show a model only this and the names of the tools, until it asks for more. */
 export const INSTRUCTIONS =
   "Read-only access to the user's Kafka, Redis, HDFS, MongoDB, RabbitMQ, Cassandra, ZooKeeper and Memcached: " +
-  "topics, keys, files, documents, consumer lag, locks and cluster health. Start with list. " +
+  "topics, keys, files, documents, consumer lag, job queues, locks and cluster health. Start with list. " +
   "To see what a program writes, and its likely bugs: call mark, run the program, then call changes.";
 
 const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
@@ -33,7 +33,8 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   count:
     'Counts the matches of search, grouped by fields: by ["value.status"]. measure: a field to sum. ' +
     "minCount 2 finds duplicates.",
-  lag: "Lag and verdict of the consumer groups or queues of a connection, worst first.",
+  lag: "Lag and verdict of the consumer groups, queues and job queues of a connection, worst first.",
+  jobs: "The jobs of a Redis job queue from lag (Celery, BullMQ, Sidekiq…): task, arguments, error. Failed ones first.",
   locks: "Distributed locks of a connection, with state, holder and waiters, worst first. patterns: globs of names.",
   health: "Whether the cluster of a connection is available, how many failures it tolerates, and findings.",
   mark: "Records the state of an address or a whole cluster://profile. Call it, run the program, then call changes.",

@@ -117,15 +117,36 @@ const TABLE = {
   lag: {
     operations: ["lag"],
     operands: "ADDRESS",
-    summary: "Show the lag and verdict of consumer groups and queues",
+    summary: "Show the lag and verdict of consumer groups, queues and job queues",
     flags: {
-      "groups A,B": "only these groups",
+      "groups A,B": "only these groups or queues",
       ...SAMPLE,
       check: "exit with 4 if a verdict is bad",
+      strict: "with --check: also check job queues",
       ...ignore("lag-stopped:nightly-*"),
       ...COMMON,
     },
-    examples: ["lag kafka://localhost:9092", "lag kafka://localhost:9092 --groups billing --for 30s --check"],
+    examples: [
+      "lag kafka://localhost:9092",
+      "lag kafka://localhost:9092 --groups billing --for 30s --check",
+      "lag redis://localhost --check --strict",
+    ],
+  },
+  jobs: {
+    operations: ["jobs"],
+    operands: "ADDRESS",
+    summary: "List the jobs of a job queue, with arguments and errors",
+    flags: {
+      "queue NAME": "its name or ID, if the address has several",
+      "state STATE": "waiting, active, delayed, retrying, failed or finished",
+      ...limit("jobs", 100),
+      ...CURSOR,
+      ...COMMON,
+    },
+    examples: [
+      "jobs redis://localhost --queue invoices",
+      "jobs redis://localhost --queue invoices --state failed --jsonl",
+    ],
   },
   locks: {
     operations: ["locks"],

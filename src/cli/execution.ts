@@ -57,6 +57,8 @@ export class Execution {
         return this.judge(await this.printCount());
       case "lag":
         return this.checkLag();
+      case "jobs":
+        return this.judge(await this.printPages("jobs"));
       case "locks": {
         const result = await this.sample("locks");
         this.print("locks", result, result.locks);
@@ -217,10 +219,26 @@ export class Execution {
 
   private async checkLag(): Promise<number> {
     const result = await this.sample("lag");
-    this.print("lag", result, result.groups);
-    if (this.invocation.sampleMs === undefined && result.groups.some(({ verdict }) => verdict.state === "UNKNOWN"))
-      printWarning("hint", "Some verdicts need history. Add --for 30s to sample first.", this.terminal);
-    return this.judge(result, checkLag(result));
+    const { groups, jobQueues, unchecked } = result;
+    const { format, options, sampleMs, isCheck, isStrict } = this.invocation;
+    const { terminal } = this;
+    const rows = [...groups, ...jobQueues];
+    // Scripts rely on each line being a group, unless they ask for job queues.
+    const lines = isStrict || options.groups ? rows : groups;
+    this.print("lag", result, lines);
+    for (const why of unchecked) printWarning(isStrict ? "partial" : "note", why, terminal);
+    if (format === "jsonl" && lines.length < rows.length)
+      printWarning(
+        "hint",
+        "There are job queues. --json lists them, and --jsonl does with --groups or --strict.",
+        terminal,
+      );
+    if (sampleMs === undefined && rows.some(({ verdict }) => verdict.state === "UNKNOWN"))
+      printWarning("hint", "Some verdicts need history. Add --for 30s to sample first.", terminal);
+    const reasons = checkLag(result, isStrict);
+    if (isCheck && reasons.length < checkLag(result, true).length)
+      printWarning("hint", "Job queues fail the check only with --strict.", terminal);
+    return this.judge(isStrict && unchecked.length ? { complete: false } : result, reasons);
   }
 
   private async runChanges(): Promise<number> {

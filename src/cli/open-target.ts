@@ -89,7 +89,9 @@ function parseFileUrl(url: string): string {
 const isMonitor = (command: CommandName) => command === "lag" || command === "locks" || command === "health";
 
 const supports = (command: CommandName, system: string): boolean =>
-  !isMonitor(command) || findSystem(system)?.offers?.[command] !== undefined;
+  command === "jobs"
+    ? findSystem(system)?.offers?.lag?.kinds.includes("jobs") === true
+    : !isMonitor(command) || findSystem(system)?.offers?.[command] !== undefined;
 
 function checkSystem(command: CommandName, system: string): void {
   if (supports(command, system)) return;
@@ -125,7 +127,13 @@ function openProfiles({ command, address }: Invocation, host: PlainHostOptions):
     .filter(({ system }) => supports(command, system))
     .map((one) => formatAddress(connectionAddress(one)));
   const [only] = known;
-  if (name === undefined && connections.length && only && known.length === 1 && isMonitor(command))
+  if (
+    name === undefined &&
+    connections.length &&
+    only &&
+    known.length === 1 &&
+    (isMonitor(command) || command === "jobs")
+  )
     return { ...target, link: only, warnings };
   const problem = !connections.length
     ? `There is no profile “${id}” with a connection.`

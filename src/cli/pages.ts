@@ -4,7 +4,7 @@ import { finishScan, type ScanOptions } from "../observer/operations/finish-scan
 import type { Results } from "../observer/operations/operations";
 
 /** The member with the rows, for each operation that has a cursor. */
-const ROWS = { list: "nodes", decode: "rows", search: "hits", changes: "changes" } as const;
+const ROWS = { list: "nodes", decode: "rows", search: "hits", changes: "changes", jobs: "jobs" } as const;
 
 export type Paged = keyof typeof ROWS;
 type Page = Results<string>[Paged];

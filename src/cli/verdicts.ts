@@ -5,8 +5,8 @@ import { LOCK_RULES } from "../features/rules/catalog";
 import { isProblem } from "../features/rules/level";
 
 /** Each of these returns one line for each reason to fail the check. */
-export const checkLag = ({ groups }: ApiLag): readonly string[] =>
-  groups
+export const checkLag = ({ groups, jobQueues }: ApiLag, isStrict: boolean): readonly string[] =>
+  [...groups, ...(isStrict ? jobQueues : [])]
     .filter(({ verdict }) => isProblem(verdict.severity))
     .map(({ group, verdict }) => `${group} is ${verdict.state}.`);
 

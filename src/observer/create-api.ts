@@ -26,6 +26,7 @@ export function createApi<Link>(observer: Observer, frontEnd: FrontEnd<Link>): C
     },
     health: method("health"),
     lag: method("lag"),
+    jobs: method("jobs"),
     locks: method("locks"),
     search: method("search"),
     count: method("count"),

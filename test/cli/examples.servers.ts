@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { REPOSITORY } from "../../dev/servers/folders";
 import { COMMANDS } from "../../src/cli/commands";
+import { fillBullQueue } from "../support/bull-queue";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { runMain } from "./run-main";
 
@@ -68,6 +69,7 @@ describe("the Redis examples of the README, the manual and --help", () => {
 
   for (const example of examples)
     it(example, async () => {
+      if (example.startsWith("jobs")) await fillBullQueue(server.port, { waiting: 1 });
       const { code, stdout, stderr } = await runMain(toArguments(example), { environment: process.env });
       assert.equal(code, 0, stderr);
       if (example.startsWith("changes")) assert.equal(new Set(stdout.match(/visit:\d+/g)).size, 600);

@@ -42,7 +42,7 @@ function printAll(s: string, terminal: Terminal): void {
   printResult("count", { ...base, groups, total: 1, distinct: 1 }, terminal, { by: [s], measure: s });
   const verdict = { state: "STALLED", severity: "error" as const, rule: s, inputs: {}, text: s };
   const group = { group: s, type: s, state: s, verdict, lag: "7", complete: true, partitions: [] };
-  printResult("lag", { ...base, groups: [group] }, terminal);
+  printResult("lag", { ...base, groups: [group], jobQueues: [], unchecked: [] }, terminal);
   const lock = { name: s, convention: s, state: "leaked", warning: s, holder: s, ttlMs: null, evidence: [s] };
   printResult(
     "locks",

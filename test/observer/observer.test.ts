@@ -64,6 +64,7 @@ describe("the observer", () => {
         "describe",
         "health",
         "lag",
+        "jobs",
         "locks",
         "search",
         "count",

@@ -1,6 +1,9 @@
 import type {
   ApiGroupLag,
   ApiHealth,
+  ApiJob,
+  ApiJobQueue,
+  ApiJobs,
   ApiLag,
   ApiLevel,
   ApiLock,
@@ -14,7 +17,7 @@ import { LOCK_RULES } from "../../features/rules/catalog";
 import { printNote } from "./messages";
 import { type Column, formatLabeled, formatParagraph, formatTable } from "./table";
 import { SEVERITY_STYLES, type Style, type Terminal } from "./terminal";
-import { formatAmount, formatCount, formatFigure } from "./values";
+import { formatAmount, formatCount, formatFigure, formatJson } from "./values";
 
 /** Verdicts that say neither that a group is well nor that it is not. Like problems, they are explained below their rows. */
 const OPEN_VERDICTS: readonly string[] = ["SILENT", "REBALANCING", "NO_COMMIT", "UNKNOWN"] satisfies VerdictState[];
@@ -36,23 +39,95 @@ function printVerdict(styles: readonly (Style | undefined)[], noun: string, comp
   else err.writeLines(formatLabeled("✓", "green", `${all}, no problems.`, err));
 }
 
-export function printLag({ groups, complete }: ApiLag, terminal: Terminal): void {
+type Judged = Pick<ApiGroupLag, "verdict">;
+
+export function printLag({ groups, jobQueues, unchecked, complete }: ApiLag, terminal: Terminal): void {
   const { out } = terminal;
-  const style = ({ verdict }: ApiGroupLag) => chooseStyle(verdict, OPEN_VERDICTS.includes(verdict.state));
+  const style = ({ verdict }: Judged) => chooseStyle(verdict, OPEN_VERDICTS.includes(verdict.state));
   const formatLag = ({ lag, complete }: ApiGroupLag) =>
     lag === null ? "unknown" : `${complete ? "" : "≥"}${out.isTerminal ? formatCount(lag) : lag}`;
+  const verdict: Column<Judged> = {
+    title: "VERDICT",
+    cell: ({ verdict }) => verdict.state,
+    style: (row) => style(row) ?? "green",
+    kind: "whole",
+  };
   const columns: Column<ApiGroupLag>[] = [
     { title: "GROUP", cell: ({ group }) => group },
-    { title: "VERDICT", cell: ({ verdict }) => verdict.state, style: (row) => style(row) ?? "green", kind: "whole" },
+    verdict,
     { title: "LAG", cell: formatLag, kind: "number" },
     { title: "BEHIND", cell: formatTimeLag, kind: "number", isOptional: true },
     { title: "STATE", cell: ({ state }) => state ?? "", isOptional: true },
     { title: "READS", cell: ({ partitions }) => [...new Set(partitions.map(({ topic }) => topic))].join(", ") },
   ];
-  const explain = (row: ApiGroupLag) => (style(row) ? formatParagraph(row.verdict.text, 2, out, "dim") : []);
+  const explain = (row: Judged) => (style(row) ? formatParagraph(row.verdict.text, 2, out, "dim") : []);
   out.writeLines(formatTable(columns, groups, out, explain));
+  if (groups.length && jobQueues.length) out.writeLines([""]);
+  if (jobQueues.length)
+    out.writeLines(formatTable(listQueueColumns(jobQueues, verdict, out.isTerminal), jobQueues, out, explain));
   if (groups.length) printVerdict(groups.map(style), "group", complete, terminal);
-  else printNote(complete ? "There are no consumer groups." : "No consumer group could be read.", terminal);
+  const failed = jobQueues.reduce((sum, queue) => sum + (queue.failed ?? 0) + (queue.retrying ?? 0), 0);
+  // Failed jobs are no lag, but rule out "no problems".
+  const styles = jobQueues.map((queue) => style(queue) ?? (failed ? "dim" : undefined));
+  if (jobQueues.length) printVerdict(styles, "job queue", complete && !unchecked.length, terminal);
+  else if (!groups.length)
+    printNote(
+      !complete
+        ? "No consumer group could be read."
+        : unchecked.length
+          ? "There are no consumer groups."
+          : "There are no consumer groups or queues.",
+      terminal,
+    );
+  if (failed) printNote(`${formatAmount(failed, "job")} failed. The command jobs shows the errors.`, terminal);
+}
+
+function listQueueColumns(
+  queues: readonly ApiJobQueue[],
+  verdict: Column<Judged>,
+  isTerminal: boolean,
+): Column<ApiJobQueue>[] {
+  const format = (value: number | string | null) =>
+    value === null ? "unknown" : isTerminal ? formatCount(value) : `${value}`;
+  const hasDatabases = queues.some(({ database }) => database);
+  const hasTwins =
+    new Set(queues.map(({ database, library, group }) => `${database} ${library} ${group}`)).size < queues.length;
+  return [
+    { title: "QUEUE", cell: ({ group, paused }) => (paused ? `${group} (paused)` : group) },
+    verdict,
+    { title: "LAG", cell: ({ lag, exact }) => `${exact || lag === null ? "" : "≤"}${format(lag)}`, kind: "number" },
+    { title: "LIBRARY", cell: ({ library }) => library, kind: "whole" },
+    { title: "DB", cell: ({ database }) => (hasDatabases ? `${database}` : ""), kind: "number", isOptional: true },
+    { title: "PREFIX", cell: ({ prefix }) => (hasTwins ? prefix : ""), isOptional: true },
+    ...(["failed", "retrying", "active", "delayed", "workers"] as const).map(
+      (name): Column<ApiJobQueue> => ({
+        title: name.toUpperCase(),
+        cell: (queue) => format(queue[name]),
+        kind: "number",
+        isOptional: true,
+      }),
+    ),
+    {
+      title: "OLDEST",
+      cell: ({ oldestAgeMs }) => formatDuration(oldestAgeMs ?? undefined),
+      kind: "number",
+      isOptional: true,
+    },
+  ];
+}
+
+export function printJobs({ jobs }: ApiJobs<string>, terminal: Terminal): void {
+  const { out } = terminal;
+  const columns: Column<ApiJob<string>>[] = [
+    { title: "ID", cell: ({ id }) => id },
+    { title: "STATE", cell: ({ state, abandoned }) => (abandoned ? `${state} (no worker)` : state), kind: "whole" },
+    { title: "TASK", cell: ({ task }) => task ?? "", isOptional: true },
+    { title: "ATTEMPTS", cell: ({ attempts }) => `${attempts ?? ""}`, kind: "number", isOptional: true },
+    { title: "ARGUMENTS", cell: (job) => ("arguments" in job ? formatJson(job.arguments) : "") },
+  ];
+  out.writeLines(formatTable(columns, jobs, out, ({ error }) => (error ? formatParagraph(error, 2, out, "dim") : [])));
+  const more = jobs.some(({ traceback }) => traceback) ? " --json has the tracebacks." : "";
+  printNote(jobs.length ? `${formatAmount(jobs.length, "job")}.${more}` : "No jobs were found.", terminal);
 }
 
 /** The time lag of the partition that is furthest behind. */

@@ -3,7 +3,7 @@ import type { Results } from "../../observer/operations/operations";
 import { printChanges } from "./changes";
 import { type PrintOptions, printBytes, printCount, printDecoded, printList, printProfiles, printSearch } from "./data";
 import { printWarning } from "./messages";
-import { printHealth, printLag, printLocks } from "./monitors";
+import { printHealth, printJobs, printLag, printLocks } from "./monitors";
 import type { Terminal } from "./terminal";
 
 /** The operations that have a printer. The command `read` prints "decode", and with `--raw` "read". */
@@ -23,6 +23,7 @@ const PRINTERS: { readonly [Name in Printable]: Printer<Name> } = {
   search: printSearch,
   count: printCount,
   lag: printLag,
+  jobs: printJobs,
   locks: printLocks,
   health: printHealth,
   mark: () => {},

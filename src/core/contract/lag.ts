@@ -170,6 +170,8 @@ export interface QueueFigures {
   /** the two parts of the lag: messages that wait for a consumer, and those that one holds */
   readonly ready?: number;
   readonly unacknowledged?: number;
+  /** true: its consumers are known to keep messages unacknowledged until they are due */
+  readonly holdsForLater?: boolean;
   /** messages per second that are written and read */
   readonly in?: number;
   readonly out?: number;

@@ -12,6 +12,7 @@ import {
   type StartMoves,
   trendSince,
 } from "./history";
+import { LAG_KINDS } from "./kinds";
 import type { TimeLag, VerdictState } from "./snapshot";
 
 /** The input of a rule for one partition: the sample and its history. Times are in milliseconds. */
@@ -236,15 +237,8 @@ export interface Rule {
 }
 
 /** The end of most verdicts: "41 records waiting". */
-export function formatBacklog({
-  sample: { lag = 0n, queue },
-}: {
-  readonly sample: Pick<PartitionSample, "lag" | "queue">;
-}): Text {
-  if (queue?.stream) return lag === 1n ? text("1 entry waiting") : text("{0} entries waiting", count(lag));
-  if (queue) return lag === 1n ? text("1 message waiting") : text("{0} messages waiting", count(lag));
-  return lag === 1n ? text("1 record waiting") : text("{0} records waiting", count(lag));
-}
+export const formatBacklog = ({ group, sample }: Facts): Text =>
+  LAG_KINDS[group.sample.kind].formatBacklog(sample.lag ?? 0n);
 
 export const offset = (value: bigint | undefined): string | null => value?.toString() ?? null;
 
@@ -277,7 +271,11 @@ export function buildPartitionHistory(
   const start = history.starts.get(row);
   const record = knownRecord(history, row, sample);
   const since = Math.max(takenAt - limits.judged, zeroAt ?? 0, rewind?.at ?? 0);
-  const course = trendSince(history, row, since);
+  const course = trendSince(
+    history,
+    row,
+    since === zeroAt && LAG_KINDS[group.sample.kind].comesInBatches ? since + 1 : since,
+  );
   // Without lag, there is no next record.
   const passedAt = sample.lag ? endTime(history, row) : undefined;
   const next = record ?? (sample.queue?.oldestAt === undefined ? undefined : { timestamp: sample.queue.oldestAt });

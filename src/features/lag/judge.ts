@@ -2,6 +2,7 @@ import type { GroupSample, MemberSample, PartitionSample, Retention } from "../.
 import { MemberProgress } from "./elsewhere";
 import { buildPartitionHistory, type Facts, type GroupFacts, isMemberless, type Limits, type Rule } from "./facts";
 import { at, computeRates, type GroupHistory, oldestSlotSince } from "./history";
+import { LAG_KINDS } from "./kinds";
 import { OwnerTrends } from "./owner-trends";
 import { CATCHING_UP, GROWING, INCOMPLETE, OWNER_CATCHING_UP, SILENT } from "./rules/moving-rules";
 import { AT_END, catchingUpInTurns, groupVerdict, LEFT, PartitionVerdict, ruleFor } from "./rules/rules";
@@ -82,9 +83,10 @@ export function* judgeGroup(
   const summary = new Summary(history.rows);
   const progress = new MemberProgress(group, history);
   const trends = new OwnerTrends(group, history);
+  const { hasRates } = LAG_KINDS[group.sample.kind];
   let row = 0;
   for (const sample of group.sample.partitions) {
-    const rates = partitionRates(sample, history, row, oldest);
+    const rates = hasRates ? (sample.queue ?? {}) : measureRates(sample, history, row, oldest);
     const judged = judgePartition(group, history, row, sample, rates, retentions, progress, trends);
     partitions.push(judged);
     summary.add(judged, row);
@@ -118,8 +120,7 @@ function estimateTurns(partitions: readonly JudgedPartition[], trends: OwnerTren
   return longest;
 }
 
-function partitionRates({ queue, lag }: PartitionSample, history: GroupHistory, row: number, oldest: number): Rates {
-  if (queue && !queue.stream) return queue;
+function measureRates({ queue, lag }: PartitionSample, history: GroupHistory, row: number, oldest: number): Rates {
   const rates = lag === undefined ? {} : computeRates(history, row, oldest);
   // Entries that were trimmed would count as consumed.
   return queue?.stream?.lost === undefined ? rates : { in: rates.in };

@@ -1,4 +1,5 @@
 import { BoundedMap } from "../../core/bounded-map";
+import type { JobQueuesSample } from "../../core/contract/job-queues";
 import type { GroupSample, LagSample, LagSource, Missing, Retention } from "../../core/contract/lag";
 import { inSlices, withDeadline } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
@@ -7,6 +8,7 @@ import { Monitor, type MonitorParts } from "../monitor";
 import { type DetailRequests, detailsToRead } from "./details-to-read";
 import { LIMITS, type Limits } from "./facts";
 import { GroupHistory, partitionKey, slotsFor } from "./history";
+import { toJobRow } from "./job-rows";
 import { buildGroupFacts, groupRank, judgeGroup } from "./judge";
 import { observe, observeMembers } from "./observe";
 import type { GroupLag, LagSnapshot } from "./snapshot";
@@ -16,6 +18,8 @@ type RunLag = <T>(signal: AbortSignal, call: (source: LagSource, signal: AbortSi
 
 interface LagMonitorParts extends Omit<MonitorParts<LagSnapshot>, "read"> {
   readonly run: RunLag;
+  /** Undefined for a system without job queues. */
+  sampleJobs?(signal: AbortSignal): Promise<JobQueuesSample> | undefined;
   /** overrides the thresholds in tests, which cannot wait for minutes */
   readonly limits?: Partial<Limits>;
 }
@@ -81,6 +85,10 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     const describe = new Set([...visible, ...this.silent]);
     const request = { describe, ...(this.topics.size ? { topics: [...this.topics.keys()] } : {}) };
     let sample = await this.source.run(signal, (source, inner) => source.sample(request, inner));
+    const jobs = await this.source
+      .sampleJobs?.(signal)
+      ?.catch((error: unknown) => ({ queues: [], missing: [toMissing(text("The job queues"), error, signal)] }));
+    if (jobs) sample = { ...sample, groups: [...sample.groups, ...jobs.queues.map(toJobRow)] };
     const wants = await judge.take(sample, visible, signal);
     this.silent = wants.members;
     const positions = wants.positions();
@@ -101,11 +109,12 @@ export class LagMonitor extends Monitor<LagSnapshot> {
           judge.learnRetention(await source.retention([...wants.topics], inner));
         }),
     ]);
-    return judge.snapshot(
+    const snapshot = await judge.snapshot(
       sample,
       missing.filter((one) => typeof one === "object"),
       signal,
     );
+    return jobs ? { ...snapshot, unchecked: jobs.missing } : snapshot;
   }
 
   /** Reads the details. If that fails, they are reported as missing, and lags and verdicts are shown without them. */
@@ -118,10 +127,15 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       await withDeadline(what, CLOSER_LOOK, signal, (inner) => this.source.run(inner, call));
       return undefined;
     } catch (error) {
-      if (signal.aborted) throw error;
-      return { what, why: isFailure(error) ? error.what : verbatim(errorMessage(error)) };
+      return toMissing(what, error, signal);
     }
   }
+}
+
+/** Throws the error if the read was cancelled. */
+function toMissing(what: Text, error: unknown, signal: AbortSignal): Missing {
+  if (signal.aborted) throw error;
+  return { what, why: isFailure(error) ? error.what : verbatim(errorMessage(error)) };
 }
 
 /** Headroom that is needed before the number of slots rises again. It falls at once when there are more partitions. */

@@ -1,6 +1,7 @@
-import type { GroupSample, PartitionSample } from "../../core/contract/lag";
+import type { GroupSample, LagKind, PartitionSample } from "../../core/contract/lag";
 import { isMemberless, knownRecord, type Limits, quietFor } from "./facts";
 import { at, type GroupHistory, knownAt } from "./history";
+import { LAG_KINDS } from "./kinds";
 
 /** Rows that are processed before yielding to the event loop: well under a millisecond of work. */
 const STEP = 2_000;
@@ -13,13 +14,13 @@ export function* observe(history: GroupHistory, sample: GroupSample, takenAt: nu
   if (sample.phase !== history.phase) changePhase(history, sample, takenAt, limits);
   observeMembers(history, sample, takenAt);
   const slot = history.nextSlot(takenAt);
-  const share = sample.type === "share";
+  const moment = { takenAt, kind: sample.kind, share: sample.type === "share", limits };
   // The total is NaN until one partition has a known lag.
   let [total, row] = [Number.NaN, 0];
   let isWhole = true;
   try {
     for (const partition of sample.partitions) {
-      observeRow(history, slot, row, partition, { takenAt, share, limits });
+      observeRow(history, slot, row, partition, moment);
       const lag = at(history.lags, history.cell(row, slot));
       if (partition.problem) isWhole = false;
       else if (!Number.isNaN(lag)) total = Number.isNaN(total) ? lag : total + lag;
@@ -67,6 +68,7 @@ function noteAssignment(history: GroupHistory, takenAt: number): void {
 }
 
 interface Moment {
+  readonly kind: LagKind;
   readonly takenAt: number;
   /** true for a share group: the system counts the lag itself, and records may be settled in any order */
   readonly share: boolean;
@@ -109,19 +111,15 @@ function observeQueue(history: GroupHistory, cell: number, row: number, sample: 
   const { lag, problem, queue } = sample;
   const { takenAt } = moment;
   const isKnown = lag !== undefined && !problem;
-  const [stream, earlier] = [queue?.stream, history.known[row]?.queue?.stream];
-  // The stream was deleted and created again.
-  if ((stream?.added ?? 0n) < (earlier?.added ?? 0n)) history.forgetRow(row);
-  history.ends[cell] = Number(stream?.added ?? Number.NaN);
+  const { startsAnew, wasRead } = LAG_KINDS[moment.kind];
+  const earlier = history.known[row];
+  if (earlier && startsAnew?.(earlier, sample)) history.forgetRow(row);
+  history.ends[cell] = Number(queue?.stream?.added ?? Number.NaN);
   history.lags[cell] = isKnown ? Number(lag) : Number.NaN;
   if (!isKnown) return;
-  const before = history.known[row]?.lag;
+  const before = history.known[row];
   if (before === undefined) history.watchedSince[row] = takenAt;
-  // Trimming also lowers the lag of a stream's group.
-  const isRead =
-    stream && earlier
-      ? stream.lastDelivered !== earlier.lastDelivered || stream.pending < earlier.pending
-      : (queue?.out ?? 0) > 0 || (before !== undefined && lag < before);
+  const isRead = before && wasRead?.(before, sample);
   if (lag === 0n) history.zeroAt[row] = takenAt;
   if (lag === 0n) history.waitingSince[row] = Number.NaN;
   else if (isRead || Number.isNaN(at(history.waitingSince, row))) beginWait(history, row, takenAt);

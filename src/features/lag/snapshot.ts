@@ -58,7 +58,11 @@ export interface LagSnapshot {
   /** by `groupRank`, then by the lag outside of topics that a group has left */
   readonly groups: readonly GroupLag[];
   readonly missing: readonly Missing[];
+  /** what could not be read about job queues; apart from `missing`, which decides the released `complete` */
+  readonly unchecked?: readonly Missing[];
 }
+
+export const listMissing = ({ missing, unchecked = [] }: LagSnapshot): readonly Missing[] => [...missing, ...unchecked];
 
 export interface GroupLag extends Leveled {
   readonly sample: GroupSample;

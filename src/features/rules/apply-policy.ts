@@ -1,8 +1,10 @@
 // Applies the user's levels and ignores to the snapshots of monitors. States and gaps stay as they are.
+
 import { shownPath } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { Finding } from "../../core/contract/health";
 import type { HealthSnapshot } from "../health/snapshot";
+import { listRowNames } from "../lag/job-rows";
 import type { LagSnapshot } from "../lag/snapshot";
 import type { LockSnapshot } from "../locks/snapshot";
 import { listLagRules, listLockRules, type StateRule } from "./catalog";
@@ -14,24 +16,27 @@ function setLevels<Row extends Leveled>(
   rows: readonly Row[],
   policy: FindingPolicy,
   listRules: (row: Row) => readonly StateRule[],
-  toSubject: (row: Row) => string,
+  listSubjects: (row: Row) => readonly string[],
 ): void {
   for (const row of rows) {
     if (row.level) row.level = undefined;
     const rules = policy.isEmpty ? [] : listRules(row);
     if (!rules[0]) continue;
-    const level = policy.apply(rules.map((rule) => ({ ...rule, subject: toSubject(row) })))[0]?.severity ?? "off";
+    const levels = listSubjects(row).map(
+      (subject) => policy.apply(rules.map((rule) => ({ ...rule, subject })))[0]?.severity,
+    );
+    const level = levels.includes(undefined) ? "off" : levels[0];
     if (level !== rules[0].severity) row.level = level;
   }
 }
 
 export function applyToLag(snapshot: LagSnapshot, policy: FindingPolicy): LagSnapshot {
-  setLevels(snapshot.groups, policy, listLagRules, ({ sample }) => sample.id);
+  setLevels(snapshot.groups, policy, listLagRules, ({ sample }) => listRowNames(sample));
   return snapshot;
 }
 
 export function applyToLocks(snapshot: LockSnapshot, policy: FindingPolicy): LockSnapshot {
-  setLevels(snapshot.locks, policy, listLockRules, ({ name }) => shown(name));
+  setLevels(snapshot.locks, policy, listLockRules, ({ name }) => [shown(name)]);
   return snapshot;
 }
 

@@ -1,6 +1,7 @@
+import type { ApiJobQueue } from "../../api";
 import { chosenBy } from "../../core/group-by";
 import type { GroupLag, LagSnapshot } from "../../features/lag/snapshot";
-import { apiLag } from "../operations/lag";
+import { apiJobQueue, apiLag } from "../operations/lag";
 import type { Field } from "./csv";
 import type { ExportedRows } from "./exported-rows";
 
@@ -25,18 +26,31 @@ const HEADER = [
   "problem",
 ];
 
+/** Added only if a job queue is exported, so that other exports keep their columns. */
+const JOB_HEADER = ["id", "database", "active", "delayed", "retrying", "failed", "workers"] as const;
+
 /** Copy and export of groups: CSV has a line for each partition, JSON is the API's result. */
 export function lagRecords(snapshot: LagSnapshot, rows: readonly string[]): ExportedRows {
   const chosen = chosenBy(rows, snapshot.groups, ({ sample }) => sample.id);
+  const more = chosen.some(({ sample }) => sample.kind === "jobs") ? JOB_HEADER : [];
   return {
-    header: HEADER,
-    lines: chosen.flatMap(groupLines),
+    header: [...HEADER, ...more],
+    lines: chosen.flatMap((row) => {
+      const queue = apiJobQueue(row);
+      const own = more.map((name) => queue?.[name]);
+      return groupLines(row, queue).map((line) => line.concat(own));
+    }),
     json: apiLag({ ...snapshot, groups: chosen }),
   };
 }
 
-function groupLines({ sample, verdict, partitions }: GroupLag): Field[][] {
-  const begin: Field[] = [sample.id, sample.type, sample.state, verdict.state];
+function groupLines({ sample, verdict, partitions }: GroupLag, queue: ApiJobQueue | undefined): Field[][] {
+  const begin: Field[] = [
+    queue?.group ?? sample.id,
+    sample.type,
+    queue?.paused ? "paused" : sample.state,
+    verdict.state,
+  ];
   const members = new Map((sample.members ?? []).map((member) => [member.id, member]));
   // A group without known partitions gets a line, too.
   if (partitions.length === 0)

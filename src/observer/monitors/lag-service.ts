@@ -1,30 +1,52 @@
 import type { SessionPool } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
-import type { GroupSample, Missing, NextRecord, Position } from "../../core/contract/lag";
+import type { JobQueueSample } from "../../core/contract/job-queues";
+import type { GroupSample, LagKind, Missing, NextRecord, Position } from "../../core/contract/lag";
 import { isFailure, orFailure } from "../../core/failure";
 import { text } from "../../core/text";
+import { jobFigures, listRowNames } from "../../features/lag/job-rows";
 import { LagMonitor } from "../../features/lag/monitor";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 import { FeatureService } from "./feature-service";
+import { JobQueues } from "./job-queues";
 
 /** Up to this number of groups, members and record times are read for all of them. They cost additional requests. */
 const MAX_DETAILED_GROUPS = 100;
 
 /** The consumer groups and queues of each connection. */
 export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
+  readonly jobs: JobQueues;
+
   constructor(pool: SessionPool, report: (error: unknown) => void) {
     super({
       feature: "lag",
       pool,
-      monitor: (parts) => new LagMonitor(parts),
+      monitor: (parts, connection) =>
+        new LagMonitor({
+          ...parts,
+          sampleJobs: (signal) => (this.has(connection, "jobs") ? this.jobs.sample(connection, {}, signal) : undefined),
+        }),
       unsupported: (name) => text("{0} does not report consumer lag.", name),
       report,
     });
+    this.jobs = new JobQueues(pool);
+  }
+
+  /** Whether a connection can have rows of a kind. */
+  has(connection: Address, kind: LagKind): boolean {
+    return this.offer(connection)?.kinds.includes(kind) ?? false;
+  }
+
+  /** See `JobQueues.include`. Empty unless the address is a key. */
+  async includeQueues(address: Address, signal: AbortSignal): Promise<readonly JobQueueSample[]> {
+    return this.has(address, "jobs") && this.target(address).topic !== undefined
+      ? this.jobs.include(address, signal)
+      : [];
   }
 
   /** Returns the stream at an address, which is read from now on: the scan for streams may not reach it. */
   includeStream(address: Address): string | undefined {
-    const stream = this.offer(address)?.kinds.includes("stream") ? this.target(address).topic : undefined;
+    const stream = this.has(address, "stream") ? this.target(address).topic : undefined;
     if (stream !== undefined) this.monitor(address).include(stream);
     return stream;
   }
@@ -47,22 +69,38 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
   }
 
   /**
-   * A new snapshot of the groups at an address, judged with the existing history.
-   * @param groups ids of the groups to return; absent: the group at the address, those of its topic, or else all
+   * A new snapshot of the groups at an address, judged with the existing history. `otherQueues` counts the job queues
+   * outside of a database or prefix.
+   * @param groups ids of the groups, and ids or names of the job queues, to return; absent: the group at the address, those of its topic, or else all
    */
-  async readOnce(address: Address, groups: readonly string[] | undefined, signal: AbortSignal): Promise<LagSnapshot> {
+  async readOnce(
+    address: Address,
+    groups: readonly string[] | undefined,
+    signal: AbortSignal,
+  ): Promise<LagSnapshot & { readonly otherQueues: number }> {
     const { group, topic } = this.target(address);
     const ids = groups ?? (group === undefined ? undefined : [group]);
     const stream = this.includeStream(address);
+    await this.includeQueues(address, signal);
     const monitor = this.monitor(address);
     const snapshot = await (ids ? monitor.once(signal, ids) : readAllGroups(monitor, signal));
     const wanted = ids && new Set(ids);
     const scope = stream ?? (ids ? undefined : topic);
-    const chosen = snapshot.groups.filter(
-      ({ sample }) => (!wanted || wanted.has(sample.id)) && (scope === undefined || mayRead(sample, scope)),
+    const named = snapshot.groups.filter(
+      ({ sample }) => !wanted || listRowNames(sample).some((name) => wanted.has(name)),
+    );
+    const queues = named.flatMap(({ sample }) => jobFigures(sample) ?? []);
+    const inside = new Set((await this.jobs.select(address, queues, signal)).map(({ id }) => id));
+    const chosen = named.filter(({ sample }) =>
+      sample.kind === "jobs" ? inside.has(sample.id) : scope === undefined || mayRead(sample, scope),
     );
     const absent = scope === undefined || chosen.length ? [] : await this.explainNoTopic(address, scope, signal);
-    return { ...snapshot, groups: chosen, missing: [...absent, ...snapshot.missing] };
+    return {
+      ...snapshot,
+      groups: chosen,
+      otherQueues: scope === undefined ? queues.length - inside.size : 0,
+      missing: [...absent, ...snapshot.missing],
+    };
   }
 
   /** Says so if there is no topic or stream at an address, so that a mistyped name does not look like one without groups. */
@@ -70,7 +108,7 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
     const node = await this.parts.pool
       .run(address, signal, (session, inner) => session.find(address, inner))
       .catch(orFailure(signal));
-    const isStream = this.offer(address)?.kinds.includes("stream");
+    const isStream = this.has(address, "stream");
     const what = isStream ? text("The stream {0}", name) : text("The topic {0}", name);
     if (isFailure(node)) return [{ what, why: node.what }];
     if (!isStream) return node ? [] : [{ what, why: text("There is no such topic or partition.") }];
@@ -93,5 +131,6 @@ async function readAllGroups(monitor: LagMonitor, signal: AbortSignal): Promise<
     : snapshot;
 }
 
+/** Job queues have no details to read. */
 const groupIds = (snapshot: LagSnapshot | undefined): readonly string[] =>
-  (snapshot?.groups ?? []).map(({ sample }) => sample.id);
+  (snapshot?.groups ?? []).flatMap(({ sample }) => (sample.kind === "jobs" ? [] : sample.id));

@@ -1,32 +1,50 @@
-import type { ApiGroupLag, ApiLag, ApiPartitionLag, ApiStreamGroup } from "../../api";
+import type { ApiGroupLag, ApiJobQueue, ApiLag, ApiPartitionLag, ApiStreamGroup, LagOptions } from "../../api";
 import { shown } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import type { MemberSample, StreamFigures } from "../../core/contract/lag";
 import { missingGap } from "../../core/coverage";
-import { inEnglish, type RenderText, text, verbatim } from "../../core/text";
+import { count, inEnglish, type RenderText, text, verbatim } from "../../core/text";
+import { jobFigures, listRowNames } from "../../features/lag/job-rows";
 import { type GroupLag, type LagSnapshot, type PartitionLag, streamFigures } from "../../features/lag/snapshot";
 import { listLagRules } from "../../features/rules/catalog";
 import { countIgnored } from "../../features/rules/level";
-import { apiCompleteness, apiMissing } from "./completeness";
+import type { Call } from "./call";
+import { addHints, apiCompleteness, apiMissing } from "./completeness";
 import { apiIgnored, apiLevel } from "./levels";
+
+export async function readLag({ observer, address, signal, render }: Call, { groups }: LagOptions): Promise<ApiLag> {
+  const { lag } = await observer.monitors();
+  const { group } = lag.target(address);
+  const { otherQueues, ...snapshot } = await lag.readOnce(address, groups, signal);
+  return addHints(
+    render,
+    apiLag(snapshot, groups ?? (group === undefined ? [] : [group]), render),
+    otherQueues > 0 &&
+      text("Job queues outside of this address: {0}. The connection's address lists all.", count(otherQueues)),
+  );
+}
 
 /**
  * A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist.
  * @param requested ids of groups that the caller has named. One that is absent is a gap, so that a typo does not look healthy.
  */
 export function apiLag(
-  { takenAt, groups, missing }: LagSnapshot,
+  { takenAt, groups: rows, missing, unchecked = [] }: LagSnapshot,
   requested: readonly string[] = [],
   render = inEnglish,
 ): ApiLag {
-  const found = new Set(requested.length ? groups.map(({ sample }) => sample.id) : []);
+  const groups = rows.filter(({ sample }) => sample.kind !== "jobs");
+  const queues = rows.filter(({ sample }) => sample.kind === "jobs");
+  const found = new Set(requested.length ? rows.flatMap(({ sample }) => listRowNames(sample)) : []);
   const absent = requested
     .filter((id) => !found.has(id))
     .map((id) => ({ what: verbatim(shown(id)), why: text("No such group was found.") }));
   return {
     takenAt,
     groups: groups.map((group) => apiGroup(group, render)),
-    ...apiIgnored(countIgnored(groups)),
+    jobQueues: queues.flatMap((row) => apiJobQueue(row, render) ?? []),
+    unchecked: [...unchecked.map(missingGap), ...queues.flatMap(groupGaps)].map(({ why }) => render(why)),
+    ...apiIgnored(countIgnored(rows)),
     missing: apiMissing(missing, render),
     ...apiCompleteness([...[...missing, ...absent].map(missingGap), ...groups.flatMap(groupGaps)], render),
   };
@@ -41,24 +59,54 @@ function groupGaps({ sample, lag }: GroupLag): readonly Gap[] {
 }
 
 function apiGroup(group: GroupLag, render: RenderText): ApiGroupLag {
-  const { sample, verdict, lag, partitions } = group;
+  const { sample, lag, partitions } = group;
   const stream = streamFigures(sample);
   return {
     group: sample.id,
     type: sample.type ?? null,
     state: sample.state ?? null,
-    verdict: {
-      state: verdict.state,
-      ...apiLevel(group, listLagRules(group)),
-      rule: render(verdict.rule),
-      inputs: verdict.inputs,
-      text: render(verdict.text),
-    },
+    verdict: apiVerdict(group, render),
     lag: lag.total?.toString() ?? null,
     complete: lag.complete,
     partitions: partitions.map((partition) => apiPartition(partition, sample.leftTopics, render)),
     ...(stream ? { stream: apiStream(stream, sample.members) } : {}),
     ...(sample.problem ? { problem: { kind: sample.problem.kind, why: render(sample.problem.why) } } : {}),
+  };
+}
+
+function apiVerdict(group: GroupLag, render: RenderText): ApiGroupLag["verdict"] {
+  const { verdict } = group;
+  return {
+    state: verdict.state,
+    ...apiLevel(group, listLagRules(group)),
+    rule: render(verdict.rule),
+    inputs: verdict.inputs,
+    text: render(verdict.text),
+  };
+}
+
+export function apiJobQueue(row: GroupLag, render = inEnglish): ApiJobQueue | undefined {
+  const queue = jobFigures(row.sample);
+  if (!queue) return undefined;
+  const problem = row.sample.partitions[0]?.problem;
+  return {
+    group: queue.name,
+    id: queue.id,
+    library: queue.library,
+    database: queue.db,
+    prefix: queue.prefix,
+    verdict: apiVerdict(row, render),
+    lag: row.lag.total?.toString() ?? null,
+    exact: row.lag.complete && !queue.mayIncludeDelayed,
+    active: queue.active ?? null,
+    delayed: queue.delayed ?? null,
+    retrying: queue.retrying ?? null,
+    failed: queue.failed ?? null,
+    finished: queue.finished ?? null,
+    workers: queue.workers?.length ?? null,
+    paused: queue.isPaused ?? null,
+    oldestAgeMs: row.timeLag ? Math.round(row.timeLag.ms) : null,
+    ...(problem && { problem: { kind: problem.kind, why: render(problem.why) } }),
   };
 }
 

@@ -5,17 +5,19 @@ import type {
   ApiCount,
   ApiDecoded,
   ApiHealth,
+  ApiJobs,
   ApiLag,
   ApiLocks,
   ApiMark,
   ApiPage,
   ApiSearch,
 } from "../../api";
+import { JOB_STATES } from "../../core/contract/job-queues";
 import { type Description, describe, list, read } from "./browse";
 import type { Call } from "./call";
 import { apiHealth } from "./health";
 import { flag, parseInput, string, strings, wholeNumber } from "./input";
-import { apiLag } from "./lag";
+import { readLag } from "./lag";
 import { apiLocks } from "./locks";
 import { listProfiles, type ProfileList } from "./profiles";
 import { COUNT_INPUT, SEARCH_INPUT } from "./query-input";
@@ -30,6 +32,7 @@ export interface Results<Link> {
   readonly describe: Description;
   readonly health: ApiHealth<Link>;
   readonly lag: ApiLag;
+  readonly jobs: ApiJobs<Link>;
   readonly locks: ApiLocks;
   readonly search: ApiSearch<Link>;
   readonly count: ApiCount;
@@ -87,18 +90,16 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
     const { health } = await observer.monitors();
     return apiHealth(await health.readOnce(address, signal), frontEnd.toLink, render);
   }),
-  lag: operation(
+  lag: operation("address", { groups: v.optional(strings) }, readLag),
+  jobs: operation(
     "address",
-    { groups: v.optional(strings) },
-    async ({ observer, address, signal, render }, { groups }) => {
-      const { lag } = await observer.monitors();
-      const { group } = lag.target(address);
-      return apiLag(
-        await lag.readOnce(address, groups, signal),
-        groups ?? (group === undefined ? [] : [group]),
-        render,
-      );
+    {
+      queue: v.optional(string),
+      state: v.optional(v.picklist(JOB_STATES, `one of ${JOB_STATES.join(", ")}`)),
+      limit: v.optional(wholeNumber(1), 100),
+      cursor: v.optional(string),
     },
+    async (call, input) => (await import("./jobs")).listJobs(call, input),
   ),
   locks: operation("address", { patterns: v.optional(strings, []) }, async (call, { patterns }) => {
     if (call.screen) return (await import("./screen-locks")).readScreenedLocks(call, call.screen, patterns);

@@ -4,8 +4,8 @@ import { TimeSlice } from "../../core/deadline";
 import { countBy } from "../../core/group-by";
 import { isJsonText, layOutJson } from "../../core/json-layout";
 import { count, type LocaleContext, render, type Text, text, verbatim } from "../../core/text";
-import type { Leveled } from "../../features/rules/level";
-import type { Cell, Column, Facet, Row, Section, Sentence, Tone } from "../../webview/panel/protocol";
+import { countIgnored, type Leveled } from "../../features/rules/level";
+import type { Action, Cell, Column, Facet, Row, Section, Sentence, Tone } from "../../webview/panel/protocol";
 import type { Table } from "./kind";
 
 /** Shown for what does not exist or does not apply. */
@@ -118,6 +118,33 @@ export class TableWriter {
       ? options.sort((one, other) => other.count - one.count).slice(0, max)
       : options.sort((one, other) => ((one.value && one.label) < (other.value && other.label) ? -1 : 1));
     return { id, label: this.say(label), options: sorted };
+  }
+
+  /**
+   * The line above a table of groups or locks.
+   * @param format words the number of rows, and that of the rows in trouble
+   */
+  summary<R extends Leveled>(
+    rows: readonly R[],
+    getTone: (row: R) => Tone,
+    format: (all: Text, trouble: Text) => Text,
+  ): string {
+    const trouble = rows.filter((row) => isTrouble(getTone(row)));
+    return this.say(appendIgnored(format(count(rows.length), count(trouble.length)), countIgnored(rows)));
+  }
+
+  /** The actions of every monitored row. */
+  watchActions(watch: Text, unwatch: Text): readonly Action[] {
+    return [
+      { id: "reveal", label: this.say(text("Show in Tree")), icon: "list-tree" },
+      { id: "watch", label: this.say(watch), icon: "eye" },
+      { id: "unwatch", label: this.say(unwatch), icon: "eye-closed" },
+    ];
+  }
+
+  /** A column of figures that is hidden while no row has one. */
+  optionalFigures(id: string, label: Text, minWidth: number, help?: Text): Column {
+    return { ...this.figures(id, label, minWidth, help), optional: true };
   }
 
   missing(missing: readonly Missing[]): Table["missing"] {

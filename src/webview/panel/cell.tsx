@@ -35,7 +35,7 @@ export function CellContent({ cell, shapes, highlight }: CellProps) {
         </span>
       );
     default: {
-      const { text, tone = "none", badge, icon, suffix } = cell;
+      const { text, tone = "none", badge, icon, suffix, link } = cell;
       return (
         <>
           {icon ? (
@@ -43,7 +43,7 @@ export function CellContent({ cell, shapes, highlight }: CellProps) {
               <Icon name={icon.name} />
             </span>
           ) : null}
-          <span class={`text tone-${tone} ${badge ? "badge" : ""}`}>
+          <span class={`text tone-${tone} ${badge ? "badge" : ""} ${link ? "cell-link" : ""}`} data-link={link}>
             {badge ? <Icon name={tone === "none" ? "muted" : tone} /> : null}
             {markCell(visibleText(text), tone === "muted" ? undefined : highlight)}
           </span>

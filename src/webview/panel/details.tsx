@@ -3,7 +3,7 @@ import { useId, useMemo, useRef, useState } from "preact/hooks";
 import { Code } from "../shared/code";
 import { Folding, hasIcon, Icon, IconButton, Skeleton } from "../shared/controls";
 import { highlightText } from "../shared/marks";
-import { figure, visibleText } from "../shared/text";
+import { figure, visibleLines, visibleText } from "../shared/text";
 import { Legend, Shapes } from "./cell";
 import { ChartSection } from "./chart";
 import { DiagramSection } from "./diagram";
@@ -106,10 +106,16 @@ function SectionView({ section, scroller, theme, onAction }: SectionProps) {
           </dl>
         </Folding>
       );
+    case "counts":
+      return <Counts section={section} onAction={onAction} />;
     case "code":
       return (
         <Folding title={section.title} collapsed={section.collapsed}>
-          <Code code={section.code} isJson={section.isJson} highlight={highlight} />
+          {section.links ? (
+            <LinkedCode section={section} onAction={onAction} />
+          ) : (
+            <Code code={section.code} isJson={section.isJson} highlight={highlight} />
+          )}
         </Folding>
       );
     case "table":
@@ -127,6 +133,36 @@ function SectionView({ section, scroller, theme, onAction }: SectionProps) {
       );
   }
 }
+
+type PropsOf<Kind> = { readonly section: Extract<Section, { kind: Kind }> } & Pick<SectionProps, "onAction">;
+
+const Counts = ({ section: { counts, row }, onAction }: PropsOf<"counts">) => (
+  <div class="section counts">
+    {counts.map(({ label, value, link, isSelected = false }) =>
+      link ? (
+        <button key={label} type="button" aria-pressed={isSelected} onClick={() => onAction(link, row)}>
+          <span class="muted">{label}</span> <span class="link">{value}</span>
+        </button>
+      ) : (
+        <div key={label}>
+          <span class="muted">{label}</span> <span>{value}</span>
+        </div>
+      ),
+    )}
+  </div>
+);
+
+const LinkedCode = ({ section: { code, links = [] }, onAction }: PropsOf<"code">) => (
+  <pre class="code">
+    {links.flatMap(({ from, to, action, row }, at) => [
+      visibleLines(code.slice(links[at - 1]?.to ?? 0, from)),
+      <button key={from} type="button" class="link" onClick={() => onAction(action, row)}>
+        {visibleText(code.slice(from, to))}
+      </button>,
+    ])}
+    {visibleLines(code.slice(links.at(-1)?.to ?? 0))}
+  </pre>
+);
 
 const Sentences = ({ lines, onAction }: { readonly lines: readonly Sentence[] } & Pick<SectionProps, "onAction">) => (
   <ul class="sentences">
@@ -183,7 +219,7 @@ function TableSection({ section, scroller, onAction }: TableSectionProps) {
   const [sort, setSort] = useState<Sort>();
   const [filter, setFilter] = useState("");
   const [folds, setFolds] = useState<ReadonlyMap<string, boolean>>(new Map());
-  const { title, columns, rows, empty } = section;
+  const { title, columns, rows, empty, selected, pager } = section;
   // Parent rows are not counted: 12 partitions of 2 topics are 12.
   const parts = useMemo(() => {
     const holders = new Set(rows.map(({ parent }) => parent));
@@ -197,7 +233,12 @@ function TableSection({ section, scroller, onAction }: TableSectionProps) {
   );
   const tools = (
     <>
-      <span class="muted">{figure(parts, locale)}</span>
+      <span class="muted">{pager?.range ?? figure(parts, locale)}</span>
+      {pager?.links.map(({ label, action, row }) => (
+        <button key={action} type="button" class="link" onClick={() => onAction(action, row)}>
+          {label}
+        </button>
+      ))}
       {many || filter ? (
         <input
           type="text"
@@ -221,6 +262,7 @@ function TableSection({ section, scroller, onAction }: TableSectionProps) {
         scroller={scroller}
         shapes={shapes}
         sort={sort}
+        open={selected}
         onSort={setSort}
         onFold={(row, open) => setFolds(new Map(folds).set(row, open))}
         onAction={onAction}

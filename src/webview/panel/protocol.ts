@@ -52,6 +52,8 @@ export type Cell =
       readonly icon?: { readonly name: string; readonly label: string };
       /** a few characters after the text, which are never cut */
       readonly suffix?: string;
+      /** the id of an action that a click on the text runs, in addition to opening the details */
+      readonly link?: string;
       readonly title?: string;
       /** the sort key, if it is not the text; decimal strings are compared as numbers of any size */
       readonly sort?: string | number;
@@ -156,6 +158,18 @@ export type Section =
       /** true: the searched text is highlighted in the values */
       readonly showsMatches?: boolean;
     }
+  /** figures side by side; one with a `link` is a button that sends that action for `row` */
+  | {
+      readonly kind: "counts";
+      readonly id: string;
+      readonly row: string;
+      readonly counts: readonly {
+        readonly label: string;
+        readonly value: string;
+        readonly link?: string;
+        readonly isSelected?: boolean;
+      }[];
+    }
   /** a text of many lines, such as a value as JSON */
   | {
       readonly kind: "code";
@@ -163,6 +177,13 @@ export type Section =
       readonly title: string;
       readonly code: string;
       readonly isJson?: boolean;
+      /** ranges of `code` that send "action", in ascending order */
+      readonly links?: readonly {
+        readonly from: number;
+        readonly to: number;
+        readonly action: string;
+        readonly row: string;
+      }[];
       readonly collapsed?: boolean;
     }
   | {
@@ -172,6 +193,10 @@ export type Section =
       readonly columns: readonly Column[];
       readonly rows: readonly Row[];
       readonly empty?: string;
+      /** the id of the row that the following sections describe */
+      readonly selected?: string;
+      /** present if the rows are one page of many: "11–20", and links that send "action" */
+      readonly pager?: { readonly range: string; readonly links: readonly NonNullable<Sentence["link"]>[] };
     }
   | {
       readonly kind: "chart";

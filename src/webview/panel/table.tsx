@@ -122,7 +122,9 @@ export function Table(props: TableProps) {
     else if (line.open !== undefined && event.target.closest("[data-twistie]")) onFold?.(line.row.id, !line.open);
     else {
       press(line);
-      awaitDoubleClick(line);
+      const link = event.target.closest("[data-link]")?.getAttribute("data-link");
+      if (link) props.onAction?.(link, line.row.id);
+      else awaitDoubleClick(line);
     }
   };
 

@@ -56,6 +56,12 @@ describe("lag of a queue without offsets", () => {
     assert.deepEqual(await judged([7], { in: 4, out: 0 }, { members: [], phase: "empty" }), ["STOPPED", undefined]);
     assert.deepEqual(await judged(Array<number>(20).fill(7), { in: 0, out: 0 }), ["STALLED", undefined]);
     assert.deepEqual(await judged(Array<number>(20).fill(7), { in: 1, out: 1 }), ["OK", undefined]);
+    const [steady, growing] = [Array<number>(20).fill(2), Array.from({ length: 20 }, (_, at) => at + 1)];
+    assert.deepEqual(await judged(steady, { ready: 0, out: 0 }), ["SILENT", undefined], "they may be for later");
+    assert.deepEqual(await judged(steady, { ready: 1, out: 0, holdsForLater: true }), ["STALLED", undefined]);
+    assert.deepEqual(await judged(growing, { ready: 0, out: 0 }), ["STALLED", undefined], "unlimited prefetch");
+    assert.deepEqual(await judged(growing, { ready: 0, out: 0, holdsForLater: true }), ["SILENT", undefined]);
+    assert.deepEqual(await judged([10, 20, 30], { ready: 0, out: 0, holdsForLater: true }), ["OK", undefined]);
     const untold = { members: undefined, phase: "unknown" } as const;
     assert.deepEqual(await judged(Array<number>(20).fill(7), {}, untold), ["OK", undefined], "it may be read");
   });

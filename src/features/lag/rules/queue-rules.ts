@@ -1,19 +1,22 @@
 import { count, duration, text } from "../../../core/text";
-import { type Facts, formatBacklog, formatWait, iso, type Rule, rounded, stallTimeout, waited } from "../facts";
+import {
+  type Facts,
+  formatBacklog,
+  formatWait,
+  type Inputs,
+  iso,
+  type Rule,
+  rounded,
+  stallTimeout,
+  waited,
+} from "../facts";
+import { LAG_KINDS } from "../kinds";
 
 /** Rules for queues without offsets, of which only the backlog and the rates are known. */
 
 const watched = ({ group, seen }: Facts): number => group.takenAt - (seen?.watchedSince ?? group.takenAt);
 
 const inputs = ({ sample: { queue }, seen }: Facts) => ({
-  ...(queue?.stream
-    ? {}
-    : {
-        ready: queue?.ready ?? null,
-        unacknowledged: queue?.unacknowledged ?? null,
-        inPerSecond: queue?.in ?? null,
-        outPerSecond: queue?.out ?? null,
-      }),
   oldestAt: iso(queue?.oldestAt),
   lagChange: seen?.course ? rounded(seen.course.change) : null,
   spanMs: seen?.course?.span ?? null,
@@ -51,7 +54,7 @@ export const STALLED: Rule = {
   text: (facts) => text("Nothing was consumed for {0}; {1}.", formatWait(facts), formatBacklog(facts)),
 };
 
-const INCOMPLETE: Rule = {
+export const INCOMPLETE: Rule = {
   state: "UNKNOWN",
   holds: (facts) => !facts.seen?.course || watched(facts) < facts.group.limits.evidence,
   rule: ({ group }) => text("The backlog trend is evaluated after {0}.", duration(group.limits.evidence)),
@@ -59,18 +62,18 @@ const INCOMPLETE: Rule = {
   text: (facts) => text("Too early to tell the trend; {0}.", formatBacklog(facts)),
 };
 
-const change = ({ seen }: Facts): number => Math.round(seen?.course?.change ?? 0);
+export const change = ({ seen }: Facts): number => Math.round(seen?.course?.change ?? 0);
 
 /** Seconds between two updates of RabbitMQ's statistics, by default. */
 const COUNTED = 5;
 
 /** The noise of the backlog, in messages: as many as arrive or leave between two updates of the statistics. */
-function step({ sample: { queue }, seen }: Facts): number {
-  const rates = queue?.stream ? seen?.course : queue;
+function step({ group, sample: { queue }, seen }: Facts): number {
+  const rates = LAG_KINDS[group.sample.kind].hasRates ? queue : seen?.course;
   return COUNTED * Math.max(rates?.in ?? 0, rates?.out ?? 0);
 }
 
-const GROWING: Rule = {
+export const GROWING: Rule = {
   state: "FALLING_BEHIND",
   holds: (facts) => change(facts) > step(facts),
   rule: () => text("Messages are published faster than they are consumed."),
@@ -88,7 +91,7 @@ const GROWING: Rule = {
 const estimateCatchUp = ({ sample, seen }: Facts): number | undefined =>
   seen?.course && Math.round((Number(sample.lag ?? 0n) * seen.course.span) / -seen.course.change);
 
-const FALLING: Rule = {
+export const FALLING: Rule = {
   state: "CATCHING_UP",
   holds: (facts) => change(facts) < -step(facts),
   rule: () => text("Messages are consumed faster than they are published."),
@@ -97,7 +100,7 @@ const FALLING: Rule = {
   eta: estimateCatchUp,
 };
 
-const STEADY: Rule = {
+export const STEADY: Rule = {
   state: "OK",
   holds: () => true,
   rule: () => text("The backlog is not growing."),
@@ -107,4 +110,44 @@ const STEADY: Rule = {
 
 export const TREND_RULES: readonly Rule[] = [INCOMPLETE, GROWING, FALLING, STEADY];
 
-export const QUEUE_RULES: readonly Rule[] = [EMPTY, NO_CONSUMERS, STALLED, ...TREND_RULES];
+/** Counters cannot tell a consumer that keeps messages until they are due from one that hangs, so this is no alarm. */
+const HELD: Rule = {
+  state: "SILENT",
+  holds: (facts) =>
+    facts.sample.queue?.ready === 0 &&
+    STALLED.holds(facts) &&
+    (facts.sample.queue.holdsForLater || !GROWING.holds(facts)),
+  rule: () =>
+    text("No message is ready. A consumer may hold messages until they are due, as Celery does, or it may hang."),
+  inputs: STALLED.inputs,
+  text: (facts) =>
+    text(
+      "No message is ready; consumers hold {0} unacknowledged, and have acknowledged none for {1}.",
+      count(facts.sample.lag ?? 0n),
+      formatWait(facts),
+    ),
+  silentFor: waited,
+};
+
+/** Celery prefetches only a few due jobs, so a real backlog has ready messages. */
+const HELD_FOR_LATER: Rule = {
+  state: "OK",
+  holds: ({ sample: { queue } }) => queue?.ready === 0 && queue.holdsForLater === true,
+  rule: () => text("No message is ready, and Celery's workers hold jobs for later until they are due."),
+  inputs,
+  text: ({ sample }) => text("No message is ready; consumers hold {0} unacknowledged.", count(sample.lag ?? 0n)),
+};
+
+/** The rules with inputs that they all have, before their own. */
+export const addInputs = (rules: readonly Rule[], shared: (facts: Facts) => Inputs): readonly Rule[] =>
+  rules.map((rule) => ({ ...rule, inputs: (facts) => ({ ...shared(facts), ...rule.inputs?.(facts) }) }));
+
+export const QUEUE_RULES = addInputs(
+  [EMPTY, NO_CONSUMERS, HELD, HELD_FOR_LATER, STALLED, ...TREND_RULES],
+  ({ sample: { queue } }) => ({
+    ready: queue?.ready ?? null,
+    unacknowledged: queue?.unacknowledged ?? null,
+    inPerSecond: queue?.in ?? null,
+    outPerSecond: queue?.out ?? null,
+  }),
+);

@@ -1,16 +1,9 @@
+import type { LagKind } from "../../../core/contract/lag";
 import { count, duration, type Text, text } from "../../../core/text";
-import {
-  type Facts,
-  formatBacklog,
-  type GroupFacts,
-  type Inputs,
-  isLowerBound,
-  iso,
-  type Loss,
-  offset,
-  type Rule,
-} from "../facts";
+import { type Facts, type GroupFacts, type Inputs, isLowerBound, iso, type Loss, offset, type Rule } from "../facts";
+import { LAG_KINDS } from "../kinds";
 import type { Verdict, VerdictState } from "../snapshot";
+import { JOB_RULES, jobInputs } from "./job-rules";
 import * as moving from "./moving-rules";
 import { QUEUE_RULES } from "./queue-rules";
 import * as standing from "./standing-rules";
@@ -138,15 +131,29 @@ export const RULES: readonly Rule[] = [
   moving.KEEPS_PACE,
 ];
 
-/** The rules for a queue, which has no commits or end offsets. */
-const RULES_OF_QUEUES: readonly Rule[] = [PROBLEM, ...QUEUE_RULES];
+interface KindRules {
+  readonly rules: readonly Rule[];
+  /** The inputs that all of them share. */
+  inputs(facts: Facts): Inputs;
+}
 
-const RULES_OF_STREAMS: readonly Rule[] = [TRIMMED, PROBLEM, ...STREAM_RULES];
+const KIND_RULES: Readonly<Record<LagKind, KindRules>> = {
+  group: { rules: RULES, inputs: partitionInputs },
+  queue: { rules: [PROBLEM, ...QUEUE_RULES], inputs: partitionInputs },
+  stream: {
+    rules: [TRIMMED, PROBLEM, ...STREAM_RULES],
+    inputs: ({ group, sample }) => ({
+      group: group.sample.id,
+      stream: sample.topic,
+      takenAt: iso(group.takenAt),
+      lag: offset(sample.lag),
+    }),
+  },
+  jobs: { rules: [PROBLEM, ...JOB_RULES], inputs: jobInputs },
+};
 
 export function ruleFor(facts: Facts): Rule {
-  const { queue } = facts.sample;
-  const rules = queue?.stream ? RULES_OF_STREAMS : queue ? RULES_OF_QUEUES : RULES;
-  for (const rule of rules) if (rule.holds(facts)) return rule;
+  for (const rule of KIND_RULES[facts.group.sample.kind].rules) if (rule.holds(facts)) return rule;
   return moving.NOT_FALLING;
 }
 
@@ -180,7 +187,7 @@ export class PartitionVerdict implements Verdict {
     const { loss, facts } = this;
     const { record } = facts.seen ?? {};
     return {
-      ...sampleInputs(this.facts),
+      ...KIND_RULES[facts.group.sample.kind].inputs(facts),
       ...this.decided.inputs?.(this.facts),
       ...(loss ? { lossInMs: Math.round(loss.in), lossBy: loss.by } : {}),
       ...(record?.timestamp === undefined ? {} : { nextRecordAt: iso(record.timestamp) }),
@@ -233,10 +240,7 @@ export class PartitionVerdict implements Verdict {
   }
 }
 
-/** The inputs that all rules share. */
-function sampleInputs({ group, sample }: Facts): Inputs {
-  if (sample.queue?.stream)
-    return { group: group.sample.id, stream: sample.topic, takenAt: iso(group.takenAt), lag: offset(sample.lag) };
+function partitionInputs({ group, sample }: Facts): Inputs {
   return {
     group: group.sample.id,
     topic: sample.topic,
@@ -254,7 +258,7 @@ function sampleInputs({ group, sample }: Facts): Inputs {
 
 /** The verdict on a group whose consumers work through their partitions in turns. @param eta that of the slowest one */
 export function catchingUpInTurns({ sample, takenAt }: GroupFacts, lag: bigint, eta: number): Verdict {
-  const summary = text("Catching up in about {0}; {1}.", duration(eta), formatBacklog({ sample: { lag } }));
+  const summary = text("Catching up in about {0}; {1}.", duration(eta), LAG_KINDS.group.formatBacklog(lag));
   return {
     state: "CATCHING_UP",
     rule: text("Partitions wait only while their consumer works through others, and its total lag is falling."),

@@ -1,6 +1,6 @@
 import { count, duration, text } from "../../../core/text";
 import { type Facts, formatBacklog, formatWait, offset, quiet, type Rule, stallTimeout, waited } from "../facts";
-import { EMPTY, NO_CONSUMERS, STALLED, TREND_RULES } from "./queue-rules";
+import { addInputs, EMPTY, NO_CONSUMERS, STALLED, TREND_RULES } from "./queue-rules";
 
 /** Rules for the consumer groups of Redis streams, which are judged like queues. */
 
@@ -61,11 +61,14 @@ const SILENT: Rule = {
   silentFor: waited,
 };
 
-export const STREAM_RULES: readonly Rule[] = [
-  { ...EMPTY, rule: () => text("The group is caught up.") },
-  { ...NO_CONSUMERS, rule: () => text("Entries are waiting, and the group has no consumer.") },
-  IDLE_CONSUMERS,
-  STALLED,
-  SILENT,
-  ...TREND_RULES,
-].map((rule) => ({ ...rule, inputs: (facts) => ({ ...inputs(facts), ...rule.inputs?.(facts) }) }));
+export const STREAM_RULES = addInputs(
+  [
+    { ...EMPTY, rule: () => text("The group is caught up.") },
+    { ...NO_CONSUMERS, rule: () => text("Entries are waiting, and the group has no consumer.") },
+    IDLE_CONSUMERS,
+    STALLED,
+    SILENT,
+    ...TREND_RULES,
+  ],
+  inputs,
+);

@@ -1,8 +1,10 @@
 import { type Address, child } from "../../../core/address";
 import type { GroupSample, LagSource, MemberSample, Missing } from "../../../core/contract/lag";
 import { type Failure, isFailure, orFailure, orUnknown } from "../../../core/failure";
+import { isCeleryControlExchange, isCeleryQueue } from "../../../core/frameworks/celery";
 import { groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
+import { listScope } from "../changes/scope";
 import { type Api, type Fields, fieldsIn, textIn } from "../client/api";
 import { allQueues, type Queue } from "../client/queues";
 import type { HiddenVhost, Visibility } from "../client/visibility";
@@ -26,6 +28,7 @@ export const rabbitLag = (api: Api, visibility: Visibility, top: Address): LagSo
     ]);
     const known = isFailure(consumers) ? undefined : consumers;
     const missing: Missing[] = isFailure(consumers) ? [{ what: text("The consumers"), why: consumers.what }] : [];
+    const ofCelery = await findCeleryQueues(api, queues, signal);
     let hasOtherUsers = false;
     const samples = queues.map((queue) => {
       const id = nameIn(queue.vhost, queue.name);
@@ -34,7 +37,12 @@ export const rabbitLag = (api: Api, visibility: Visibility, top: Address): LagSo
       // The count includes consumers that the list lacks: those of other users, and for some seconds new ones.
       const isPartial = members !== undefined && members.length < (queue.consumers ?? 0);
       hasOtherUsers ||= isPartial && !seesOtherUsers;
-      return buildGroupSample(id, queue, isPartial && !(seesOtherUsers && members.length) ? undefined : members);
+      return buildGroupSample(
+        id,
+        queue,
+        ofCelery.has(queue),
+        isPartial && !(seesOtherUsers && members.length) ? undefined : members,
+      );
     });
     if (hasOtherUsers)
       missing.push({ what: text("The consumers of other users"), why: text("The user needs the tag “monitoring”.") });
@@ -78,6 +86,18 @@ function listHiddenQueues(hidden: readonly HiddenVhost[] | Failure): readonly Mi
   ];
 }
 
+/** Celery's queues among those whose messages are all with consumers. A running worker has a queue named after its control exchange. */
+async function findCeleryQueues(api: Api, queues: readonly Queue[], signal: AbortSignal): Promise<ReadonlySet<Queue>> {
+  const hosts = new Set(queues.filter(({ name }) => isCeleryControlExchange(name)).map(({ vhost }) => vhost));
+  const held = queues.filter(({ vhost, ready, unacknowledged }) => ready === 0 && unacknowledged && hosts.has(vhost));
+  const found = [...groupBy(held, ({ vhost }) => vhost)].map(async ([vhost, own]) => {
+    const rows = await listScope(api, "exchanges", { vhost }, ["type"], {}, signal).catch(orUnknown);
+    const types = new Map(rows?.map((row) => [textIn(row, "name"), textIn(row, "type")]));
+    return own.filter(({ name }) => isCeleryQueue(name, types));
+  });
+  return new Set((await Promise.all(found)).flat());
+}
+
 async function consumersByQueue(api: Api, signal: AbortSignal): Promise<ReadonlyMap<string, readonly MemberSample[]>> {
   const [consumers, connections = []] = await Promise.all([
     api.list("GET /api/consumers", [], signal, CONSUMER_COLUMNS),
@@ -91,10 +111,16 @@ async function consumersByQueue(api: Api, signal: AbortSignal): Promise<Readonly
   return new Map([...byQueue].map(([id, own]) => [id, own.map((fields) => buildMember(fields, programs))]));
 }
 
-function buildGroupSample(id: string, queue: Queue, members: readonly MemberSample[] | undefined): GroupSample {
+function buildGroupSample(
+  id: string,
+  queue: Queue,
+  isOfCelery: boolean,
+  members: readonly MemberSample[] | undefined,
+): GroupSample {
   const { name, type, state, ready, unacknowledged, oldestAt } = queue;
   const problem = findProblem(queue);
   const figures = {
+    ...(isOfCelery && { holdsForLater: true }),
     ...(queue.in === undefined ? {} : { in: queue.in }),
     ...(queue.out === undefined ? {} : { out: queue.out }),
     ...(ready === undefined ? {} : { ready }),

@@ -1,17 +1,20 @@
 import type { Address } from "../../../core/address";
 import type { Edit } from "../../../core/contract/edit";
+import type { GroupSample } from "../../../core/contract/lag";
 import type { Connection, Fact } from "../../../core/contract/system";
 import { coverageOf, missingGap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
-import { indexBy } from "../../../core/group-by";
+import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
+import { getOrCreate, indexBy } from "../../../core/group-by";
 import { Listeners } from "../../../core/listeners";
 import { text, verbatim } from "../../../core/text";
 import { lag as feature } from "../../../features/features";
 import { nextReadableOffset } from "../../../features/lag/facts";
+import { jobFigures } from "../../../features/lag/job-rows";
 import {
   type GroupLag,
   type LagSnapshot,
-  streamFigures,
+  listMissing,
   VERDICTS,
   type VerdictState,
 } from "../../../features/lag/snapshot";
@@ -25,23 +28,15 @@ import type { PanelKind } from "../kind";
 import type { OpenSearch } from "../search/search";
 import { isTrouble, NONE } from "../table-writer";
 import type { Watches } from "../watches";
+import { groupLag, groupTone, rate, timeLag, VERDICT, verdictWords } from "./figures";
 import { lagFrame } from "./frame";
 import { groupDetails } from "./group-details";
-import {
-  buildNotice,
-  groupLag,
-  groupName,
-  groupRow,
-  groupTable,
-  groupTone,
-  headline,
-  rate,
-  timeLag,
-  VERDICT,
-  verdictWords,
-} from "./group-rows";
+import { buildNotice, groupRow, groupTable, headline } from "./group-rows";
+import { JobBrowser } from "./job-browser";
+import { groupName, KIND_VIEWS, listViews } from "./kinds";
 import { NextRecords } from "./next-records";
 import { PARTITION_ACTIONS, parsePartitionRowId } from "./partition-table";
+import { linkWorkspaceCode } from "./workspace-code";
 
 const groupsById = indexBy(
   ({ groups }: LagSnapshot) => groups,
@@ -62,7 +57,7 @@ export function activateLag(context: FeatureContext, service: LagService, search
         const { state } = verdict;
         const notice = buildNotice(told, state);
         if (!notice) return undefined;
-        const name = verbatim(groupName(sample.id, streamFigures(sample) !== undefined));
+        const name = verbatim(groupName(sample));
         const why = headline(group);
         const isWarning = notice.kind === "trouble";
         const message = isWarning
@@ -72,7 +67,14 @@ export function activateLag(context: FeatureContext, service: LagService, search
       },
     },
     words: {
-      getName: (id, connection) => groupName(id, service.offer(connection)?.kinds.includes("stream")),
+      getName: (id, connection) =>
+        groupName({
+          id,
+          kind:
+            service.has(connection, "jobs") && parseQueueId(id)
+              ? "jobs"
+              : (service.offer(connection)?.kinds[0] ?? "group"),
+        }),
       noWatches: text("No groups or queues are being watched."),
       selectWatches: text("Select what to stop watching"),
       watching: (name) => text("You will be notified when “{0}” becomes unhealthy or recovers.", name),
@@ -81,10 +83,13 @@ export function activateLag(context: FeatureContext, service: LagService, search
   const panels = addPanel(context, feature, {
     kind: lagPanel(service, watches, context, search),
     noConnection: text("No profile has a connection that reports lag yet."),
-    /** A group is opened; a topic filters the table by the groups that read it. */
-    wanted(address) {
+    /** A group or job queue is opened; a topic filters the table by the groups that read it. */
+    async wanted(address) {
       const { group, topic } = service.target(address);
       if (group === undefined && topic === undefined) return {};
+      const { signal } = new AbortController();
+      const [queue] = await service.jobs.select(address, await service.includeQueues(address, signal), signal);
+      if (queue) return { filter: "", facets: { verdict: [], type: [], topic: [] }, open: queue.id };
       if (service.includeStream(address) !== undefined) service.refresh(address);
       const facets = { verdict: [], type: [], topic: topic === undefined ? [] : [topic] };
       return { filter: "", facets, ...(group === undefined ? {} : { open: group }) };
@@ -118,61 +123,71 @@ function lagPanel(
   search: OpenSearch,
 ): PanelKind<LagSnapshot> {
   const { reveal, services } = context;
-  const recordListeners = new Listeners();
+  const extraListeners = new Listeners();
+  const changed = () => extraListeners.fire();
   // A changed profile has new connections, whose rules may decode differently.
-  const records = new WeakMap<Connection, NextRecords>();
-  const recordsOf = (address: Address): NextRecords | undefined => {
+  const extras = new WeakMap<Connection, { readonly records: NextRecords; readonly jobs: JobBrowser }>();
+  const getExtras = (address: Address) => {
     const connection = services.observer.connection(address);
-    if (!connection || areQueues(address) || areStreams(address)) return undefined;
-    const known =
-      records.get(connection) ??
-      new NextRecords(
-        (position) => service.nextRecord(address, position, new AbortController().signal),
-        () => recordListeners.fire(),
-      );
-    records.set(connection, known);
-    return known;
+    return (
+      connection &&
+      getOrCreate(extras, connection, () => ({
+        records: new NextRecords(
+          (position) => service.nextRecord(address, position, new AbortController().signal),
+          changed,
+        ),
+        jobs: new JobBrowser({
+          read: (listing, signal) => service.jobs.readPage(address, listing, signal),
+          linkCode: linkWorkspaceCode,
+          openKey: (key) => openDocument(toUri(key)),
+          changed,
+        }),
+      }))
+    );
   };
 
   const readGroupAddress = (connection: Address, group: string) =>
     service.groupAddress(connection, group, new AbortController().signal);
 
-  const areQueues = (connection: Address) => service.offer(connection)?.kinds.includes("queue") === true;
-  const areStreams = (connection: Address) => service.offer(connection)?.kinds.includes("stream") === true;
-
-  const actions = (connection: Address) => (group: string) => [
-    "reveal",
-    ...(areQueues(connection) || areStreams(connection) ? [] : ["unread"]),
-    watches.isWatched(connection, group) ? "unwatch" : "watch",
+  const actions = (connection: Address) => (sample: GroupSample) => [
+    ...KIND_VIEWS[sample.kind].actions(sample),
+    watches.isWatched(connection, sample.id) ? "unwatch" : "watch",
   ];
   return {
     id: feature.id,
     title: text("Consumer Lag"),
     gone: text("This no longer exists."),
-    frame: (reader, connection) => lagFrame(reader, areQueues(connection), areStreams(connection)),
+    frame: (reader, connection, snapshot) =>
+      lagFrame(reader, listViews(snapshot?.groups ?? [], service.offer(connection)?.kinds)),
     subscribe: (connection, options) => service.subscribe(connection, options),
-    table: (snapshot, { reader, connection }) => groupTable(snapshot, reader, actions(connection)),
+    table: (snapshot, { reader, connection }) =>
+      groupTable(snapshot, reader, actions(connection), service.offer(connection)?.kinds),
     visibleRow: (snapshot, id, { reader, connection }) => {
       const group = groupsById(snapshot).get(id);
-      return group && groupRow(group, reader, actions(connection)(id), true);
+      return group && groupRow(group, reader, actions(connection)(group.sample), true);
     },
     details: (snapshot, id, { reader, connection }) => {
-      const own = recordsOf(connection);
-      return groupDetails(snapshot, id, reader, actions(connection)(id), own?.get.bind(own));
+      const group = groupsById(snapshot).get(id);
+      const { records, jobs } = getExtras(connection) ?? {};
+      const own = { getRecord: records?.get.bind(records), jobs: jobs?.list };
+      return group && groupDetails(snapshot, id, reader, actions(connection)(group.sample), own);
     },
     exported: (snapshot, ids) => ({
       ...lagRecords(snapshot, ids),
-      coverage: coverageOf(ids.length, ...snapshot.missing.map(missingGap)),
+      coverage: coverageOf(ids.length, ...listMissing(snapshot).map(missingGap)),
     }),
     act: async (action, group, connection, snapshot) => {
+      const row = snapshot && groupsById(snapshot).get(group);
+      const queue = row && jobFigures(row.sample);
       if (action === "watch") await watches.watch(connection, group);
       else if (action === "unwatch") await watches.stop(connection, group);
-      else if (action === "reveal") await reveal(await readGroupAddress(connection, group));
+      else if (action === "reveal") await reveal(queue?.address ?? (await readGroupAddress(connection, group)));
       else if (action === "unread") search(await readGroupAddress(connection, group));
+      else if (service.has(connection, "jobs")) await getExtras(connection)?.jobs.act(action, group);
       else await actOnPartition({ service, context, connection, snapshot }, action, group);
     },
     onDidChange: (listener) => {
-      const stops = [watches.onDidChange(listener), recordListeners.add(listener)];
+      const stops = [watches.onDidChange(listener), extraListeners.add(listener)];
       return () => {
         for (const stop of stops) stop();
       };

@@ -5,7 +5,7 @@ import { count, type LocaleContext, type Text, text, verbatim } from "../../../c
 import { type GroupLag, type PartitionLag, VERDICTS } from "../../../features/lag/snapshot";
 import type { Cell, Mark, Row, Section } from "../../../webview/panel/protocol";
 import { formatLowerBound, NONE, TableWriter } from "../table-writer";
-import { offset, partitionLag, problemWord, rate, timeLagCell, VERDICT } from "./group-rows";
+import { offset, partitionLag, problemWord, rate, timeLagCell, VERDICT } from "./figures";
 
 /** The actions on a partition's row. The ids of `skip` and `reset` are those of their edits. */
 export const PARTITION_ACTIONS = {

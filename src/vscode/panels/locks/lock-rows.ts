@@ -10,19 +10,9 @@ import {
   type ScanCoverage,
 } from "../../../features/locks/snapshot";
 import { LOCK_RULES } from "../../../features/rules/catalog";
-import { countIgnored } from "../../../features/rules/level";
 import type { Cell, Facet, Row, Scan } from "../../../webview/panel/protocol";
 import type { FrameParts, Table } from "../kind";
-import {
-  appendIgnored,
-  chooseTone,
-  formatLowerBound,
-  isTrouble,
-  NONE,
-  type StateWord,
-  TableWriter,
-  writeRows,
-} from "../table-writer";
+import { chooseTone, formatLowerBound, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
 
 /** Number of holders that a cell names. */
 const NAMED = 2;
@@ -31,13 +21,14 @@ const NAMED = 2;
 export async function lockTable(snapshot: LockSnapshot, reader: LocaleContext): Promise<Table> {
   const { locks, takenAt, missing, coverage } = snapshot;
   const write = new TableWriter(reader);
-  const trouble = locks.filter(inTrouble).length;
   return {
     rows: await writeRows(withSuspectsFirst(locks), (lock) => lockRow(lock, snapshot, reader)),
     facets: lockFacets(snapshot, write),
     takenAt,
-    summary: write.say(
-      appendIgnored(text("Locks: {0}, unhealthy: {1}", count(locks.length), count(trouble)), countIgnored(locks)),
+    summary: write.summary(
+      locks,
+      (lock) => stateWord(lock).tone,
+      (all, trouble) => text("Locks: {0}, unhealthy: {1}", all, trouble),
     ),
     ...(coverage ? { scan: describeScan(coverage, write) } : {}),
     missing: write.missing(missing),
@@ -214,38 +205,27 @@ export function lockFrame(reader: LocaleContext, snapshot?: LockSnapshot): Frame
         grow: 3,
         minWidth: 120,
       }),
-      {
-        ...write.figures(
-          "masters",
-          text("Masters"),
-          80,
-          text("Masters that agree on the holder, out of all masters in the profile."),
-        ),
-        optional: true,
-      },
-      {
-        ...write.figures(
-          "waiters",
-          text("Waiters"),
-          80,
-          text("Clients waiting for the lock, if the library records them; otherwise unknown."),
-        ),
-        optional: true,
-      },
-      {
-        ...write.figures(
-          "fencing",
-          text("Fencing Token"),
-          100,
-          text("Increases with each holder, so that a stale holder can be rejected."),
-        ),
-        optional: true,
-      },
+      write.optionalFigures(
+        "masters",
+        text("Masters"),
+        80,
+        text("Masters that agree on the holder, out of all masters in the profile."),
+      ),
+      write.optionalFigures(
+        "waiters",
+        text("Waiters"),
+        80,
+        text("Clients waiting for the lock, if the library records them; otherwise unknown."),
+      ),
+      write.optionalFigures(
+        "fencing",
+        text("Fencing Token"),
+        100,
+        text("Increases with each holder, so that a stale holder can be rejected."),
+      ),
     ],
     actions: [
-      { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
-      { id: "watch", label: write.say(text("Watch")), icon: "eye" },
-      { id: "unwatch", label: write.say(text("Stop Watching")), icon: "eye-closed" },
+      ...write.watchActions(text("Watch"), text("Stop Watching")),
       { id: "remove", label: write.say(text("Remove from List")), icon: "close" },
       { id: "listen", label: write.say(text("Subscribe to Events")), icon: "broadcast" },
       { id: "unlisten", label: write.say(text("Unsubscribe from Events")), icon: "circle-slash" },

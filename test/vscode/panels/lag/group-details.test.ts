@@ -3,7 +3,8 @@ import type { NextRecord, Position } from "../../../../src/core/contract/lag";
 import { Failure } from "../../../../src/core/failure";
 import { english, verbatim } from "../../../../src/core/text";
 import type { GroupLag } from "../../../../src/features/lag/snapshot";
-import { groupDetails, spans } from "../../../../src/vscode/panels/lag/group-details";
+import { groupDetails } from "../../../../src/vscode/panels/lag/group-details";
+import { spans } from "../../../../src/vscode/panels/lag/member-details";
 import { NextRecords } from "../../../../src/vscode/panels/lag/next-records";
 import { parsePartitionRowId } from "../../../../src/vscode/panels/lag/partition-table";
 import type { Cell, Section } from "../../../../src/webview/panel/protocol";
@@ -204,7 +205,7 @@ describe("the blocking record of an open group", () => {
     /** The sections about the record as JSON, after any read has ended. */
     const show = async (verdictState: "STALLED" | "STOPPED" | "SILENT", committed = 108n) => {
       const lag = group("g", [partition({ committed, end: 149n, lag: 41n }, { verdict: verdict(verdictState) })]);
-      const details = () => groupDetails(snapshot([lag]), "g", english(), [], records.get.bind(records));
+      const details = () => groupDetails(snapshot([lag]), "g", english(), [], { getRecord: records.get.bind(records) });
       details();
       await new Promise(setImmediate);
       return JSON.stringify(details()?.sections.filter(({ id }) => id.startsWith("record ")));

@@ -3,6 +3,7 @@ import { english, text, verbatim } from "../../../../src/core/text";
 import { type GroupLag, VERDICTS, type VerdictState } from "../../../../src/features/lag/snapshot";
 import { lagFrame } from "../../../../src/vscode/panels/lag/frame";
 import { buildNotice, groupRow, groupTable } from "../../../../src/vscode/panels/lag/group-rows";
+import { KIND_VIEWS } from "../../../../src/vscode/panels/lag/kinds";
 import { sortKey } from "../../../../src/webview/panel/lines";
 import type { Cell } from "../../../../src/webview/panel/protocol";
 import { group, partition, snapshot, TAKEN_AT, verdict } from "./snapshot";
@@ -102,7 +103,7 @@ describe("a group as a row of the lag panel", () => {
 
   it("names the group of a stream first, and keeps its id", () => {
     const stream = { pending: 0n, isExact: true, lastDelivered: "0-0", consumers: 1, length: 0n };
-    const named = (id: string) => row(group(id, [partition({ queue: { stream } })]));
+    const named = (id: string) => row(group(id, [partition({ queue: { stream } })], {}, { kind: "stream" }));
     assert.equal(named("0/shop:events/mailer").id, "0/shop:events/mailer");
     assert.equal(said(named("0/shop:events/mailer").cells.group), "mailer (shop:events)");
     assert.equal(said(named("2/a~2Fb/mailer").cells.group), "mailer (db2 › a/b)");
@@ -130,7 +131,7 @@ describe("the table of the lag panel", () => {
 
   it("keeps the order of the snapshot and says what is in it", async () => {
     const missing = [{ what: text("The groups of broker {0}", 2), why: verbatim("it did not answer") }];
-    const table = await groupTable({ ...snapshot(groups), missing }, english(), (id) => [`act on ${id}`]);
+    const table = await groupTable({ ...snapshot(groups), missing }, english(), ({ id }) => [`act on ${id}`]);
     assert.deepEqual(
       table.rows.map(({ id, actions }) => [id, actions]),
       [
@@ -157,7 +158,7 @@ describe("the table of the lag panel", () => {
   });
 
   it("fills the columns of its frame and no others, whatever the verdict", () => {
-    const columns = new Set(lagFrame(english()).columns.map(({ id }) => id));
+    const columns = new Set(lagFrame(english(), [KIND_VIEWS.group]).columns.map(({ id }) => id));
     for (const state of VERDICTS) {
       const { cells } = row(group("g", [partition({ lag: 1n })], { verdict: verdict(state) }));
       assert.deepEqual(new Set(Object.keys(cells)), columns);

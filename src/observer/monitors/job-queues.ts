@@ -1,0 +1,62 @@
+import type { SessionPool } from "../../connections/session-pool";
+import { type Address, containsAddress } from "../../core/address";
+import type {
+  JobPage,
+  JobQueueRequest,
+  JobQueueSample,
+  JobQueueSource,
+  JobQueuesSample,
+} from "../../core/contract/job-queues";
+import { Failure, isFailure, orFailure } from "../../core/failure";
+import { text } from "../../core/text";
+import { type JobListing, readJobPage } from "../../features/lag/job-pages";
+
+/** The job queues of connections, by address. */
+export class JobQueues {
+  constructor(private readonly pool: SessionPool) {}
+
+  sample(connection: Address, request: JobQueueRequest, signal: AbortSignal): Promise<JobQueuesSample> {
+    return this.run(connection, signal, (source, inner) => source.sample(request, inner));
+  }
+
+  /** The queues that a key reveals, which are read from now on: the scan may not reach them. Failures are left to the next sample. */
+  async include(key: Address, signal: AbortSignal): Promise<readonly JobQueueSample[]> {
+    const found = await this.run(key, signal, (source, inner) => source.recognize([{ address: key }], inner)).catch(
+      orFailure(signal),
+    );
+    return isFailure(found) ? [] : found.queues;
+  }
+
+  /** The queues in a connection, database or prefix, or those that use a key. */
+  async select(
+    address: Address,
+    queues: readonly JobQueueSample[],
+    signal: AbortSignal,
+  ): Promise<readonly JobQueueSample[]> {
+    const inside = queues.filter((queue) => containsAddress(address, queue.address));
+    if (inside.length || !queues.length) return inside;
+    return this.run(address, signal, async (source) => {
+      const owner = source.indexKeys(queues)(address);
+      if (!owner) return [];
+      if (owner.queue !== undefined) return queues.filter(({ id }) => id === owner.queue);
+      return queues.filter((queue) => queue.library === owner.library && source.indexKeys([queue])(address));
+    });
+  }
+
+  readPage(connection: Address, listing: JobListing, signal: AbortSignal): Promise<JobPage> {
+    return readJobPage(listing, (request) =>
+      this.run(connection, signal, (source, inner) => source.readJobs(request, inner)),
+    );
+  }
+
+  private run<T>(
+    address: Address,
+    signal: AbortSignal,
+    call: (source: JobQueueSource, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    return this.pool.run(address, signal, async ({ jobQueues }, inner) => {
+      if (jobQueues) return call(jobQueues, inner);
+      throw new Failure({ code: "unsupported", what: text("This connection has no job queues.") });
+    });
+  }
+}

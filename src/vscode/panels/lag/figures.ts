@@ -1,0 +1,88 @@
+import type { GroupSample, PartitionSample, Problem } from "../../../core/contract/lag";
+import { count, duration, type Text, text } from "../../../core/text";
+import { isMemberless } from "../../../features/lag/facts";
+import type { GroupLag, PartitionLag, TimeLag, Verdict, VerdictState } from "../../../features/lag/snapshot";
+import { LAG_RULES } from "../../../features/rules/catalog";
+import type { Cell } from "../../../webview/panel/protocol";
+import { chooseTone, formatLowerBound, NONE, type StateWord, type TableWriter } from "../table-writer";
+
+/** Why a number is unknown, in a word. */
+const PROBLEMS: Readonly<Record<Problem["kind"], Text>> = {
+  denied: text("denied"),
+  unreachable: text("unreachable"),
+  leaderless: text("no leader"),
+  deleted: text("deleted"),
+  loading: text("loading"),
+  unsupported: text("not supported"),
+  failed: text("unknown"),
+};
+export const problemWord = ({ kind }: Problem): Text => PROBLEMS[kind];
+
+/** "1,204", "≥ 1,204" if some partitions are unknown, "denied", "unknown", or "–" if nothing was committed. */
+export function groupLag({ sample, lag: { total, complete }, partitions }: GroupLag): Text {
+  if (total !== undefined) return formatLowerBound(total, complete);
+  const problem = sample.problem ?? partitions.find((partition) => partition.sample.problem)?.sample.problem;
+  if (!problem) return NONE;
+  // "deleted" is about the topic, and would be misleading as a lag.
+  return problem.kind === "deleted" ? text("unknown") : problemWord(problem);
+}
+
+export const partitionLag = (sample: PartitionSample): Text => offset(sample.lag, sample);
+
+/** An offset, or why it is unknown. "–" if there is none. */
+export const offset = (value: bigint | undefined, { problem }: PartitionSample): Text =>
+  value === undefined ? (problem ? problemWord(problem) : NONE) : count(value);
+
+/** "3 min", or "≈ 3 min" if interpolated. */
+export function timeLag(lag: TimeLag | undefined): Text {
+  if (!lag) return NONE;
+  return lag.method === "record" ? duration(lag.ms) : text("≈ {0}", duration(lag.ms));
+}
+
+/** @param exact how the kind of row knows the exact age */
+export const timeLagMethod = (
+  { method }: TimeLag,
+  exact: Text = text("The time lag is the age of the next record to read, by its timestamp."),
+): Text =>
+  method === "record" ? exact : text("The time lag is interpolated from when this offset was the end of the log.");
+
+/** Records per second with two significant digits, so that a slow reader does not look stopped. */
+export function rate(perSecond: number | undefined): Text {
+  if (perSecond === undefined) return NONE;
+  const rounded = Math.abs(perSecond) < 10 ? Number(perSecond.toPrecision(2)) : Math.round(perSecond);
+  return text("{0}/s", count(rounded));
+}
+
+/** @param known the number of members, where it is known without their list */
+export function membersCell({ members, phase }: GroupSample, write: TableWriter, known?: number): Cell {
+  const number = members?.length ?? known;
+  return write.cell(number === undefined && !isMemberless(phase) ? NONE : count(number ?? 0), { sort: number });
+}
+
+export const VERDICT: Readonly<Record<VerdictState, StateWord>> = {
+  DATA_LOSS: { word: text("DATA LOSS"), tone: LAG_RULES.DATA_LOSS },
+  STOPPED: { word: text("STOPPED"), tone: LAG_RULES.STOPPED },
+  STALLED: { word: text("STALLED"), tone: LAG_RULES.STALLED },
+  TXN_BLOCKED: { word: text("TXN BLOCKED"), tone: LAG_RULES.TXN_BLOCKED },
+  FALLING_BEHIND: { word: text("FALLING BEHIND"), tone: LAG_RULES.FALLING_BEHIND },
+  REWOUND: { word: text("REWOUND"), tone: LAG_RULES.REWOUND },
+  SILENT: { word: text("SILENT"), tone: "info" },
+  REBALANCING: { word: text("REBALANCING"), tone: "info" },
+  NO_COMMIT: { word: text("NO COMMIT"), tone: "muted" },
+  UNKNOWN: { word: text("UNKNOWN"), tone: "muted" },
+  CATCHING_UP: { word: text("CATCHING UP"), tone: "info" },
+  TXN_TAIL: { word: text("TXN TAIL"), tone: "ok" },
+  OK: { word: text("OK"), tone: "ok" },
+  LEFT: { word: text("LEFT"), tone: "muted" },
+};
+
+export const groupTone = (group: GroupLag) => chooseTone(group, VERDICT[group.verdict.state].tone);
+
+/** The verdict, with the duration if it is SILENT: "SILENT 1 min 9 s", or "SILENT ≥ 41 s" for a lower bound. */
+export function verdictWords({ state, silentFor, isLowerBound }: Verdict): Text {
+  if (silentFor === undefined) return VERDICT[state].word;
+  return text("SILENT {0}", isLowerBound ? text("≥ {0}", duration(silentFor)) : duration(silentFor));
+}
+
+export const timeLagCell = ({ timeLag: lag }: GroupLag | PartitionLag, write: TableWriter, exact?: Text): Cell =>
+  write.figure(timeLag(lag), lag && Math.round(lag.ms), lag && timeLagMethod(lag, exact));

@@ -1,0 +1,103 @@
+import { shown } from "../../../core/bytes";
+import { JOB_STATES, type JobFigures, type JobState } from "../../../core/contract/job-queues";
+import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
+import { count, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { formatQueueName, jobFigures } from "../../../features/lag/job-rows";
+import { timeLag } from "./figures";
+import { jobSections } from "./job-list";
+import type { KindView } from "./kind-view";
+
+const LABELS: Readonly<Record<JobState, Text>> = {
+  waiting: text("Waiting"),
+  active: text("Active"),
+  delayed: text("Delayed"),
+  retrying: text("Retrying"),
+  failed: text("Failed"),
+  finished: text("Finished"),
+};
+
+/** The last columns are hidden first. */
+const COLUMNS = ["failed", "retrying", "active", "delayed"] as const;
+
+const UNKNOWN = text("unknown");
+
+const formatCount = (value: number | undefined): Text => (value === undefined ? UNKNOWN : count(value));
+
+const formatJobs = (queue: JobFigures, state: JobState): Text =>
+  state === "waiting" && queue.mayIncludeDelayed
+    ? text("≤ {0}", formatCount(queue.waiting))
+    : formatCount(queue[state]);
+
+export const JOBS_VIEW: KindView = {
+  words: {
+    name: text("Queue"),
+    verdict: text("The status of the queue. Open a row for details."),
+    lag: text("Jobs that are due and waiting."),
+    timeLag: text("How long the oldest job has waited, if its library records that."),
+    noRows: text("No job queue was found."),
+  },
+  nameWidth: 180,
+  unit: text("jobs"),
+  timeLagMethod: text("The time lag is how long the oldest job has waited."),
+  facets: [{ id: "type", label: text("Library"), getValues: ({ sample }) => [sample.type ?? ""] }],
+  // Redis deletes an empty list.
+  actions: (sample) => (jobFigures(sample)?.waiting ? ["reveal"] : []),
+  summarize: (all, trouble) => text("Queues: {0}, unhealthy: {1}", all, trouble),
+  formatName(id) {
+    const queue = parseQueueId(id);
+    return queue ? formatQueueName(queue) : shown(id);
+  },
+  columns: (write) => [
+    ...COLUMNS.map((state) => write.figures(state, LABELS[state], 76)),
+    write.figures("workers", text("Workers"), 76),
+    write.optionalFigures("eta", text("ETA"), 80, text("Time until the queue is empty at the current rate.")),
+    write.column("prefix", text("Prefix"), { minWidth: 80, optional: true }),
+  ],
+  cells({ sample, lag, timeLag: age }, write) {
+    const queue = jobFigures(sample);
+    if (!queue) return {};
+    const cell = (state: JobState) => ({
+      ...write.figure(formatJobs(queue, state), queue[state]),
+      ...(queue[state] ? { link: state } : {}),
+    });
+    return {
+      ...(queue.isPaused && { group: write.cell(text("{0} · {1}", formatQueueName(queue), text("Paused"))) }),
+      ...(lag.complete && { lag: cell("waiting") }),
+      ...(!age && queue.waiting !== 0 && { timeLag: write.figure(UNKNOWN, undefined) }),
+      ...Object.fromEntries(COLUMNS.map((state) => [state, cell(state)])),
+      workers: write.figure(formatCount(queue.workers?.length), queue.workers?.length),
+      prefix: shown(queue.prefix),
+    };
+  },
+  sections({ sample, timeLag: age }, write, { jobs }) {
+    const queue: JobFigures = jobFigures(sample) ?? {};
+    const list = jobs?.queue === sample.id ? jobs : undefined;
+    const entry = (label: Text, value: Text) => ({ label: write.say(label), value: write.say(value) });
+    const counts = [
+      // Jobs that are too many to count can still be listed.
+      ...JOB_STATES.map((state) => ({
+        ...entry(LABELS[state], formatJobs(queue, state)),
+        ...(queue[state] !== 0 && { link: state, isSelected: list?.state === state }),
+      })),
+      entry(text("Workers"), formatCount(queue.workers?.length)),
+      entry(text("Oldest"), age || queue.waiting === 0 ? timeLag(age) : UNKNOWN),
+    ];
+    return [{ kind: "counts", id: "counts", row: sample.id, counts }, ...(list ? jobSections(list, queue, write) : [])];
+  },
+  facts: (sample) => [[text("Queue ID"), verbatim(sample.id)]],
+  members(sample, write) {
+    const workers = jobFigures(sample)?.workers;
+    return write.table(
+      "members",
+      text("Workers"),
+      [
+        write.column("worker", text("Name"), { grow: 2, minWidth: 120 }),
+        write.column("seen", text("Last Heartbeat"), { minWidth: 170 }),
+      ],
+      (workers ?? []).map(({ name, seenAt }, index) => ({
+        id: `${index}`,
+        cells: { worker: shown(name), seen: write.figure(seenAt === undefined ? UNKNOWN : timestamp(seenAt), seenAt) },
+      })),
+    );
+  },
+};
