@@ -39,7 +39,7 @@ export function describeJobCounts({ counts, partial }: QueueActivity): Text {
   const parts = JOB_STATES.toReversed().flatMap((state) =>
     counts[state] ? COUNTS[state](countJobs(counts[state], partial.includes(state))) : [],
   );
-  if (!parts.length) return partial.length ? text("jobs not counted") : text("bookkeeping only");
+  if (!parts.length) return partial.length ? text("jobs not counted") : text("no jobs recorded");
   return parts.reduce((first, second) => text("{0}, {1}", first, second));
 }
 

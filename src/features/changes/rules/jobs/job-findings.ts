@@ -87,10 +87,12 @@ function describeOtherWorker(run: QueueRun, others: readonly QueueRun[], hasLost
     const name = formatQueueName(served);
     return { text: text("A worker served {0}, but there is no sign of one for this queue.", name), names: [name] };
   }
-  // Some libraries do not record which queues a worker has served.
-  const hasWorkerRun = others.some((other) => !other.now && wasServed(other));
+  if (hasLostOldJobs || !others.some((other) => !other.now && wasServed(other))) return undefined;
+  if (run.now?.finished !== undefined)
+    return { text: text("A worker ran, but there is no sign that it served this queue."), names: [] };
+  // This library does not record the queue of a finished job.
   const empty = others.find((other) => other.now?.waiting === 0 && isNear(other));
-  if (!hasWorkerRun || !empty || hasLostOldJobs) return undefined;
+  if (!empty) return undefined;
   const name = formatQueueName(empty);
   return {
     text: text("A worker ran and left {0} empty, so it probably does not serve this queue.", name),

@@ -36,16 +36,25 @@ export const hasEnded = (state: JobState): boolean => state === "failed" || stat
  * Whether a job has entered its state since the mark. Its key decides where it can, since times come from other clocks,
  * and some only in seconds.
  * @param change that of the job's key
+ * @param earlier the marked values of the library's changed collections
  */
-export function isNewJob(job: Job, change: Change | undefined, markedAt: number): boolean {
+export function isNewJob(
+  job: Job,
+  change: Change | undefined,
+  markedAt: number,
+  earlier: readonly Uint8Array[] = [],
+): boolean {
   const { before, after } = change ?? {};
   if (!change || !after) return false;
-  if (!before) return true;
-  if (change.name.path.endsWith(job.id)) return isContentChanged(before, after);
-  if (Math.max(job.enqueuedAt ?? 0, job.startedAt ?? 0, job.endedAt ?? 0) >= markedAt) return true;
+  if (change.name.path.endsWith(job.id)) return !before || isContentChanged(before, after);
+  const holdsJob = ({ buffer, byteOffset, length }: Uint8Array) =>
+    Buffer.from(buffer, byteOffset, length).includes(job.id);
+  const time = Math.max(job.enqueuedAt ?? 0, job.startedAt ?? 0, job.endedAt ?? 0);
+  // A worker may hold the jobs that are not due, and put them back when it stops.
+  if (!time && job.state !== "active" && earlier.some(holdsJob)) return false;
+  if (!before || time >= markedAt) return true;
   // Only the end of a stream is kept.
-  const kept = before.type === "stream" ? undefined : before.value;
-  return kept !== undefined && !Buffer.from(kept.buffer, kept.byteOffset, kept.length).includes(job.id);
+  return before.type !== "stream" && before.value !== undefined && !holdsJob(before.value);
 }
 
 /** Moves the results and keys that name no queue to the queue that they must be of. Yields often. */

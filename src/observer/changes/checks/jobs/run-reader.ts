@@ -32,6 +32,7 @@ const MAX_CLUES = 5_000;
 const MAX_JOBS = 1_000;
 const MAX_ALL_JOBS = 20_000;
 const PAGE_SIZE = 200;
+const MAX_EARLIER_VALUES = 50;
 
 const TOO_MANY_CLUES = gap(text("Only {0} keys were examined for job queues.", count(MAX_CLUES)));
 const TOO_MANY_JOBS = gap(text("Not all jobs were checked, since there are too many."));
@@ -48,6 +49,8 @@ export class RunReader {
   readonly gaps = new Set<Gap>();
   /** The changes of the libraries' keys. */
   private readonly byKey = new Map<string, Change>();
+  /** By library: the marked values of its first changed lists and hashes. */
+  private readonly earlier = new Map<string, Uint8Array[]>();
   private readonly slice = new TimeSlice();
   private jobsLeft = MAX_ALL_JOBS;
 
@@ -147,13 +150,16 @@ export class RunReader {
     const results = new Map<QueueRun, Address[]>();
     for (const [at, change] of changes.entries()) {
       if (at % 500 === 0) yield;
-      const { address, after } = change;
+      const { address, before, after } = change;
       const owner = findOwner(address);
       if (!owner) continue;
       const id = owner.queue ?? owner.library.toLowerCase();
       const run = getOrCreate(runs, id, () => createRun(id, owner.library, address));
       run.changes.push(change);
       this.byKey.set(toKeyId(address), change);
+      const earlier = getOrCreate(this.earlier, owner.library, (): Uint8Array[] => []);
+      if (before?.value && (before.type === "list" || before.type === "hash") && earlier.length < MAX_EARLIER_VALUES)
+        earlier.push(before.value);
       if (after && owner.isFromWorker) run.hasWorkerWrite = true;
       if (after && owner.isResult) getOrCreate(results, run, () => []).push(address);
     }
@@ -164,7 +170,7 @@ export class RunReader {
     // Ended jobs may be only in a log, which no figure counts.
     const states = JOB_STATES.filter((state) => run.now?.[state] !== 0 || (hasEnded(state) && run.changes.length));
     const lists = states.map(async (state) => {
-      const { jobs, isPartial } = await this.readJobs(run.id, state, (job) => this.isNew(job), hasEnded(state));
+      const { jobs, isPartial } = await this.readJobs(run.id, state, (job) => this.isNew(job, run), hasEnded(state));
       // A library trims its log.
       const logged = jobs.filter((job) => this.byKey.get(toKeyId(job.address))?.after?.type === "stream");
       if (isPartial || logged.length >= PAGE_SIZE) run.partial.add(state);
@@ -177,14 +183,14 @@ export class RunReader {
 
   private async addResults(run: QueueRun, keys: readonly Address[]): Promise<void> {
     for (let at = 0; at < Math.min(keys.length, MAX_ALL_JOBS); at += PAGE_SIZE)
-      run.jobs.push(...(await this.readResults(keys.slice(at, at + PAGE_SIZE))).filter((job) => this.isNew(job)));
+      run.jobs.push(...(await this.readResults(keys.slice(at, at + PAGE_SIZE))).filter((job) => this.isNew(job, run)));
     if (keys.length <= MAX_ALL_JOBS) return;
     run.partial.add("finished").add("failed");
     this.gaps.add(TOO_MANY_JOBS);
   }
 
-  private isNew(job: Job): boolean {
-    return isNewJob(job, this.byKey.get(toKeyId(job.address)), this.mark.takenAt);
+  private isNew(job: Job, { library }: QueueRun): boolean {
+    return isNewJob(job, this.byKey.get(toKeyId(job.address)), this.mark.takenAt, this.earlier.get(library));
   }
 }
 
