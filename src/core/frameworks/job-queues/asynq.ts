@@ -74,10 +74,10 @@ async function readNext(store: JobStore, queue: QueueName): Promise<JobFigures> 
   return { head, oldestAt: toTime(pending_since, MS_PER_NS) };
 }
 
-/** The key of a killed server expires after ten seconds. */
+/** The key of a killed server expires after ten seconds. A live one runs scripts, and subscribes to cancellations. */
 async function readServers(store: JobStore, prefix: string) {
   const entries = await store.first({ key: `${prefix}servers`, type: "zset", isReversed: true }, MAX_SERVERS);
-  if (await store.hasNoClient()) return [];
+  if (await store.hasNoClient(({ command }) => /^(?:subscribe|ping|eval)/.test(command))) return [];
   return gather(entries, async ({ value }) => {
     const server = splitProtobuf(await store.string(String(value)));
     const queues = server.get(SERVER.queues)?.map((pair) => toText(splitProtobuf(pair).get(1)?.[0]));

@@ -96,13 +96,15 @@ async function identify(store: JobStore, base: string): Promise<string | undefin
     if (fields["opts.maxLenEvents"] || toText(fields.version)?.startsWith("bullmq")) return "BullMQ";
   }
   if (check !== "string" && id !== "string") return undefined;
-  if (check !== "string" && !isDefault && !(await hasJob(store, splitBase(base)))) return undefined;
+  if (check !== "string" && !(await isQueue(store, splitBase(base), isDefault))) return undefined;
   return (await store.type(`${base}:events`)) === "stream" ? "BullMQ" : "Bull";
 }
 
-async function hasJob(store: JobStore, queue: QueueName): Promise<boolean> {
+/** A queue that removes its ended jobs keeps only its counter, which is enough under the default prefix. */
+async function isQueue(store: JobStore, queue: QueueName, isDefault: boolean): Promise<boolean> {
   const parts = ["wait", "paused", "active", "delayed", "failed", "completed"] as const;
   const entries = await gather(parts, (part) => store.first(locate(queue, part), 1));
+  if (!entries.length) return isDefault && Number.isInteger(toNumber(await store.string(toKey(queue, "id"))));
   const jobs = await Promise.all(
     entries.map(({ value }) => store.fields(toKey(queue, `${value}`), "opts", "timestamp")),
   );
@@ -206,7 +208,8 @@ async function readJob(
 
 async function isAbandoned(store: JobStore, queue: QueueName, id: string): Promise<boolean> {
   const [workers, isLocked] = await Promise.all([listWorkers(store, queue), store.exists(toKey(queue, `${id}:lock`))]);
-  if (workers?.length === 0) return true;
+  // A worker that is closing finishes its job without its named connection.
+  if (workers?.length === 0) return !isLocked || store.hasNoClient(({ command }) => command.startsWith("eval"));
   // Bull takes the lock after the job, and a job that has just ended has none either.
   if (isLocked || !(await store.fields(toKey(queue, id), "processedOn")).processedOn) return false;
   const active = await store.first(locate(queue, "active"), MAX_ACTIVE);

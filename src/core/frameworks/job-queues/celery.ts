@@ -139,7 +139,10 @@ async function readFigures(store: JobStore, queue: QueueName): Promise<JobFigure
   const due = countState(listed, "waiting");
   const active = held && countState(held, "active");
   return {
-    waiting: isComplete || due ? lists.reduce((sum, { size }) => sum + size, 0) - (listed.length - due) : undefined,
+    waiting:
+      isComplete || due || !listed.length
+        ? lists.reduce((sum, { size }) => sum + size, 0) - (listed.length - due)
+        : undefined,
     mayIncludeDelayed: !isComplete,
     // By default, a job is acknowledged before it runs.
     active: active || isUnserved ? active : undefined,
@@ -156,7 +159,10 @@ async function readList(store: JobStore, list: Collection) {
   if (!size) return [];
   const isComplete = store.mayInspect(size);
   const parse = (entries: readonly StoredEntry[]) => entries.flatMap((entry) => parseListed(store, entry) ?? []);
-  let jobs = parse(await store.first(list, isComplete ? size : 1));
+  const entries = await store.first(list, isComplete ? size : 1);
+  // The source withholds jobs that are too large.
+  if (!entries.length) return [{ size, jobs: [], isComplete: false }];
+  let jobs = parse(entries);
   if (isComplete) return [{ size: jobs.length, jobs, isComplete }];
   if (jobs[0]?.state !== "waiting") jobs = parse(await store.first(list, MAX_LOOKAHEAD));
   return jobs.length ? [{ size, jobs, isComplete: jobs.length >= size }] : [];

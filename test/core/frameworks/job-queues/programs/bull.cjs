@@ -1,0 +1,64 @@
+// BullMQ or Bull, whichever is in the folder LIBRARY. ../scenarios.ts describes the commands.
+const { setTimeout: sleep } = require("node:timers/promises");
+const Library = require(process.env.LIBRARY);
+
+const DAY = 86_400_000;
+const OPTIONS = {
+  urgent: { priority: 2 },
+  later: { delay: DAY },
+  retry: { attempts: 2, backoff: DAY },
+  flaky: { attempts: 2 },
+};
+const isBull = !Library.Worker;
+const settings = {
+  [isBull ? "redis" : "connection"]: { host: "127.0.0.1", port: Number(process.env.PORT) },
+  prefix: process.env.PREFIX || "bull",
+};
+const open = (name) => (isBull ? new Library(name, settings) : new Library.Queue(name, settings));
+
+async function charge({ data: { mode }, attemptsMade }) {
+  console.log("attempt");
+  if (mode === "hang") await sleep(120_000);
+  if (mode === "fail" || mode === "retry" || (mode === "flaky" && !attemptsMade)) throw new Error("card declined");
+}
+
+async function addFlow(queue, data) {
+  const job = { name: "charge", queueName: queue.name, data };
+  if (isBull) for (const jobId of "abca") await queue.add("charge", data, { jobId });
+  else await new Library.FlowProducer(settings).add({ ...job, children: [job, job] });
+}
+
+const commands = {
+  async send(modes) {
+    for (const [order, mode] of modes.entries()) {
+      const queue = open(mode === "astray" ? "reports" : "invoices");
+      if (mode === "pause") await queue.pause();
+      else if (mode === "flow") await addFlow(queue, { order, mode });
+      else await queue.add("charge", { order, mode }, OPTIONS[mode]);
+    }
+  },
+  async work() {
+    const worker = isBull ? open("invoices") : new Library.Worker("invoices", charge, settings);
+    if (isBull) worker.process("charge", charge);
+    await new Promise((resolve) => process.once("SIGTERM", resolve));
+    await worker.close();
+  },
+  async count() {
+    const counts = {};
+    for (const queue of ["invoices", "reports"].map(open)) {
+      const { waiting, paused = 0, prioritized = 0, active, delayed, failed, completed } = await queue.getJobCounts();
+      const workers = (await queue.getWorkers()).length;
+      counts[queue.name] = {
+        waiting: waiting + paused + prioritized,
+        active,
+        later: delayed,
+        failed,
+        finished: completed,
+        workers,
+      };
+    }
+    console.log(JSON.stringify(counts));
+  },
+};
+
+commands[process.argv[2]](process.argv.slice(3)).then(() => process.exit());

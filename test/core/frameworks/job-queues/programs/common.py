@@ -1,0 +1,28 @@
+"""What the Python programs share. ../scenarios.ts describes their commands."""
+import json
+import os
+import sys
+import time
+
+URL = f"redis://127.0.0.1:{os.environ['PORT']}/0"
+PREFIX = os.environ["PREFIX"]
+DAY = 86400
+
+
+def attempt(job, is_first):
+    os.write(1, b"attempt\n")
+    if job["mode"] == "hang":
+        time.sleep(120)
+    if job["mode"] in ("fail", "retry") or job["mode"] == "flaky" and is_first:
+        raise ValueError("card declined")
+    return job
+
+
+def main(send, work, count):
+    command, *modes = sys.argv[1:]
+    for order, mode in enumerate(modes):
+        send("reports" if mode == "astray" else "invoices", mode, {"order": order, "mode": mode})
+    if command == "work":
+        work()
+    if command == "count":
+        print(json.dumps({name: count(name) for name in ("invoices", "reports")}))

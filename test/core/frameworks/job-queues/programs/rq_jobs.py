@@ -1,0 +1,51 @@
+import os
+from datetime import timedelta
+
+from common import DAY, PREFIX, URL, attempt, main
+
+os.environ["RQ_KEY_PREFIX"] = PREFIX or "rq"
+
+from redis import Redis
+from rq import Queue, Retry, SimpleWorker, Worker, get_current_job
+from rq.suspension import suspend
+
+TASK = "rq_jobs.charge"
+redis = Redis.from_url(URL)
+
+
+def charge(job):
+    attempt(job, get_current_job().retries_left == 1)
+
+
+def send(name, mode, job):
+    queue = Queue(name, connection=redis)
+    if mode == "pause":
+        suspend(redis)
+    elif mode == "later":
+        queue.enqueue_in(timedelta(days=1), TASK, job)
+    elif mode == "flow":
+        queue.enqueue(TASK, job, depends_on=[queue.enqueue(TASK, job), queue.enqueue(TASK, job)])
+    else:
+        retry = {"retry": Retry(1, DAY), "flaky": Retry(1)}.get(mode)
+        queue.enqueue(TASK, job, retry=retry, at_front=mode == "urgent")
+
+
+def work():
+    # The default worker runs a job in a process group of its own, which would survive the kill.
+    SimpleWorker(["invoices"], connection=redis).work(with_scheduler=True)
+
+
+def count(name):
+    queue = Queue(name, connection=redis)
+    return {
+        "waiting": queue.count,
+        "active": queue.started_job_registry.count,
+        "later": queue.scheduled_job_registry.count + queue.deferred_job_registry.count,
+        "failed": queue.failed_job_registry.count,
+        "finished": queue.finished_job_registry.count,
+        "workers": Worker.count(queue=queue),
+    }
+
+
+if __name__ == "__main__":
+    main(send, work, count)

@@ -1,0 +1,112 @@
+// Runs real job libraries on servers of their own, and records what they leave:
+// npx tsx test/core/frameworks/job-queues/record.ts LIBRARY…
+import assert from "node:assert/strict";
+import { execFile, spawn } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import type { Redis } from "ioredis";
+import { eventually } from "../../../support/eventually";
+import { ownServer, writer } from "../../../systems/redis/own-server";
+import { copyPrograms, type Launch, listScenarios, PROGRAMS } from "./programs";
+import { getRecordingPath, type RecordedKey, type Recording } from "./replay";
+import { SCENARIOS, type ScenarioName } from "./scenarios";
+
+/** Longer than the intervals at which Sidekiq and asynq write their running jobs. */
+const HEARTBEAT_MS = 6_000;
+/** Time for the last attempt to end. */
+const ATTEMPT_MS = 1_000;
+
+const READS: Readonly<Record<string, readonly string[]>> = {
+  string: ["GET"],
+  list: ["LRANGE", "0", "-1"],
+  set: ["SMEMBERS"],
+  hash: ["HGETALL"],
+  zset: ["ZRANGE", "0", "-1", "WITHSCORES"],
+  stream: ["XRANGE", "-", "+"],
+};
+
+const toTexts = (response: unknown): string[] =>
+  Array.isArray(response)
+    ? response.flatMap(toTexts)
+    : [Buffer.isBuffer(response) ? response.toString("latin1") : `${response}`];
+
+async function readKey(client: Redis, name: string): Promise<RecordedKey[]> {
+  const [type, ttl] = [await client.type(name), await client.pttl(name)];
+  const [command, ...args] = READS[type] ?? [];
+  if (!command) return [];
+  const response = await client.callBuffer(command, name, ...args);
+  const parts = type === "stream" && Array.isArray(response) ? response : [response];
+  return parts.map((part) => [name, type, ttl, ...toTexts(part)]);
+}
+
+async function readClients(client: Redis): Promise<Recording["clients"]> {
+  const listed = String(await client.client("LIST")).matchAll(/ name=(\S*).* cmd=(\S+)/g);
+  return [...listed].flatMap(([, name = "", command = ""]) =>
+    command === "client|list" ? [] : [[name, command] as const],
+  );
+}
+
+function startWorker({ command, args, env }: Launch) {
+  const child = spawn(command, [...args, "work"], { env, detached: true });
+  let [output, hasEnded] = ["", false];
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += chunk));
+  child.on("close", () => (hasEnded = true));
+  return {
+    waitForAttempts: (count: number) =>
+      eventually(`${count} attempts of ${args}`, () => {
+        assert.ok(!hasEnded, output);
+        return (output.match(/^attempt$/gm)?.length ?? 0) >= count;
+      }),
+    async end(signal: "SIGTERM" | "SIGKILL") {
+      if (hasEnded || !child.pid) return;
+      process.kill(signal === "SIGKILL" ? -child.pid : child.pid, signal);
+      await eventually(`the end of ${args}`, () => hasEnded);
+    },
+  };
+}
+
+async function recordScenario(launch: Launch, port: number, client: Redis, scenario: ScenarioName): Promise<Recording> {
+  const { send, attempts, worker: fate, prefix = "" } = SCENARIOS[scenario];
+  const env = { ...(launch.env ?? process.env), PORT: `${port}`, PREFIX: prefix };
+  const run = (...args: string[]) => promisify(execFile)(launch.command, [...launch.args, ...args], { env });
+  await client.flushall();
+  const startedAt = Date.now();
+  await run("send", ...send);
+  const worker = attempts ? startWorker({ ...launch, env }) : undefined;
+  try {
+    if (worker) await worker.waitForAttempts(attempts ?? 0).then(() => sleep(fate ? HEARTBEAT_MS : ATTEMPT_MS));
+    if (fate !== "alive") {
+      await worker?.end(fate ? "SIGKILL" : "SIGTERM");
+      await eventually("closed connections", async () => !(await readClients(client)).length);
+    }
+    const keys = (await Promise.all((await client.keys("*")).sort().map((name) => readKey(client, name)))).flat();
+    const clients = await readClients(client);
+    // Counting comes last, because some libraries write when they count.
+    return { scenario, startedAt, counts: JSON.parse((await run("count")).stdout), clients, keys };
+  } finally {
+    await worker?.end("SIGKILL");
+  }
+}
+
+async function recordLibrary(library: string): Promise<void> {
+  const launch = await (PROGRAMS[library] ?? assert.fail(`Pass any of ${Object.keys(PROGRAMS).join(", ")}.`)).install();
+  const server = await ownServer([], library);
+  const client = writer(server);
+  try {
+    let lines = "";
+    for (const scenario of listScenarios(library))
+      lines += `${JSON.stringify(await recordScenario(launch, server.port, client, scenario))}\n`;
+    writeFileSync(getRecordingPath(library), lines);
+  } finally {
+    client.disconnect();
+    await server.stop();
+  }
+}
+
+copyPrograms();
+for (const library of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PROGRAMS))
+  recordLibrary(library).catch((error) => {
+    console.error(library, error);
+    process.exitCode = 1;
+  });

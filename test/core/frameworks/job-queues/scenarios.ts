@@ -1,0 +1,46 @@
+// A program in programs/ reads PORT and PREFIX (empty for the default) from its environment, and has three commands:
+//   send MODE…  adds a job `charge` with the argument {"order": <index>, "mode": MODE} to `invoices`, for each mode
+//   work        serves `invoices` one job at a time until SIGTERM, and prints "attempt" as each attempt begins
+//   count       prints `Counts` as one line of JSON, from the library's own API
+import type { JobState } from "../../../../src/core/contract/job-queues";
+
+/**
+ * ok: succeeds · urgent: has a priority · later: is due in a day · astray: goes to `reports` · hang: never ends ·
+ * fail: raises "card declined", without a retry · retry: the same, with a retry in a day · flaky: succeeds at its second
+ * attempt · flow: three jobs that depend on each other or are unique · pause: pauses the queue, and adds no job
+ */
+export type Mode = "ok" | "urgent" | "later" | "astray" | "hang" | "fail" | "retry" | "flaky" | "flow" | "pause";
+
+/**
+ * By queue. For an API that mixes states, `later` is delayed and retrying jobs, `stored` all that have not ended, and
+ * `listed` those of them that no worker has fetched.
+ */
+export type Counts = Record<string, Partial<Record<JobState | "later" | "stored" | "listed" | "workers", number>>>;
+
+export interface Scenario {
+  readonly send: readonly Mode[];
+  /** How many attempts a worker begins. Absent: none runs. */
+  readonly attempts?: number;
+  /** What then happens to the worker. Absent: it stops cleanly. */
+  readonly worker?: "killed" | "alive";
+  readonly prefix?: string;
+}
+
+const scenarios = {
+  waiting: { send: ["ok", "ok", "ok", "ok", "ok", "ok", "ok"] },
+  priorities: { send: ["ok", "urgent", "urgent"] },
+  later: { send: ["later", "ok"], attempts: 1 },
+  held: { send: ["later", "ok"], attempts: 1, worker: "alive" },
+  paused: { send: ["ok", "pause", "ok"] },
+  failed: { send: ["ok", "fail", "ok"], attempts: 3 },
+  retrying: { send: ["retry", "ok"], attempts: 2 },
+  recovered: { send: ["flaky"], attempts: 2 },
+  "wrong-queue": { send: ["ok", "astray", "astray", "astray"], attempts: 1 },
+  killed: { send: ["hang"], attempts: 1, worker: "killed" },
+  busy: { send: ["hang"], attempts: 1, worker: "alive" },
+  flows: { send: ["flow"], attempts: 3 },
+  prefix: { send: ["ok", "ok", "later"], prefix: "{shop}:jobs" },
+} satisfies Record<string, Scenario>;
+
+export type ScenarioName = keyof typeof scenarios;
+export const SCENARIOS: Readonly<Record<ScenarioName, Scenario>> = scenarios;
