@@ -60,6 +60,7 @@ export const celery: JobLibrary = {
     const fromWorker = ["unacked", "unacked_index", "unacked_mutex", `${BINDING}celery.pidbox`, `${BINDING}celeryev`];
     return {
       waiting: prefix + name,
+      // With ":" as the separator, a priority has a name that is more often the application's: `invoices:5`.
       own: [`${prefix}${name}${SEPARATOR}*`, prefix + BINDING + name],
       shared: [...fromWorker, "_kombu.*", "celery-taskset-meta-*"].map((key) => prefix + key),
       fromWorker: fromWorker.map((key) => prefix + key),
@@ -234,7 +235,7 @@ async function readResult(store: JobStore, key: string): Promise<StoredJob | und
     key,
     state,
     queue: toText(get("queue")),
-    task: toText(get("name")),
+    task: toText(get("name")) ?? findTaskFunction(traceback),
     attempts: retries === undefined || state === "active" ? retries : retries + 1,
     error: hasFailed ? (describeException(get("result")) ?? findLastException(traceback)) : undefined,
     traceback,
@@ -242,6 +243,14 @@ async function readResult(store: JobStore, key: string): Promise<StoredJob | und
     isAbandoned: state === "active" ? await store.hasNoClient() : undefined,
     readArguments: async () => joinArguments(get("args"), get("kwargs")),
   };
+}
+
+/** The first function outside installed packages that Celery called. Wrappers for retries and tracing come before it. */
+function findTaskFunction(traceback = ""): string | undefined {
+  const calls = traceback.split("\nTraceback ").filter((part) => /celery.app.(?:trace|autoretry)\.py"/.test(part));
+  const frames = [...calls.join("\n").matchAll(/^ {2}File "([^"\n]+)", line \d+, in (\S+)$/gm)];
+  const isInstalled = /(?:site|dist)-packages|celery.(?:app|utils).\w+\.py$/;
+  return frames.find(([, file = "", name]) => !isInstalled.test(file) && name !== "__call__")?.[2];
 }
 
 function describeException(exception: Decoded | undefined): string | undefined {

@@ -25,7 +25,7 @@ type Fact =
   | "live workers"
   | "idle worker"
   | "failed count"
-  | "failed task"
+  | "failed arguments"
   | "failed error"
   | "retrying error"
   | "traceback"
@@ -33,7 +33,7 @@ type Fact =
 
 /** What each library does not store. "idle worker": that a live worker has no job. */
 const UNRECORDED: Readonly<Record<string, readonly Fact[]>> = {
-  celery: ["age", "live workers", "idle worker", "failed count", "failed task"],
+  celery: ["age", "live workers", "idle worker", "failed count", "failed arguments"],
   rq: ["retrying error", "attempts"],
   dramatiq: ["idle queue", "live workers", "failed error"],
   asynq: ["traceback"],
@@ -110,8 +110,8 @@ describe("job libraries", () => {
 
     function assertJob(job: Job, scenario: ScenarioName): void {
       const hasFailed = job.state === "failed" || job.state === "retrying";
-      if (records(`${job.state} task`)) {
-        assert.match(job.task ?? "", /charge$/i);
+      assert.match(job.task ?? "", /charge$/i);
+      if (records(`${job.state} arguments`)) {
         assert.match(decodedLine(job.arguments ?? null), /^\[?\{"order":\d,"mode":"\w+"\}\]?$/);
         if (job.state !== "active") assert.equal(job.attempts, records("attempts") ? Number(hasFailed) : undefined);
       }
@@ -159,10 +159,11 @@ describe("job libraries", () => {
       );
       const findOwner = source.indexKeys(queues);
       for (const { name, address } of queues.length ? keys : []) {
-        assert.equal(findOwner(address)?.library, title, name);
+        const isAmbiguous = library === "celery" && name.endsWith("invoices:5");
+        assert.equal(findOwner(address)?.library, isAmbiguous ? undefined : title, name);
         if (!SCENARIOS[scenario].attempts) assert.ok(!findOwner(address)?.isFromWorker, name);
       }
-      assert.equal(findOwner(keyAt(DB, "invoices:17")), undefined);
+      assert.equal(findOwner(keyAt(DB, "invoices:5")), undefined);
       if (records("failed count")) return;
       const results = await source.readResults(
         keys.map(({ address }) => address).filter((key) => findOwner(key)?.isResult),
