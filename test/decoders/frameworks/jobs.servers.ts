@@ -74,6 +74,14 @@ describe("what Celery, RQ and FastStream pack", () => {
     }
   });
 
+  it("does so in any order and layout, but not for other JSON with a body", async () => {
+    const { properties, ...rest } = JSON.parse(String(await readHead("celery:json")));
+    const isExtended = async (value: object) =>
+      (await createDecoder({}).decode(Buffer.from(JSON.stringify(value, null, 2)), SOURCE, NEVER)).isExtended;
+    assert.ok(await isExtended({ properties, ...rest }));
+    assert.ok(!(await isExtended({ ...rest, body_encoding: "base64" })));
+  });
+
   it("adds RQ's traceback and result to the stored fields", async () => {
     const { $decoded, ...stored } = (await decode("rq:results:failed"))[0].fields;
     assert.deepEqual(Object.entries(stored).flat(), (await client.xrange("rq:results:failed", "-", "+"))[0]?.[1]);
