@@ -17,6 +17,7 @@ import { decodeRegistered, schemaText } from "../../../../src/decoders/schemas/r
 import { namedSchema } from "../../../../src/decoders/schemas/wire-format";
 import { parseJson } from "../../../../src/decoders/values/json";
 import { compileFilter } from "../../../../src/features/search/filter";
+import { openObserver } from "../../../../src/standalone";
 import { canonical } from "../../../decoders/canonical";
 import { eventually } from "../../../support/eventually";
 import { pagedLabels } from "../../../support/pages";
@@ -24,7 +25,7 @@ import { NEVER } from "../../../support/session";
 import { allNodes, at, detail, document, withSession } from "../opened";
 import { searchAll } from "../search/search-all";
 import { Tools } from "../tools";
-import { serializeExamples, type Written } from "./confluent";
+import { runScript, serializeExamples, type Written } from "./confluent";
 import { avroRecord, fixedRegistry } from "./fixed-registry";
 import { withGuids } from "./guids";
 import { openedRegistry } from "./opened";
@@ -235,5 +236,28 @@ describe("a real schema registry", () => {
       ["GET /schemas/ids/{id}/versions", "refused", "404"],
     ]);
     registry.close();
+  });
+
+  it("lets a run's report tell an added Avro field from one that has changed its type", async () => {
+    const { kafka } = servers();
+    const tools = new Tools(kafka);
+    const connections = [{ system: "kafka", brokers: kafka.brokers, registry: { url: server.url } }];
+    const { api, close } = openObserver({ profiles: [{ name: "p", connections }], timeoutMs: 120_000 });
+    try {
+      const topic = await tools.topicFactory("registry.servers")("evolved");
+      const found: string[][] = [];
+      for (const run of await runScript<string[][]>(join(__dirname, "evolve.py"), server.url, topic)) {
+        const { id } = await api.mark(`cluster://p/kafka/topics/${topic}`);
+        await tools.produce(
+          topic,
+          run.map((hex) => ({ value: Buffer.from(hex, "hex") })),
+        );
+        found.push((await api.changes(id)).warnings.map(({ rule, text }) => `${rule} ${/“.*?”/.exec(text)}`));
+      }
+      assert.deepEqual(found, [[], [], ["changed-shape “total”"]]);
+    } finally {
+      await close();
+      await tools.cleanUp();
+    }
   });
 });
