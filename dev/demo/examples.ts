@@ -2,6 +2,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Servers } from "../servers/shared";
 import { ordersUntil } from "../shop/catalogue";
+import { runInvoiceJobs } from "../shop/invoice-jobs";
 import { fillTroubles } from "../shop/lagging-groups";
 import { type LiveExamples, startLiveConsumers } from "../shop/live-consumers";
 import { startLiveLocks } from "../shop/live-locks";
@@ -20,9 +21,10 @@ export async function fillExamples(
 ): Promise<void> {
   const now = Date.now();
   const orders = ordersUntil(now);
-  const { kafka, hdfs } = servers;
+  const { redis, kafka, hdfs } = servers;
   await Promise.all([
     fillOrders(servers, progress, now),
+    redis && once("Redis' jobs", join(redis.dir, "jobs-are-in"), () => runInvoiceJobs(redis), progress),
     kafka &&
       once("Kafka's groups", join(kafka.dir, "troubles-are-in"), () => fillTroubles(kafka, orders, now), progress),
     hdfs && once("HDFS", join(hdfs.dir, "examples-are-in"), () => fillHdfs(hdfs, orders, now), progress),
