@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
+import { runInvoiceJobs } from "../../dev/shop/invoice-jobs";
 import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
@@ -157,5 +158,18 @@ describe("the Changes panel", () => {
     await heading("There is no mark");
     await workbench.runCommand("Cluster Observer: Mark and Ask About Values");
     await heading(/^Marked$/);
+  });
+
+  it("folds the keys of a job queue into one line, above its failed job", async () => {
+    await runInvoiceJobs(redis, DB);
+    await client.hincrby("stats:today", "declined", 1);
+    await panel.button("Show Changes").click();
+    await panel.frame.getByText("6 finished, 1 failed · BullMQ").waitFor();
+    await panel.frame.getByText(/Task: charge\. Error: card declined/).waitFor();
+    await row("bull:invoices:4").waitFor();
+    assert.equal(await row("bull:invoices:meta").count(), 0);
+    await workbench.picture("changes-jobs");
+    await panel.frame.getByText(/^\d+ more…$/).click();
+    await row("bull:invoices:meta").waitFor();
   });
 });

@@ -155,7 +155,10 @@ export function buildGroupDetails(
   const title = text("Fields in {0} of {1} new values", count(read), count(counts.added + counts.changed));
   const lines: Sentence[] = [
     { text: `${formatLocation(group.first)} · ${spellCounts(counts, write)}` },
-    ...(summary ? describeOutliers(summary) : []).map((line) => ({ text: write.say(line), tone: "info" as const })),
+    ...(summary && !group.queue ? describeOutliers(summary) : []).map((line) => ({
+      text: write.say(line),
+      tone: "info" as const,
+    })),
   ];
   return {
     title: formatGroupName(group),

@@ -12,6 +12,7 @@ import {
   getListedKind,
   LISTED_KINDS,
 } from "../../../features/changes/groups";
+import { describeJobCounts, formatQueueName, type QueueActivity } from "../../../features/changes/queue-activity";
 import type { Hint } from "../../../observer/changes/hints";
 import type { Facet, Row } from "../../../webview/panel/protocol";
 import type { FrameParts } from "../kind";
@@ -35,10 +36,10 @@ import type { Selected, SelectedGroup, Selection } from "./selection";
 /** begins the ID of the row that stands for the rest of a group */
 export const MORE = "more ";
 
-export const listGroupActions = ({ first }: ChangeGroup): readonly string[] => [
+export const listGroupActions = ({ first, name }: ChangeGroup): readonly string[] => [
   "showGroup",
   "find",
-  ...(findGroupPlace(first) ? ["exclude"] : []),
+  ...(findGroupPlace(first, name) ? ["exclude"] : []),
 ];
 
 export const listActions = ({ kind, name }: Change): readonly string[] => [
@@ -105,6 +106,7 @@ interface RowContext {
   readonly grouped: GroupedReport;
   readonly comparedAt: number;
   readonly consumed: readonly Consumption[];
+  readonly queues: readonly QueueActivity[];
   readonly write: TableWriter;
 }
 
@@ -116,7 +118,7 @@ export function buildRows({ groups, hinted, isOneGroup, isWhole }: Selection, co
   const sources = new Map(groupBy(context.consumed, ({ address }) => toPlaceId(address)));
   const changed = groups.flatMap((selected) => {
     const { id, rows, matches, group } = selected;
-    const names = dropSharedStart([...rows.values()].map(formatShortName));
+    const names = dropSharedStart([...rows.values()].map((change) => formatShortName(change, group)));
     const own = [...rows].map(([row, change], at) => ({
       ...buildChangeRow(change, names[at] ?? "", hinted.get(change) ?? [], context),
       id: row,
@@ -124,19 +126,33 @@ export function buildRows({ groups, hinted, isOneGroup, isWhole }: Selection, co
     }));
     const rest = matches.length - rows.size;
     const more = { id: MORE + id, parent: id, cells: { name: write.say(text("{0} more…", count(rest))) } };
-    const canShowMore = rest > 0 && !isOneGroup && groups.length > 1;
-    const place = findGroupPlace(group.first);
+    const canShowMore = rest > 0 && !isOneGroup && (groups.length > 1 || group.queue !== undefined);
+    const place = findGroupPlace(group.first, group.name);
     const source = place ? toPlaceId(place) : "";
     const head = buildGroupRow(selected, sources.get(source), write);
     sources.delete(source);
     return [head, ...own, ...(canShowMore ? [{ ...more, link: "showGroup" }] : [])];
   });
   const read = isWhole ? [...sources].map(([id, consumed]) => buildSourceRow(id, consumed, write)) : [];
-  return [...read.slice(0, FIRST_SOURCES), ...changed, ...read.slice(FIRST_SOURCES)];
+  const keyless = context.queues.flatMap((queue) =>
+    isWhole && !queue.changes.length ? buildQueueRow(queue, write) : [],
+  );
+  return [...read.slice(0, FIRST_SOURCES), ...changed, ...keyless, ...read.slice(FIRST_SOURCES)];
 }
 
 const formatConsumed = (consumed: readonly Consumption[], write: TableWriter): string =>
   consumed.map((one) => write.say(one.text)).join(" · ");
+
+const formatJobs = (queue: QueueActivity, write: TableWriter): string =>
+  write.say(
+    queue.name === undefined ? describeJobCounts(queue) : text("{0} · {1}", describeJobCounts(queue), queue.library),
+  );
+
+/** A job queue whose jobs are in keys that it shares with another. */
+const buildQueueRow = (queue: QueueActivity, write: TableWriter): Row => ({
+  id: toPlaceId(queue.address),
+  cells: { name: { text: formatQueueName(queue) }, preview: formatJobs(queue, write) },
+});
 
 /** A topic, stream or queue that was consumed, and is no group of changes. */
 const buildSourceRow = (id: string, consumed: readonly Consumption[], write: TableWriter): Row => ({
@@ -156,13 +172,12 @@ function buildGroupRow(
   const tone = countMade(counts) ? undefined : "muted";
   const [name, location] = [formatGroupName(group), formatLocation(group.first)];
   const title = `${name}\n${location} · ${spellCounts(counts, write)}`;
+  const summary = group.queue ? formatJobs(group.queue, write) : consumed && formatConsumed(consumed, write);
   return {
     id,
     cells: {
       name: { ...write.cell(verbatim(name), { tone, title }), suffix: formatCounts(counts, write) },
-      preview: consumed
-        ? formatConsumed(consumed, write)
-        : write.muted(group.name ? verbatim(location) : text("names without a prefix")),
+      preview: summary ?? write.muted(group.name ? verbatim(location) : text("names without a prefix")),
     },
     actions: listGroupActions(group),
   };
@@ -210,7 +225,8 @@ export function addPreview(row: Row, change: Change, preview: Text, write: Table
 export function formatFooter({ selection, unexamined }: Selected, total: number, write: TableWriter): string {
   const { groups, matching, unsearched } = selection;
   const listed = groups.reduce((sum, { rows }) => sum + rows.size, 0);
-  const reachable = groups.length > 1 ? groups.reduce((sum, { matches }) => sum + matches.length, 0) : listed;
+  const hasLinks = groups.length > 1 || (selection.isWhole && groups[0]?.group.queue !== undefined);
+  const reachable = hasLinks ? groups.reduce((sum, { matches }) => sum + matches.length, 0) : listed;
   if (reachable === total && !unsearched && !unexamined) return "";
   const parts = [
     listed === matching ? text("Rows: {0}", count(listed)) : text("Rows: {0} of {1}", count(listed), count(matching)),

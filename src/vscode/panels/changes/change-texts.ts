@@ -8,7 +8,7 @@ import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
 import { diffFields, type Field, formatField, formatFieldChange } from "../../../features/changes/fields";
 import { type ChangeGroup, type KindCounts, LISTED_KINDS, type ListedKind } from "../../../features/changes/groups";
-import { findGroupName } from "../../../features/changes/names";
+import { formatQueueName } from "../../../features/changes/queue-activity";
 import { roundDuration } from "../../../features/changes/round-duration";
 import { type ChangeValue, type ChangeValues, hasValue } from "../../../observer/changes/change-values";
 import { type Hint, listAllFields } from "../../../observer/changes/hints";
@@ -41,9 +41,9 @@ export const findReadableKey = ({ record }: Change): string | undefined =>
   record?.key && !/\\|^[{[]/.test(record.key) ? record.key : undefined;
 
 /** The name below the row of its group: without the prefix or directory, and of a record its key. */
-export function formatShortName(change: Change): string {
+export function formatShortName(change: Change, group: ChangeGroup): string {
   const { name } = change;
-  const own = findReadableKey(change) ?? shown(name.member ?? name.path.slice(findGroupName(name).length));
+  const own = findReadableKey(change) ?? shown(name.member ?? name.path.slice(group.name.length));
   return clip(own || formatName(change), MAX_NAME_LENGTH);
 }
 
@@ -67,8 +67,8 @@ export const formatPlace = ({ connection, path }: Address): string => shownPath(
 export const formatLocation = ({ address, name }: Change): string =>
   shown(name.scope ? `${address.connection} › ${name.scope}` : address.connection);
 
-export const formatGroupName = ({ name, first }: ChangeGroup): string =>
-  name ? clip(shown(name), MAX_NAME_LENGTH) : formatLocation(first);
+export const formatGroupName = ({ name, first, queue }: ChangeGroup): string =>
+  queue ? formatQueueName(queue) : name ? clip(shown(name), MAX_NAME_LENGTH) : formatLocation(first);
 
 /** `+301 ~2 −1`. Expired keys are counted only if nothing else has happened. */
 export function formatCounts(counts: KindCounts, write: TableWriter): string {

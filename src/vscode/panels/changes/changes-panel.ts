@@ -132,7 +132,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     if (!report || !selected)
       return { rows: [], facets: [], summary, missing, overview: buildIntroduction(state, write) };
     const { grouped, selection } = selected;
-    this.rows = buildRows(selection, { grouped, comparedAt: report.comparedAt, consumed: report.consumed, write });
+    this.rows = buildRows(selection, { ...report, grouped, write });
     this.load();
     const footer = formatFooter(selected, report.changes.length, write);
     return {
@@ -183,7 +183,8 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     const { change, group } = target;
     if (action === "showGroup") return host.narrow({ facets: { group: [group.id] } });
     if (action === "find") {
-      const { name, first, changes } = group.group;
+      const { name, first, changes, queue } = group.group;
+      if (queue) return host.findInWorkspace(queue.name ?? queue.library);
       // Among many such keys, the last word of `wallet:eve` is data that no code contains.
       if (change && changes.length >= MIN_NAMED_SIBLINGS && isKey(change.name) && toNamedPattern(change.name))
         return host.findInWorkspace(name);
@@ -202,7 +203,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
   /** The place of a row or a warning. */
   private findPlace(state: ShownState, id: string): Address | undefined {
     const target = this.view?.find(id);
-    if (target) return target.change?.address ?? findGroupPlace(target.group.group.first);
+    if (target) return target.change?.address ?? findGroupPlace(target.group.group.first, target.group.group.name);
     const sources = state.report?.consumed.map(({ address }) => address) ?? [];
     return [...sources, ...listAllGaps(state).flatMap(({ place }) => place ?? [])].find((one) => toPlaceId(one) === id);
   }

@@ -98,7 +98,7 @@ export async function selectChanges(
       if (hint && !unusual?.includes(hint)) continue;
       if (search && !search.matchesName(change) && !(search.mayDecode() && (await search.matchesValue(change))))
         continue;
-      const isRare = group.counts[kind] * 5 <= group.changes.length;
+      const isRare = !group.queue && group.counts[kind] * 5 <= group.changes.length;
       const byKind = change.isExpired ? RANKS.expired : isRare ? RANKS.rareKind : RANKS.plain;
       ranked[own ? RANKS.finding : unusual ? RANKS.hint : byKind]?.push(change);
       counts[kind]++;
@@ -112,15 +112,19 @@ export async function selectChanges(
   const listed = Object.values(RANKS)
     .flatMap((rank) => found.filter((one) => one.rank === rank))
     .slice(0, MAX_GROUPS);
-  const showsAll = search || finding || hint || listed.length === 1 || matching <= FEW_CHANGES;
+  const isWhole = !(search || finding || hint || chosen || kinds.length);
+  const showsAll =
+    search || finding || hint || listed.length === 1 || matching - (isWhole ? grouped.folded.size : 0) <= FEW_CHANGES;
   const limit = showsAll ? Math.floor(MAX_ROWS / listed.length) : FIRST_ROWS;
   const groups = listed.map((one) => {
     const max = !showsAll && one.counts.expired === one.matches.length ? 0 : limit;
     // A row that says "1 more" takes as much room as that one.
-    const first = one.matches.slice(0, one.matches.length === max + 1 ? max + 1 : max);
+    const first =
+      isWhole && one.group.queue
+        ? one.matches.slice(0, FIRST_ROWS).filter((change) => grouped.flagged.has(change))
+        : one.matches.slice(0, one.matches.length === max + 1 ? max + 1 : max);
     return { ...one, id: toGroupId(one.group), rows: new Map(first.map((change) => [toRowId(change), change])) };
   });
-  const isWhole = !(search || finding || hint || chosen || kinds.length);
   return { groups, hinted, isWhole, matching, unsearched: search?.unsearched ?? 0, isOneGroup: chosen !== undefined };
 }
 
