@@ -6,7 +6,7 @@ import { findOwningService } from "./kafka-services";
 import { isStreamsTopic } from "./kafka-streams";
 
 /** The keys of libraries that have no file in job-queues/. */
-const OTHER_KEYS = /^\{?(?:saq|arq|bq|huey|resque|hangfire|redbeat|spring:session)\}?[:.]|^redisson_/;
+const OTHER_KEYS = /^\{?(?:saq|bq|huey|resque|hangfire|redbeat|spring:session)\}?[:.]|^redisson_/;
 const KEY = joinPatterns([OTHER_KEYS, ...JOB_LIBRARIES.map(({ defaultKeys }) => defaultKeys)]);
 const EXPIRING_AFTER_JOB = joinPatterns([
   /^saq:job:/,

@@ -1,3 +1,4 @@
+import { arq } from "./arq";
 import { asynq } from "./asynq";
 import { bull, bullmq } from "./bull";
 import { celery } from "./celery";
@@ -6,7 +7,7 @@ import type { JobLibrary } from "./library";
 import { rq } from "./rq";
 import { sidekiq } from "./sidekiq";
 
-export const JOB_LIBRARIES: readonly JobLibrary[] = [celery, sidekiq, bullmq, bull, rq, dramatiq, asynq];
+export const JOB_LIBRARIES: readonly JobLibrary[] = [celery, sidekiq, bullmq, bull, rq, dramatiq, asynq, arq];
 
 /** One expression for several, because it runs on every key. */
 export const joinPatterns = (patterns: readonly (RegExp | undefined)[]): RegExp =>

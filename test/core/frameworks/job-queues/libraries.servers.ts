@@ -9,6 +9,7 @@ import {
   type JobQueueSample,
   type JobQueueSource,
   type JobState,
+  type SeenKey,
 } from "../../../../src/core/contract/job-queues";
 import { decodedLine } from "../../../../src/core/decoded-json";
 import { JOB_LIBRARIES } from "../../../../src/core/frameworks/job-queues/libraries";
@@ -20,6 +21,7 @@ import { loadRecording, type RecordedKey, replayScenario, writeRecording } from 
 import { type Counts, SCENARIOS, type ScenarioName } from "./scenarios";
 
 type Fact =
+  | "clue"
   | "age"
   | "idle queue"
   | "live workers"
@@ -31,12 +33,16 @@ type Fact =
   | "traceback"
   | "attempts";
 
-/** What each library does not store. "idle worker": that a live worker has no job. */
+/**
+ * What each library does not store. "clue": a key by which a scan finds every queue · "idle worker": that a live worker
+ * has no job
+ */
 const UNRECORDED: Readonly<Record<string, readonly Fact[]>> = {
   celery: ["age", "live workers", "idle worker", "failed count", "failed arguments"],
   rq: ["retrying error", "attempts"],
   dramatiq: ["idle queue", "live workers", "failed error"],
   asynq: ["traceback"],
+  arq: ["clue", "live workers", "failed count", "retrying error", "traceback"],
 };
 
 /** The jobs that each scenario leaves in `invoices`. The other open states have none. */
@@ -95,9 +101,13 @@ describe("job libraries", () => {
     await server?.stop();
   });
 
-  const withQueues = <T>(use: (queues: readonly JobQueueSample[], source: JobQueueSource) => Promise<T>) =>
+  /** @param seen keys that replace the scan, as in Changes */
+  const withQueues = <T>(
+    use: (queues: readonly JobQueueSample[], source: JobQueueSource) => Promise<T>,
+    seen?: readonly SeenKey[],
+  ) =>
     withSession({ url: server.url }, {}, async ({ jobQueues = assert.fail() }) => {
-      const { queues, missing } = await jobQueues.sample({}, NEVER);
+      const { queues, missing } = await (seen ? jobQueues.recognize(seen, NEVER) : jobQueues.sample({}, NEVER));
       assert.deepEqual([...missing, ...queues.flatMap(({ problem }) => problem ?? [])], []);
       return use(queues, jobQueues);
     });
@@ -107,6 +117,10 @@ describe("job libraries", () => {
   for (const { name: title } of JOB_LIBRARIES) {
     const library = title.toLowerCase();
     const records = (fact: string) => !UNRECORDED[library]?.some((one) => one === fact);
+    const listSeenKeys = (scenario: ScenarioName, db: number) =>
+      records("clue")
+        ? undefined
+        : loadRecording(library, scenario).keys.map(([name, type]) => ({ address: keyAt(db, name), type }));
 
     function assertJob(job: Job, scenario: ScenarioName): void {
       const hasFailed = job.state === "failed" || job.state === "retrying";
@@ -177,19 +191,22 @@ describe("job libraries", () => {
     for (const scenario of listScenarios(library))
       it(`${title}: ${scenario}`, async () => {
         const replay = await replayScenario(server.port, library, scenario, DB);
-        await withQueues(async (queues, source) => {
-          const names = records("idle queue") || Object.keys(EXPECTED[scenario]).length ? ["invoices"] : [];
-          if (scenario === "wrong-queue") names.push("reports");
-          assert.deepEqual(
-            queues.map((queue) => `${queue.library} ${queue.name}`),
-            names.map((name) => `${title} ${name}`),
-          );
-          for (const queue of queues) {
-            assertOwnCounts(queue, replay.counts, scenario);
-            await assertQueue(source, queue, scenario);
-          }
-          await assertKeys(source, queues, scenario);
-        }).finally(replay.close);
+        await withQueues(
+          async (queues, source) => {
+            const names = records("idle queue") || Object.keys(EXPECTED[scenario]).length ? ["invoices"] : [];
+            if (scenario === "wrong-queue") names.push("reports");
+            assert.deepEqual(
+              queues.map((queue) => `${queue.library} ${queue.name}`),
+              names.map((name) => `${title} ${name}`),
+            );
+            for (const queue of queues) {
+              assertOwnCounts(queue, replay.counts, scenario);
+              await assertQueue(source, queue, scenario);
+            }
+            await assertKeys(source, queues, scenario);
+          },
+          listSeenKeys(scenario, DB),
+        ).finally(replay.close);
       });
 
     it(`${title}: damaged values cause no error`, async () => {
@@ -213,20 +230,24 @@ describe("job libraries", () => {
         });
         await client.flushall();
         await writeRecording(client, { ...recording, keys });
-        await withQueues(async (queues, source) => {
-          for (const queue of queues) for (const state of JOB_STATES) await listJobs(source, queue, state);
-        });
+        await withQueues(
+          async (queues, source) => {
+            for (const queue of queues) for (const state of JOB_STATES) await listJobs(source, queue, state);
+          },
+          listSeenKeys(scenario, 0),
+        );
       });
       await fc.assert(property, { numRuns: 8 });
     });
   }
 
   it("are told apart in one database", async () => {
+    const libraries = JOB_LIBRARIES.filter(({ name }) => !UNRECORDED[name.toLowerCase()]?.includes("clue"));
     // Bull has the same keys as BullMQ.
-    for (const { name } of JOB_LIBRARIES) await write(name.toLowerCase(), name === "Bull" ? "prefix" : "waiting");
+    for (const { name } of libraries) await write(name.toLowerCase(), name === "Bull" ? "prefix" : "waiting");
     assert.deepEqual(
       await withQueues(async (queues) => queues.map(({ library, waiting }) => `${library} ${waiting}`).sort()),
-      JOB_LIBRARIES.map(({ name }) => `${name} ${name === "Bull" ? 2 : 7}`).sort(),
+      libraries.map(({ name }) => `${name} ${name === "Bull" ? 2 : 7}`).sort(),
     );
   });
 

@@ -60,6 +60,10 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
     lacks: ["priorities", "paused"],
   },
   asynq: { install: () => buildGo("asynq"), lacks: ["priorities", "prefix"] },
+  arq: {
+    install: () => installPython("arq_jobs.py", "arq==0.28.0", "redis==5.3.1", "msgpack==1.2.4"),
+    lacks: ["priorities", "paused", "prefix"],
+  },
 };
 
 export const listScenarios = (library: string): ScenarioName[] =>
