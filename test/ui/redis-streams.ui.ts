@@ -1,16 +1,22 @@
 // @needs own:redis @window:standalone
 
 import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { runInThisContext } from "node:vm";
 import { redisCli } from "../../dev/servers/redis";
+import { fillBullQueue } from "../support/bull-queue";
 import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
-import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
+import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
 import { LagPanel } from "./lag-panel";
 import { SearchPanel } from "./search-panel";
 
-describe("Redis streams, reports and channels in the workbench", () => {
+const CHARGE = "(function charge({ order }) {\n  throw new Error('card declined for order ' + order);\n})\n";
+
+describe("Redis streams, job queues, reports and channels in the workbench", () => {
   let server: OwnServer;
   let workbench: SharedWorkbench;
   let view: TreeView;
@@ -31,6 +37,12 @@ describe("Redis streams, reports and channels in the workbench", () => {
     }
     await writes.xtrim("capped", "MAXLEN", 0).xgroup("CREATE", "jobs", "audit", "0").exec();
     client.disconnect();
+    mkdirSync(join(WORKSPACE, "worker"));
+    writeFileSync(join(WORKSPACE, "worker", "charge.js"), CHARGE);
+    // The worker has the file at another path, as in a container.
+    const charge = runInThisContext(CHARGE, { filename: "/app/charge.js" });
+    const failed = Array.from({ length: 12 }, (_, order) => ({ order }));
+    await fillBullQueue(server.port, { db: 1, failed, waiting: 7, charge });
     // The second connection also offers lag. It is refused at once, so that no load is pending when the file ends.
     const connections = [
       { system: "redis", url: server.url },
@@ -59,6 +71,33 @@ describe("Redis streams, reports and channels in the workbench", () => {
     await panel.details.getByText("worker-1").waitFor({ state: "attached" });
     assert.match((await panel.details.textContent()) ?? "", /Undelivered\s*160\s*Pending\s*40/);
     await workbench.picture("streams");
+  });
+
+  it("lists the jobs behind a count, and opens the line that failed", async () => {
+    const name = "invoices (BullMQ, db1)";
+    const button = (label: string) => panel.details.getByRole("button", { name: label, exact: true });
+    await panel.has(name, "STOPPED");
+    await panel.row(name).getByText("7", { exact: true }).click();
+    await panel.details
+      .getByRole("grid", { name: "Waiting Jobs" })
+      .getByText(/"order": ?0/)
+      .waitFor();
+    await button("Failed 12").click();
+    await button("Next Page").click();
+    await panel.details.getByText("11–12").waitFor();
+    const cell = panel.details
+      .getByRole("grid", { name: "Failed Jobs" })
+      .getByText(/^card declined/)
+      .last();
+    await cell.click();
+    const trace = panel.details.locator("pre", { hasText: `Error: ${await cell.innerText()}` });
+    await trace.getByRole("button").first().waitFor();
+    assert.deepEqual(await trace.getByRole("button").allInnerTexts(), ["/app/charge.js:2:9"]);
+    await workbench.picture("jobs");
+    await trace.getByRole("button").click();
+    await workbench.editorText("throw new Error");
+    await workbench.page.locator(".statusbar").getByText("Ln 2, Col 1").waitFor();
+    await workbench.runCommand("View: Close Editor");
   });
 
   it("offers it on streams only, and shows their groups", async () => {
