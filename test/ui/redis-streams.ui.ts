@@ -90,7 +90,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
       .getByText(/^card declined/)
       .last();
     await cell.click();
-    const trace = panel.details.locator("pre", { hasText: `Error: ${await cell.innerText()}` });
+    const trace = panel.details.locator("pre", { hasText: `Error: ${await cell.textContent()}` });
     await trace.getByRole("button").first().waitFor();
     assert.deepEqual(await trace.getByRole("button").allInnerTexts(), ["/app/charge.js:2:9"]);
     await workbench.picture("jobs");

@@ -67,9 +67,10 @@ export function printLag({ groups, jobQueues, unchecked, complete }: ApiLag, ter
     out.writeLines(formatTable(listQueueColumns(jobQueues, verdict, out.isTerminal), jobQueues, out, explain));
   if (groups.length) printVerdict(groups.map(style), "group", complete, terminal);
   const failed = jobQueues.reduce((sum, queue) => sum + (queue.failed ?? 0) + (queue.retrying ?? 0), 0);
+  const isKnown = complete && !unchecked.length && jobQueues.every((queue) => queue.failed !== null);
   // Failed jobs are no lag, but rule out "no problems".
   const styles = jobQueues.map((queue) => style(queue) ?? (failed ? "dim" : undefined));
-  if (jobQueues.length) printVerdict(styles, "job queue", complete && !unchecked.length, terminal);
+  if (jobQueues.length) printVerdict(styles, "job queue", isKnown, terminal);
   else if (!groups.length)
     printNote(
       !complete

@@ -32,7 +32,8 @@ export async function groupTable(
   const write = new TableWriter(reader);
   const views = listViews(groups, offered);
   const verdicts = groups.map(({ verdict }) => verdict.state);
-  const facets = views.flatMap((view) => {
+  // A filter stays when its last row has gone, since it may still hide the others.
+  const facets = listViews([], offered).flatMap((view) => {
     const rows = groups.filter(({ sample }) => KIND_VIEWS[sample.kind] === view);
     return view.facets.map(({ id, label, ...parts }) => write.facet(id, label, { rows, ...parts }));
   });

@@ -25,7 +25,7 @@ export async function linkWorkspaceCode(traceback: string): Promise<readonly Cod
 async function openLine(uris: readonly Uri[], line: number): Promise<void> {
   const items = uris.map((uri) => ({ label: workspace.asRelativePath(uri), uri }));
   const placeHolder = l10n.t("Select the file that the worker runs");
-  const chosen = items.length > 1 ? await window.showQuickPick(items, { placeHolder }) : items[0];
+  const chosen = items.length > 1 ? await window.showQuickPick(items, { placeHolder, ignoreFocusOut: true }) : items[0];
   const index = Math.max(0, line - 1);
   const options = { selection: new Range(index, 0, index, 0), viewColumn: ViewColumn.Beside };
   if (chosen) await window.showTextDocument(chosen.uri, options);
