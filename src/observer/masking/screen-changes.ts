@@ -38,17 +38,19 @@ export function findVisibleParts(
 
 /**
  * Like `findVisibleParts`, for a finding with `quotes`. A library may store the class and the message of an error in two
- * fields, and a task as the start of a call.
+ * fields, and a task in JSON, in a traceback or as the start of a call.
  * @param masked the values of the quoted items
  */
 export function findVisibleQuotes({ quotes }: Finding, masked: readonly ChangeValues[]): (part: string) => boolean {
   const values = masked
     .flatMap(({ after }) => (hasValue(after) ? listAllFields(after) : []))
     .map(([, value]) => value.replace(/^"(.*)"$/s, "$1"));
-  const isStored = (part: string) =>
-    values.some((value) =>
-      part.length >= MIN_QUOTED_LENGTH ? value.includes(part) : value === part || value.startsWith(`${part}(`),
+  const isStored = (part: string) => {
+    const forms = part.length >= MIN_QUOTED_LENGTH ? [part] : [`"${part}"`, `, in ${part}\\n`];
+    return values.some(
+      (value) => value === part || value.startsWith(`${part}(`) || forms.some((form) => value.includes(form)),
     );
+  };
   return (part) => quotes?.names.includes(part) || isStored(part) || part.split(/: (.*)/s, 2).every(isStored);
 }
 
