@@ -32,6 +32,7 @@ const PAGE_SIZE = 20;
 export const arq: JobLibrary = {
   name: "arq",
   clue: new RegExp(`${QUEUE_NAME.source}|${HEALTH_CHECK.source}`),
+  unnamed: { jobPrefix: JOB, type: "zset" },
   defaultKeys: /^\{?arq\}?[:.]/,
   results: { key: new RegExp(`^${RESULT}`), read: readResult },
   findQueues,

@@ -8,6 +8,8 @@ export interface JobLibrary {
   readonly name: string;
   /** Matches the keys that a scan passes to `findQueues`: a few for each queue, and none for each job. No flags. */
   readonly clue: RegExp;
+  /** Only where a queue may have any name: the start of the one key of each unfinished job, and the type of a queue's key. */
+  readonly unnamed?: { readonly jobPrefix: string; readonly type: string };
   /** Matches its keys under the default prefix. Rules about the application's values skip them. */
   readonly defaultKeys?: RegExp;
   /** Matches keys that workers name after themselves, which `listKeys` cannot list. */
