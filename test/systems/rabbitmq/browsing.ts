@@ -80,6 +80,45 @@ export function browses(server: () => OwnNeighbour): void {
     assert.deepEqual(rows.map(rowText).sort(), expected.sort());
   });
 
+  it("raises no alarm for jobs that are held in a queue of Celery", async () => {
+    const { port } = server();
+    await callManagement(port, "PUT", "vhosts/held", {});
+    await callManagement(port, "PUT", "permissions/held/guest", { configure: ".*", write: ".*", read: ".*" });
+    const read = async () => {
+      const sample = (await session.lag?.sample({ describe: new Set() }, NEVER)) ?? assert.fail();
+      const judge = new LagJudge();
+      await judge.take(sample, new Set(), NEVER);
+      const { groups } = await judge.snapshot(sample, [], NEVER);
+      return groups.flatMap(
+        ({
+          sample: {
+            phase,
+            partitions: [only],
+          },
+          verdict,
+        }) =>
+          phase === "stable" && only?.topic.startsWith("held-") && only.queue?.unacknowledged
+            ? `${only.topic} ${verdict.state}`
+            : [],
+      );
+    };
+    const verdicts = await connected(
+      server(),
+      async (channel) => {
+        await channel.assertQueue("celery@host.celery.pidbox");
+        await channel.assertExchange("held-tasks", "direct");
+        for (const name of ["held-tasks", "held-other"]) {
+          await channel.assertQueue(name);
+          await channel.consume(name, () => {});
+          channel.sendToQueue(name, Buffer.from("later"));
+        }
+        return eventually("the held messages", read, ({ length }) => length === 2);
+      },
+      "held",
+    ).finally(() => callManagement(port, "DELETE", "vhosts/held"));
+    assert.deepEqual(verdicts, ["held-other UNKNOWN", "held-tasks OK"]);
+  });
+
   it("shows what is bound to what as rabbitmqctl does", async () => {
     const listed = await ctl("list_bindings", "source_name", "destination_name", "routing_key");
     const names = ["orders", "pictures"];
