@@ -23,7 +23,7 @@ export interface JobLibrary {
 
   /**
    * The queues that some keys reveal, each confirmed by what is stored. Duplicates are allowed.
-   * @param keys the clues of all libraries from a scan, or any keys from Changes
+   * @param keys the clues of all libraries from a scan, or the keys that Changes selects from those of a run
    */
   findQueues(store: JobStore, keys: readonly NamedKey[]): Promise<readonly QueueName[]>;
   listKeys(queue: QueueName): QueueKeys;
