@@ -79,6 +79,7 @@ describe("the jobs of a run", () => {
             result.groups.flatMap(({ unusual = [] }) => unusual),
             [],
           );
+          if (scenario === "prefix") assert.match(listLines(result).join(), /invoices: 1 delayed, 2 waiting$/);
           if (!expected) return;
           const hasError = expected.startsWith("failed") && !WITHOUT_ERROR.includes(title);
           assert.match(result.warnings[0]?.text ?? "", hasError ? /charge.*card declined/i : /charge/i);

@@ -51,6 +51,8 @@ export class RunReader {
   private readonly byKey = new Map<string, Change>();
   /** By library: the marked values of its first changed lists and hashes. */
   private readonly earlier = new Map<string, Uint8Array[]>();
+  /** The changed lists whose names tell no owner. One that has a job belongs to its queue. */
+  private readonly otherLists = new Map<string, Change>();
   private readonly slice = new TimeSlice();
   private jobsLeft = MAX_ALL_JOBS;
 
@@ -83,7 +85,9 @@ export class RunReader {
     for (const library of libraries) {
       const shared = library.find(({ now }) => !now);
       const own = library.filter(({ now }) => now);
-      for (const run of own) if (run.changes.length || shared) await this.readQueue(run);
+      for (const run of own)
+        if (run.changes.length || shared || (this.otherLists.size && run.now?.waiting !== run.marked?.waiting))
+          await this.readQueue(run);
       if (!shared) continue;
       await this.addResults(shared, results.get(shared) ?? []);
       await inSlices(assignShared(shared, own), signal);
@@ -152,6 +156,7 @@ export class RunReader {
       if (at % 500 === 0) yield;
       const { address, before, after } = change;
       const owner = findOwner(address);
+      if (!owner && after?.type === "list") this.otherLists.set(toKeyId(address), change);
       if (!owner) continue;
       const id = owner.queue ?? owner.library.toLowerCase();
       const run = getOrCreate(runs, id, () => createRun(id, owner.library, address));
@@ -189,8 +194,18 @@ export class RunReader {
     this.gaps.add(TOO_MANY_JOBS);
   }
 
-  private isNew(job: Job, { library }: QueueRun): boolean {
-    return isNewJob(job, this.byKey.get(toKeyId(job.address)), this.mark.takenAt, this.earlier.get(library));
+  private isNew(job: Job, run: QueueRun): boolean {
+    return isNewJob(job, this.claimKeyOf(job, run), this.mark.takenAt, this.earlier.get(run.library));
+  }
+
+  private claimKeyOf({ address }: Job, run: QueueRun): Change | undefined {
+    const id = toKeyId(address);
+    const list = this.byKey.has(id) ? undefined : this.otherLists.get(id);
+    if (list) {
+      this.byKey.set(id, list);
+      run.changes.push(list);
+    }
+    return this.byKey.get(id);
   }
 }
 
