@@ -38,13 +38,13 @@ export function findVisibleParts(
 
 /**
  * Like `findVisibleParts`, for a finding with `quotes`. A library may store the class and the message of an error in two
- * fields, and a task in JSON, in a traceback or as the start of a call.
+ * fields or as a path and its value, and a task in JSON, in a traceback or as the start of a call.
  * @param masked the values of the quoted items
  */
 export function findVisibleQuotes({ quotes }: Finding, masked: readonly ChangeValues[]): (part: string) => boolean {
   const values = masked
     .flatMap(({ after }) => (hasValue(after) ? listAllFields(after) : []))
-    .map(([, value]) => value.replace(/^"(.*)"$/s, "$1"));
+    .flatMap(([path, value]) => [value.replace(/^"(.*)"$/s, "$1"), ...(path.match(/\b[A-Z]\w+/g) ?? [])]);
   const isStored = (part: string) => {
     const forms = part.length >= MIN_QUOTED_LENGTH ? [part] : [`"${part}"`, `, in ${part}\\n`];
     return values.some(

@@ -1,7 +1,6 @@
 import type { Job, JobState } from "../../../core/contract/job-queues";
 import { gap, uniteGaps } from "../../../core/coverage";
 import { inSlices } from "../../../core/deadline";
-import { JOB_LIBRARIES, joinPatterns } from "../../../core/frameworks/job-queues/libraries";
 import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
 import { text } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
@@ -13,11 +12,10 @@ import {
 } from "../../../features/changes/rules/jobs/job-findings";
 import { summarizeRun } from "../../../features/changes/rules/jobs/queue-run";
 import type { Check, CheckResult, ListedCheck, Recheck } from "../checks";
-import { RunReader } from "./jobs/run-reader";
+import { DEFAULT_KEYS, RunReader } from "./jobs/run-reader";
 
 const NO_QUEUES: CheckResult = { findings: [], applied: [] };
 const NOT_READ = gap(text("Jobs are checked only where values are read."));
-const DEFAULT_KEYS = joinPatterns(JOB_LIBRARIES.map(({ defaultKeys }) => defaultKeys));
 
 const check: Check = {
   async start(observer, mark, markSignal) {

@@ -12,7 +12,7 @@ import {
 } from "../../../../core/contract/job-queues";
 import { gap, missingGap } from "../../../../core/coverage";
 import { inSlices, TimeSlice } from "../../../../core/deadline";
-import { isQueueClue } from "../../../../core/frameworks/job-queues/libraries";
+import { isQueueClue, JOB_LIBRARIES, joinPatterns } from "../../../../core/frameworks/job-queues/libraries";
 import { getOrCreate } from "../../../../core/group-by";
 import { count, text } from "../../../../core/text";
 import type { Change } from "../../../../features/changes/change";
@@ -34,6 +34,8 @@ const MAX_ALL_JOBS = 20_000;
 const PAGE_SIZE = 200;
 const MAX_EARLIER_VALUES = 50;
 
+export const DEFAULT_KEYS = joinPatterns(JOB_LIBRARIES.map(({ defaultKeys }) => defaultKeys));
+
 const TOO_MANY_CLUES = gap(text("Only {0} keys were examined for job queues.", count(MAX_CLUES)));
 const TOO_MANY_JOBS = gap(text("Not all jobs were checked, since there are too many."));
 
@@ -53,6 +55,8 @@ export class RunReader {
   private readonly earlier = new Map<string, Uint8Array[]>();
   /** The changed lists whose names tell no owner. One that has a job belongs to its queue. */
   private readonly otherLists = new Map<string, Change>();
+  /** By their last level, which may be a job's ID: the keys that workers have written outside of a queue. */
+  private readonly attempts = new Map<string, Change>();
   private readonly slice = new TimeSlice();
   private jobsLeft = MAX_ALL_JOBS;
 
@@ -132,17 +136,22 @@ export class RunReader {
     return queues.filter(({ problem }) => !problem);
   }
 
-  /** The clues, and as many other collections: a queue may be a list of any name. */
+  /** The clues, as many collections, since a queue may have any name, and some jobs and results, which may name theirs. */
   private *listClues(changes: readonly Change[]): Generator<void, readonly SeenKey[]> {
     const [clues, others]: [SeenKey[], SeenKey[]] = [[], []];
+    const strings = new Map<string, SeenKey[]>();
     for (const [at, { address, name, after }] of changes.entries()) {
       if (at % 1_000 === 0) yield;
       if (!after) continue;
       const list = isQueueClue(name.path) ? clues : after.type === "list" || after.type === "zset" ? others : undefined;
       if (list && list.length < MAX_CLUES) list.push({ address, type: after.type });
       else if (list === clues) this.gaps.add(TOO_MANY_CLUES);
+      else if (after.type === "string" && DEFAULT_KEYS.test(name.path)) {
+        const alike = getOrCreate(strings, `${name.scope} ${/^\W*\w+\W+\w*/.exec(name.path)}`, (): SeenKey[] => []);
+        if (alike.length < PAGE_SIZE) alike.push({ address, type: after.type });
+      }
     }
-    return [...clues, ...others];
+    return [...clues, ...others, ...[...strings.values()].flat().slice(0, MAX_CLUES)];
   }
 
   /** Gives each run its changes, and returns the keys with new results. */
@@ -166,6 +175,8 @@ export class RunReader {
       if (before?.value && (before.type === "list" || before.type === "hash") && earlier.length < MAX_EARLIER_VALUES)
         earlier.push(before.value);
       if (after && owner.isFromWorker) run.hasWorkerWrite = true;
+      if (after && owner.isFromWorker && !owner.queue)
+        this.attempts.set(change.name.path.split(":").at(-1) ?? "", change);
       if (after && owner.isResult) getOrCreate(results, run, () => []).push(address);
     }
     return results;
@@ -195,7 +206,9 @@ export class RunReader {
   }
 
   private isNew(job: Job, run: QueueRun): boolean {
-    return isNewJob(job, this.claimKeyOf(job, run), this.mark.takenAt, this.earlier.get(run.library));
+    // An attempt need not change the job's own key.
+    const attempt = job.state === "active" || job.state === "retrying" ? this.attempts.get(job.id) : undefined;
+    return isNewJob(job, this.claimKeyOf(job, run) ?? attempt, this.mark.takenAt, this.earlier.get(run.library));
   }
 
   private claimKeyOf({ address }: Job, run: QueueRun): Change | undefined {
