@@ -38,15 +38,15 @@ export function findVisibleParts(
 
 /**
  * Like `findVisibleParts`, for a finding with `quotes`. A library may store the class and the message of an error in two
- * fields or as a path and its value, and a task in JSON, in a traceback or as the start of a call.
+ * fields or as a pickled object, and a task in JSON, in a traceback or as the start of a call.
  * @param masked the values of the quoted items
  */
 export function findVisibleQuotes({ quotes }: Finding, masked: readonly ChangeValues[]): (part: string) => boolean {
   const values = masked
     .flatMap(({ after }) => (hasValue(after) ? listAllFields(after) : []))
-    .flatMap(([path, value]) => [value.replace(/^"(.*)"$/s, "$1"), ...(path.match(/\b[A-Z]\w+/g) ?? [])]);
+    .map(([, value]) => value.replace(/^"(.*)"$/s, "$1"));
   const isStored = (part: string) => {
-    const forms = part.length >= MIN_QUOTED_LENGTH ? [part] : [`"${part}"`, `, in ${part}\\n`];
+    const forms = part.length >= MIN_QUOTED_LENGTH ? [part] : [`"${part}"`, `.${part}":`, `, in ${part}\\n`];
     return values.some(
       (value) => value === part || value.startsWith(`${part}(`) || forms.some((form) => value.includes(form)),
     );
