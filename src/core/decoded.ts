@@ -52,3 +52,6 @@ export const MAX_ISO_TIME_MS = 253_402_300_799_999;
  * that a mask for a field also covers its content.
  */
 export const DECODED_MEMBER = "$decoded";
+
+/** The formats that show the content of a value without the names of its fields. */
+export const NAMELESS_FORMATS: readonly string[] = ["protobuf-fields", "hex", "bits", "kryo"];

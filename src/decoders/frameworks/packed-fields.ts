@@ -1,6 +1,6 @@
 // Fields that job queues store as Base64. Programs read them as they are, so their content is added beside them.
 import type { Decoding, ValueSource } from "../../core/contract/decoding";
-import { DECODED_MEMBER, type Decoded } from "../../core/decoded";
+import { DECODED_MEMBER, type Decoded, NAMELESS_FORMATS } from "../../core/decoded";
 
 type DecodePart = (bytes: Uint8Array) => Promise<Decoding>;
 
@@ -8,7 +8,10 @@ type DecodePart = (bytes: Uint8Array) => Promise<Decoding>;
 async function unpack(base64: string, decode: DecodePart): Promise<Decoded | undefined> {
   if (!base64 || base64.length % 4 !== 0 || /[^A-Za-z0-9+/=]/.test(base64)) return undefined;
   const { value, format, chosen, problems } = await decode(Buffer.from(base64, "base64"));
-  const isKnown = chosen === "content" && !problems?.length && !format.includes("bytes") && !format.includes("kryo");
+  const isKnown =
+    chosen === "content" &&
+    !problems?.length &&
+    !format.some((one) => one === "bytes" || NAMELESS_FORMATS.includes(one));
   return isKnown ? value : undefined;
 }
 

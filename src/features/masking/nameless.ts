@@ -1,4 +1,6 @@
-import type { Decoded } from "../../core/decoded";
+import { type Decoded, NAMELESS_FORMATS } from "../../core/decoded";
+
+const NAMELESS = new RegExp(`(?:^|> )(?:${NAMELESS_FORMATS.join("|")})(?: |$)|\\(not fully decoded\\)`);
 
 /**
  * Whether a format shows the content of a value without the names of its fields. A guessed number or UUID has none
@@ -6,5 +8,5 @@ import type { Decoded } from "../../core/decoded";
  * @param format as documents write it: `gzip > protobuf-fields (a guess)`
  */
 export const lacksNames = (format: string, value: Decoded): boolean =>
-  /(?:^|> )(?:protobuf-fields|hex|bits|kryo)(?: |$)|\(not fully decoded\)/.test(format) ||
+  NAMELESS.test(format) ||
   (format.includes("(a guess)") && !format.includes("uuid") && (typeof value === "string" || Array.isArray(value)));

@@ -108,7 +108,7 @@ describe("what Celery, RQ and FastStream pack", () => {
   it("shows them in the table of entries", () =>
     withSession({ url: server.url }, {}, async ({ entries }) => {
       for (const key of KEYS) {
-        const page = await entries?.read(keyAt(0, key), { limit: 10 }, NEVER);
+        const page = await entries?.read(keyAt(0, key), {}, NEVER);
         const shown = page?.entries.flatMap(listContents).map((content) => content?.text);
         assert.match(String(shown), WITH_ORDER.includes(key) ? /für Ada/ : /ValueError/, key);
       }

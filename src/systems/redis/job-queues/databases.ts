@@ -1,4 +1,5 @@
 import type { ValueDecoder } from "../../../core/contract/decoding";
+import { NAMELESS_FORMATS } from "../../../core/decoded";
 import { type Failure, isFailure, orFailure } from "../../../core/failure";
 import { QueueReader } from "../../../core/frameworks/job-queues/queue-reader";
 import type { JobDatabase, RedisClient } from "../../../core/frameworks/job-queues/store";
@@ -85,7 +86,7 @@ export class JobDatabases {
     }));
   }
 
-  /** The jobs of a page share one budget. A guess stays bytes, since a mask could not tell it from named fields. */
+  /** The jobs of a page share one budget. What is guessed or has no field names stays bytes, which a mask withholds. */
   private createDecode(signal: AbortSignal): JobDatabase["decode"] {
     const decoder = new DocumentDecoder(this.decoder, signal);
     return async (bytes, name, as) => {
@@ -94,7 +95,9 @@ export class JobDatabases {
         { name, role: "value", isCached: true },
         as,
       );
-      return chosen === "guess" || format.includes("kryo") || (as && problems?.length) ? bytes : value;
+      return chosen === "guess" || format.some((one) => NAMELESS_FORMATS.includes(one)) || (as && problems?.length)
+        ? bytes
+        : value;
     };
   }
 }
