@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { Address } from "../../src/core/address";
+import { JOB_STATES } from "../../src/core/contract/job-queues";
 import type { Session } from "../../src/core/contract/system";
 import { LagMonitor } from "../../src/features/lag/monitor";
 import { LockMonitor } from "../../src/features/locks/monitor";
@@ -20,6 +21,16 @@ export async function readLag({ lag: source }: Session, id: string): Promise<voi
   const monitor = new LagMonitor({ run: (signal, call) => call(source, signal) });
   const { groups } = await monitor.once(NEVER, [id]).finally(() => monitor.dispose());
   assert.ok(groups.some(({ sample }) => sample.id === id));
+}
+
+/** Reads all job queues and their jobs, and expects some. */
+export async function readJobQueues({ jobQueues: source }: Session): Promise<void> {
+  assert.ok(source);
+  let jobs = 0;
+  for (const { id: queue } of (await source.sample({}, NEVER)).queues)
+    for (const state of JOB_STATES)
+      jobs += (await source.readJobs({ queue, state, limit: 10, includeRemoved: true }, NEVER)).jobs.length;
+  assert.ok(jobs > 0);
 }
 
 /** Searches to the end, if the system has a search. */

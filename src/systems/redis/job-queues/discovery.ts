@@ -1,7 +1,7 @@
 import { utf8 } from "../../../core/bytes";
-import type { JobQueue } from "../../../core/contract/job-queues";
+import type { JobQueue, JobQueueSample } from "../../../core/contract/job-queues";
 import { type Failure, formatReason } from "../../../core/failure";
-import { isQueueClue } from "../../../core/frameworks/job-queues/libraries";
+import { isQueueClue, JOB_LIBRARIES } from "../../../core/frameworks/job-queues/libraries";
 import type { NamedKey } from "../../../core/frameworks/job-queues/library";
 import { count, type Text, text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
@@ -10,6 +10,7 @@ import type { Opened } from "../client/connect";
 import { isKeyDenied, isLost } from "../client/refusals";
 import { type ScanGaps, ScanRounds } from "../lag/scan-rounds";
 import type { JobDatabases } from "./databases";
+import { UnnamedQueues } from "./unnamed-queues";
 
 const MAX_QUEUES = 5_000;
 /** The causes of gaps that hide the same keys in every round. */
@@ -25,13 +26,20 @@ export class QueueDiscovery {
   private readonly known = new Map<string, { readonly queue: JobQueue; readonly round: number }>();
   private round = 0;
   private readonly rounds: ScanRounds;
+  private readonly unnamed: readonly UnnamedQueues[];
 
   constructor(
     private readonly opened: Opened,
     private readonly databases: JobDatabases,
   ) {
+    this.unnamed = JOB_LIBRARIES.flatMap(({ name, unnamed }) =>
+      unnamed ? new UnnamedQueues(opened, { name, ...unnamed }, (...request) => this.examine(...request)) : [],
+    );
     this.rounds = new ScanRounds(opened, {
-      take: async (db, keys, gaps, signal) => void (await this.examine(db, listClues(keys), gaps, signal)),
+      take: async (db, keys, gaps, signal) => {
+        await this.examine(db, listClues(keys), gaps, signal);
+        for (const finder of this.unnamed) await finder.countJobs(db, keys, () => this.queues, gaps, signal);
+      },
       explain: ({ what }) => what,
       endRound: (gaps) => this.endRound(gaps),
     });
@@ -44,6 +52,11 @@ export class QueueDiscovery {
   /** Continues the scan, and returns what it has not covered. */
   step(signal: AbortSignal): Promise<readonly Text[]> {
     return this.rounds.step(signal);
+  }
+
+  /** Like `step`, for the queues of jobs that these figures do not explain. */
+  async stepUnnamed(queues: readonly JobQueueSample[], signal: AbortSignal): Promise<readonly Text[]> {
+    return (await Promise.all(this.unnamed.map((finder) => finder.step(queues, signal)))).flat();
   }
 
   /** Finds and remembers the queues that some keys reveal. */
@@ -72,6 +85,7 @@ export class QueueDiscovery {
       const oldest = this.opened.deployment.mode === "cluster" ? this.round - 1 : this.round;
       for (const [id, { round }] of this.known) if (round < oldest) this.known.delete(id);
     }
+    for (const finder of this.unnamed) finder.endCount();
     this.round++;
   }
 }

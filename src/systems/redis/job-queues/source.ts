@@ -63,7 +63,11 @@ export class RedisJobQueues implements JobQueueSource {
         signal,
       );
     const gaps = await this.discovery.step(signal);
-    return this.readQueues(this.discovery.queues, gaps, signal);
+    const sample = await this.readQueues(this.discovery.queues, gaps, signal);
+    const further = await this.discovery.stepUnnamed(sample.queues, signal);
+    const known = this.discovery.queues;
+    if (known.length === sample.queues.length && !further.length) return sample;
+    return this.readQueues(known, gaps.length ? gaps : further, signal);
   }
 
   async recognize(keys: readonly SeenKey[], signal: AbortSignal): Promise<JobQueuesSample> {

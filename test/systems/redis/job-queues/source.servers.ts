@@ -7,6 +7,7 @@ import { Cluster, type Redis } from "ioredis";
 import { redisCli } from "../../../../dev/servers/redis";
 import type { Job, JobQueuesSample } from "../../../../src/core/contract/job-queues";
 import type { Session } from "../../../../src/core/contract/system";
+import { loadRecording, writeRecording } from "../../../core/frameworks/job-queues/replay";
 import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";
 import { joinCluster } from "../join-cluster";
@@ -86,6 +87,22 @@ describe("the source of job queues", () => {
     for (const key of keys) await client.restore(key, 0, await client.dumpBuffer(key), "REPLACE", "IDLETIME", 500);
     assert.deepEqual(rows(await use(sample)), []);
     for (const key of keys) assert.ok(Number(await client.object("IDLETIME", key)) >= 500, key);
+  });
+
+  it("reads sorted sets of any name only while jobs lack their queue", async () => {
+    await client.zadd("scores", 1, "ada");
+    const dump = await client.dumpBuffer("scores");
+    await use(async (session) => {
+      const look = async () => {
+        await client.restore("scores", 0, dump, "REPLACE", "IDLETIME", 500);
+        const names = (await sample(session)).queues.map(({ name }) => name);
+        return { names, isIdle: Number(await client.object("IDLETIME", "scores")) >= 500 };
+      };
+      assert.deepEqual(await look(), { names: [], isIdle: true });
+      await writeRecording(client, loadRecording("arq", "waiting"));
+      assert.deepEqual((await look()).names, ["invoices"]);
+      for (let round = 0; round < 3; round++) assert.deepEqual(await look(), { names: ["invoices"], isIdle: true });
+    });
   });
 
   it("says what a restricted user cannot see, apart from streams, and is refused only once", async () => {

@@ -1,0 +1,114 @@
+import { chunks } from "../../../core/chunks";
+import type { JobQueue, JobQueueSample } from "../../../core/contract/job-queues";
+import type { NamedKey } from "../../../core/frameworks/job-queues/library";
+import { getWaitingKey } from "../../../core/frameworks/job-queues/queue-ids";
+import type { Text } from "../../../core/text";
+import type { ByteList } from "../../kit/names/byte-list";
+import type { Opened } from "../client/connect";
+import { sendScan } from "../key-walk";
+import { type ScanGaps, ScanRounds } from "../lag/scan-rounds";
+
+/** Keys of any name that one round reads, and that are examined together. */
+const [MAX_CANDIDATES, CANDIDATES_AT_ONCE] = [1_000, 200];
+
+type Examine = (db: number, keys: readonly NamedKey[], gaps: ScanGaps, signal: AbortSignal) => Promise<unknown>;
+
+/** The keys of jobs in one database. */
+interface JobKeys {
+  readonly example: NamedKey;
+  count: number;
+}
+
+/**
+ * Finds the queues of a library whose keys may have any name. That reads other keys of their type, so it happens only
+ * while a database has more jobs than its known queues hold.
+ */
+export class UnnamedQueues {
+  private counting = new Map<number, JobKeys>();
+  private counted: ReadonlyMap<number, JobKeys> = new Map();
+  private wanted: ReadonlyMap<number, JobKeys> = new Map();
+  private candidates = 0;
+  private readonly rounds: ScanRounds;
+
+  constructor(
+    opened: Opened,
+    private readonly library: { readonly name: string; readonly jobPrefix: string; readonly type: string },
+    private readonly examine: Examine,
+  ) {
+    this.rounds = new ScanRounds(opened, {
+      send: async (part, command, signal) =>
+        this.wanted.has(part.db) && this.candidates < MAX_CANDIDATES
+          ? sendScan(part, [...command, "TYPE", library.type], signal)
+          : { cursor: "0", items: [] },
+      take: async (db, keys, gaps, signal) => {
+        const names = keys
+          .toArray()
+          .slice(0, MAX_CANDIDATES - this.candidates)
+          .map(String);
+        await this.confirm(db, this.wanted.get(db), names, gaps, signal);
+        this.candidates += names.length;
+      },
+      explain: ({ what }) => what,
+      endRound: () => {
+        this.candidates = 0;
+        this.wanted = new Map();
+      },
+    });
+  }
+
+  /** Counts the jobs among scanned keys. The first one of a round has the known queues confirmed again. */
+  async countJobs(
+    db: number,
+    keys: ByteList,
+    listKnown: () => readonly JobQueue[],
+    gaps: ScanGaps,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { jobPrefix } = this.library;
+    if (!keys.bytes.includes(jobPrefix)) return;
+    const names = keys
+      .toArray()
+      .map(String)
+      .filter((name) => name.startsWith(jobPrefix));
+    if (names[0] === undefined) return;
+    const jobs = this.counting.get(db) ?? { example: { name: names[0] }, count: 0 };
+    if (!jobs.count) await this.confirm(db, jobs, this.selectOwn(listKnown(), db).map(getWaitingKey), gaps, signal);
+    jobs.count += names.length;
+    this.counting.set(db, jobs);
+  }
+
+  endCount(): void {
+    [this.counted, this.counting] = [this.counting, new Map()];
+  }
+
+  /** Continues its scan if jobs are unaccounted for, and returns what that has not covered. */
+  async step(queues: readonly JobQueueSample[], signal: AbortSignal): Promise<readonly Text[]> {
+    const countHeld = (db: number) =>
+      this.selectOwn(queues, db).reduce(
+        (sum, { waiting = Number.POSITIVE_INFINITY, active = 0, delayed = 0, retrying = 0 }) =>
+          sum + waiting + active + delayed + retrying,
+        0,
+      );
+    // A count is compared once, since workers soon make it too high.
+    if (this.counted.size) this.wanted = new Map([...this.counted].filter(([db, { count }]) => count > countHeld(db)));
+    this.counted = new Map();
+    return this.wanted.size ? this.rounds.step(signal) : [];
+  }
+
+  private selectOwn<T extends JobQueue>(queues: readonly T[], db: number): readonly T[] {
+    return queues.filter((queue) => queue.db === db && queue.library === this.library.name);
+  }
+
+  private async confirm(
+    db: number,
+    jobs: JobKeys | undefined,
+    names: readonly string[],
+    gaps: ScanGaps,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (!jobs) return;
+    const { type } = this.library;
+    for (const some of chunks(names, CANDIDATES_AT_ONCE))
+      await this.examine(db, [jobs.example, ...some.map((name) => ({ name, type }))], gaps, signal);
+  }
+}
