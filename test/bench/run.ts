@@ -25,6 +25,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   tables: () => import("./tables/tables"),
   entries: () => import("./entries"),
   streams: () => import("./streams"),
+  jobs: () => import("./jobs/jobs"),
   health: () => import("./health"),
   changes: () => import("./changes/changes"),
   cli: () => import("./cli"),

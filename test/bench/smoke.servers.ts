@@ -20,6 +20,7 @@ describe("npm run bench", function () {
     "search",
     "tunnel",
     "streams",
+    "jobs",
     "entries",
     "health",
     "tables",

@@ -47,6 +47,8 @@ const LOOKS = {
 };
 export const ALLOWED: ReadonlySet<string> = new Set(Object.values(LOOKS).flat().sort());
 
+const SIMPLE: ReadonlySet<string> = new Set([...ALLOWED].filter((name) => !name.includes(" ")));
+
 /** The commands that ioredis sends by itself when it connects. */
 export const HANDSHAKE: ReadonlySet<string> = new Set(["AUTH"]);
 
@@ -66,6 +68,8 @@ const FAMILIES: ReadonlySet<string> = new Set([
 export type Permit = (commands: readonly Command[]) => void;
 
 export function assertAllowed(command: Command): void {
+  // Most commands need no more than this, which counts in pipelines of thousands.
+  if (SIMPLE.has(command[0])) return;
   const name = fullName(command);
   if (!ALLOWED.has(name === "CONFIG" ? command.join(" ") : name)) throw refusal(name);
 }

@@ -12,12 +12,14 @@ import type {
 } from "../../../core/contract/lag";
 import type { PendingEntry, StreamProgress, StreamsSample } from "../../../core/contract/queue-progress";
 import { missingGap } from "../../../core/coverage";
-import { type Failure, hasCode, isFailure } from "../../../core/failure";
+import { type Failure, hasCode, isFailure, orFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
+import { ByteList } from "../../kit/names/byte-list";
 import type { Opened } from "../client/connect";
 import type { KeyCommand } from "../client/deployment";
 import { correctsEntriesRead } from "../client/identity";
+import { KeyPipeline } from "../client/key-pipeline";
 import { isCommandRefused, isKeyDenied, Permissions, refusalText } from "../client/refusals";
 import { arrayIn, serverMessage } from "../client/replies";
 import { countLost, countUndelivered } from "./backlog";
@@ -33,6 +35,7 @@ import { consumersIn, entryIdIn, formatEntryId, groupsIn, parseIdTime, streamIn 
 const BATCH = 100;
 /** Pipelines under way at once, so that the server works while responses are parsed. */
 const LANES = 2;
+const EMPTY_ARRAY = "*0\r\n";
 
 interface Details {
   readonly members?: readonly MemberSample[];
@@ -80,15 +83,19 @@ export class StreamLag implements LagSource {
     const details = new Map<Backlog, Details>();
     for (const [db, own] of groupBy([...streams.values()], (stream) => stream.db)) {
       const backlogs: Backlog[] = [];
-      await inBatches(own, async (batch) => {
-        for (const found of await this.readGroups(db, batch, unread, signal)) {
-          names.set(
-            found.stream.id,
-            found.backlogs.map(({ group }) => group.name),
-          );
-          for (const backlog of found.backlogs) if (wanted?.has(backlog.id) ?? true) backlogs.push(backlog);
-        }
-      });
+      for (const { id } of await this.findStillUnused(db, own, signal)) names.set(id, []);
+      await inBatches(
+        own.filter(({ id }) => !names.has(id)),
+        async (batch) => {
+          for (const found of await this.readGroups(db, batch, unread, signal)) {
+            names.set(
+              found.stream.id,
+              found.backlogs.map(({ group }) => group.name),
+            );
+            for (const backlog of found.backlogs) if (wanted?.has(backlog.id) ?? true) backlogs.push(backlog);
+          }
+        },
+      );
       await counter.count(db, backlogs, signal);
       const described = backlogs.filter((backlog) => describe === "all" || describe.has(backlog.id));
       await inBatches(described, (batch) => this.readDetails(db, batch, details, missing, signal));
@@ -158,6 +165,23 @@ export class StreamLag implements LagSource {
   groupAddress(group: string): Address {
     const stream = parseStream(group);
     return stream ? child(this.root, `${stream.db}`, stream.key) : this.root;
+  }
+
+  /** The streams that still have no group, at a fraction of the cost of `readGroups`. BullMQ has one for each queue. */
+  private async findStillUnused(
+    db: number,
+    streams: readonly StreamKey[],
+    signal: AbortSignal,
+  ): Promise<readonly StreamKey[]> {
+    const unused = streams.filter(({ id }) => this.lastNames.get(id)?.length === 0);
+    if (!unused.length) return [];
+    const locate = await this.opened.deployment.locate(signal);
+    const confirmed = [...groupBy(unused, ({ key }) => locate(key))].map(async ([node, own]) => {
+      const pipeline = new KeyPipeline(["XINFO", "GROUPS"], ByteList.of(own.map(({ key }) => key)));
+      const replies = await node.sendForKeys(db, pipeline, signal).catch(orFailure(signal));
+      return !replies || isFailure(replies) ? [] : own.filter((_, at) => replies.size(at) === EMPTY_ARRAY.length);
+    });
+    return (await Promise.all(confirmed)).flat();
   }
 
   private async readGroups(

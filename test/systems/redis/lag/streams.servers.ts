@@ -199,6 +199,16 @@ for (const [name, program] of Object.entries(PROGRAMS)) {
       });
     });
 
+    it("notices the first group of a stream at the next refresh", async () => {
+      for (const key of ["s", "unused", "gone"]) await client.xadd(key, "*", "n", 1);
+      await withSession({ url: server.url }, {}, async (session) => {
+        assert.deepEqual(lags(await sample(session)), []);
+        await client.pipeline().xgroup("CREATE", "s", "g", "0").del("gone").exec();
+        const next = await sample(session);
+        assert.deepEqual([lags(next), notes(next)], [["0/s/g 1"], ""]);
+      });
+    });
+
     it("names the groups in the tooltip without resetting the idle time", async () => {
       await fill(client, "s", 1);
       await client.restore("s", 0, await client.dumpBuffer("s"), "REPLACE", "IDLETIME", 500);
