@@ -56,6 +56,16 @@ describe("arq", () => {
     assert.deepEqual(Object.fromEntries(counts), RECORDING.counts);
   });
 
+  it("finds a custom queue without a worker among other sorted sets", async () => {
+    // The scan looks further only if there are more job keys than jobs in the known queues.
+    await client.zrem("arq:queue", "expired");
+    await Promise.all(Array.from({ length: 900 }, (_, at) => client.zadd(`scores:${at}`, at, "alice")));
+    assert.deepEqual(
+      (await scan()).map(({ name }) => name),
+      ["arq:packed", "arq:queue", "busy", "timed", "unserved"],
+    );
+  });
+
   it("lists aborted and expired jobs as waiting, and takes no age from an abort", async () => {
     const jobs = await listJobs("arq:queue", "waiting");
     assert.deepEqual(
