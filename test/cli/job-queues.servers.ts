@@ -47,6 +47,17 @@ describe("job queues for programs and agents", () => {
     assert.doesNotMatch((await run("lag", "", "--jsonl")).stdout, /invoices/);
   });
 
+  it("are found by one call among more keys than a refresh scans", async () => {
+    await redisCli(server, ["-n", "1", "EVAL", "for n = 1, 210000 do redis.call('SET', n, '') end", "0"]);
+    try {
+      const { jobQueues, unchecked } = await lag("/2", "--groups", "invoices");
+      assert.deepEqual([jobQueues.length, unchecked], [1, []]);
+      assert.match((await run("jobs", "/2")).stdout, /remind/);
+    } finally {
+      await redisCli(server, ["-n", "1", "FLUSHDB"]);
+    }
+  });
+
   it("are selected by database, prefix, key, name and ID", async () => {
     for (const [databases, path, ...flags] of [
       ["2", "/2"],

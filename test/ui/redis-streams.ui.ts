@@ -100,6 +100,14 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await workbench.runCommand("View: Close Editor");
   });
 
+  it("notifies of a watched job queue", async () => {
+    await panel.details.getByRole("button", { name: "Watch Lag" }).click();
+    await workbench.page.locator(".notification-toast", { hasText: /invoices.*no worker/ }).waitFor();
+    await workbench.picture("jobs-watch");
+    await workbench.runCommand("Notifications: Clear All Notifications");
+    await panel.details.getByRole("button", { name: /^Stop Watching/ }).click();
+  });
+
   it("offers it on streams only, and shows their groups", async () => {
     await view.expand("mine", "db0");
     assert.ok(!(await view.entries("mine", "db0", "visitors")).includes("Consumer Lag"));

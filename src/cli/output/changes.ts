@@ -25,6 +25,7 @@ export function printChanges(result: ApiChanges<string>, terminal: Terminal): vo
   const left = previous.filter(({ status }) => status === "stillThere").length;
   const culprits = new Set(all.flatMap(({ uris }) => uris));
   const { compare } = new Intl.Collator("en", { numeric: true });
+  const hasTwin = (id: string, name: string) => jobQueues.some((other) => other.name === name && other.id !== id);
   const listed = changes.filter(({ uri, jobQueue }) => jobQueue === undefined || culprits.has(uri));
   const sorted = listed.toSorted(
     (one, other) => Number(culprits.has(other.uri)) - Number(culprits.has(one.uri)) || compare(one.uri, other.uri),
@@ -39,11 +40,11 @@ export function printChanges(result: ApiChanges<string>, terminal: Terminal): vo
         formatLabeled("unusual:", "dim", `${text} (${example}${count > 1 ? ` and ${count - 1} more` : ""})`, out),
       ),
     ...consumed.flatMap(({ text }) => formatLabeled("consumed:", "dim", text, out)),
-    ...jobQueues.flatMap(({ text, library, name, changes: keys }) =>
+    ...jobQueues.flatMap(({ text, id, library, name, changes: keys }) =>
       formatLabeled(
         "jobs:",
         "dim",
-        `${text} (${name === undefined ? "" : `${library}, `}${formatAmount(keys, "key")})`,
+        `${text} (${name === undefined ? "" : `${hasTwin(id, name) ? id : library}, `}${formatAmount(keys, "key")})`,
         out,
       ),
     ),

@@ -80,7 +80,11 @@ export function printLag({ groups, jobQueues, unchecked, complete }: ApiLag, ter
           : "There are no consumer groups or queues.",
       terminal,
     );
-  if (failed) printNote(`${formatAmount(failed, "job")} failed. The command jobs shows the errors.`, terminal);
+  if (failed)
+    printNote(
+      `${formatAmount(failed, "job")} failed, for good or until a retry. The command jobs lists them.`,
+      terminal,
+    );
 }
 
 function listQueueColumns(

@@ -102,6 +102,8 @@ export interface LagSample {
 export interface Missing {
   readonly what: Text;
   readonly why: Text;
+  /** true: the next sample continues a scan for it */
+  readonly isScanning?: boolean;
 }
 
 /**

@@ -7,9 +7,24 @@ import type {
   JobQueueSource,
   JobQueuesSample,
 } from "../../core/contract/job-queues";
+import type { Missing } from "../../core/contract/lag";
 import { Failure, isFailure, orFailure } from "../../core/failure";
 import { text } from "../../core/text";
 import { type JobListing, readJobPage } from "../../features/lag/job-pages";
+
+/** How long one call continues the scan for job queues, since a program has no next refresh. */
+const MAX_SCAN_MS = 10_000;
+
+export async function readWhileScanning<T>(
+  read: () => Promise<T>,
+  listMissing: (result: T) => readonly Missing[],
+): Promise<T> {
+  const end = performance.now() + MAX_SCAN_MS;
+  for (;;) {
+    const result = await read();
+    if (!listMissing(result).some(({ isScanning }) => isScanning) || performance.now() >= end) return result;
+  }
+}
 
 /** The job queues of connections, by address. */
 export class JobQueues {

@@ -8,7 +8,7 @@ import { jobFigures, listRowNames } from "../../features/lag/job-rows";
 import { LagMonitor } from "../../features/lag/monitor";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 import { FeatureService } from "./feature-service";
-import { JobQueues } from "./job-queues";
+import { JobQueues, readWhileScanning } from "./job-queues";
 
 /** Up to this number of groups, members and record times are read for all of them. They cost additional requests. */
 const MAX_DETAILED_GROUPS = 100;
@@ -83,7 +83,11 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
     const stream = this.includeStream(address);
     await this.includeQueues(address, signal);
     const monitor = this.monitor(address);
-    const snapshot = await (ids ? monitor.once(signal, ids) : readAllGroups(monitor, signal));
+    const snapshot = await readWhileScanning(
+      () => (ids ? monitor.once(signal, ids) : readAllGroups(monitor, signal)),
+      ({ groups: rows, unchecked = [] }) =>
+        stream || ids?.every((id) => rows.some(({ sample }) => sample.id === id)) ? [] : unchecked,
+    );
     const wanted = ids && new Set(ids);
     const scope = stream ?? (ids ? undefined : topic);
     const named = snapshot.groups.filter(

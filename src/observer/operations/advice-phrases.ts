@@ -138,7 +138,10 @@ export const ADVICE: Readonly<Record<string, Wordings>> = {
   "import hdfs-site.xml with “Import Connections…”": { all: "list its NameNodes in a profile" },
 
   // refreshing
-  " The scan continues with each refresh.": { all: "" },
+  " The scan continues with each refresh.": {
+    all: " To scan longer, use lag with --for.",
+    agent: " The next call continues the scan.",
+  },
   "read over several refreshes": { all: "read over several samples" },
   "Refresh to connect again": TRY_AGAIN,
   "Refresh to try again": TRY_AGAIN,

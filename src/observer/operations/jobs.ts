@@ -8,6 +8,7 @@ import { text } from "../../core/text";
 import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
 import { maskAt } from "../masking/mask-at";
 import { maskJob } from "../masking/mask-job";
+import { readWhileScanning } from "../monitors/job-queues";
 import { type Call, chooseExport } from "./call";
 import { addHints, apiCoverage } from "./completeness";
 
@@ -48,10 +49,10 @@ export async function listJobs<Link>(
 async function findQueue({ observer, address, signal }: Call, name: string | undefined): Promise<JobQueueSample> {
   const { lag } = await observer.monitors();
   await lag.includeQueues(address, signal);
-  const { queues, missing } = await lag.jobs.sample(
-    address,
-    name && parseQueueId(name) ? { queues: [name] } : {},
-    signal,
+  const request = name && parseQueueId(name) ? { queues: [name] } : {};
+  const { queues, missing } = await readWhileScanning(
+    () => lag.jobs.sample(address, request, signal),
+    (sample) => sample.missing,
   );
   const inside = await lag.jobs.select(address, queues, signal);
   const named = inside.filter((queue) => name === undefined || name === queue.name || name === queue.id);

@@ -1,6 +1,6 @@
 // BullMQ and its predecessor Bull, which share most of their keys: `<prefix>:<queue>:<part>`.
 import type { JobFigures, JobState, JobWorker } from "../../contract/job-queues";
-import { groupBy } from "../../group-by";
+import { groupBy, largestGroup } from "../../group-by";
 import type { JobLibrary, NamedKey, QueueName, StoredJob } from "./library";
 import type { Collection, JobStore, StoredEntry } from "./store";
 import { findEarliest, findPrefixes, gather, parseJson, parseRecord, toList, toNumber, toText, toTime } from "./values";
@@ -171,7 +171,10 @@ async function listWorkers(store: JobStore, queue: QueueName): Promise<JobWorker
   );
   // Ports to other languages may not name their connections.
   if (!workers.length && clients.get("")?.some(({ command }) => command === "bzpopmin")) return undefined;
-  return workers.map(({ name, address }) => ({ name: /:w:(.+)/.exec(name)?.[1] ?? address }));
+  // In a cluster, a worker connects to several nodes.
+  return largestGroup(workers, ({ node }) => node).map(({ name, address }) => ({
+    name: /:w:(.+)/.exec(name)?.[1] ?? address,
+  }));
 }
 
 const JOB_FIELDS = ["name", "timestamp", "processedOn", "finishedOn", "failedReason", "stacktrace"] as const;

@@ -57,7 +57,14 @@ export const celery: JobLibrary = {
   results: { key: new RegExp(RESULT), read: readResult },
   findQueues,
   listKeys: ({ prefix, name }) => {
-    const fromWorker = ["unacked", "unacked_index", "unacked_mutex", `${BINDING}celery.pidbox`, `${BINDING}celeryev`];
+    const fromWorker = [
+      "unacked",
+      "unacked_index",
+      "unacked_mutex",
+      "_kombu.binding_deadlines",
+      `${BINDING}celery.pidbox`,
+      `${BINDING}celeryev`,
+    ];
     return {
       waiting: prefix + name,
       // With ":" as the separator, a priority has a name that is more often the application's: `invoices:5`.

@@ -24,6 +24,8 @@ export interface JobDatabase {
 export interface RedisClient {
   readonly name: string;
   readonly address: string;
+  /** The server that has listed it. */
+  readonly node: string;
   readonly db: number;
   readonly command: string;
 }

@@ -46,13 +46,15 @@ function* skipUnread(changes: readonly Change[]): Generator<void, CheckResult> {
   return NO_QUEUES;
 }
 
-/** A finding is there while one of its jobs is. Libraries keep failed jobs as a history, so a clean run ends that one too. */
+/** A finding is there while one of its jobs is. Libraries keep failed jobs as a history, so after a clean run only retries count. */
 const recheck: Recheck = async ({ rule, symptom = {}, addresses }, { observer, mark, queues, signal }) => {
   const { kind: id, jobs: digests } = symptom;
   if (!mark.readsValues || typeof id !== "string" || typeof digests !== "object") return undefined;
-  if (rule === "failed-job" && queues?.some((queue) => queue.id === id && queue.counts.finished)) return false;
+  const wasClean = queues?.some((queue) => queue.id === id && queue.counts.finished);
   const reader = new RunReader(observer, mark, signal);
-  const states: readonly JobState[] = JOB_RULE_STATES[rule as JobRule];
+  const states: readonly JobState[] = JOB_RULE_STATES[rule as JobRule].filter(
+    (state) => state !== "failed" || !wasClean,
+  );
   const wanted = new Set(digests);
   const isLeft = (job: Job) => states.includes(job.state) && job.isAbandoned !== false && wanted.has(digestJob(job));
   if ((await reader.readResults(addresses)).some(isLeft)) return true;

@@ -81,6 +81,7 @@ export class JobDatabases {
     return clients?.map((fields) => ({
       name: fields.get("name") ?? "",
       address: fields.get("addr") ?? "",
+      node: fields.get("node") ?? "",
       db: Number(fields.get("db") ?? 0),
       command: fields.get("cmd") ?? "",
     }));

@@ -45,6 +45,10 @@ export class QueueDiscovery {
     });
   }
 
+  get isScanning(): boolean {
+    return this.rounds.isScanning;
+  }
+
   get queues(): readonly JobQueue[] {
     return Array.from(this.known.values(), ({ queue }) => queue);
   }

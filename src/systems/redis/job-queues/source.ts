@@ -121,7 +121,7 @@ export class RedisJobQueues implements JobQueueSource {
   ): Promise<JobQueuesSample> {
     const takenAt = Date.now();
     const samples: JobQueueSample[] = [];
-    const missing: Missing[] = gaps.map((why) => ({ what: OTHER_QUEUES, why }));
+    const missing: Missing[] = gaps.map((why) => ({ what: OTHER_QUEUES, why, isScanning: this.discovery.isScanning }));
     for (const [db, own] of groupBy(queues, (queue) => queue.db)) {
       const figures = await this.readFigures(db, own, signal);
       const large = own.filter((_, at) => isTooLarge(figures[at]));

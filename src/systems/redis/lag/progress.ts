@@ -59,7 +59,7 @@ export async function listClients(
       .catch(orFailure(signal));
     const listed = permissions.learn("clients", outcome, otherClientsIn);
     if (!listed) return undefined;
-    lists.push(listed);
+    lists.push(listed.map((fields) => new Map(fields).set("node", node.hostPort)));
   }
   return lists.flat();
 }

@@ -50,6 +50,11 @@ export class ScanRounds {
     private readonly finder: KeyFinder,
   ) {}
 
+  /** Whether the first round has not ended. */
+  get isScanning(): boolean {
+    return this.round !== undefined && !this.finished;
+  }
+
   /** Continues the scan, and returns what it has not covered. */
   async step(signal: AbortSignal): Promise<readonly Text[]> {
     await this.stepping.run(signal, async () => {
