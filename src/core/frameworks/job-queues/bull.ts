@@ -112,15 +112,11 @@ async function isQueue(store: JobStore, queue: QueueName, isDefault: boolean): P
 }
 
 async function readFigures(store: JobStore, queue: QueueName, paused: Promise<boolean>): Promise<JobFigures> {
-  const count = (part: Part) => store.count(locate(queue, part));
-  const [isPaused, lines, active, later, parents, failed, finished, workers] = await Promise.all([
+  const [isPaused, lines, [active, parents = 0, failed, finished], later, workers] = await Promise.all([
     paused,
-    Promise.all(locateState(queue, "waiting").map((line) => readLine(store, queue, line))),
-    count("active"),
+    readLines(store, queue),
+    store.countAll((["active", "waiting-children", "failed", "completed"] as const).map((part) => locate(queue, part))),
     store.countLater(locate(queue, "delayed"), ({ value }) => hasFailed(store, toKey(queue, String(value)))),
-    count("waiting-children"),
-    count("failed"),
-    count("completed"),
     listWorkers(store, queue),
   ]);
   return {
@@ -137,10 +133,15 @@ async function readFigures(store: JobStore, queue: QueueName, paused: Promise<bo
   };
 }
 
+async function readLines(store: JobStore, queue: QueueName) {
+  const lines = locateState(queue, "waiting");
+  const sizes = await store.countAll(lines);
+  const filled = lines.map((line, at) => ({ line, size: sizes[at] ?? 0 })).filter(({ size }) => size);
+  return Promise.all(filled.map(({ line, size }) => readLine(store, queue, line, size)));
+}
+
 /** The size of one key of waiting jobs, and its next job. */
-async function readLine(store: JobStore, queue: QueueName, line: Collection) {
-  const size = await store.count(line);
-  if (!size) return { size };
+async function readLine(store: JobStore, queue: QueueName, line: Collection, size: number) {
   const ids = (await store.first(line, 2)).map(({ value }) => String(value));
   const markers = isMarker(ids[0] ?? "") ? 1 : 0;
   const id = ids[markers];

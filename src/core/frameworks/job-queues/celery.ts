@@ -136,7 +136,7 @@ async function locateLists(store: JobStore, { prefix, name }: QueueName): Promis
 
 async function readFigures(store: JobStore, queue: QueueName): Promise<JobFigures> {
   const [lists, heldByQueue, isUnserved] = await Promise.all([
-    locateLists(store, queue).then((all) => gather(all, (list) => readList(store, list))),
+    readLists(store, queue),
     store.share(readHeldJobs, queue.prefix),
     store.share(hasNoWorker, ""),
   ]);
@@ -161,10 +161,15 @@ async function readFigures(store: JobStore, queue: QueueName): Promise<JobFigure
   };
 }
 
+async function readLists(store: JobStore, queue: QueueName) {
+  const lists = await locateLists(store, queue);
+  const sizes = await store.countAll(lists);
+  const filled = lists.map((list, at) => ({ list, size: sizes[at] ?? 0 })).filter(({ size }) => size);
+  return gather(filled, ({ list, size }) => readList(store, list, size));
+}
+
 /** Jobs for later are in the list until a worker takes them, and return when it stops. */
-async function readList(store: JobStore, list: Collection) {
-  const size = await store.count(list);
-  if (!size) return [];
+async function readList(store: JobStore, list: Collection, size: number) {
   const isComplete = store.mayInspect(size);
   const parse = (entries: readonly StoredEntry[]) => entries.flatMap((entry) => parseListed(store, entry) ?? []);
   const entries = await store.first(list, isComplete ? size : 1);

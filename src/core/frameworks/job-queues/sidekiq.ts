@@ -116,23 +116,26 @@ async function countActive(store: JobStore, prefix: string) {
 /** Only Sidekiq Pro pauses queues. */
 const listPaused = (store: JobStore, prefix: string) => store.members(`${prefix}paused`);
 
-async function readFigures(store: JobStore, queue: QueueName): Promise<JobFigures> {
-  const { prefix, name } = queue;
-  const countOwn = async (set: string) => {
-    const { byQueue, isComplete } = await store.share(countSet, prefix + set);
-    return isComplete ? (byQueue.get(name) ?? 0) : undefined;
-  };
-  const [waiting, [next], active, delayed, retrying, failed, processes, paused, isUnserved] = await Promise.all([
-    store.count(locateList(queue)),
-    store.first(locateList(queue), 1),
-    store.share(countActive, prefix),
-    countOwn(SETS.delayed),
-    countOwn(SETS.retrying),
-    countOwn(SETS.failed),
+const readShared = (store: JobStore, prefix: string) =>
+  Promise.all([
+    Promise.all([SETS.delayed, SETS.retrying, SETS.failed].map((set) => store.share(countSet, prefix + set))),
+    countActive(store, prefix),
     store.share(readProcesses, prefix),
-    store.share(listPaused, prefix),
+    listPaused(store, prefix),
     store.hasNoClient(),
   ]);
+
+async function readFigures(store: JobStore, queue: QueueName): Promise<JobFigures> {
+  const { prefix, name } = queue;
+  const list = locateList(queue);
+  const [waiting, [next], [sets, active, processes, paused, isUnserved]] = await Promise.all([
+    store.count(list),
+    store.first(list, 1),
+    store.share(readShared, prefix),
+  ]);
+  const [delayed, retrying, failed] = sets.map(({ byQueue, isComplete }) =>
+    isComplete ? (byQueue.get(name) ?? 0) : undefined,
+  );
   const job = parseRecord(next?.value);
   const serving = isUnserved ? [] : processes.filter(({ queues }) => queues.includes(name));
   return {

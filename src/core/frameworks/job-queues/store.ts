@@ -113,8 +113,9 @@ export class JobStore {
     isRetry: (entry: StoredEntry) => boolean | Promise<boolean>,
   ): Promise<{ delayed: number; retrying?: number }> {
     const size = await this.count(collection);
+    if (!size) return { delayed: 0, retrying: 0 };
     if (!this.mayInspect(size)) return { delayed: size };
-    const entries = size ? await this.first(collection, size) : [];
+    const entries = await this.first(collection, size);
     const retrying = (await Promise.all(entries.map(isRetry))).filter(Boolean).length;
     return { delayed: entries.length - retrying, retrying };
   }
@@ -135,6 +136,16 @@ export class JobStore {
 
   count({ key, type }: Collection): Promise<number> {
     return this.send([COUNT[type], key]).then(Number);
+  }
+
+  /** Like `count` for each, with one promise for all. Most of a refresh's time goes to promises. */
+  countAll(collections: readonly Collection[]): Promise<number[]> {
+    return new Promise((resolve, reject) => {
+      const sizes: number[] = [];
+      const take = (size: unknown) => sizes.push(Number(size)) === collections.length && resolve(sizes);
+      for (const { key, type } of collections) this.enqueue({ read: [COUNT[type], key], resolve: take, reject });
+      if (!collections.length) resolve(sizes);
+    });
   }
 
   /** The bounds are those of ZCOUNT: `-inf`, `5`, `(5`. */
@@ -164,7 +175,12 @@ export class JobStore {
   }
 
   /** The first entries of a collection. */
-  async first(collection: Collection, max: number): Promise<readonly StoredEntry[]> {
+  first(collection: Collection, max: number): Promise<readonly StoredEntry[]> {
+    const isOrdered = collection.type === "list" || collection.type === "zset";
+    return isOrdered && max > 0 ? this.range(collection, 0, max - 1) : this.scanFirst(collection, max);
+  }
+
+  private async scanFirst(collection: Collection, max: number): Promise<readonly StoredEntry[]> {
     let { entries, cursor } = await this.page(collection, max);
     while (cursor !== undefined && entries.length < max) {
       const next = await this.page(collection, max - entries.length, cursor);
@@ -217,8 +233,11 @@ export class JobStore {
   }
 
   private send(read: KeyRead): Promise<unknown> {
-    if (!this.pending.length) setImmediate(() => void this.flush());
-    return new Promise((resolve, reject) => this.pending.push({ read, resolve, reject }));
+    return new Promise((resolve, reject) => this.enqueue({ read, resolve, reject }));
+  }
+
+  private enqueue(read: PendingRead): void {
+    if (this.pending.push(read) === 1) setImmediate(() => void this.flush());
   }
 
   private async flush(): Promise<void> {

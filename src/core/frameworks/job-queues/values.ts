@@ -85,5 +85,7 @@ export function findPrefixes(keys: readonly NamedKey[], pattern: RegExp): string
 
 /** Reads for all items at once, and joins the results. */
 export async function gather<T, R>(items: readonly T[], read: (item: T) => Promise<readonly R[]>): Promise<R[]> {
-  return (await Promise.all(items.map(read))).flat();
+  const all: R[] = [];
+  for (const results of await Promise.all(items.map(read))) for (const result of results) all.push(result);
+  return all;
 }
