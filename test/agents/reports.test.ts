@@ -22,6 +22,7 @@ describe("the report of a tool", () => {
       previous: [],
       groups: [],
       consumed: [],
+      jobQueues: [],
       findings: [{ rule: "no-expiry", text: "No TTL.", uris }],
     };
     const changes = [

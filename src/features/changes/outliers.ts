@@ -80,11 +80,13 @@ function getType(value = ""): FieldType {
 
 function findRareTypes(path: string, entries: readonly Entry[]): Outlier[] {
   const byType = [...groupBy(entries, ({ value }) => getType(value))];
-  const [usual, most] = byType.reduce((one, other) => (other[1].length > one[1].length ? other : one));
+  const [usual, majority] = byType.reduce((one, other) => (other[1].length > one[1].length ? other : one));
   return byType
     .filter(([, same]) => isFew(same.length, entries.length))
     .flatMap(([type, same]) =>
-      type === usual ? [] : toOutlier(path, same, describeContrast(TYPE_TITLES[type], TYPE_TITLES[usual], most.length)),
+      type === usual
+        ? []
+        : toOutlier(path, same, describeContrast(TYPE_TITLES[type], TYPE_TITLES[usual], majority.length)),
     );
 }
 

@@ -17,7 +17,7 @@ import { alternate, measureCall, planRounds } from "../rounds";
 const { port, queues, smoke }: { port: number; queues: number; smoke: boolean } = JSON.parse(process.argv[2] ?? "");
 const COUNTS: readonly string[] = ["LLEN", "ZCARD", "ZCOUNT", "HLEN", "SCARD"];
 /** The jobs that are added to each queue, and to the first one. */
-const [MANY, MOST] = smoke ? [10, 10] : [500, 250_000];
+const [MANY, LONGEST] = smoke ? [10, 10] : [500, 250_000];
 
 const client = new Redis({ host: "127.0.0.1", port });
 const socket = connect(port, "127.0.0.1").setNoDelay();
@@ -89,7 +89,7 @@ async function measure({ lag, jobQueues }: Session): Promise<void> {
   const discovery = await discover(monitor);
   const few = await compare(monitor, jobQueues, 1);
   const filled = (await jobQueues.sample({}, NEVER)).queues.filter(({ waiting }) => waiting);
-  for (const [at, queue] of filled.entries()) await client.eval(GROW, 1, getWaitingKey(queue), at ? MANY : MOST);
+  for (const [at, queue] of filled.entries()) await client.eval(GROW, 1, getWaitingKey(queue), at ? MANY : LONGEST);
   console.log(JSON.stringify({ discovery, few, many: await compare(monitor, jobQueues, MANY) }));
   monitor.dispose();
 }

@@ -198,6 +198,6 @@ function describeLarge([first, ...others]: readonly JobQueue[]): Missing {
   const name = shown(first?.name ?? "");
   return {
     what: text("The details of {0}", others.length ? text("{0} and {1} more", name, count(others.length)) : name),
-    why: text("The jobs are too large to be read at each refresh."),
+    why: text("The jobs are too large to be read each time."),
   };
 }
