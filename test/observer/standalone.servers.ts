@@ -44,7 +44,9 @@ describe("the observer without the editor", () => {
       const uri = "cluster://shop/redis/0/marked";
       const { id } = JSON.parse(await json("mark", uri, { allowTrace: true }));
       await client.set("marked", "new");
-      assert.deepEqual(JSON.parse(await json("changes", id)).changes, [{ uri, kind: "added", after: "new" }]);
+      assert.deepEqual(JSON.parse(await json("changes", id)).changes, [
+        { uri, kind: "added", after: "new", ttlAfterMs: null },
+      ]);
     } finally {
       await client.del("marked");
       await close();

@@ -176,7 +176,14 @@ describe("the health of a Redis Cluster", () => {
     await writable();
 
     await replica.end();
-    const down = await observer.until("the outage", hasRule("cluster-down"));
+    // While the nodes learn of the failure, a sample may have the outage without its cause.
+    await eventually(
+      "all nodes to know of the failure",
+      () => configureAll("CLUSTER", "INFO"),
+      (all) => all.every((info) => /cluster_state:fail/.test(info) && /cluster_slots_fail:[1-9]/.test(info)),
+    );
+    const down = await observer.now();
+    assert.ok(hasRule("cluster-down")(down));
     assert.equal(down.summary, `Unavailable: master ${idOf(replica)} is down, and no replica has taken over its slots`);
     assert.equal((await healthAt({ url: seed.url })).summary, down.summary);
     assert.match(await cli(seed, "SET", key, "1"), /^CLUSTERDOWN/);
