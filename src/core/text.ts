@@ -20,7 +20,9 @@ export type Figure =
   /** milliseconds since 1970, shown as the time that has passed since */
   | { readonly as: "age"; readonly value: number }
   /** the same in the fewest characters, for a row: "8h" */
-  | { readonly as: "shortAge"; readonly value: number };
+  | { readonly as: "shortAge"; readonly value: number }
+  /** milliseconds since 1970 at which an item expires, shown as the time that is left: "TTL 13 min" */
+  | { readonly as: "expiry"; readonly value: number };
 
 export type Argument = string | number | bigint | Figure | Message | Verbatim;
 
@@ -52,6 +54,7 @@ export const time = (value: number): Figure => ({ as: "time", value });
 export const timestamp = (value: number): Figure => ({ as: "timestamp", value });
 export const age = (value: number): Figure => ({ as: "age", value });
 export const shortAge = (value: number): Figure => ({ as: "shortAge", value });
+export const expiry = (value: number): Figure => ({ as: "expiry", value });
 
 /** A text with each name, value or other untranslated part replaced. Figures and the sentences themselves stay. */
 export function mapStrings(source: Text, replace: (part: string, quoted?: Verbatim) => string): Text {
@@ -130,6 +133,8 @@ function renderFigure(figure: Figure, reader: LocaleContext): string {
       return renderAge(figure.value, reader, false);
     case "shortAge":
       return renderAge(figure.value, reader, true);
+    case "expiry":
+      return renderExpiry(figure.value - reader.now, reader.translate);
   }
 }
 
@@ -164,6 +169,15 @@ function renderDuration(ms: number, translate: Translate): string {
   if (unit === MINUTE) return rest ? translate("{0} min {1} s", ...both) : translate("{0} min", whole);
   if (unit === HOUR) return rest ? translate("{0} h {1} min", ...both) : translate("{0} h", whole);
   return rest ? translate("{0} d {1} h", ...both) : translate("{0} d", whole);
+}
+
+/** One rounded unit, and steps of ten seconds at the end, since each step repaints a row. */
+function renderExpiry(left: number, translate: Translate): string {
+  if (left <= 0) return translate("TTL ended");
+  if (left <= 90 * SECOND) return translate("TTL ≤ {0} s", `${Math.ceil(left / (10 * SECOND)) * 10}`);
+  const round = (unit: number) => `${Math.round(left / unit)}`;
+  if (left < 2 * HOUR) return translate("TTL {0}", translate("{0} min", round(MINUTE)));
+  return translate("TTL {0}", left < 3 * DAY ? translate("{0} h", round(HOUR)) : translate("{0} d", round(DAY)));
 }
 
 function renderTime(value: number, reader: LocaleContext): string {

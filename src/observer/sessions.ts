@@ -8,6 +8,7 @@ import type { DocumentPart } from "../core/contract/document";
 import type { EditSource, RecordOrigin } from "../core/contract/edit";
 import type { EntryPage, EntryRequest } from "../core/contract/entries";
 import type { JobQueueSource } from "../core/contract/job-queues";
+import type { LevelSignal, ShownLevel } from "../core/contract/live";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
 import type { Connection, Fact, Node, Page, PageRequest, Range, Suggestion } from "../core/contract/system";
@@ -60,6 +61,15 @@ export class Sessions {
 
   children(address: Address, request: PageRequest, signal: AbortSignal): Promise<Page> {
     return this.pool.run(address, signal, (session, inner) => session.children(address, request, inner));
+  }
+
+  /** @param levels all of the connection at `address` */
+  probe(address: Address, levels: readonly ShownLevel[], signal: AbortSignal): Promise<readonly LevelSignal[]> {
+    return this.pool.run(
+      address,
+      signal,
+      async (session, inner) => session.probe?.(levels, inner) ?? levels.map(() => "never"),
+    );
   }
 
   find(address: Address, signal: AbortSignal): Promise<Node | undefined> {

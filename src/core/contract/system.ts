@@ -12,6 +12,7 @@ import type { EntrySource } from "./entries";
 import type { HealthSource } from "./health";
 import type { JobQueueSource } from "./job-queues";
 import type { LagKind, LagSource, LagTarget } from "./lag";
+import type { ProbeLevels } from "./live";
 import type { LockSource, LockTarget, OpenedLock } from "./locks";
 import type { KeptMembers } from "./members";
 import type { CodeNames } from "./names";
@@ -193,6 +194,8 @@ export interface SessionContext {
 export interface Session {
   /** One page of what is directly below `parent` (the connection's root has an empty path). */
   children(parent: Address, request: PageRequest, signal: AbortSignal): Promise<Page>;
+  /** Lets a tree follow the server. Absent: it shows the age of its rows. */
+  readonly probe?: ProbeLevels;
   /** The node at an address, as `children` of its parent would show it; undefined if it does not exist. */
   find(address: Address, signal: AbortSignal): Promise<Node | undefined>;
   /**
@@ -266,6 +269,8 @@ export interface PageRequest {
   readonly brief?: boolean;
   /** true: the caller shows the parent row, and wants `Page.parent` even if that costs requests */
   readonly withParent?: boolean;
+  /** true: a tree repeats the listing after `Session.probe`. The page is at least as new as that, or has `listedAt` */
+  readonly isPoll?: boolean;
 }
 
 export interface Page {
@@ -278,6 +283,8 @@ export interface Page {
   readonly next?: string;
   /** number of rows that follow, if known */
   readonly left?: number;
+  /** when the names were read, in milliseconds since 1970, if they may have changed since and are too many to read again */
+  readonly listedAt?: number;
   /** has no gaps if the rows of all pages together are complete */
   readonly coverage: Coverage;
 }
@@ -299,6 +306,8 @@ export interface Node {
   readonly displayDetail?: readonly Text[];
   /** a codicon's name, or `<system>:<name>` for a picture in media/ */
   readonly icon: string;
+  /** the theme color of the icon, such as `charts.blue`, unless the row has a tone */
+  readonly iconColor?: string;
   readonly tone?: Tone;
   readonly expandable: boolean;
   /** true where `read` gives a document */

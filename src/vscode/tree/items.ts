@@ -122,7 +122,8 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
     ...readableName(node),
     ...(node.displayDetail ?? node.detail ?? []),
   ]);
-  item.iconPath = new ThemeIcon(extra.icon ?? node.icon, tone && new ThemeColor(TONES[tone]));
+  const color = tone ? TONES[tone] : node.iconColor;
+  item.iconPath = new ThemeIcon(extra.icon ?? node.icon, color ? new ThemeColor(color) : undefined);
   item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
   // A click expands an expandable row, unless it has a command. Its document is opened by its inline action or menu.
   if (node.opensSearch || (node.readable && !node.expandable)) {
