@@ -191,11 +191,25 @@ function findingsSchema(): Entry {
   };
 }
 
+function liveTreesSchema(): Entry {
+  const modes = ["exceptProduction", "always", "never"];
+  return {
+    type: "string",
+    // Only the user's own settings decide whether production is polled.
+    scope: "application",
+    enum: modes,
+    enumDescriptions: modes.map((mode) => `%setting.liveTrees.${mode}%`),
+    default: "exceptProduction",
+    markdownDescription: "%setting.liveTrees%",
+  };
+}
+
 export function configuration(): Entry {
   const settings: [string, Entry][] = [
     ["timeout", number("timeout", 10, 1, 600)],
     ["pageSize", number("pageSize", 500, 10, 500)],
     ["singleTree", { type: "boolean", default: false, markdownDescription: "%setting.singleTree%" }],
+    ["liveTrees", liveTreesSchema()],
     ["hover", { type: "boolean", default: true, markdownDescription: "%setting.hover%" }],
     ["previewSize", number("previewSize", 1024, 16, 16_384)],
     [

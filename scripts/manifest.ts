@@ -268,7 +268,7 @@ function menus(): Record<string, Entry[]> {
       item("removeFavorite", `view == ${ID}.favoritesView`, "9_remove@1"),
       item("selectForCompare", row("^node .*readable"), "3_compare@1"),
       item("compareWithSelected", `${row("^node .*readable")} && ${ID}.compareFrom`, "3_compare@2"),
-      item("refreshNode", row("^(node .*expandable|connection)"), "inline@9"),
+      item("refreshNode", row("^(node .*expandable|connection)|(^| )stale( |$)"), "inline@9"),
       item("refreshNode", row("^(node .*expandable|connection)"), "4_refresh@1"),
       item("testConnection", row("^connection\\\\.failed"), "inline@1"),
       item("testConnection", row("^connection"), "5_connection@1"),
