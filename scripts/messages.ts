@@ -1,9 +1,12 @@
-// Finds every sentence that is shown to a person: `text("…")`, `l10n.t("…")`, `translate("…")`, and how a lock was
-// recognised (`shape("…")`, `guess("…")`) in src/.
+// Finds every sentence that is shown to a person: `text("…")`, `plural(n, "…", "…")`, `l10n.t("…")`, `translate("…")`,
+// and how a lock was recognised (`shape("…")`, `guess("…")`) in src/.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-const CALL = /\b(?:text|l10n\.t|translate|shape|guess)\(\s*("(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*')/g;
+const LITERAL = /("(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*')/.source;
+const CALL = new RegExp(String.raw`\b(?:text|l10n\.t|translate|shape|guess)\(\s*${LITERAL}`, "g");
+/** The first two literals in a row. The definition and the example in its comment are no calls. */
+const PLURAL = new RegExp(String.raw`(?<!function |\x60)\bplural\([^;]+?,\s*${LITERAL},\s*${LITERAL}`, "g");
 
 export function messages(folder: string): string[] {
   const found = new Set<string>();
@@ -11,6 +14,7 @@ export function messages(folder: string): string[] {
     if (!entry.isFile() || !entry.name.endsWith(".ts")) continue;
     const code = readFileSync(join(entry.parentPath, entry.name), "utf8");
     for (const [, literal = ""] of code.matchAll(CALL)) found.add(unquote(literal));
+    for (const [, one = "", other = ""] of code.matchAll(PLURAL)) found.add(unquote(one)).add(unquote(other));
   }
   return [...found].sort();
 }

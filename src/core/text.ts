@@ -44,6 +44,14 @@ export function text(message: string, ...args: Argument[]): Message {
   return { message, args };
 }
 
+/**
+ * A sentence about a number of things: `plural(3, "Deletes 1 key of {1}.", "Deletes {0} keys of {1}.", name)`.
+ * `{0}` is the number, and `args` begin at `{1}`. Both patterns must be literals, as for `text`.
+ */
+export function plural(amount: number | bigint, one: string, other: string, ...args: Argument[]): Message {
+  return text(amount === 1 || amount === 1n ? one : other, count(amount), ...args);
+}
+
 export const joinSentences = (first: Text, second: Text): Message => text("{0} {1}", first, second);
 
 export const verbatim = (value: string): Verbatim => ({ verbatim: value });

@@ -6,6 +6,7 @@ import {
   duration,
   english,
   type LocaleContext,
+  plural,
   render,
   renderAll,
   size,
@@ -16,6 +17,18 @@ import {
 
 const now = Date.UTC(2026, 0, 2, 12);
 const reader: LocaleContext = { ...english(), now, timeZone: "UTC" };
+
+describe("plural", () => {
+  it("has the singular for exactly one, and groups the digits of other numbers", () => {
+    const say = (keys: number | bigint) => render(plural(keys, "1 key in {1}", "{0} keys in {1}", "db0"), reader);
+    assert.deepEqual([0, 1, 1n, 1001n].map(say), [
+      "0 keys in db0",
+      "1 key in db0",
+      "1 key in db0",
+      "1,001 keys in db0",
+    ]);
+  });
+});
 
 describe("render", () => {
   it("fills in arguments of every kind", () => {
