@@ -78,6 +78,9 @@ export function mapStrings(source: Text, replace: (part: string, quoted?: Verbat
 /** Whether a text is an age, and so changes with time. */
 export const isAge = (text: Text): boolean => "as" in text && (text.as === "age" || text.as === "shortAge");
 
+export const isExpiry = (text: Text): text is Figure & { readonly as: "expiry" } =>
+  "as" in text && text.as === "expiry";
+
 /** Finds the translation of a pattern and fills in its arguments: `vscode.l10n.t`, or `fill` for English. */
 type Translate = (message: string, ...args: string[]) => string;
 
