@@ -33,7 +33,8 @@ import { ProfilesView } from "./vscode/profiles/profiles-view";
 import { registerRuns } from "./vscode/runs/runs";
 import { SentView } from "./vscode/sent-view";
 import { createServices } from "./vscode/services";
-import { SECTION } from "./vscode/settings";
+import { LIVE_TREES, SECTION } from "./vscode/settings";
+import { registerBadges } from "./vscode/tree/badge-decorations";
 import { ClusterView, viewAt } from "./vscode/tree/cluster-view";
 import { expandFirstViews } from "./vscode/tree/first-views";
 import { addressOfRow, type Row } from "./vscode/tree/rows";
@@ -62,7 +63,9 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
   );
   const drafts: DraftLoader = new DraftLoader(context, services, editor);
   const features = new FeatureLoader({ extension: context, services, reveal, editor });
-  const changes = new ChangesLoader({ extension: context, services, reveal, editor }, reports);
+  const changes = new ChangesLoader({ extension: context, services, reveal, editor }, reports, (places) => {
+    for (const view of views) view.tree.update(places);
+  });
   const search = async (address: Address, wanted: string) => (await features.load()).search.open(address, wanted);
   const openAddress = async (address: Address) => {
     const view = viewAt(views, address, observer);
@@ -84,6 +87,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     reports,
     ...drafts.start(),
     ...views,
+    registerBadges(services.badges),
     ...features.start(),
     ...changes.start(),
     ...registerRuns({ extension: context, services, changes }),
@@ -130,6 +134,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
       }),
     },
     workspace.onDidChangeConfiguration((event) => {
+      if (event.affectsConfiguration(`${SECTION}.${LIVE_TREES}`)) for (const view of views) view.tree.reportExpanded();
       for (const view of views) if (event.affectsConfiguration(`${SECTION}.${view.system.id}`)) view.tree.reload();
     }),
   );

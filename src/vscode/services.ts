@@ -1,6 +1,7 @@
-import { type ExtensionContext, env, type LogOutputChannel, l10n, window, workspace } from "vscode";
+import { commands, type ExtensionContext, env, type LogOutputChannel, l10n, window, workspace } from "vscode";
 import { CONSENT_KEY, LOCK_HOLDS_KEY, OPEN_FINDINGS_KEY } from "../connections/stored";
 import { shown } from "../core/bytes";
+import { systemClock } from "../core/deadline";
 import { createObserver, type Observer } from "../observer/observer";
 import { Interruptions } from "./access/interruptions";
 import { loadKerberos } from "./access/kerberos-module";
@@ -16,6 +17,8 @@ import { confirm, report } from "./notifications";
 import { readSources } from "./profiles/profile-settings";
 import { Secrets } from "./profiles/secrets";
 import { SECTION, settings } from "./settings";
+import { Badges } from "./tree/badges";
+import { MenuRows } from "./tree/menu-rows";
 
 /** Shared by the parts of this folder; created once by `activate`. */
 export interface Services {
@@ -38,6 +41,8 @@ export interface Services {
   readonly following: Following;
   readonly openingTabs: OpeningTabs;
   readonly wantedRows: WantedRows;
+  readonly badges: Badges;
+  readonly menuRows: MenuRows;
 }
 
 const loadEditorAccess = async () => (await import("./access/editor-access")).editorAccess;
@@ -101,5 +106,7 @@ export function createServices(context: ExtensionContext): Services {
     following,
     openingTabs,
     wantedRows: new WantedRows(),
+    badges: new Badges(systemClock),
+    menuRows: new MenuRows(systemClock, () => commands.executeCommand("list.toggleSelection")),
   };
 }

@@ -2,6 +2,7 @@ import { ConfigurationTarget, workspace } from "vscode";
 import { type FeatureWith, type Interval, MAX_SECONDS } from "../features/features";
 
 export const SECTION = "clusterObserver";
+export const LIVE_TREES = "liveTrees";
 export const MARK_ON_DEBUG = "changes.markOnDebug";
 export const EXCLUDED_PLACES = "changes.exclude";
 
@@ -16,6 +17,11 @@ export const settings = {
   pageSize: (): number => clamp(read("pageSize", MAX_PAGE_SIZE), 10, MAX_PAGE_SIZE),
   /** true: one tree of all systems, instead of a view for each */
   singleTree: (): boolean => read<boolean>("singleTree", false),
+  /** whether the trees follow the servers of a profile */
+  followsServer: (isProduction: boolean): boolean => {
+    const value = read<string>(LIVE_TREES, "exceptProduction");
+    return value === "always" || (value !== "never" && !isProduction);
+  },
   /** true: strings in code that are known names have a hover */
   hover: (): boolean => read<boolean>("hover", true),
   /** bytes of one part of a document */

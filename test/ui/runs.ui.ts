@@ -144,6 +144,8 @@ describe("F5 with the example service", () => {
 
   it("shows the lines of a file", async () => {
     await panel.frame.getByRole("textbox", { name: "Filter names and values" }).fill("receipts");
+    // The row exists before the filter applies, and then moves.
+    await eventually(async () => assert.equal(await panel.frame.locator(".list tbody tr").count(), 2));
     await panel.frame
       .locator(".list tbody")
       .getByText(/\+ K-\d+,C-/)

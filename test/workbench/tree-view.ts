@@ -57,6 +57,9 @@ export class TreeView {
   async row(...path: string[]): Promise<Locator> {
     const row = await this.find(path);
     const label = this.page.locator(".label-name").getByText(row.label, { exact: true });
+    // Rows above it may come or go before it is clicked, so its index only tells it from namesakes.
+    const named = this.painted.and(this.page.locator(`[aria-level="${row.level}"]`)).filter({ has: label });
+    if (row.label && (await named.count()) === 1) return named.first();
     const element = this.painted.and(this.page.locator(`[data-index="${row.index}"]`));
     return row.label ? element.filter({ has: label }) : element;
   }
@@ -141,8 +144,10 @@ export class TreeView {
     await this.openMenu([path].flat(), choose);
   }
 
-  /** Whether the extension asks to choose again, as it does when an age or an edit has just reloaded the row. */
+  /** Whether the extension asks to choose again, as it does when the row takes long to reload. */
   private async dismissRefusal(): Promise<boolean> {
+    await this.settle();
+    await this.page.locator(".statusbar-item", { hasText: "Waiting for the view" }).waitFor({ state: "hidden" });
     await this.settle();
     const toast = this.page.locator(".notification-toast", { hasText: "The view was reloading" });
     if (!(await toast.count())) return false;

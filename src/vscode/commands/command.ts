@@ -10,23 +10,30 @@ import type { ProfileRow } from "../profiles/profiles-view";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
-import { hasLostRow } from "./lost-rows";
+import { hasButton, hasLostRow, toButtonId } from "./lost-rows";
 
 export type Command = (...args: never[]) => Promise<void> | void;
 
 /** Registers `clusterObserver.<id>`. Errors of all commands are reported here. */
 export function register(services: Services, all: Readonly<Record<string, Command>>): Disposable[] {
-  return Object.entries(all).map(([id, command]) =>
-    commands.registerCommand(`${SECTION}.${id}`, async (...args: never[]) => {
-      try {
-        if (hasLostRow(services.menus, `${SECTION}.${id}`, args))
-          await inform(l10n.t("The view was reloading. Choose the action again."));
-        else await command(...args);
-      } catch (error) {
-        await report(error, services.log);
-      }
-    }),
-  );
+  return Object.entries(all).flatMap(([name, command]) => {
+    const id = `${SECTION}.${name}`;
+    const ids = hasButton(services.menus, toButtonId(id)) ? [id, toButtonId(id)] : [id];
+    return ids.map((one) => commands.registerCommand(one, (...args: never[]) => run(services, one, command, args)));
+  });
+}
+
+async function run({ menus, menuRows, log }: Services, id: string, command: Command, args: never[]): Promise<void> {
+  try {
+    if (!hasLostRow(menus, id, args)) return await command(...args);
+    const finding = hasButton(menus, id) ? undefined : menuRows.find(args[1]);
+    if (finding) window.setStatusBarMessage(l10n.t("Waiting for the view…"), finding);
+    const rows = await finding;
+    if (rows) await command(...(rows as never[]));
+    else await inform(l10n.t("The view was reloading, or the row is gone. Choose the action again."));
+  } catch (error) {
+    await report(error, log);
+  }
 }
 
 /** The row of a view on which a command was called. */

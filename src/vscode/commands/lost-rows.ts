@@ -2,7 +2,9 @@
 // their menus. A command would take that for a call from the palette, and act on the selection or the active editor.
 
 /** `contributes.menus` of package.json */
-export type Menus = Readonly<Record<string, readonly { readonly command?: string; readonly submenu?: string }[]>>;
+export type Menus = Readonly<
+  Record<string, readonly { readonly command?: string; readonly submenu?: string; readonly group?: string }[]>
+>;
 
 /** Whether a row's menu has called the command, with the clicked row and the selected ones, and one of them is missing. */
 export function hasLostRow(menus: Menus, id: string, args: readonly unknown[]): boolean {
@@ -13,3 +15,9 @@ export function hasLostRow(menus: Menus, id: string, args: readonly unknown[]): 
   // A button in a view's title gets the same arguments if no row has the focus.
   return isIn("view/item/context") && !isIn("view/title");
 }
+
+/** The ID under which a command is a button in rows. Unlike a menu, a button does not focus its row, so a lost one stays unknown. */
+export const toButtonId = (id: string): string => `${id}.button`;
+
+export const hasButton = (menus: Menus, id: string): boolean =>
+  menus["view/item/context"]?.some(({ command, group }) => command === id && group?.startsWith("inline")) ?? false;

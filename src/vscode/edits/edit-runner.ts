@@ -187,7 +187,7 @@ export class EditRunner {
 
   private refreshViews(at: Address, { changed, reveal }: EditOutcome): void {
     const view = this.findView(at);
-    view?.tree.reloadAt(changed);
+    view?.tree.showEdited(changed);
     for (const address of changed) this.services.documents.refresh(toUri(address));
     // A failure to reveal the new row is not a failure of the edit.
     if (reveal) void view?.reveal(reveal, new AbortController().signal).catch(() => {});

@@ -1,21 +1,35 @@
 import { isDeepStrictEqual } from "node:util";
 import { formatAddress } from "../../core/address";
+import type { ShownLevel } from "../../core/contract/live";
 import type { Node, Page, PageRequest } from "../../core/contract/system";
 import { type Clock, systemClock } from "../../core/deadline";
-import { isFailure, unexpected } from "../../core/failure";
+import { isFailure, isUnanswered, unexpected } from "../../core/failure";
 import { same } from "../../core/same";
+import type { FollowedLevel, Freshness } from "../../observer/live/follower";
+import { listAgain } from "../../observer/live/list-again";
 import type { Sessions } from "../../observer/sessions";
-import { settings } from "../settings";
 import { Level } from "./level";
-import { addressOfRow, type ParentRow, type Row, rowId, toNode } from "./rows";
+import type { RowChanges } from "./row-changes";
+import { addressOfRow, type NodeRow, type ParentRow, type Row, rowId, toNode } from "./rows";
 
 interface BranchContext {
   readonly sessions: Sessions;
   readonly filter: () => string | undefined;
+  readonly pageSize: () => number;
+  /** whether polls keep the rows up to date */
+  readonly isFollowed: () => boolean;
+  /** whether a row is selected or expanded */
+  readonly isInUse: (row: NodeRow) => boolean;
   /** false while the view is hidden: then no requests are sent */
   readonly visible: () => boolean;
   /** called when `row` or the rows below it have changed */
   readonly changed: (row: ParentRow) => void;
+}
+
+interface Poll {
+  /** false once a load has overtaken it */
+  isCurrent(): boolean;
+  getChanges(): RowChanges;
 }
 
 interface Loading {
@@ -40,9 +54,15 @@ export class Branch {
   private scanning = false;
   /** the row's node when the rows below it were last loaded */
   private loadedFor: Node | undefined;
+  /** Replaced by each load, which thereby overtakes a running poll. */
+  private freshness: Freshness = { confirmedAt: 0 };
+  /** see `Page.listedAt` */
+  private listedAt: number | undefined;
+  /** number of rows that the user has loaded */
+  private loadedRows = 0;
 
   constructor(
-    private readonly row: ParentRow,
+    readonly row: ParentRow,
     private readonly context: BranchContext,
     private readonly clock: Pick<Clock, "now"> = systemClock,
   ) {
@@ -52,6 +72,58 @@ export class Branch {
   /** whether the row is expanded; it may still be hidden by the rows above */
   get unfolded(): boolean {
     return this.open;
+  }
+
+  /** When the rows were last known to be true; undefined while they are loaded, and if they never were. */
+  get readAt(): number | undefined {
+    return this.isIdle() ? (this.listedAt ?? (this.freshness.confirmedAt || undefined)) : undefined;
+  }
+
+  private isIdle(): boolean {
+    return this.takenAt !== 0 && !this.scanning && !this.running();
+  }
+
+  /** The level for one round of polls; undefined while it is loaded anyway. */
+  toFollowed(getChanges: () => RowChanges): FollowedLevel | undefined {
+    if (!this.isIdle()) return undefined;
+    const { freshness } = this;
+    const pageSize = this.context.pageSize();
+    const shown: ShownLevel = {
+      parent: addressOfRow(this.row),
+      nodes: this.level.listNodes().map(({ node }) => node),
+      limit: Math.max(1, Math.ceil(this.loadedRows / pageSize)) * pageSize,
+      filter: this.context.filter(),
+    };
+    const isCurrent = () => this.freshness === freshness && this.takenAt !== 0;
+    return { ...shown, freshness, list: (signal) => this.poll(shown, { isCurrent, getChanges }, signal) };
+  }
+
+  /** Lists the level again. The view keeps its rows meanwhile, and the user's own loads do not wait. */
+  private async poll(shown: ShownLevel, { isCurrent, getChanges }: Poll, signal: AbortSignal): Promise<void> {
+    if (!isCurrent()) return;
+    const { level, context } = this;
+    const keep = level.listNodes().filter((row) => level.isPinned(row) || context.isInUse(row));
+    try {
+      const listing = await listAgain(context.sessions, shown, keep.map(addressOfRow), signal);
+      if (!isCurrent()) return;
+      const changes = getChanges();
+      level.update(listing, shown.filter, changes);
+      for (const [row, node] of this.listCounts(listing.page)) changes.setNode(row, node);
+      this.listedAt = listing.page.listedAt;
+      this.endLoad();
+      this.continueScan();
+    } catch (error) {
+      // The connection's row says that the server does not respond.
+      if (isCurrent() && !signal.aborted && !isUnanswered(error))
+        level.record(getChanges(), () => level.fail(isFailure(error) ? error : unexpected(error)));
+      throw error;
+    }
+  }
+
+  /** Shows a node whose page is not loaded. A running poll does not know of it, and would remove it. */
+  pin(node: Node): NodeRow {
+    this.freshness = { ...this.freshness };
+    return this.level.pin(node);
   }
 
   /** Returns the known rows at once; waits only for a level that was never loaded. */
@@ -108,7 +180,7 @@ export class Branch {
   async loadMore(): Promise<void> {
     const { cursor } = this.level;
     if (cursor === undefined || this.running()) return;
-    await this.load({ cursor, limit: settings.pageSize() });
+    await this.load({ cursor, limit: this.context.pageSize() });
     this.context.changed(this.row);
   }
 
@@ -128,12 +200,12 @@ export class Branch {
 
   /** Whether the level above has brought other figures for this row than those that its own rows were loaded with. */
   private isOutdated(): boolean {
-    if (this.row.type !== "node" || this.takenAt === 0 || this.scanning || this.running()) return false;
+    if (this.row.type !== "node" || !this.isIdle() || this.context.isFollowed()) return false;
     return !same(this.row.node.detail, this.loadedFor?.detail);
   }
 
   private whole(): PageRequest {
-    return { limit: Math.max(settings.pageSize(), this.level.shown) };
+    return { limit: Math.max(this.context.pageSize(), this.level.shown) };
   }
 
   /** The current load, unless it was cancelled. */
@@ -144,6 +216,7 @@ export class Branch {
   /** Loads a page. Cancels a load that is still running. */
   private load(request: PageRequest): Promise<void> {
     this.stop();
+    this.freshness = { confirmedAt: this.freshness.confirmedAt };
     const controller = new AbortController();
     const done = this.fetch(request, controller).finally(() => {
       if (this.loading?.controller === controller) this.loading = undefined;
@@ -163,8 +236,12 @@ export class Branch {
       const wanted = { ...request, filter, refresh, withParent: request.cursor === undefined };
       const page = await this.context.sessions.children(address, wanted, controller.signal);
       if (overtaken()) return;
-      if (request.cursor === undefined) this.level.replace(page, filter);
-      else this.level.append(page, filter);
+      if (request.cursor === undefined) {
+        this.level.replace(page, filter);
+        this.freshness.confirmedAt = this.clock.now();
+        this.listedAt = page.listedAt;
+      } else this.level.append(page, filter);
+      this.loadedRows = this.level.shown;
       this.updateCounts(page);
     } catch (error) {
       if (overtaken()) return;
@@ -174,22 +251,30 @@ export class Branch {
       }
       this.level.fail(isFailure(error) ? error : unexpected(error));
     }
+    this.endLoad();
+  }
+
+  private endLoad(): void {
     this.takenAt = this.clock.now();
     if (this.row.type === "node") this.loadedFor = this.row.node;
     this.scanning = this.level.scanning;
   }
 
   /** Applies the counts of a page to this row and those above it. Repainting the topmost includes the others. */
-  private updateCounts({ parent, ancestors = [] }: Page): void {
-    let topmost: ParentRow | undefined;
+  private updateCounts(page: Page): void {
+    const changed = [...this.listCounts(page)];
+    for (const [row, node] of changed) row.node = node;
+    const [topmost] = changed.at(-1) ?? [];
+    if (topmost) this.context.changed(topmost);
+  }
+
+  /** This row and those above it for which a page has other counts. */
+  private *listCounts({ parent, ancestors = [] }: Page): Generator<readonly [NodeRow, Node]> {
     for (let row = this.row; row.type === "node"; row = row.parent) {
       const id = rowId(row);
       const node = row === this.row ? parent : ancestors.find(({ address }) => formatAddress(address) === id);
-      if (!node || same(row.node, node)) continue;
-      row.node = node;
-      topmost = row;
+      if (node && !same(row.node, node)) yield [row, node];
     }
-    if (topmost) this.context.changed(topmost);
   }
 
   /** Continues a scan while the row is visible. */

@@ -3,12 +3,17 @@ import { type Address, connectionAddress, formatAddress, toParentAddress } from 
 import type { Connection, Node, System } from "../../core/contract/system";
 import { systemClock } from "../../core/deadline";
 import { nothingAt } from "../../core/failure";
+import { Listeners } from "../../core/listeners";
 import { same } from "../../core/same";
 import type { Profiles } from "../../observer/profiles";
 import type { Sessions } from "../../observer/sessions";
 import { toAbortSignal } from "../notifications";
+import { settings } from "../settings";
+import { addBadge } from "./badge-decorations";
+import type { Badges } from "./badges";
 import { Branch } from "./branch";
 import { buildTooltip, buildTreeItem, type ConnectionLook } from "./items";
+import { LiveRows } from "./live-rows";
 import { LostChildren } from "./lost-children";
 import { MovingAges } from "./moving-ages";
 import {
@@ -16,6 +21,7 @@ import {
   connectionOf,
   type Extra,
   isParent,
+  isWithin,
   type Overlay,
   type ParentRow,
   type Row,
@@ -46,6 +52,14 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   private readonly lostChildren = new LostChildren<Row>(systemClock, (row) => {
     if (!this.revealing && isParent(row) && this.isVisiblyExpanded(row)) this.changed.fire(row);
   });
+  private readonly live: LiveRows;
+  /** rows that `withoutRepaint` has kept from being repainted */
+  private readonly delayed = new Set<Row>();
+  private selection: ReadonlySet<Row> = new Set();
+  /** milliseconds since the oldest visible rows were read, if they are stale */
+  age: number | undefined;
+  private readonly ageListeners = new Listeners();
+  readonly onDidChangeAge = this.ageListeners.add;
   private readonly stopListening: readonly (() => void)[];
 
   constructor(
@@ -53,7 +67,25 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     private readonly sessions: Sessions,
     private readonly profiles: Profiles,
     private readonly overlay: Overlay,
+    private readonly badges: Badges,
   ) {
+    this.live = new LiveRows({
+      clock: systemClock,
+      sessions,
+      badges,
+      listBranches: () => this.listShownBranches(),
+      mayFollow: ({ profile }) => settings.followsServer(profiles.byId(profile.id)?.production ?? false),
+      repaint: (rows) => {
+        for (const row of rows) this.delayed.add(row);
+        for (const row of rows) if (isParent(row) && this.branches.has(row)) this.prune(row);
+        this.repaint();
+      },
+      showAge: (age) => {
+        if (age === this.age) return;
+        this.age = age;
+        this.ageListeners.fire();
+      },
+    });
     this.initial = new Set(sessions.connections());
     const repaintConnection = (connection: Connection) => {
       const row = this.connections.get(formatAddress(connectionAddress(connection)));
@@ -79,7 +111,11 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     else this.shownExtras.delete(row);
     this.ages.painted(row);
     this.lostChildren.painted(row);
-    return buildTreeItem(row, (parent) => this.look(connectionOf(parent)), extra);
+    this.live.budget.countRow();
+    const item = buildTreeItem(row, (parent) => this.look(connectionOf(parent)), extra);
+    const id = item.id ?? rowId(row);
+    if (this.badges.get(id)) addBadge(item, id);
+    return item;
   }
 
   getParent(row: Row): Row | undefined {
@@ -90,13 +126,17 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     if (!row) return this.roots();
     if (!isParent(row)) return [];
     this.lostChildren.requested(row);
-    const rows = this.branch(row).rows();
-    this.reportExpanded();
+    const branch = this.branch(row);
+    const wasShown = branch.unfolded;
+    const rows = branch.rows();
+    // A repaint requests all expanded levels again, and a report for each would take quadratic time.
+    if (!wasShown || branch.readAt === undefined) this.reportExpanded();
     return rows.finally(() => this.lostChildren.returned(row));
   }
 
   async resolveTreeItem(item: TreeItem, row: Row, token: CancellationToken): Promise<TreeItem> {
     this.ages.setTooltip(row);
+    this.live.setTooltip(row);
     if (row.type !== "note")
       item.tooltip = await buildTooltip(row, this.sessions, toAbortSignal(token), (node) => this.overlay.facts(node));
     return item;
@@ -116,7 +156,8 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   }
 
   /** A click or a key has closed any tooltip. */
-  selectionChanged(): void {
+  selectionChanged(selection: readonly Row[]): void {
+    this.selection = new Set(selection);
     this.ages.setTooltip();
   }
 
@@ -135,7 +176,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       this.expire(parent, true);
       return;
     }
-    for (const [other, branch] of this.branches) if (isBelow(other, parent)) branch.expire(false);
+    for (const [other, branch] of this.branches) if (isWithin(other, parent)) branch.expire(false);
     let top: ParentRow = parent;
     for (; top.type === "node"; top = top.parent) this.branches.get(top)?.expire(top.parent.type === "connection");
     this.branches.get(top)?.expire(false);
@@ -148,6 +189,22 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       addresses.flatMap((address) => [address, toParentAddress(address) ?? address]).map(formatAddress),
     );
     for (const row of [...this.branches.keys()]) if (wanted.has(rowId(row))) this.expire(row, true);
+  }
+
+  /** Shows the result of an edit, also in the counts of the rows above it. */
+  showEdited(addresses: readonly Address[]): void {
+    this.reloadAt(addresses);
+    const notReloaded = [...this.shownRows()].filter((row) => row.type === "node" && this.branch(row.parent).readAt);
+    void this.live.updateAbove(notReloaded, addresses);
+  }
+
+  /** Updates the rows of these places' connections now, or as soon as they are visible. */
+  update(places: readonly Address[]): void {
+    for (const place of places) {
+      const row = this.connections.get(formatAddress({ ...place, path: [] }));
+      if (row) this.live.setOutdated(row);
+    }
+    this.reportExpanded();
   }
 
   /** Finds the row of an address, and loads it if necessary. It is pinned if its page is not loaded. Rejects if nothing is there. */
@@ -168,14 +225,14 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       const branch = this.branch(parent);
       await branch.rows();
       const known = branch.level.find(formatAddress(step));
-      const row = known ?? branch.level.pin((step === whole && wanted) || (await find(step)));
+      const row = known ?? branch.pin((step === whole && wanted) || (await find(step)));
       if (!known) this.changed.fire(parent);
       parent = row;
     }
     return parent;
   }
 
-  /** Delays the repaints of overlays. VS Code loses a row that it is revealing if a row above it changes meanwhile. */
+  /** Delays the repaints that the user has not asked for. VS Code loses a row that it is revealing if a row above it changes meanwhile. */
   async withoutRepaint(reveal: () => PromiseLike<void>): Promise<void> {
     this.revealing++;
     try {
@@ -190,7 +247,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   /** Reloads on the next showing. A refresh also clears the session's cache, once, at the topmost row. */
   private expire(parent: ParentRow | undefined, refresh: boolean): void {
     for (const [row, branch] of this.branches) {
-      if (parent && !isBelow(row, parent)) continue;
+      if (parent && !isWithin(row, parent)) continue;
       branch.expire(refresh && (parent ? row === parent : row.type === "connection"));
     }
     this.changed.fire(parent);
@@ -247,6 +304,9 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const branch = new Branch(parent, {
       sessions: this.sessions,
       filter: () => this.filterText,
+      pageSize: settings.pageSize,
+      isFollowed: () => this.live.isFollowing(connectionOf(parent)),
+      isInUse: (child) => this.selection.has(child) || Boolean(this.branches.get(child)?.unfolded),
       visible: () => this.visible,
       changed: (changed) => {
         this.prune(changed);
@@ -268,19 +328,24 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   private drop(row: ParentRow): void {
     for (const [other, branch] of this.branches) {
-      if (!isBelow(other, row)) continue;
+      if (!isWithin(other, row)) continue;
       branch.stop();
       this.branches.delete(other);
     }
     this.reportExpanded();
   }
 
-  private reportExpanded(): void {
-    const seen: Node[] = [];
-    if (this.visible)
-      for (const row of this.branches.keys())
-        if (this.isVisiblyExpanded(row) && (row.type === "node" || this.hasConnected(row))) seen.push(toNode(row));
-    this.overlay.seen(seen);
+  /** Starts and stops the polls for the expanded rows. */
+  reportExpanded(): void {
+    const rows = this.listShownBranches()
+      .map(({ row }) => row)
+      .filter((row) => row.type === "node" || this.hasConnected(row));
+    this.overlay.seen(rows.map(toNode));
+    this.live.setShown(rows.filter((row) => row.type === "connection"));
+  }
+
+  private listShownBranches(): Branch[] {
+    return this.visible ? [...this.branches.values()].filter(({ row }) => this.isVisiblyExpanded(row)) : [];
   }
 
   /** Polling for a connection's row never makes the first attempt to connect, but continues through failures. */
@@ -298,12 +363,13 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     );
   }
 
-  /** Repaints the rows whose overlay has changed, without a request to the server. */
+  /** Repaints the delayed rows and those whose overlay has changed, without a request to the server. */
   private repaint(): void {
     if (this.revealing) return;
     const isStale = (row: Row): boolean =>
       isParent(row) && !same(this.shownExtras.get(row), this.overlay.of(toNode(row)));
-    const rows = [...this.shownRows()].filter(isStale);
+    const rows = [...this.delayed, ...[...this.shownRows()].filter(isStale)];
+    this.delayed.clear();
     if (rows.length) this.changed.fire(rows);
   }
 
@@ -314,6 +380,8 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   dispose(): void {
     this.ages.setVisible(false);
+    this.visible = false;
+    this.live.dispose();
     this.lostChildren.dispose();
     for (const stop of this.stopListening) stop();
     this.overlay.seen([]);
@@ -324,7 +392,3 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 }
 
 const parentRow = (row: Row): ParentRow => (row.type === "note" ? row.parent : row);
-
-function isBelow(row: ParentRow, ancestor: ParentRow): boolean {
-  return row === ancestor || (row.type === "node" && isBelow(row.parent, ancestor));
-}

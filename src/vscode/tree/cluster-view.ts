@@ -7,6 +7,7 @@ import { localize } from "../localize";
 import type { Services } from "../services";
 import { SECTION, settings } from "../settings";
 import { ClusterTree } from "./cluster-tree";
+import { formatAge } from "./items";
 import { addressOfRow, connectionOf, isRow, type Overlay, type Row } from "./rows";
 
 type HostedRow = { readonly type: string };
@@ -30,7 +31,7 @@ export class ClusterView implements Disposable {
     readonly drop?: TreeDragAndDropController<Row>,
   ) {
     const { observer, profiles } = services;
-    this.tree = new ClusterTree(system, observer, profiles, overlay);
+    this.tree = new ClusterTree(system, observer, profiles, overlay, services.badges);
     this.view = window.createTreeView(`${SECTION}.${system.id}`, {
       treeDataProvider: this.tree,
       showCollapseAll: true,
@@ -40,6 +41,7 @@ export class ClusterView implements Disposable {
     this.subscriptions = [
       this.view,
       this.tree,
+      { dispose: this.tree.onDidChangeAge(() => this.updateTitle()) },
       ...this.showIn(this.view),
       { dispose: profiles.onDidChange(() => this.tree.reload()) },
       { dispose: overlay.onDidChange(() => this.setBadge(settings.singleTree() ? undefined : overlay.badge())) },
@@ -50,12 +52,14 @@ export class ClusterView implements Disposable {
   showIn(host: Host): Disposable[] {
     this.hosts.push(host);
     return [
+      this.services.menuRows.add(host),
       host.onDidChangeVisibility(() => this.tree.setVisible(this.hosts.some(({ visible }) => visible))),
       host.onDidExpandElement(({ element }) => this.owns(element) && this.tree.expanded(element)),
       host.onDidCollapseElement(({ element }) => this.owns(element) && this.tree.collapsed(element)),
       host.onDidChangeSelection(({ selection }) => {
-        this.tree.selectionChanged();
+        if (this.services.menuRows.isToggling) return;
         this.selections = { previous: this.selections.last, last: selection.filter(this.owns) };
+        this.tree.selectionChanged(this.selections.last);
         this.readAgain(this.selections.last);
       }),
     ];
@@ -124,7 +128,7 @@ export class ClusterView implements Disposable {
 
   async setFilter(filter: string | undefined): Promise<void> {
     this.tree.filter = filter;
-    this.view.description = this.tree.filter && l10n.t("filter: {0}", this.tree.filter);
+    this.updateTitle();
     await commands.executeCommand(
       "setContext",
       `${SECTION}.${this.system.id}.filtered`,
@@ -143,6 +147,11 @@ export class ClusterView implements Disposable {
   async revealNew(connection: Connection): Promise<void> {
     const row = this.tree.roots().find((root) => root.connection === connection);
     if (row) await this.host.reveal(row, { select: false, expand: this.tree.mayExpandUnasked(connection) });
+  }
+
+  private updateTitle(): void {
+    const { filter, age } = this.tree;
+    this.view.description = [filter && l10n.t("filter: {0}", filter), formatAge(age)].filter(Boolean).join(" · ");
   }
 
   private setBadge(badge: ReturnType<Overlay["badge"]>): void {

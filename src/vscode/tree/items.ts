@@ -4,7 +4,7 @@ import type { ConnectionState } from "../../connections/session-pool";
 import { shown } from "../../core/bytes";
 import type { Fact, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, isFailure } from "../../core/failure";
-import { count, text } from "../../core/text";
+import { count, duration, text } from "../../core/text";
 import { readableName } from "../../observer/readable-name";
 import type { Sessions } from "../../observer/sessions";
 import { PRESERVE_FOCUS, SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
@@ -21,6 +21,7 @@ import {
   rowId,
   toNode,
 } from "./rows";
+import { getShownDetail } from "./same-node";
 
 export interface ConnectionLook {
   readonly label: string;
@@ -117,11 +118,7 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
     node.expandable ? TreeItemCollapsibleState.Collapsed : TreeItemCollapsibleState.None,
   );
   const tone = extra.tone ?? node.tone;
-  item.description = localizeAll([
-    ...(extra.detail ?? []),
-    ...readableName(node),
-    ...(node.displayDetail ?? node.detail ?? []),
-  ]);
+  item.description = localizeAll([...(extra.detail ?? []), ...readableName(node), ...getShownDetail(node)]);
   const color = tone ? TONES[tone] : node.iconColor;
   item.iconPath = new ThemeIcon(extra.icon ?? node.icon, color ? new ThemeColor(color) : undefined);
   item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
@@ -153,6 +150,10 @@ const buildContextValue = ({
   const marks = offers.map((feature) => `${feature}:offered`);
   return ["node", kind, ...can, hasSchema && "schema", tabular && "tabular", ...marks].filter(Boolean).join(" ");
 };
+
+/** For the title of a view whose rows were read this many milliseconds ago. */
+export const formatAge = (age: number | undefined): string =>
+  age ? localize(text("read {0} ago", duration(age))) : "";
 
 function noteItem(row: NoteRow): TreeItem {
   const { label, icon, command, tooltip, color, title } = noteLook(row.note);
@@ -200,6 +201,13 @@ function noteLook(note: Note): NoteLook {
         color: "list.errorForeground",
         command: "explain",
         tooltip: failureTooltip(note.failure),
+      };
+    case "stale":
+      return {
+        label: localize(text("Read {0} ago · Refresh", duration(note.age))),
+        icon: "history",
+        command: "refreshNode",
+        tooltip: l10n.t("These rows are too many, too slow or too costly for the server to read again by themselves."),
       };
     case "stopped":
       return { label: l10n.t("Stopped. Click to load"), icon: "debug-pause", command: "retry" };

@@ -1,8 +1,11 @@
 import { formatAddress } from "../../core/address";
 import type { Gap } from "../../core/contract/coverage";
 import type { Node, Page } from "../../core/contract/system";
-import { coverageOf, coverageWarning, isComplete, pendingGap } from "../../core/coverage";
+import { coverageOf, coverageWarning, pendingGap } from "../../core/coverage";
 import type { Failure } from "../../core/failure";
+import { same } from "../../core/same";
+import { hasAllRows, type Listing } from "../../observer/live/list-again";
+import type { RowChanges } from "./row-changes";
 import type { NodeRow, Note, NoteRow, ParentRow, Row } from "./rows";
 
 /** Most rows below one row. Beyond that, a filter or "Go to…" is better than scrolling. */
@@ -16,6 +19,7 @@ export class Level {
   private pinned: NodeRow[] = [];
   private note: Note | undefined;
   private partial: Note | undefined;
+  private stale: Note | undefined;
   private skipped: readonly Gap[] = [];
 
   constructor(readonly parent: ParentRow) {}
@@ -32,6 +36,24 @@ export class Level {
     return this.partial?.kind === "partial" && this.partial.partial.state === "scanning";
   }
 
+  /** whether a scan waits for the user */
+  get isPaused(): boolean {
+    return this.partial?.kind === "partial" && this.partial.partial.state === "resume";
+  }
+
+  get hasFailed(): boolean {
+    return this.note?.kind === "failure";
+  }
+
+  listNodes(): NodeRow[] {
+    const shown = new Set(this.pinned.length ? this.nodes : []);
+    return [...this.pinned.filter((row) => !shown.has(row)), ...this.nodes];
+  }
+
+  isPinned(row: NodeRow): boolean {
+    return this.pinned.includes(row);
+  }
+
   find(id: string): NodeRow | undefined {
     return this.known.get(id);
   }
@@ -40,7 +62,55 @@ export class Level {
     this.nodes = unique(page.nodes).map((node) => this.row(node));
     this.forget();
     this.skipped = [];
+    this.stale = undefined;
     this.end(page, filter);
+  }
+
+  /** Like `replace`, and records which rows have changed or are new. */
+  update({ page, kept }: Listing, filter: string | undefined, changes: RowChanges): void {
+    const old = new Set(this.listNodes());
+    const { isPaused, stale } = this;
+    const [hadMore, wasPartial] = [
+      this.note?.kind === "more" || this.note?.kind === "full",
+      this.partial || this.hasFailed,
+    ];
+    for (const node of [...page.nodes, ...kept]) {
+      const row = this.find(formatAddress(node.address));
+      if (row) changes.setNode(row, node);
+    }
+    this.record(changes, () => {
+      const outside = kept.map((node) => this.row(node));
+      this.pinned = this.pinned.filter((row) => outside.includes(row));
+      const displaced = outside.filter((row) => !this.isPinned(row)).map(({ node }) => node);
+      const left = page.left && Math.max(0, page.left - displaced.length);
+      this.replace({ ...page, nodes: [...page.nodes, ...displaced], left }, filter);
+      this.stale = stale;
+      if (isPaused && this.nodes.length) this.stop();
+    });
+    if (wasPartial) return;
+    // Rows after the last known one may have moved up from the next page.
+    const end = hadMore ? this.nodes.findLastIndex((row) => old.has(row)) + 1 : undefined;
+    for (const row of this.nodes.slice(0, end)) if (!old.has(row)) changes.added.add(row);
+  }
+
+  /** Shows or removes the note that says how many milliseconds ago the rows were read. */
+  setAge(age: number | undefined, changes: RowChanges): void {
+    const note: Note | undefined = age === undefined || this.hasFailed ? undefined : { kind: "stale", age };
+    if (same(note, this.stale)) return;
+    this.record(changes, () => {
+      this.stale = note;
+    });
+  }
+
+  /** Runs a change, and records the least that must be repainted for it. */
+  record(changes: RowChanges, change: () => void): void {
+    const before = this.rows();
+    const notes = new Map([...this.notes.values()].map((row) => [row, row.note]));
+    change();
+    const after = this.rows();
+    if (after.length !== before.length || after.some((row, index) => row !== before[index]))
+      changes.outdated.add(this.parent);
+    else for (const [row, note] of notes) if (!same(note, row.note)) changes.outdated.add(row);
   }
 
   append(page: Page, filter?: string): void {
@@ -74,15 +144,14 @@ export class Level {
   }
 
   rows(): Row[] {
-    const shown = new Set(this.nodes);
-    const rows: Row[] = [...this.pinned.filter((row) => !shown.has(row)), ...this.nodes];
+    const rows: Row[] = [...(this.stale ? [this.noteRow(this.stale)] : []), ...this.listNodes()];
     for (const note of [this.partial, this.note]) if (note) rows.push(this.noteRow(note));
     return rows;
   }
 
   private end(page: Page, filter: string | undefined): void {
     // The pages are complete, so pinned rows that are not in them no longer exist.
-    if (isComplete(page.coverage) && page.next === undefined && !filter) this.pinned = [];
+    if (hasAllRows(page) && !filter) this.pinned = [];
     // What an earlier page skipped is still missing after the next one is loaded.
     const coverage = coverageOf(this.nodes.length, ...this.skipped, ...page.coverage.gaps);
     this.skipped = coverage.gaps.filter(({ state }) => state === "final");

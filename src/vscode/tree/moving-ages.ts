@@ -1,6 +1,7 @@
 import type { Clock } from "../../core/deadline";
-import { english, isAge, renderAll } from "../../core/text";
-import type { NodeRow, Row } from "./rows";
+import { english, isAge, isExpiry, renderAll, type Text } from "../../core/text";
+import { isWithin, type NodeRow, type Row } from "./rows";
+import { getShownDetail } from "./same-node";
 
 export const AGE_TICK_MS = 10_000;
 /** How long a tooltip is assumed to stay open. VS Code reports that one opens, but not that it closes. */
@@ -15,11 +16,11 @@ interface AgeContext {
   repaint(rows: Row[]): void;
 }
 
-/** Repaints the rows whose age has changed, while their view is visible. Makes no requests. */
+/** Repaints the rows whose age or TTL has changed, while their view is visible. Makes no requests. */
 export class MovingAges {
   /** when each row with an age was last painted */
   private readonly paintedAt = new WeakMap<Row, number>();
-  private tooltip?: { readonly row: Row; readonly until: number };
+  private tooltip?: { readonly row: Row; readonly openedAt: number };
   private cancelTick?: () => void;
   private isVisible = true;
 
@@ -33,7 +34,7 @@ export class MovingAges {
 
   /** Repainting a row, or one above it, would close its tooltip. @param row absent: no tooltip is open */
   setTooltip(row?: Row): void {
-    this.tooltip = row && { row, until: this.context.clock.now() + TOOLTIP_MS };
+    this.tooltip = row && { row, openedAt: this.context.clock.now() };
   }
 
   setVisible(isVisible: boolean): void {
@@ -47,18 +48,23 @@ export class MovingAges {
     if (this.isVisible) this.cancelTick ??= this.context.clock.after(AGE_TICK_MS, () => this.tick());
   }
 
+  /** A TTL waits less than an age, since a countdown that stands still misleads. */
+  private keepsTooltip(row: NodeRow, now: number): boolean {
+    const wait = getShownDetail(row.node).some(isExpiry) ? AGE_TICK_MS : TOOLTIP_MS;
+    return this.tooltip !== undefined && now < this.tooltip.openedAt + wait && isWithin(this.tooltip.row, row);
+  }
+
   private tick(): void {
     this.cancelTick?.();
     this.cancelTick = undefined;
     if (!this.isVisible) return;
     const now = this.context.clock.now();
-    const hovered = this.tooltip && now < this.tooltip.until ? this.tooltip.row : undefined;
     const stale: Row[] = [];
     for (const row of this.context.shownRows()) {
       const paintedAt = this.paintedAt.get(row);
       if (paintedAt === undefined || !showsAge(row)) continue;
       this.schedule();
-      if (agesAt(row, paintedAt) === agesAt(row, now) || (hovered && isWithin(hovered, row))) continue;
+      if (agesAt(row, paintedAt) === agesAt(row, now) || this.keepsTooltip(row, now)) continue;
       this.paintedAt.set(row, now);
       if (stale.push(row) === MAX_REPAINTED) break;
     }
@@ -66,11 +72,10 @@ export class MovingAges {
   }
 }
 
-const showsAge = (row: Row): row is NodeRow => row.type === "node" && (row.node.detail?.some(isAge) ?? false);
+const isMoving = (part: Text): boolean => isAge(part) || isExpiry(part);
+
+const showsAge = (row: Row): row is NodeRow => row.type === "node" && getShownDetail(row.node).some(isMoving);
 
 /** An age changes at the same moments in every language. */
 const agesAt = ({ node }: NodeRow, now: number): string | undefined =>
-  renderAll(node.detail?.filter(isAge), { ...english(), now });
-
-const isWithin = (row: Row, top: Row): boolean =>
-  row === top || (row.type !== "connection" && isWithin(row.parent, top));
+  renderAll(getShownDetail(node).filter(isMoving), { ...english(), now });

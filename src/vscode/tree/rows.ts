@@ -36,12 +36,18 @@ export type Note =
   | { readonly kind: "failure"; readonly failure: Failure }
   | { readonly kind: "full"; readonly shown: number; readonly left?: number }
   | { readonly kind: "stopped" }
+  /** `age`: milliseconds since the rows were read */
+  | { readonly kind: "stale"; readonly age: number }
   | { readonly kind: "empty"; readonly filter?: string };
 
 /** False for the rows of profiles, which the single tree has too. */
 export const isRow = (row: { readonly type: string }): row is Row => ["connection", "node", "note"].includes(row.type);
 
 export const isParent = (row: Row): row is ParentRow => row.type !== "note";
+
+/** Whether a row is `top`, or is below it. */
+export const isWithin = (row: Row, top: Row): boolean =>
+  row === top || (row.type !== "connection" && isWithin(row.parent, top));
 
 /** What an overlay sees of a row. */
 export function toNode(row: ParentRow): Node {

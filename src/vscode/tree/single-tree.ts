@@ -15,6 +15,7 @@ import { type ProfileRow, profileRows, profileTreeItem } from "../profiles/profi
 import type { Services } from "../services";
 import { SECTION, settings } from "../settings";
 import type { ClusterView } from "./cluster-view";
+import { formatAge } from "./items";
 import { combinedBadge } from "./overlays";
 import { connectionOf, isRow, type Row } from "./rows";
 
@@ -43,9 +44,9 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
     });
     const updateTitle = () => {
       const filtered = views.filter(({ tree }) => tree.filter);
-      view.description = filtered
-        .map(({ system, tree }) => l10n.t("{0} filter: {1}", system.title, `${tree.filter}`))
-        .join(", ");
+      const filters = filtered.map(({ system, tree }) => l10n.t("{0} filter: {1}", system.title, `${tree.filter}`));
+      const age = formatAge(Math.max(...views.map(({ tree }) => tree.age ?? 0)));
+      view.description = [filters.join(", "), age].filter(Boolean).join(" · ");
       // The activity bar adds up the badges of hidden views, too.
       const badge = settings.singleTree() ? combinedBadge(views.map(({ overlay }) => overlay)) : undefined;
       if (!same(badge, view.badge)) view.badge = badge;
@@ -56,6 +57,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
       ...views.flatMap((one) => [
         ...one.showIn(view),
         { dispose: one.overlay.onDidChange(updateTitle) },
+        { dispose: one.tree.onDidChangeAge(updateTitle) },
         one.tree.onDidChangeTreeData((rows) => {
           updateTitle();
           this.changed.fire(rows);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { child, root } from "../../../src/core/address";
-import { age, count, shortAge, type Text } from "../../../src/core/text";
+import { age, count, english, expiry, render, shortAge, type Text } from "../../../src/core/text";
 import { AGE_TICK_MS, MovingAges, TOOLTIP_MS } from "../../../src/vscode/tree/moving-ages";
 import type { ConnectionRow, NodeRow, ParentRow } from "../../../src/vscode/tree/rows";
 import { ManualClock } from "../../support/manual-clock";
@@ -46,6 +46,16 @@ describe("the ages in a tree", () => {
     assert.deepEqual(await repaintedWithin(AGE_TICK_MS), ["record"]);
     assert.deepEqual(await repaintedWithin(AGE_TICK_MS), ["record", "file"]);
     assert.deepEqual(await repaintedWithin(AGE_TICK_MS), ["record"]);
+  });
+
+  it("count a TTL down in minutes, and in steps of ten seconds at its end", async () => {
+    const ttl = expiry(clock.now() + 180_000);
+    paint("key", ttl);
+    const texts: string[] = [];
+    for (let tick = 0; tick < 30; tick++)
+      if ((await repaintedWithin(AGE_TICK_MS)).length) texts.push(render(ttl, { ...english(), now: clock.now() }));
+    const seconds = [90, 80, 70, 60, 50, 40, 30, 20, 10].map((left) => `TTL ≤ ${left} s`);
+    assert.deepEqual(texts, ["TTL 2 min", ...seconds, "TTL ended"]);
   });
 
   it("need no timer without an age, or while the view is hidden, and catch up when it is shown", async () => {

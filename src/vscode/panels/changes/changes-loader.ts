@@ -1,4 +1,5 @@
 import { type Disposable, type Uri, window } from "vscode";
+import type { Address } from "../../../core/address";
 import type { MarkState } from "../../../observer/changes/current-mark";
 import { register, type Target } from "../../commands/command";
 import type { Reports } from "../../edits/reports";
@@ -16,6 +17,8 @@ export class ChangesLoader {
   constructor(
     private readonly host: FeatureHost,
     private readonly reports: Reports,
+    /** receives the marked places when a comparison begins */
+    private readonly onCompare: (places: readonly Address[]) => void,
   ) {}
 
   get state(): MarkState {
@@ -41,6 +44,13 @@ export class ChangesLoader {
   load(): Promise<EditorMark> {
     this.loading ??= import("./editor-mark").then(({ EditorMark }) => {
       this.loaded = new EditorMark(this.host, this.reports);
+      const { current } = this.loaded;
+      let wasComparing = false;
+      current.onDidChange(() => {
+        const { phase, mark } = current.state;
+        if (mark && phase === "comparing" && !wasComparing) this.onCompare(mark.locations);
+        wasComparing = phase === "comparing";
+      });
       return this.loaded;
     });
     return this.loading;

@@ -1,5 +1,3 @@
-// @needs nothing @core
-
 import assert from "node:assert/strict";
 import { SessionPool } from "../../../src/connections/session-pool";
 import { child, root } from "../../../src/core/address";
@@ -71,6 +69,9 @@ class Stage {
       {
         sessions: new Sessions(pool),
         filter,
+        pageSize: () => 500,
+        isFollowed: () => false,
+        isInUse: () => false,
         visible: () => this.visible,
         changed: () => this.repaints++,
       },

@@ -1,0 +1,25 @@
+import type { Node } from "../../core/contract/system";
+import { same } from "../../core/same";
+import { isExpiry, type Text } from "../../core/text";
+
+/** An expiry is computed from a TTL, so it moves with the time that the response took. */
+const EXPIRY_TOLERANCE_MS = 2_000;
+
+export const getShownDetail = ({ displayDetail, detail }: Node): readonly Text[] => displayDetail ?? detail ?? [];
+
+/** Whether two readings of a row are equal for a tree. A TTL that has only counted down is no change. */
+export function isSameNode(one: Node, other: Node): boolean {
+  if (one === other) return true;
+  const [mine, theirs] = [getShownDetail(one), getShownDetail(other)];
+  const ignored = { address: undefined, detail: undefined, displayDetail: undefined };
+  return (
+    mine.length === theirs.length &&
+    mine.every((part, index) => isSamePart(part, theirs[index])) &&
+    same({ ...one, ...ignored }, { ...other, ...ignored })
+  );
+}
+
+const isSamePart = (one: Text, other: Text | undefined): boolean =>
+  other && isExpiry(one) && isExpiry(other)
+    ? Math.abs(one.value - other.value) <= EXPIRY_TOLERANCE_MS
+    : same(one, other);
