@@ -34,7 +34,7 @@ describe("the trees in the workbench", () => {
     const view = await workbench.view("HDFS", { alone: true });
     await view.expand("local", "user", "hadoop", "test");
     const { description } = await view.find(["local", "user", "hadoop", "test", "test.txt"]);
-    assert.match(description, /^12 B · .* · hadoop · rw-r--r-- · replication 1$/);
+    assert.match(description, /^12 B · [^·]+$/);
     // Contains ordinary spaces, at which a long line can wrap.
     assert.match(await view.hover("local", "user", "hadoop", "test", "test.txt"), /Size: 12 B/);
     assert.match(await workbench.unfoldTooltip(), /Block\ssize:\s128\sMB/);

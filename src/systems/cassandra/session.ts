@@ -16,6 +16,7 @@ import { declaredServers, serverNames } from "./fields";
 import { CassandraHealth } from "./health/source";
 import { cassandraLocks } from "./locks/source";
 import { clusterFacts, findNode, nodeFacts, nodePage } from "./tree/nodes";
+import { cassandraProbe } from "./tree/probe";
 import { findRow, requireColumns, rowPage, timeFacts } from "./tree/rows";
 import { findKeyspace, findTable, keyspaceFacts, nodesNode, tableFacts, tablePage, topPage } from "./tree/tables";
 import { parseTarget, requireTarget } from "./tree/target";
@@ -43,6 +44,7 @@ export async function openSession(connection: Connection, context: SessionContex
     health,
     changes: cassandraChanges(view, decoder),
     locks: cassandraLocks(view, values),
+    probe: cassandraProbe(client, serverNames(values)),
     async children(parent, request, signal) {
       const target = requireTarget(parent);
       if (request.refresh) view.schema.forget();

@@ -24,6 +24,7 @@ import { Servlets } from "./health/read/servlets";
 import { HdfsHealth } from "./health/source";
 import { Directory } from "./tree/directory";
 import { buildNode, describeCluster, describePath, describeRights } from "./tree/nodes";
+import { hdfsProbe } from "./tree/probe";
 import { parseTarget, requireTarget } from "./tree/target";
 
 /**
@@ -54,7 +55,18 @@ export async function openSession(connection: Connection, context: SessionContex
     changes: hdfsChanges(client, call),
     diskUsage: hdfsDiskUsage(client, lister, call),
     health: new HdfsHealth(servlets, endpoints, root(profile.id, name)),
-    children: async (parent, request, signal) => directory.page(parent, requireTarget(parent), request, call(signal)),
+    probe: hdfsProbe(servlets, namenodes, lister, directory),
+    async children(parent, request, signal) {
+      const path = requireTarget(parent);
+      // A poll also lists the level above, which has this row.
+      const needsParent = request.withParent && !request.isPoll && path.length > 0;
+      const [page, status] = await Promise.all([
+        directory.page(parent, path, request, call(signal)),
+        needsParent ? client.status(path, call(signal)).catch(orUnknown) : undefined,
+      ]);
+      return status ? { ...page, parent: buildNode(parent, path, status) } : page;
+    },
+
     async find(address, signal) {
       const path = parseTarget(address);
       const status = path && (await client.status(path, call(signal)).catch(orNothing));

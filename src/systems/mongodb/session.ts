@@ -35,6 +35,7 @@ import { collectionsPage, databaseNode, databasesPage, findCollection } from "./
 import { documentNode, searchedName } from "./tree/documents";
 import { collectionFacts, documentFacts } from "./tree/facts";
 import { isQuery, parseQuery } from "./tree/filter";
+import { mongodbProbe } from "./tree/probe";
 import { fullName, isCollection, isDocument, parseTarget, requireTarget, suggestion } from "./tree/target";
 
 const SUGGESTIONS = 20;
@@ -85,6 +86,7 @@ export async function openSession(connection: Connection, context: SessionContex
     health,
     changes: mongodbChanges(primaryQueries, location.db, decoder),
     edits: mongodbEdits(queries, profile.access, options, decoder),
+    probe: mongodbProbe(queries),
     async children(parent, request, signal) {
       const { db, collection, id } = requireTarget(parent);
       if (request.refresh) queries.forget();
@@ -93,7 +95,10 @@ export async function openSession(connection: Connection, context: SessionContex
         const name = { db, collection };
         const [page, own] = await Promise.all([
           documentsPage(parent, name, request, signal),
-          request.withParent ? findCollection(queries, parent, name, signal).catch(orUnknown) : undefined,
+          // A poll also lists the level above, which has this row.
+          request.withParent && !request.isPoll
+            ? findCollection(queries, parent, name, signal).catch(orUnknown)
+            : undefined,
         ]);
         return own ? { ...page, parent: own } : page;
       }

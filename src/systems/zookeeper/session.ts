@@ -10,6 +10,7 @@ import { zooKeeperEdits } from "./edits/source";
 import { ZooKeeperHealth } from "./health/source";
 import { zooKeeperLocks } from "./locks/source";
 import { ensembleFacts, identityFacts } from "./tree/ensemble";
+import { zooKeeperProbe } from "./tree/probe";
 import { requireTarget } from "./tree/target";
 import { znodeTree } from "./tree/tree";
 
@@ -21,6 +22,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const session = {
     ...tree,
     decoder,
+    probe: zooKeeperProbe(client),
     changes: zooKeeperChanges(client),
     edits: zooKeeperEdits(client, connection.profile.access, decoder),
     health: new ZooKeeperHealth(client, connection.values, context),

@@ -28,6 +28,7 @@ import { listGroups, withCount } from "../../support/count";
 import { eventually } from "../../support/eventually";
 import { healthOf } from "../../support/health";
 import { pagedLabels } from "../../support/pages";
+import { expandLevel } from "../../support/polled-level";
 import { facts, NEVER, openSystem, type SessionOptions, say, using } from "../../support/session";
 import { assertSurvivesRotation } from "../kit/rotation";
 import { describeChanges } from "./changes";
@@ -184,6 +185,15 @@ describe("a real Cassandra", () => {
       return JSON.parse(await document(child(ROOT, "large", "changed", "1"))).value;
     };
     assert.deepEqual([await create("int", "7"), await create("float", "1.5")], [7, 1.5]);
+  });
+
+  it("follows tables by the schema's version, but not their rows", async () => {
+    const level = await expandLevel(session, child(ROOT, "large"), "followed");
+    assert.equal(typeof (await level.probe()), "object");
+    assert.deepEqual(await level.poll(), []);
+    await tell((client) => client.execute("CREATE TABLE large.followed (id int PRIMARY KEY)"));
+    await eventually("the new table", level.poll, (rows) => rows.includes("followed"));
+    assert.equal(await (await expandLevel(session, child(ROOT, "large", "followed"))).probe(), "never");
   });
 
   it("has an address for every key, whatever it holds", async () => {

@@ -46,6 +46,10 @@ export class Files {
     await ask("PUT", `${target.origin}/webhdfs/v1${encodePath(path)}${target.search}`, body);
   }
 
+  async append(path: Path, body: Uint8Array): Promise<void> {
+    await ask("POST", JSON.parse(await ask("POST", this.url("APPEND", path, { noredirect: "true" }))).Location, body);
+  }
+
   private async put(operation: string, path: Path, params: Record<string, string> = {}): Promise<void> {
     await ask("PUT", this.url(operation, path, params));
   }

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { servers } from "../../../dev/servers/shared";
 import { dfsOf } from "../../../dev/servers/toolbox/toolbox";
 import type { Node, Session } from "../../../src/core/contract/system";
+import { expandLevel } from "../../support/polled-level";
 import { NEVER } from "../../support/session";
 import { Files } from "./files";
 import { at, withSession } from "./opened";
@@ -38,6 +39,7 @@ async function lookAtAll(session: Session, node: Node, read: boolean): Promise<v
   if (node.readable && read) await session.read(node.address, { offset: 0, length: 100 }, NEVER);
   if (!node.expandable) return;
   await session.children(node.address, { limit: 2, filter: "*e*" }, NEVER);
+  await (await expandLevel(session, node.address)).poll();
   let cursor: string | undefined;
   do {
     const page = await session.children(node.address, { limit: 2, cursor }, NEVER);
@@ -71,6 +73,14 @@ describe("looking at HDFS", () => {
     assert.equal(await lastChange(), change);
     assert.equal(await dfsOf(hdfs, ["-ls", "-R", `/${TOP}`]), before);
   });
+
+  it("probes by the last transaction ID, without a line in the audit log", () =>
+    withSession({ url: hdfs.url, user: USER }, { timeout: 600_000 }, async (session) => {
+      const level = await expandLevel(session, at(TOP));
+      const seen = commands().length;
+      assert.equal(typeof (await level.probe()), "object");
+      assert.equal(commands().length, seen);
+    }));
 
   it("is seen in the audit log as nothing but reading", async () => {
     const seen = commands().length;

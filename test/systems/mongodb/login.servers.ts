@@ -7,11 +7,13 @@ import { MongoClient } from "mongodb";
 import { Authority } from "../../../dev/servers/certificates";
 import { startMongodb, tellMongodb } from "../../../dev/servers/neighbours/mongodb";
 import { type OwnNeighbour, startOwn, stopIn } from "../../../dev/servers/neighbours/neighbour";
-import { root } from "../../../src/core/address";
+import { child, root } from "../../../src/core/address";
+import { SentLog } from "../../../src/core/contract/sent";
 import type { Values } from "../../../src/core/contract/system";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { withCount } from "../../support/count";
 import { healthOf } from "../../support/health";
+import { expandLevel } from "../../support/polled-level";
 import { facts, NEVER, openSystem, type SessionOptions, using } from "../../support/session";
 import { assertSurvivesRotation } from "../kit/rotation";
 import { DnsServer } from "./dns-server";
@@ -122,6 +124,25 @@ describeMongodb("a MongoDB with users and TLS", () => {
         },
         { environment: { PASSWORD } },
       );
+    } finally {
+      await admin.close();
+    }
+  });
+
+  it("follows a database without repeating a denied request", async () => {
+    const admin = await MongoClient.connect(url, { auth: { username: "ann", password: PASSWORD } });
+    try {
+      const privileges = [{ resource: { db: "followed", collection: "a" }, actions: ["find"] }];
+      await admin.db("admin").command({ createRole: "finder", privileges, roles: [] });
+      await admin.db("admin").command({ createUser: "follower", pwd: PASSWORD, roles: ["finder"] });
+      await admin.db("followed").createCollection("a");
+      const sent = new SentLog();
+      const countStatistics = () => sent.after(0).filter(({ operation }) => operation.includes("aggregate")).length;
+      await using(open({ url, user: "follower" }, { ...ann, sent }), async (session) => {
+        const level = await expandLevel(session, child(root("p", "mongodb"), "followed"));
+        assert.deepEqual([await level.probe(), await level.poll(), countStatistics()], ["list", ["a unknown"], 1]);
+      });
+      await admin.db("followed").dropDatabase();
     } finally {
       await admin.close();
     }

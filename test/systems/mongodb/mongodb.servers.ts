@@ -16,6 +16,7 @@ import { parseDocument } from "../../../src/systems/mongodb/bson/parse";
 import { joinElements, stringValue } from "../../../src/systems/mongodb/bson/write";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { keepsTheContract } from "../../support/contract";
+import { expandLevel } from "../../support/polled-level";
 import { NEVER, openSystem, using } from "../../support/session";
 import { describeChanges } from "./changes";
 import { describeCollectionTypes } from "./collection-types";
@@ -179,6 +180,20 @@ describeMongodb("a real MongoDB", () => {
       assert.equal(renderAll(parent?.detail?.slice(0, 1), english()), expected);
     }
     await tell("growing", { dropDatabase: 1 });
+  });
+
+  it("follows collections and documents, but repeats no query or view", async () => {
+    await tell("followed", insert("a", "{ _id: 1, n: 1 }"));
+    const db = child(ROOT, "followed");
+    const [collections, documents] = [await expandLevel(session, db), await expandLevel(session, child(db, "a"))];
+    const update = { update: "a", updates: [{ q: { _id: 1 }, u: { n: 2 } }] };
+    await tell("followed", update, insert("a", "{ _id: 2 }"), insert("b", "{ _id: 1 }"));
+    assert.deepEqual(await collections.poll(), ["a 2 documents", "b 1 document"]);
+    assert.deepEqual(await documents.poll(), ["1 n: 2", "2"]);
+    await tell("followed", { create: "view", viewOn: "a" });
+    assert.equal(await (await expandLevel(session, child(db, "view"))).probe(), "never");
+    assert.equal(await (await expandLevel(session, child(db, "a"), "{ n: 2 }")).probe(), "never");
+    await tell("followed", { dropDatabase: 1 });
   });
 
   it("suggests collections, and then their documents", async () => {

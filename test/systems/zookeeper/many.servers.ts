@@ -7,6 +7,7 @@ import { curatorHolder, zookeeper } from "../../../dev/servers/neighbours/zookee
 import { child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
+import { expandLevel } from "../../support/polled-level";
 import { NEVER, using } from "../../support/session";
 import { open, zkCli } from "./tools";
 
@@ -29,6 +30,11 @@ describe("a znode with 100,000 children", () => {
     await session?.close();
     await holder?.kill();
     await server?.stop();
+  });
+
+  it("is not listed again by a tree, however few rows it shows", async () => {
+    for (const filter of [undefined, "*99999"])
+      assert.equal(await (await expandLevel(session, many, filter)).probe(), "never");
   });
 
   it("shows the first ones at once, and any other by its name", async () => {

@@ -21,6 +21,7 @@ import { lookAtEverything } from "../../safety/looking";
 import { listChanges, withApi } from "../../support/change-lines";
 import { keepsTheContract } from "../../support/contract";
 import { listGroups, withCount } from "../../support/count";
+import { expandLevel } from "../../support/polled-level";
 import { facts, NEVER } from "../../support/session";
 import { open, transactions, walk, zkCli } from "./tools";
 
@@ -203,6 +204,17 @@ describe("a real ZooKeeper", () => {
       assert.deepEqual(listGroups(await count("zookeeper/counted/a/b", { by: ["zone"] })), [[2, 1]]);
       assert.deepEqual(listGroups(await count("zookeeper")), [[(await walk(session, ROOT)).length]]);
     });
+  });
+
+  it("follows children and their counts by the zxid", async () => {
+    await create("/followed/a/one", "");
+    const level = await expandLevel(session, child(ROOT, "followed"));
+    assert.equal(typeof (await level.probe()), "object");
+    assert.deepEqual(await level.poll(), ["a 1 child"]);
+    await create("/followed/a/two", "");
+    assert.deepEqual(await level.poll(), ["a 2 children"]);
+    await create("/followed/b", "123");
+    assert.deepEqual(await level.poll(), ["a 2 children", "b 3 B"]);
   });
 
   it("compares the data and the ACL of every znode with a mark", async () => {

@@ -91,6 +91,7 @@ function buildNode({ top }: View, { name, datacenter, rack, share, status, load 
       ...(load === undefined ? [] : [size(load)]),
       ...(share === undefined ? [] : [shareText(share)]),
     ],
+    displayDetail: [verbatim(isNormal ? `${datacenter} / ${rack}` : status)],
     icon: "server",
     ...(isNormal ? {} : { tone: "warning" }),
     expandable: false,

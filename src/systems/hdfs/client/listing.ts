@@ -46,17 +46,17 @@ const SCANNED_BATCH = 5_000;
 /** Lists directories in the server's own order: by the bytes of the names, those above 0x7f first. */
 export class Lister implements Listing {
   /** false if the server does not support LISTSTATUS_BATCH */
-  private paged = true;
+  isPaged = true;
 
   constructor(private readonly client: Client) {}
 
   async batch(path: Path, after: ListingCursor | undefined, call: Call): Promise<Batch> {
-    if (this.paged) {
+    if (this.isPaged) {
       try {
         return await this.pagedBatch(path, after, call);
       } catch (error) {
         if (!isUnknownOperation(error, "LISTSTATUS_BATCH")) throw error;
-        this.paged = false;
+        this.isPaged = false;
       }
     }
     return this.scannedBatch(path, after, call);

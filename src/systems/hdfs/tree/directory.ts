@@ -1,4 +1,5 @@
 import type { Address } from "../../../core/address";
+import { BoundedMap } from "../../../core/bounded-map";
 import type { Gap } from "../../../core/contract/coverage";
 import type { Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
@@ -14,6 +15,7 @@ import { cacheKey, ReadAhead } from "./read-ahead";
 import { parseTyped, requireTarget } from "./target";
 
 const SUGGESTIONS = 20;
+const MAX_FILTERED_LEVELS = 1_000;
 
 export interface Rows {
   readonly entries: readonly FileStatus[];
@@ -29,6 +31,8 @@ export interface RowsRequest {
   readonly filter?: string;
   /** true: continue to filter names that were not checked yet */
   readonly resume?: boolean;
+  /** true: no further page will be asked for soon, so none is read ahead */
+  readonly isPoll?: boolean;
 }
 
 /**
@@ -38,22 +42,22 @@ export interface RowsRequest {
 export class Directory {
   private readonly rests = new RecentCache<Batch>(15_000, 16);
 
-  private readonly lister: ReadAhead;
+  private readonly readAhead: ReadAhead;
   private readonly filters: Filters;
 
-  constructor(lister: Listing) {
-    this.lister = new ReadAhead(lister);
-    this.filters = new Filters(this.lister);
+  constructor(private readonly lister: Listing) {
+    this.readAhead = new ReadAhead(lister);
+    this.filters = new Filters(this.readAhead);
   }
 
   async page(
     parent: Address,
     path: Path,
-    { cursor, filter, limit, refresh, resume }: PageRequest,
+    { cursor, filter, limit, refresh, resume, isPoll }: PageRequest,
     call: Call,
   ): Promise<Page> {
-    if (refresh) this.forget(path);
-    const request = { after: parseCursor(cursor), filter: filter?.trim(), limit, resume };
+    if (refresh || isPoll) this.forget(path);
+    const request = { after: parseCursor(cursor), filter: filter?.trim(), limit, resume, isPoll };
     const { entries, next, left, partial } = await this.rows(path, request, call);
     return {
       nodes: entries.map((status) => childNode(parent, status)),
@@ -73,14 +77,14 @@ export class Directory {
     return nodes.map(({ address }) => ({ label: showPath(requireTarget(address)), address }));
   }
 
-  async rows(path: Path, { after, limit, filter, resume }: RowsRequest, call: Call): Promise<FilteredRows> {
-    if (filter) return this.filters.rows(path, { filter, after, limit, resume: resume === true }, call);
+  async rows(path: Path, { after, limit, filter, resume, isPoll }: RowsRequest, call: Call): Promise<FilteredRows> {
+    if (filter) return this.filters.rows(path, { filter, after, limit, resume: resume === true, isPoll }, call);
     const wanted = Math.max(1, limit);
     const entries: FileStatus[] = [];
     let cursor = after;
     for (;;) {
       const rest = cursor && this.rests.get(cacheKey(path, cursor.name));
-      const batch = rest ?? (await this.lister.batch(path, cursor, call));
+      const batch = rest ?? (await (isPoll ? this.lister : this.readAhead).batch(path, cursor, call));
       const taken = batch.entries.slice(0, wanted - entries.length);
       entries.push(...taken);
       cursor = cursorAfter(cursor, taken);
@@ -93,14 +97,19 @@ export class Directory {
     }
   }
 
+  /** The names that a filter has read for its rows; Infinity while its scan is paused. */
+  countChecked(path: Path, filter: string): number {
+    return this.filters.checked.get(cacheKey(path, filter.trim())) ?? 0;
+  }
+
   forget(path: Path): void {
-    this.lister.forget(path);
+    this.readAhead.forget(path);
     this.rests.clear(cacheKey(path, ""));
     this.filters.forget(path);
   }
 
   clear(): void {
-    this.lister.clear();
+    this.readAhead.clear();
     this.rests.clear();
     this.filters.clear();
   }
@@ -143,22 +152,28 @@ interface FilterRequest {
   readonly after?: ListingCursor;
   readonly limit: number;
   readonly resume: boolean;
+  /** true: a slow server does not pause the scan, which would take away rows that are shown */
+  readonly isPoll?: boolean;
 }
 
 /** Filtered pages of directories. Subdirectories are always included, since their content may match. */
 export class Filters {
   private readonly walks = new RecentCache<Walk>(60_000, 4);
+  /** See `Directory.countChecked`. It outlives the walks, which hold their rows. */
+  readonly checked = new BoundedMap<string, number>(MAX_FILTERED_LEVELS);
 
   constructor(private readonly lister: Listing) {}
 
-  async rows(path: Path, { filter, after, limit, resume }: FilterRequest, call: Call): Promise<FilteredRows> {
+  async rows(path: Path, { filter, after, limit, resume, isPoll }: FilterRequest, call: Call): Promise<FilteredRows> {
     const begin = after?.index ?? 0;
     const wanted = begin + Math.max(1, limit) + (resume ? 1 : 0);
     const key = cacheKey(path, filter);
     const known = this.walks.get(key);
     const walk = known ?? this.begin(key, filter);
     // Known matches are shown without a request; only a new filter or "continue" asks the server.
-    if (!known || resume || after) await this.goOn(walk, path, wanted, call);
+    if (!known || resume || after) await this.goOn(walk, path, wanted, isPoll ? call.timeout : BUDGET.ms, call);
+    const isPaused = !walk.done && walk.matched.length < begin + limit;
+    this.checked.set(key, isPaused ? Number.POSITIVE_INFINITY : (walk.cursor?.index ?? 0));
     const entries = walk.matched.slice(begin, begin + limit);
     const end = begin + entries.length;
     if (walk.matched.length > end || (entries.length === limit && !walk.done))
@@ -182,8 +197,8 @@ export class Filters {
     return walk;
   }
 
-  private async goOn(walk: Walk, path: Path, wanted: number, call: Call): Promise<void> {
-    const end = Math.min(performance.now() + BUDGET.ms, call.until);
+  private async goOn(walk: Walk, path: Path, wanted: number, maxMs: number, call: Call): Promise<void> {
+    const end = Math.min(performance.now() + maxMs, call.until);
     const max = (walk.cursor?.index ?? 0) + BUDGET.names;
     while (!walk.done && walk.matched.length < wanted) {
       await walk.steps.run(call.signal, () => this.step(walk, path, call));

@@ -2,7 +2,7 @@ import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Fact, Node } from "../../../core/contract/system";
 import { Failure, hasCode, isFailure } from "../../../core/failure";
-import { age, count, duration, size, type Text, text, time, verbatim } from "../../../core/text";
+import { age, count, duration, plural, size, type Text, text, time, verbatim } from "../../../core/text";
 import { type Call, withMaxTime } from "../client/call";
 import type { Client } from "../client/client";
 import { contentSummary } from "../client/content-summary";
@@ -31,12 +31,16 @@ export const buildNode = (address: Address, path: Path, status: FileStatus): Nod
 
 function nodeAt(address: Address, name: string, status: FileStatus): Node {
   const label = shown(name);
+  const main = KINDS[status.type].main(status);
+  // Directories that HDFS creates by itself, such as `/`, may have no time.
+  const modified = status.modified ? [age(status.modified)] : [];
   return {
     address: { profile: address.profile, connection: address.connection, path: address.path },
     kind: `hdfs.${status.type}`,
     label,
     ...(label === name ? {} : { name }),
-    detail: [...KINDS[status.type].detail(status)],
+    detail: [...(status.type === "directory" ? [] : main), ...modified, ...attributeDetail(status)],
+    displayDetail: [...main, ...modified],
     icon: unfinishedUpload(name) === undefined ? KINDS[status.type].icon : "cloud-upload",
     expandable: status.type === "directory",
     readable: status.type === "file",
@@ -49,30 +53,31 @@ function nodeAt(address: Address, name: string, status: FileStatus): Node {
 }
 
 const KINDS = {
-  directory: { icon: "folder", role: text("directory"), detail: common },
-  file: { icon: "file", role: text("file"), detail: fileDetail },
-  symlink: { icon: "file-symlink-file", role: text("symbolic link"), detail: linkDetail },
+  directory: { icon: "folder", role: text("directory"), main: directoryDetail },
+  file: { icon: "file", role: text("file"), main: fileDetail },
+  symlink: { icon: "file-symlink-file", role: text("symbolic link"), main: linkDetail },
 } as const;
 
 /** Facts that the server did not send are left out. */
-function* common({ modified, owner, permission }: FileStatus): Generator<Text> {
-  // Directories that HDFS creates by itself, such as `/`, may have no time.
-  if (modified) yield age(modified);
+function* attributeDetail({ type, owner, permission, replication }: FileStatus): Generator<Text> {
   if (owner !== undefined) yield verbatim(shown(owner));
   if (permission !== undefined) yield verbatim(permissionText(permission));
+  if (type === "file" && replication) yield text("replication {0}", replication);
 }
 
-function* fileDetail(status: FileStatus): Generator<Text> {
+/** Zero is not shown: a router also sends it for a mount point whose entries it has not counted. */
+function directoryDetail({ children = 0 }: FileStatus): readonly Text[] {
+  return children > 0 ? [plural(children, "1 entry", "{0} entries")] : [];
+}
+
+function fileDetail({ name, length }: FileStatus): readonly Text[] {
+  const bytes = length === undefined ? [] : [size(length)];
   // Left over if a window was closed during an upload.
-  if (unfinishedUpload(status.name) !== undefined) yield text("unfinished upload");
-  if (status.length !== undefined) yield size(status.length);
-  yield* common(status);
-  if (status.replication) yield text("replication {0}", status.replication);
+  return unfinishedUpload(name) === undefined ? bytes : [text("unfinished upload"), ...bytes];
 }
 
-function* linkDetail(status: FileStatus): Generator<Text> {
-  if (status.target !== undefined) yield verbatim(`→ ${shown(status.target)}`);
-  yield* common(status);
+function linkDetail({ target }: FileStatus): readonly Text[] {
+  return target === undefined ? [] : [verbatim(`→ ${shown(target)}`)];
 }
 
 /** milliseconds after which counting the content of a directory is cancelled */

@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../../core/bounded-map";
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { Failure, hasCode, isFailure, isUnanswered } from "../../../core/failure";
@@ -76,6 +77,7 @@ export type CommandRunner = Pick<Client, "ask" | "askAll">;
 export class Queries {
   private readonly storages = new RecentCache<Storage>(REMEMBERED, MAX_REMEMBERED);
   private readonly definitions = new RecentCache<Buffer>(REMEMBERED, MAX_REMEMBERED);
+  private readonly denials = new BoundedMap<string, true>(MAX_REMEMBERED);
   /** set by `serverFacts` when the session opens */
   isFerretDb1 = false;
 
@@ -153,9 +155,17 @@ export class Queries {
     const responses = await this.client.askAll(db, commands, signal);
     return responses.map((response, index) => {
       const known = isFailure(response) ? response : statisticsIn(response);
-      if (!isUnanswered(known)) this.storages.set(cacheKey(db, collections[index]), estimateStorage(response));
+      const key = cacheKey(db, collections[index]);
+      if (!isUnanswered(known)) this.storages.set(key, estimateStorage(response));
+      if (isFailure(known) && known.code === "denied") this.denials.set(key, true);
+      else this.denials.delete(key);
       return known;
     });
+  }
+
+  /** Whether its statistics were denied the last time. A poll does not ask again, since the server may log each denial. */
+  isDenied({ db, collection }: CollectionName): boolean {
+    return this.denials.has(cacheKey(db, collection));
   }
 
   /** How to read the documents of a collection. Shown rows have asked for it before. */

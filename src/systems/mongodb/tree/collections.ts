@@ -54,7 +54,7 @@ export async function collectionsPage(
   const wanted = filtered(await queries.collections(db, signal), filter, ({ name }) => shown(name));
   const names = wanted.map((listed) => ({ ...listed, key: Buffer.from(listed.name).toString("latin1") }));
   const piece = slicePage(names, request, ({ key }) => key);
-  return buildPage(await collectionNodes(queries, parent, db, piece.items, signal), piece);
+  return buildPage(await collectionNodes(queries, parent, db, piece.items, signal, request.isPoll), piece);
 }
 
 export async function findCollection(
@@ -73,8 +73,11 @@ async function collectionNodes(
   db: Uint8Array,
   collections: readonly Listed[],
   signal: AbortSignal,
+  isPoll = false,
 ): Promise<readonly Node[]> {
-  const stored = collections.filter(({ type }) => type !== "view");
+  const stored = collections.filter(
+    ({ name, type }) => type !== "view" && !(isPoll && queries.isDenied({ db, collection: name })),
+  );
   const names = stored.map(({ name }) => name);
   const statistics = await queries.statistics(db, names, signal);
   return collections.map((listed) => collectionNode(parent, listed, statistics[stored.indexOf(listed)]));
@@ -82,11 +85,14 @@ async function collectionNodes(
 
 function collectionNode(parent: Address, { name, type }: Listed, known: Statistics | Failure | undefined): Node {
   const label = shown(name);
+  const detail = formatDetail(type, known);
   return {
     address: child(parent, name),
     kind: type === "view" ? "mongodb.view" : "mongodb.collection",
     label,
-    detail: formatDetail(type, known),
+    detail,
+    // A time series has its size instead of a count.
+    displayDetail: detail.slice(0, type === "timeseries" ? 2 : 1),
     icon: type === "view" ? "eye" : type === "timeseries" ? "graph-line" : "files",
     ...(label.startsWith("system.") ? { tone: "muted" } : {}),
     expandable: true,

@@ -77,10 +77,10 @@ export class Client {
     return client;
   }
 
-  /** The server that is asked, its session, and whether it has no quorum. */
+  /** The server that is asked, its session, its last known zxid, and whether it has no quorum. */
   async about(signal: AbortSignal) {
-    const { session, isReadOnly } = await this.connected(signal);
-    return { server: formatHostPort(this.server(this.current)), session, isReadOnly };
+    const { session, zxid, isReadOnly } = await this.connected(signal);
+    return { server: formatHostPort(this.server(this.current)), session, zxid, isReadOnly };
   }
 
   /** What the server says of itself, in lines; see `askStatus`. It has less time than other requests, since it is optional. */

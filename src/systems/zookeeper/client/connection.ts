@@ -60,6 +60,8 @@ export class Connection {
   session = "";
   /** the server has no quorum */
   isReadOnly = false;
+  /** the last transaction that the server had applied at its latest response */
+  zxid = 0n;
   private readonly hostPort: string;
   private readonly dialled: DialledServer;
   private readonly waiting = new Map<number, Waiting>();
@@ -240,7 +242,7 @@ export class Connection {
       return;
     }
     const number = body.int();
-    body.long();
+    this.zxid = body.long();
     const code = body.int();
     const waiting = this.waiting.get(number);
     if (!waiting) throw new RangeError("an answer to no request");

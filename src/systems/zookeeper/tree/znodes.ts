@@ -2,7 +2,7 @@ import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Fact, Node } from "../../../core/contract/system";
 import { type Failure, isFailure } from "../../../core/failure";
-import { age, count, size, type Text, text, time, verbatim } from "../../../core/text";
+import { age, count, plural, size, type Text, text, time, verbatim } from "../../../core/text";
 import { type AclEntry, hex, type Stat } from "../client/requests";
 import { namesIn, type ZnodePath } from "./target";
 
@@ -26,15 +26,18 @@ export function znodeRow(address: Address, path: ZnodePath, stat: Stat | Failure
       expandable: true,
       readable: true,
     };
+  const content = [
+    ...(stat.children ? [plural(stat.children, "1 child", "{0} children")] : []),
+    ...(stat.size || !stat.children ? [size(stat.size)] : []),
+  ];
+  const session = stat.session === undefined ? [] : [text("session {0}", stat.session)];
+  // ZooKeeper's own znodes have no time.
+  const modified = stat.changedAt ? [age(stat.changedAt)] : [];
   return {
     ...common,
-    detail: [
-      ...(stat.children ? [stat.children === 1 ? text("1 child") : text("{0} children", count(stat.children))] : []),
-      ...(stat.size || !stat.children ? [size(stat.size)] : []),
-      ...(stat.session === undefined ? [] : [text("session {0}", stat.session)]),
-      // ZooKeeper's own znodes have no time.
-      ...(stat.changedAt ? [age(stat.changedAt)] : []),
-    ],
+    detail: [...content, ...session, ...modified],
+    // The time is that of the data, which would mislead beside a number of children.
+    displayDetail: stat.children ? content : [...content, ...(session.length ? [text("ephemeral")] : modified)],
     icon: stat.session !== undefined ? "pulse" : stat.children ? "folder" : "file",
     expandable: stat.children > 0,
     readable: true,

@@ -24,6 +24,7 @@ describe("a row of HDFS", () => {
     };
     const node = childNode(at("d"), status(file));
     assert.equal(detail(node.detail), "1.5 MB · 5m ago · li · rw-r----- · replication 3");
+    assert.equal(detail(node.displayDetail), "1.5 MB · 5m ago");
     assert.deepEqual([node.kind, node.icon, node.expandable, node.readable], ["hdfs.file", "file", false, true]);
     assert.deepEqual(node.address.path, ["d", "x"]);
   });

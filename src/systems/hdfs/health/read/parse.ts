@@ -29,7 +29,7 @@ export function* parseInfo(beans: Json, protocol: Origin["protocol"]): Generator
   return {
     clusterId: string(beans.ClusterId),
     safeMode,
-    txId: integer(own(embedded(beans.JournalTransactionInfo), "LastAppliedOrWrittenTxId")),
+    txId: parseTxId(beans),
     sinceLastEditsMs: amount(beans.MillisSinceLastLoadedEdits),
     failedDirectories: Object.keys(object(own(embedded(beans.NameDirStatuses), "failed")) ?? {}),
     journalNodes: parseJournalNodes(beans.NameJournalStatus),
@@ -37,6 +37,10 @@ export function* parseInfo(beans: Json, protocol: Origin["protocol"]): Generator
     blocks,
   };
 }
+
+/** The ID of the last change to the file system. */
+export const parseTxId = (beans: Json): bigint | undefined =>
+  integer(own(embedded(beans.JournalTransactionInfo), "LastAppliedOrWrittenTxId"));
 
 function parseDataNode(name: string, node: Json, isDead: boolean, protocol: Origin["protocol"]): DataNode {
   const seconds = amount(node.lastContact);
