@@ -101,7 +101,7 @@ describe("the trees in the workbench", () => {
       await eventually("the age to move", read, (description) => description !== first);
       assert.ok(await tooltipOf(workbench.page).isVisible());
       assert.equal(await (await view.row(...partition, "new")).getAttribute("aria-selected"), "true");
-      assert.match((await view.find(partition)).description, /^2 records · /);
+      assert.match((await view.find(partition)).description, /^≤ 2 records$/);
       await workbench.picture("kafka-ages");
     } finally {
       await tools.cleanUp();

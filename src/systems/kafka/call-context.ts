@@ -1,4 +1,5 @@
 import { type Address, child, root } from "../../core/address";
+import { BoundedMap } from "../../core/bounded-map";
 import type { Connection, SessionContext } from "../../core/contract/system";
 import { withDeadline } from "../../core/deadline";
 import type { Text } from "../../core/text";
@@ -9,6 +10,8 @@ import type { Groups } from "./client/groups";
 import type { ClusterMetadata } from "./client/metadata";
 import { MalformedError } from "./client/protocol/schema";
 import type { Entry } from "./client/records/log";
+import type { RecordWindow } from "./live/record-window";
+import type { Round } from "./live/round";
 import type { RecordDecoder } from "./records/record-decoder";
 import type { Subjects } from "./registry/subjects";
 
@@ -22,6 +25,8 @@ export interface CallContext {
   readonly decoder: RecordDecoder;
   /** absent if the connection has no schema registry */
   readonly subjects?: Subjects;
+  /** only in a poll */
+  readonly round?: Round;
 }
 
 /**
@@ -47,9 +52,15 @@ export class Caches {
   readonly groups = new RecentCache<Groups>(60_000);
   /** the last record that was read, since an editor first asks for a document's status and then for its content */
   readonly records = new RecentCache<Entry>(3_000);
+  readonly round = new RecentCache<Round>(10_000);
+  /** not cleared by an edit, since each poll compares them with the offsets */
+  readonly windows = new BoundedMap<string, RecordWindow>(500, {
+    maxWeight: 100_000,
+    weigh: ({ rows }) => rows.length,
+  });
 
   clear(): void {
-    for (const cache of [this.topics, this.groups, this.records]) cache.clear();
+    for (const cache of [this.topics, this.groups, this.records, this.round]) cache.clear();
   }
 }
 

@@ -13,6 +13,7 @@ import { kafkaEdits } from "./edits/source";
 import { brokers, tlsIn } from "./fields";
 import { kafkaHealth } from "./health/source";
 import { kafkaLag } from "./lag/source";
+import { kafkaProbe } from "./live/probe";
 import { chooseMechanism } from "./login/choose-mechanism";
 import { tokenServer } from "./login/fields";
 import { explainMissingLogin } from "./login/missing-login";
@@ -55,6 +56,7 @@ export async function openSession(connection: Connection, context: SessionContex
     lag: kafkaLag(connection, run),
     search: new KafkaSearch(run),
     children: (parent, request, signal) => run(signal, (call) => listChildren(call, requireTarget(parent), request)),
+    probe: kafkaProbe(run),
     find: (address, signal) => run(signal, (call) => findNode(call, parseTarget(address))),
     describe: (address, signal) => run(signal, (call) => readFacts(call, requireTarget(address))),
     read: (address, range, signal) =>

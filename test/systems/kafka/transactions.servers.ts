@@ -75,14 +75,14 @@ describe("transactions of a real cluster", () => {
     for (const limit of [1, 2, 3, 4, 100]) assert.deepEqual(await shown(limit), EXPECTED, `pages of ${limit}`);
   });
 
-  it("gives the number of records as an upper bound until all are read", async () => {
+  it("gives the number of records as an upper bound, whichever listing gives the row", async () => {
     const records = async (limit: number, ...path: string[]) => {
       const { parent } = await session.children(at("topics", TOPIC, ...path), { limit, withParent: true }, NEVER);
       return say(parent?.displayDetail?.[0]);
     };
     assert.deepEqual(
       [await records(100), await records(2, "0"), await records(100, "0")],
-      ["up to 11 records", "up to 11 records", `${Object.keys(EXPECTED).length} records`],
+      ["≤ 11 records", "≤ 11 records", "≤ 11 records"],
     );
   });
 

@@ -21,14 +21,21 @@ export interface Brokers {
 
 /** All brokers, including those that are down if the cluster reports them. */
 export async function fetchBrokers(cluster: Cluster, topics: "all" | readonly string[]): Promise<Brokers> {
-  const metadata = await fetchMetadata(cluster, topics);
-  const [fenced, controller] = await Promise.all([fencedBrokers(cluster), activeController(cluster)]);
+  return addController(cluster, await addFencedBrokers(cluster, await fetchMetadata(cluster, topics)));
+}
+
+export async function addController(cluster: Cluster, known: Brokers): Promise<Brokers> {
+  const controller = cluster.versions("DescribeQuorum") ? await activeController(cluster) : known.metadata.controllerId;
+  return { ...known, controller };
+}
+
+export async function addFencedBrokers(cluster: Cluster, metadata: ClusterMetadata): Promise<Brokers> {
+  const fenced = await fencedBrokers(cluster);
   const alive = metadata.brokers.map((broker) => ({ ...broker, fenced: false }));
   const down = fenced.filter((broker) => !alive.some(({ id }) => id === broker.id));
   return {
     metadata,
     brokers: [...alive, ...down.map((broker) => ({ ...broker, fenced: true }))].sort((a, b) => a.id - b.id),
-    controller: controller ?? (cluster.versions("DescribeQuorum") ? undefined : metadata.controllerId),
   };
 }
 
@@ -56,7 +63,6 @@ export const METADATA_LOG = { topics: [{ topicName: "__cluster_metadata", partit
 
 /** With KRaft, the controller in the metadata may be any broker. The leader of the quorum is the real one. */
 async function activeController(cluster: Cluster): Promise<number | undefined> {
-  if (!cluster.versions("DescribeQuorum")) return undefined;
   // A broker forwards this to the controllers, and waits if they are down.
   const response = await withDeadline(text("The controller quorum"), 3_000, cluster.signal, (inner) =>
     cluster.with(inner).ask("DescribeQuorum", METADATA_LOG),

@@ -5,7 +5,7 @@ import { text } from "../../../core/text";
 import { compareNames } from "../../kit/paging";
 import { brokerName, type Cluster } from "./cluster";
 import { isCoordinatorStarting, isLoading } from "./coordinators";
-import { fetchMetadata, GROUPS_TOPIC } from "./metadata";
+import { type ClusterMetadata, fetchMetadata, GROUPS_TOPIC } from "./metadata";
 import { ErrorCode, responseFailure } from "./protocol/errors";
 import type { Fields } from "./protocol/schema";
 
@@ -36,8 +36,8 @@ export function throwIfNobodyResponded({ failures }: Groups, brokers: readonly n
 }
 
 /** All groups of the cluster. Every broker is asked, since only its coordinator lists a group. */
-export async function listGroups(cluster: Cluster): Promise<Groups> {
-  const { topics } = await fetchMetadata(cluster, [GROUPS_TOPIC]);
+export async function listGroups(cluster: Cluster, metadata?: ClusterMetadata): Promise<Groups> {
+  const { topics } = metadata ?? (await fetchMetadata(cluster, [GROUPS_TOPIC]));
   const listed = await listGroupsAt(cluster, cluster.brokers);
   const failures = new Map(listed.failures);
   // No broker lists the groups of a partition without a leader, and none says so.

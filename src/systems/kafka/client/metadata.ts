@@ -1,10 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure, hasCode } from "../../../core/failure";
+import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import type { HostPort } from "../../kit/fields";
 import { compareNames } from "../../kit/paging";
 import type { Cluster } from "./cluster";
 import { DelayFailure } from "./delays";
+import type { ItemCache } from "./protocol/decode";
 import { ErrorCode, responseFailure } from "./protocol/errors";
 import type { Fields } from "./protocol/schema";
 
@@ -90,8 +92,12 @@ export const METADATA_OF_NOTHING = {
  * The brokers and topics of the cluster.
  * @param names "all", or [] for none
  */
-export async function fetchMetadata(cluster: Cluster, names: readonly string[] | "all"): Promise<ClusterMetadata> {
-  const { topics, ...rest } = await fetchUnsortedMetadata(cluster, names);
+export async function fetchMetadata(
+  cluster: Cluster,
+  names: readonly string[] | "all",
+  cache?: ItemCache,
+): Promise<ClusterMetadata> {
+  const { topics, ...rest } = await fetchUnsortedMetadata(cluster, names, cache);
   return { ...rest, topics: [...topics.values()].sort((one, other) => compareNames(one.name, other.name)) };
 }
 
@@ -104,19 +110,22 @@ export interface UnsortedMetadata extends Omit<ClusterMetadata, "topics"> {
 export async function fetchUnsortedMetadata(
   cluster: Cluster,
   names: readonly string[] | "all",
+  cache?: ItemCache,
 ): Promise<UnsortedMetadata> {
   const topics = names === "all" ? null : names.map((name) => ({ name, topicId: NO_ID }));
   const fields = { ...METADATA_OF_NOTHING, topics };
   const found = new Map<string, Topic>();
   const take = (item: Fields) => {
-    const topic = readTopic(item);
+    const topic = cache ? getOrCreate(cachedTopics, item, () => readTopic(item)) : readTopic(item);
     found.set(topic.name, topic);
   };
-  const response = await cluster.ask("Metadata", fields, WITHOUT_CREATING, { list: "topics", take });
+  const response = await cluster.ask("Metadata", fields, WITHOUT_CREATING, { list: "topics", cache, take });
   const metadata = readMetadata(response, found);
   cluster.announce(new Map<number, HostPort>(metadata.brokers.map((broker) => [broker.id, broker])));
   return metadata;
 }
+
+const cachedTopics = new WeakMap<Fields, Topic>();
 
 const NO_ID = Buffer.alloc(16).toString("base64url");
 

@@ -19,6 +19,8 @@ export interface SubjectVersion extends Pick<RegisteredSchema, "type" | "text"> 
 export class Subjects {
   /** for paging, so that all pages come from the same list */
   private readonly lists = new RecentCache<readonly string[]>(60_000);
+  /** the number of subjects when they were last listed */
+  lastCount = 0;
 
   constructor(private readonly client: RegistryClient) {}
 
@@ -70,6 +72,7 @@ export class Subjects {
     });
     if (!Array.isArray(response) || !response.every((name) => typeof name === "string" && name !== ""))
       throw this.unexpected(response);
+    this.lastCount = response.length;
     return [...new Set<string>(response)].sort(compareNames);
   }
 

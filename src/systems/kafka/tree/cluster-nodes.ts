@@ -18,12 +18,17 @@ import { brokerName, type Cluster } from "../client/cluster";
 import { describeGroup, type Member, needGroup } from "../client/group-details";
 import { type GroupListing, listGroups, lookUpGroup, throwIfNobodyResponded } from "../client/groups";
 import { partitionsLed } from "../client/metadata";
-import { groupsNode, listNode } from "./list-nodes";
+import { brokersNode, groupsNode } from "./list-nodes";
 import { partitionsText } from "./topic-nodes";
 
 export async function groupPage(call: CallContext, request: PageRequest): Promise<Page> {
   const again = request.cursor === undefined || request.refresh;
-  const list = await call.caches.groups.load("", call.cluster.signal, () => listGroups(call.cluster), again);
+  const list = await call.caches.groups.load(
+    "",
+    call.cluster.signal,
+    async () => call.round?.groups ?? listGroups(call.cluster),
+    again,
+  );
   if (!list.groups.length) throwIfNobodyResponded(list, call.cluster.brokers);
   const wanted = filtered(list.groups, request.filter, (group) => group.id);
   const piece = slicePage(wanted, request, (group) => group.id);
@@ -50,6 +55,7 @@ function groupNode(call: CallContext, group: GroupListing): Node {
       ...(type ? [verbatim(type)] : []),
       ...(protocolType && protocolType !== "consumer" && protocolType !== type ? [verbatim(protocolType)] : []),
     ],
+    ...(state && { displayDetail: [verbatim(state)] }),
     icon: "organization",
     ...(tone ? { tone } : {}),
     expandable: state !== "Empty" && state !== "Dead",
@@ -69,7 +75,8 @@ export async function findGroup(call: CallContext, id: string): Promise<Node | u
 }
 
 export async function memberPage(call: CallContext, id: string, request: PageRequest): Promise<Page> {
-  const { details } = await needGroup(call.cluster, id);
+  const probed = call.round?.described.get(id);
+  const { details } = probed && "details" in probed ? probed : await needGroup(call.cluster, id);
   const members = [...details.members].sort((one, other) => compareNames(one.id, other.id));
   const piece = slicePage(members, request, (member) => member.id);
   return buildPage(
@@ -97,6 +104,7 @@ function memberNode(call: CallContext, group: string, member: Member): Node {
       ...(assigned === undefined ? [] : [partitionsText(assigned)]),
       verbatim(shown(member.id)),
     ],
+    displayDetail: [...(assigned === undefined ? [] : [partitionsText(assigned)]), verbatim(shown(member.host))],
     icon: "person",
     ...(assigned === 0 ? { tone: "muted" } : {}),
     expandable: false,
@@ -137,12 +145,10 @@ export async function memberFacts(call: CallContext, id: string, memberId: strin
 }
 
 export async function brokerPage(call: CallContext, request: PageRequest): Promise<Page> {
-  const known = await fetchBrokers(call.cluster, "all");
+  const known = call.round?.brokers ?? (await fetchBrokers(call.cluster, "all"));
   const nodes = brokerNodes(call, known);
   const piece = slicePage(nodes, request, ({ label }) => label, compareNumbers);
-  const up = known.metadata.brokers.length;
-  const detail = up === nodes.length ? count(up) : text("{0} of {1}", count(up), count(nodes.length));
-  return { ...buildPage(piece.items, piece), parent: listNode(call, "brokers", detail) };
+  return { ...buildPage(piece.items, piece), parent: brokersNode(call, known) };
 }
 
 export async function findBroker(call: CallContext, id: number): Promise<Node | undefined> {
@@ -150,7 +156,7 @@ export async function findBroker(call: CallContext, id: number): Promise<Node | 
   return brokerNodes(call, known).find(({ label }) => label === String(id));
 }
 
-function brokerNodes(call: CallContext, { metadata, brokers, controller }: Brokers): readonly Node[] {
+export function brokerNodes(call: CallContext, { metadata, brokers, controller }: Brokers): readonly Node[] {
   const led = partitionsLed(metadata.topics);
   return brokers.map((broker) => ({
     address: addressIn(call, "brokers", String(broker.id)),
@@ -162,6 +168,11 @@ function brokerNodes(call: CallContext, { metadata, brokers, controller }: Broke
       ...(broker.id === controller ? [text("controller")] : []),
       text("leads {0}", count(led.get(broker.id) ?? 0)),
       ...(broker.rack ? [text("rack {0}", broker.rack)] : []),
+    ],
+    displayDetail: [
+      ...(broker.fenced ? [text("down")] : []),
+      ...(broker.id === controller ? [text("controller")] : []),
+      verbatim(formatHostPort(broker)),
     ],
     icon: "server",
     ...(broker.fenced ? { tone: "error" } : {}),

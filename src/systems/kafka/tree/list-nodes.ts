@@ -1,7 +1,10 @@
 import type { Node } from "../../../core/contract/system";
 import { count, type Text, text } from "../../../core/text";
 import { addressIn, type CallContext } from "../call-context";
+import type { Brokers } from "../client/brokers";
 import type { Groups } from "../client/groups";
+import { isInternal, type Topic } from "../client/metadata";
+import { schemasNode } from "./schema-nodes";
 
 /** The rows directly below a connection. */
 export const LISTS = {
@@ -41,6 +44,27 @@ export function listNode(call: CallContext, is: keyof typeof LISTS, detail?: Tex
     readable: false,
     role,
   };
+}
+
+/** The lists of a cluster, with their sizes. */
+export const rootNodes = (call: CallContext, known: Brokers, groups: Groups | undefined): readonly Node[] => [
+  listNode(call, "topics", count(shownTopics(call, known.metadata.topics).length)),
+  groupsNode(call, groups),
+  brokersNode(call, known),
+  ...(call.subjects ? [schemasNode(call)] : []),
+];
+
+/** The topics that are shown; internal ones only if the setting says so. */
+export function shownTopics(call: CallContext, topics: readonly Topic[]): readonly Topic[] {
+  return call.context.setting("showInternal", false) ? topics : topics.filter((topic) => !isInternal(topic));
+}
+
+export function brokersNode(call: CallContext, { metadata, brokers }: Brokers): Node {
+  const up = metadata.brokers.length;
+  const node = listNode(call, "brokers", count(up));
+  return up === brokers.length
+    ? node
+    : { ...node, displayDetail: [text("{0} of {1}", count(up), count(brokers.length))] };
 }
 
 /** @param list absent: it could not be read */

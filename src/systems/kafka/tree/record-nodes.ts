@@ -1,17 +1,11 @@
 import { utf8 } from "../../../core/bytes";
-import type { Gap } from "../../../core/contract/coverage";
-import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
-import { coverageOf, gap } from "../../../core/coverage";
+import type { Fact, Node } from "../../../core/contract/system";
 import { TimeSlice } from "../../../core/deadline";
-import { Failure } from "../../../core/failure";
 import { shortAge, size, type Text, text, time, verbatim } from "../../../core/text";
 import { addressIn, type CallContext } from "../call-context";
-import { needPartition, type PartitionName, withLeader } from "../client/metadata";
-import { fetchExtents, lesser, needExtent } from "../client/offsets";
-import { topicWithObservers } from "../client/placement";
+import type { PartitionName } from "../client/metadata";
 import type { LogRecord } from "../client/records/batch";
-import { type Entry, PartitionLog, type RecordEntry } from "../client/records/log";
-import { newest } from "../client/records/newest";
+import type { Entry, RecordEntry } from "../client/records/log";
 import { listSchemas } from "../documents/records";
 import { findEntry } from "../records/find-entry";
 import { AS_WRITTEN, type Meanings } from "../records/record-decoder";
@@ -24,52 +18,6 @@ import {
   meaningFacts,
   wholeText,
 } from "../records/record-texts";
-import { partitionNode } from "./topic-nodes";
-
-/** The newest records of a partition first. The next page ends before the offset in the cursor. */
-export function recordPage(call: CallContext, name: PartitionName, request: PageRequest): Promise<Page> {
-  return withLeader(call.cluster, name, async (leader, topic) => {
-    const wanted = { name: name.topic, partitions: [{ index: name.partition, leader }] };
-    const { start, end } = needExtent(await fetchExtents(call.cluster, [wanted]), name, leader);
-    const before = request.cursor === undefined ? end : parseCursor(request.cursor);
-    const log = new PartitionLog(call.cluster, leader, name);
-    const span = { start, before: lesser(before, end), limit: Math.max(1, request.limit) };
-    const { entries, before: older } = await newest(log, span);
-    // The registry has half of the timeout for a schema, so its answer or failure is known by then.
-    const timeoutMs = request.resume ? call.context.timeout() / 2 : TIMEOUT_MS;
-    const { meanings, areAll } = await decodeEntries(call, name, entries, timeoutMs);
-    const records = entries.filter(({ is }) => is === "record").length;
-    const isWhole = older === undefined && entries.every(({ is }) => is !== "unreadable");
-    const parent =
-      request.withParent &&
-      request.cursor === undefined &&
-      partitionNode(
-        call,
-        name.topic,
-        needPartition(await topicWithObservers(call.cluster, topic), name.partition),
-        { start, end },
-        isWhole ? records : undefined,
-      );
-    return {
-      nodes: entries.map((entry) => entryNode(call, name, entry, meanings.get(entry))),
-      ...(parent && { parent }),
-      ...(older === undefined ? {} : { next: older.toString() }),
-      // Continues by itself only once: if the decoding itself takes long, it would do so every time.
-      coverage: coverageOf(
-        records,
-        ...entries.map(unreadableGap),
-        areAll ? undefined : { why: UNDECODED, state: request.resume ? "resume" : "scanning" },
-      ),
-    };
-  });
-}
-
-const unreadableGap = (entry: Entry): Gap | undefined =>
-  entry.is === "unreadable"
-    ? gap(entry.failure.what, { count: Number(entry.last - entry.offset) + 1, unit: "offsets" })
-    : undefined;
-
-const UNDECODED = text("Some records are not decoded yet");
 
 /** milliseconds that new rows wait for schemas, so that a slow registry does not delay them */
 const TIMEOUT_MS = 1_000;
@@ -108,11 +56,6 @@ export async function decodeEntries(
 }
 
 const recordSize = ({ record: { key, value } }: RecordEntry): number => (key?.length ?? 0) + (value?.length ?? 0);
-
-function parseCursor(cursor: string): bigint {
-  if (/^\d{1,19}$/.test(cursor)) return BigInt(cursor);
-  throw new Failure({ code: "invalid", what: text("“{0}” is not an offset.", cursor) });
-}
 
 /** number of characters of a key in a row */
 const MAX_KEY_LENGTH = 40;

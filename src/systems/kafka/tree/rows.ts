@@ -1,8 +1,9 @@
 import type { Fact, Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { hasCode, isFailure, orFailure } from "../../../core/failure";
-import { count, text } from "../../../core/text";
+import { text } from "../../../core/text";
 import { buildPage, fixedPage } from "../../kit/paging";
 import type { CallContext } from "../call-context";
+import { addFencedBrokers } from "../client/brokers";
 import { listGroups } from "../client/groups";
 import { fetchMetadata, findTopic } from "../client/metadata";
 import { findEntry } from "../records/find-entry";
@@ -18,26 +19,27 @@ import {
   memberFacts,
   memberPage,
 } from "./cluster-nodes";
-import { groupsNode, LISTS, listNode } from "./list-nodes";
-import { decodeEntries, entryNode, recordFacts, recordPage } from "./record-nodes";
-import { findSchemaNode, schemaFacts, schemaPage, schemasNode } from "./schema-nodes";
+import { LISTS, listNode, rootNodes } from "./list-nodes";
+import { decodeEntries, entryNode, recordFacts } from "./record-nodes";
+import { recordPage } from "./record-page";
+import { findSchemaNode, schemaFacts, schemaPage } from "./schema-nodes";
 import { isSchemaTarget, type KafkaTarget } from "./target";
 import {
   configurationNode,
   findPartition,
   partitionFacts,
   partitionPage,
-  shownTopics,
   topicFacts,
   topicNodes,
   topicPage,
 } from "./topic-nodes";
 
-export async function listChildren(call: CallContext, target: KafkaTarget, request: PageRequest): Promise<Page> {
+export async function listChildren(base: CallContext, target: KafkaTarget, request: PageRequest): Promise<Page> {
+  const call = request.isPoll && !request.refresh ? { ...base, round: base.caches.round.get("") } : base;
   if (isSchemaTarget(target)) return schemaPage(call, target, request);
   switch (target.is) {
     case "root":
-      return fixedPage(await rootNodes(call), request);
+      return fixedPage(await readRoot(call), request);
     case "topics":
       return topicPage(call, request);
     case "topic":
@@ -136,14 +138,13 @@ export async function suggestions(call: CallContext, way: string, typed: string)
   return nodes.map(({ name, label, address }) => ({ label: name ?? label, address }));
 }
 
-/** The lists of a cluster, with their sizes. */
-async function rootNodes(call: CallContext): Promise<readonly Node[]> {
-  const { topics, brokers } = await fetchMetadata(call.cluster, "all");
-  const groups = await listGroups(call.cluster).catch(orFailure(call.cluster.signal));
-  return [
-    listNode(call, "topics", count(shownTopics(call, topics).length)),
-    groupsNode(call, isFailure(groups) ? undefined : groups),
-    listNode(call, "brokers", count(brokers.length)),
-    ...(call.subjects ? [schemasNode(call)] : []),
-  ];
+async function readRoot(call: CallContext): Promise<readonly Node[]> {
+  const { cluster, round } = call;
+  if (round?.registered && round.groups) return rootNodes(call, round.registered, round.groups);
+  const metadata = await fetchMetadata(cluster, "all");
+  const [brokers, groups] = await Promise.all([
+    addFencedBrokers(cluster, metadata),
+    listGroups(cluster, metadata).catch(orFailure(cluster.signal)),
+  ]);
+  return rootNodes(call, brokers, isFailure(groups) ? undefined : groups);
 }

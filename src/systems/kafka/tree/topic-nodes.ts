@@ -1,6 +1,6 @@
 import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
 import { isFailure, orFailure } from "../../../core/failure";
-import { count, type Text, text, verbatim } from "../../../core/text";
+import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import { buildPage, compareNumbers, filtered, slicePage } from "../../kit/paging";
 import { addressIn, type CallContext } from "../call-context";
 import { fetchTopicConfig } from "../client/configs";
@@ -18,13 +18,15 @@ import {
 import { type Extent, type Extents, fetchExtents, LATEST, listOffsets, maxRecordCount } from "../client/offsets";
 import { topicWithObservers, withObservers } from "../client/placement";
 import { responseFailure } from "../client/protocol/errors";
-import { listNode } from "./list-nodes";
+import { listNode, shownTopics } from "./list-nodes";
 import { schemasNode } from "./schema-nodes";
 import { CONFIGURATION } from "./target";
 
-/** The topics that are shown; internal ones only if the setting says so. */
-export function shownTopics(call: CallContext, topics: readonly Topic[]): readonly Topic[] {
-  return call.context.setting("showInternal", false) ? topics : topics.filter((topic) => !isInternal(topic));
+/** The topics of one page, and the number of all without the filter. */
+export function sliceTopics(call: CallContext, topics: readonly Topic[], request: PageRequest) {
+  const all = shownTopics(call, topics);
+  const wanted = filtered(all, request.filter, (topic) => topic.name);
+  return { ...slicePage(wanted, request, (topic) => topic.name), total: all.length };
 }
 
 export async function topicPage(call: CallContext, request: PageRequest): Promise<Page> {
@@ -32,20 +34,22 @@ export async function topicPage(call: CallContext, request: PageRequest): Promis
   const { topics } = await call.caches.topics.load(
     "",
     call.cluster.signal,
-    () => fetchMetadata(call.cluster, "all"),
+    async () => call.round?.metadata ?? fetchMetadata(call.cluster, "all"),
     again,
   );
-  const all = shownTopics(call, topics);
-  const wanted = filtered(all, request.filter, (topic) => topic.name);
-  const piece = slicePage(wanted, request, (topic) => topic.name);
+  const piece = sliceTopics(call, topics, request);
   return {
     ...buildPage(await topicNodes(call, piece.items), piece),
-    parent: listNode(call, "topics", count(all.length)),
+    parent: listNode(call, "topics", count(piece.total)),
   };
 }
 
 /** Rows of topics. Offsets are only requested for these topics. */
 export async function topicNodes(call: CallContext, topics: readonly Topic[]): Promise<readonly Node[]> {
+  const { round } = call;
+  const probed = topics.flatMap(({ name }) => round?.topics.get(name) ?? []);
+  if (round && probed.length === topics.length)
+    return probed.map((topic) => topicNode(call, topic, round.extents.extent));
   const [{ extent }, placed] = await Promise.all([
     fetchExtents(call.cluster, topics),
     withObservers(call.cluster, topics),
@@ -63,7 +67,7 @@ function topicNode(call: CallContext, topic: Topic, extent: Extents["extent"]): 
     kind: "kafka.topic",
     label: name,
     detail: [...trouble, spanText(maxRecords), ...rest],
-    displayDetail: [...trouble, recordsText(maxRecords), ...rest],
+    displayDetail: [...trouble, recordsText(maxRecords)],
     icon: isInternal(topic) ? "gear" : "output",
     ...(trouble.length ? { tone: "warning" } : isInternal(topic) ? { tone: "muted" } : {}),
     expandable: partitions.length > 0,
@@ -95,15 +99,14 @@ function spanText(maxRecords: bigint | undefined): Text {
   return maxRecords === 0n ? text("empty") : text("≤ {0}", count(maxRecords));
 }
 
-/**
- * `spanText` for the tree. Offsets give only an upper bound, since compaction and transaction markers leave gaps.
- * @param counted the exact number, if all records were read
- */
-function recordsText(maxRecords: bigint | undefined, counted?: number): Text {
-  if (!maxRecords) return spanText(maxRecords);
-  if (counted !== undefined) return counted === 1 ? text("1 record") : text("{0} records", count(counted));
-  return maxRecords === 1n ? text("up to 1 record") : text("up to {0} records", count(maxRecords));
+/** `spanText` for the tree. Offsets give only an upper bound, since compaction and transaction markers leave gaps. */
+function recordsText(maxRecords: bigint | undefined): Text {
+  return maxRecords ? plural(maxRecords, "≤ 1 record", "≤ {0} records") : spanText(maxRecords);
 }
+
+/** Why the number of records has a “≤”. A tooltip shows the `brief` of a fact that is among its details. */
+const explainBound = (maxRecords: bigint | undefined): Pick<Fact, "brief"> =>
+  maxRecords ? { brief: text("Counted from offsets. Compaction and transactions can leave fewer records.") } : {};
 
 /** The same for a tooltip, which has a label. */
 const formatMaxRecords = (maxRecords: bigint | undefined): Text =>
@@ -123,12 +126,10 @@ export async function topicFacts(call: CallContext, name: string): Promise<reado
     fetchExtents(call.cluster, [topic]),
     fetchTopicConfig(call.cluster, name, KEYS).catch(orFailure(call.cluster.signal)),
   ]);
+  const maxRecords = maxRecordCount(topic.partitions.map(({ index }) => extent(name, index)));
   return [
     ...topicTrouble(topic).map((value) => ({ label: text("Problem"), value })),
-    {
-      label: text("Messages"),
-      value: formatMaxRecords(maxRecordCount(topic.partitions.map(({ index }) => extent(name, index)))),
-    },
+    { label: text("Messages"), value: formatMaxRecords(maxRecords) },
     { label: text("Partitions"), value: count(topic.partitions.length) },
     ...[...failures.values()].map(({ what }) => ({ label: text("Unknown because"), value: what, isMissing: true })),
     {
@@ -141,7 +142,7 @@ export async function topicFacts(call: CallContext, name: string): Promise<reado
     ...(isFailure(config)
       ? [{ label: text("Configuration"), value: config.what, isMissing: true }]
       : config.map((entry) => ({ label: verbatim(entry.name), value: verbatim(entry.value ?? "") }))),
-    { label: text("Topic"), value: verbatim(name) },
+    { label: text("Topic"), value: verbatim(name), ...explainBound(maxRecords) },
   ];
 }
 
@@ -162,14 +163,16 @@ export const configurationNode = (call: CallContext, topic: string): Node => ({
 const AFTER_PARTITIONS = 2 ** 31;
 
 export async function partitionPage(call: CallContext, name: string, request: PageRequest): Promise<Page> {
-  const topic = await topicWithObservers(call.cluster, await needTopic(call.cluster, name));
+  const round = call.round?.topics.get(name)?.error === 0 ? call.round : undefined;
+  const topic =
+    round?.topics.get(name) ?? (await topicWithObservers(call.cluster, await needTopic(call.cluster, name)));
   const others = [configurationNode(call, name), ...(call.subjects ? [schemasNode(call, name)] : [])];
   // The other rows come last, and count towards the limit.
   const pageKey = (row: Partition | Node) =>
     String("index" in row ? row.index : AFTER_PARTITIONS + others.indexOf(row));
   const piece = slicePage([...topic.partitions, ...others], request, pageKey, compareNumbers);
   const partitions = piece.items.filter((row) => "index" in row);
-  const { extent } = await fetchExtents(call.cluster, [{ ...topic, partitions }]);
+  const { extent } = round?.extents ?? (await fetchExtents(call.cluster, [{ ...topic, partitions }]));
   const nodes = piece.items.map((row) =>
     "index" in row ? partitionNode(call, name, row, extent(name, row.index)) : row,
   );
@@ -189,19 +192,12 @@ export async function findPartition(call: CallContext, topic: Topic, index: numb
   return partitionNode(call, topic.name, partition, extent(topic.name, index));
 }
 
-/** @param counted the number of its records, if all were read */
-export function partitionNode(
-  call: CallContext,
-  topic: string,
-  partition: Partition,
-  extent: Extent,
-  counted?: number,
-): Node {
+export function partitionNode(call: CallContext, topic: string, partition: Partition, extent: Extent): Node {
   const trouble = describeTrouble(partition);
   const maxRecords = maxRecordCount([extent]);
-  const detailWith = (records: Text) => [
+  const detail = [
     ...(trouble ? [trouble] : []),
-    records,
+    spanText(maxRecords),
     ...offsetTexts(extent),
     ...(isLed(partition) ? [text("leader {0}", partition.leader)] : []),
     ...(hidesReplicas(partition)
@@ -212,8 +208,8 @@ export function partitionNode(
     address: addressIn(call, "topics", topic, String(partition.index)),
     kind: "kafka.partition",
     label: String(partition.index),
-    detail: detailWith(spanText(maxRecords)),
-    displayDetail: detailWith(recordsText(maxRecords, counted)),
+    detail,
+    displayDetail: [...(trouble ? [trouble] : []), recordsText(maxRecords)],
     icon: "layers",
     ...(trouble ? { tone: isLed(partition) ? "warning" : "error" } : {}),
     expandable: true,
@@ -251,7 +247,7 @@ export async function partitionFacts(call: CallContext, name: string, index: num
     { label: text("Leader"), value: isLed(partition) ? verbatim(String(partition.leader)) : text("none") },
     { label: text("In sync"), value: brokers(partition.inSync) },
     { label: text("Partition"), value: verbatim(`${name}/${index}`) },
-    { label: text("First offset"), value: offset(start) },
+    { label: text("First offset"), value: offset(start), ...explainBound(maxRecordCount([{ start, end }])) },
     { label: text("End (high watermark)"), value: offset(end) },
     { label: text("Last stable offset"), value: offset(stable.found.get(name)?.get(index)?.offset) },
     { label: text("Replicas"), value: brokers(partition.replicas) },

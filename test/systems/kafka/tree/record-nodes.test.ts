@@ -8,7 +8,8 @@ import { createDecoder } from "../../../../src/decoders/decode";
 import type { CallContext } from "../../../../src/systems/kafka/call-context";
 import type { Entry } from "../../../../src/systems/kafka/client/records/log";
 import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
-import { decodeEntries, recordPage } from "../../../../src/systems/kafka/tree/record-nodes";
+import { decodeEntries } from "../../../../src/systems/kafka/tree/record-nodes";
+import { recordPage } from "../../../../src/systems/kafka/tree/record-page";
 import { batchOf } from "../client/records/written";
 import { MemoryCluster } from "../search/memory-cluster";
 

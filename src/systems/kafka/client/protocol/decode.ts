@@ -33,7 +33,48 @@ export interface Pieces {
    * values
    */
   readonly columns?: string;
+  readonly cache?: ItemCache;
   take(item: Fields): void;
+}
+
+/** The last response to a repeated request. An item with the same index and bytes is not decoded again. */
+export interface ItemCache {
+  last?: { readonly version: number; readonly bytes: Buffer; readonly items: readonly CachedItem[] };
+}
+
+interface CachedItem {
+  readonly start: number;
+  readonly end: number;
+  readonly fields: Fields;
+}
+
+function readItem(read: ReadValue, reader: ByteReader, list: string): Fields {
+  const item = read(reader);
+  if (!isStruct(item)) throw new MalformedError(`the list ${list} has something else than structures`);
+  return new Fields(item);
+}
+
+/** Returns a function that reads the next item, and replaces the content of the cache. */
+function withCache(
+  cache: ItemCache,
+  bytes: Uint8Array,
+  version: number,
+  reader: ByteReader,
+  read: () => Fields,
+): () => Fields {
+  const last = cache.last?.version === version ? cache.last : undefined;
+  const items: CachedItem[] = [];
+  cache.last = { version, bytes: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), items };
+  return () => {
+    const start = reader.offset;
+    const old = last?.items[items.length];
+    const end = old ? start + old.end - old.start : start;
+    const isSame = old && end <= bytes.length && last?.bytes.compare(bytes, start, end, old.start, old.end) === 0;
+    if (isSame) reader.slice(end - start);
+    const fields = isSame ? old.fields : read();
+    items.push({ start, end: reader.offset, fields });
+    return fields;
+  };
 }
 
 /**
@@ -44,7 +85,7 @@ export async function decodeInPieces(
   type: Type,
   bytes: Uint8Array,
   layout: Layout,
-  { list, columns, take }: Pieces,
+  { list, columns, cache, take }: Pieces,
   signal: AbortSignal,
 ): Promise<Struct> {
   if (type.is !== "struct") throw new MalformedError("the message is no structure");
@@ -58,10 +99,10 @@ export async function decodeInPieces(
       continue;
     }
     const read = reading(field.type.of, columns === undefined ? layout : { ...layout, columns });
+    const decodeNext = () => readItem(read, reader, list);
+    const next = cache ? withCache(cache, bytes, layout.version, reader, decodeNext) : decodeNext;
     for (let left = reader.plausible(Math.max(0, readLength(reader, layout, 4))); left > 0; left--) {
-      const item = read(reader);
-      if (!isStruct(item)) throw new MalformedError(`the list ${list} has something else than structures`);
-      take(new Fields(item));
+      take(next());
       if (slice.isOver) await slice.next(signal);
     }
   }

@@ -66,6 +66,8 @@ export interface LogReader {
 }
 
 export class PartitionLog implements LogReader {
+  fetchedBytes = 0;
+
   constructor(
     private readonly cluster: Cluster,
     private readonly leader: number,
@@ -96,6 +98,7 @@ export class PartitionLog implements LogReader {
     if (found === "outside") return undefined;
     if (found === "delayed") throw notDelivered(what);
     if ("error" in found) throw responseFailure(found.error, what);
+    this.fetchedBytes += found.records.length;
     return found;
   }
 

@@ -1,0 +1,147 @@
+import type { Gap } from "../../../core/contract/coverage";
+import type { Page, PageRequest } from "../../../core/contract/system";
+import { coverageOf, gap } from "../../../core/coverage";
+import { Failure, hasCode } from "../../../core/failure";
+import { text } from "../../../core/text";
+import type { CallContext } from "../call-context";
+import { DelayFailure } from "../client/delays";
+import {
+  needPartition,
+  type Partition,
+  type PartitionName,
+  requireLeader,
+  type Topic,
+  withLeader,
+} from "../client/metadata";
+import { type Extents, fetchExtents, greater, lesser, needExtent } from "../client/offsets";
+import { topicWithObservers } from "../client/placement";
+import { type Entry, PartitionLog } from "../client/records/log";
+import { newest } from "../client/records/newest";
+import { appendPage, findStableEnd, getLogId, getWindowKey, prependRows, type RecordRows } from "../live/record-window";
+import { decodeEntries, entryNode } from "./record-nodes";
+import { partitionNode } from "./topic-nodes";
+
+/** A part of a partition's log. */
+interface LogRange {
+  readonly name: PartitionName;
+  readonly topic: Topic;
+  readonly partition: Partition;
+  readonly start: bigint;
+  readonly end: bigint;
+}
+
+const UNDECODED = text("Some records are not decoded yet");
+
+/** The newest records of a partition first. The next page ends before the offset in the cursor. */
+export async function recordPage(call: CallContext, name: PartitionName, request: PageRequest): Promise<Page> {
+  const { cluster, round } = call;
+  const read = (topic: Topic, extents: Extents) => {
+    const extent = needExtent(extents, name, requireLeader(topic, name.partition));
+    return readPage(call, { name, topic, partition: needPartition(topic, name.partition), ...extent }, request);
+  };
+  const probed = round?.topics.get(name.topic);
+  try {
+    if (round && probed && !probed.error) return await read(probed, round.extents);
+  } catch (error) {
+    // The leader may have changed since the probe.
+    if (error instanceof DelayFailure || !hasCode(error, "unavailable")) throw error;
+  }
+  return withLeader(cluster, name, async (leader, topic) => {
+    const extents = await fetchExtents(cluster, [
+      { name: name.topic, partitions: [{ index: name.partition, leader }] },
+    ]);
+    return read(request.withParent ? await topicWithObservers(cluster, topic) : topic, extents);
+  });
+}
+
+async function readPage(call: CallContext, range: LogRange, request: PageRequest): Promise<Page> {
+  const { cursor, withParent, resume } = request;
+  const { rows, older, areDecoded } = await (cursor === undefined
+    ? readNewest(call, range, request)
+    : readOlder(call, range, parseCursor(cursor), request));
+  const gaps = rows.flatMap((row) => row.gap ?? []);
+  return {
+    nodes: rows.map(({ node }) => node),
+    ...(withParent &&
+      cursor === undefined && { parent: partitionNode(call, range.name.topic, range.partition, range) }),
+    ...(older !== undefined && { next: older.toString() }),
+    // Continues by itself only once: if the decoding itself takes long, it would do so every time.
+    coverage: coverageOf(
+      rows.length - gaps.length,
+      ...gaps,
+      areDecoded ? undefined : { why: UNDECODED, state: resume ? "resume" : "scanning" },
+    ),
+  };
+}
+
+async function readNewest(call: CallContext, range: LogRange, request: PageRequest): Promise<RecordRows> {
+  const { limit, isPoll, withParent } = request;
+  // Only a tree polls, and it always asks for the parent.
+  if (!isPoll && !withParent) return readRows(call, range, request);
+  const { name, start, end } = range;
+  const key = getWindowKey(name);
+  const logId = getLogId(range.topic, range.partition);
+  const now = performance.now();
+  const last = isPoll ? call.caches.windows.get(key) : undefined;
+  const isValid =
+    last?.logId === logId &&
+    last.areDecoded &&
+    last.end <= end &&
+    (last.limit >= limit || last.older === undefined) &&
+    last.readAt >= (call.round?.compactedAt.get(name.topic) ?? 0);
+  const read = await readRows(
+    call,
+    isValid ? { ...range, start: greater(start, findStableEnd(last)) } : range,
+    request,
+  );
+  const rows = isValid ? prependRows(read, last, start, limit) : read;
+  const lastPoll = isPoll ? { at: now, bytes: read.bytes } : undefined;
+  call.caches.windows.set(key, { ...rows, logId, end, limit, readAt: isValid ? last.readAt : now, lastPoll });
+  return rows;
+}
+
+async function readOlder(
+  call: CallContext,
+  range: LogRange,
+  before: bigint,
+  request: PageRequest,
+): Promise<RecordRows> {
+  const page = await readRows(call, { ...range, end: lesser(before, range.end) }, request);
+  const key = getWindowKey(range.name);
+  const window = call.caches.windows.get(key);
+  if (window?.older === before) call.caches.windows.set(key, appendPage(window, page, request.limit));
+  return page;
+}
+
+async function readRows(
+  call: CallContext,
+  { name, partition, start, end }: LogRange,
+  { limit, resume }: PageRequest,
+): Promise<RecordRows> {
+  const log = new PartitionLog(call.cluster, partition.leader, name);
+  const { entries, before: older } = await newest(log, { start, before: end, limit: Math.max(1, limit) });
+  // The registry has half of the timeout for a schema, so its answer or failure is known by then.
+  const { meanings, areAll } = await decodeEntries(
+    call,
+    name,
+    entries,
+    resume ? call.context.timeout() / 2 : undefined,
+  );
+  const rows = entries.map((entry) => ({
+    offset: entry.offset,
+    node: entryNode(call, name, entry, meanings.get(entry)),
+    isUnstable: entry.is === "record" && entry.outcome === "unstable",
+    gap: unreadableGap(entry),
+  }));
+  return { rows, older, areDecoded: areAll, bytes: log.fetchedBytes };
+}
+
+const unreadableGap = (entry: Entry): Gap | undefined =>
+  entry.is === "unreadable"
+    ? gap(entry.failure.what, { count: Number(entry.last - entry.offset) + 1, unit: "offsets" })
+    : undefined;
+
+function parseCursor(cursor: string): bigint {
+  if (/^\d{1,19}$/.test(cursor)) return BigInt(cursor);
+  throw new Failure({ code: "invalid", what: text("“{0}” is not an offset.", cursor) });
+}
