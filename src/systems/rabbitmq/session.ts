@@ -38,6 +38,11 @@ export async function openSession(connection: Connection, context: SessionContex
       return { api: own, signal, top, decoder, openAmqp: (vhost) => openAmqp(own, vhost, values, context, signal) };
     }),
     children: async (parent, request, signal) => tree.children(requireTarget(parent), request, signal),
+    probe: async (levels, signal) =>
+      tree.probe(
+        levels.map(({ parent }) => parseTarget(parent)),
+        signal,
+      ),
     async find(address, signal) {
       const target = parseTarget(address);
       return target && tree.find(target, signal);

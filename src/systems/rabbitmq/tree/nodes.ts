@@ -1,7 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Node, Tone } from "../../../core/contract/system";
-import { count, type Text, text, verbatim } from "../../../core/text";
+import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import { type Fields, numberIn, pairsIn, textIn } from "../client/api";
 import type { Queue } from "../client/queues";
 import type { ListName } from "./target";
@@ -17,11 +17,13 @@ export const figure = (value: number | undefined): Text => (value === undefined 
 
 export function vhostNode(top: Address, fields: Fields): Node {
   const name = textIn(fields, "name");
+  const [ready, unacknowledged] = [numberIn(fields, "messages_ready"), numberIn(fields, "messages_unacknowledged")];
   return {
     address: child(top, name),
     kind: "rabbitmq.vhost",
     ...named(name),
-    detail: waiting(numberIn(fields, "messages_ready"), numberIn(fields, "messages_unacknowledged")),
+    detail: waiting(ready, unacknowledged),
+    displayDetail: waitingBriefly(ready, unacknowledged),
     icon: "folder-library",
     expandable: true,
     readable: false,
@@ -36,6 +38,12 @@ function waiting(ready: number | undefined, unacknowledged: number | undefined):
     ...(ready ? [text("{0} ready", count(ready))] : []),
     ...(unacknowledged ? [text("{0} unacknowledged", count(unacknowledged))] : []),
   ];
+}
+
+/** `waiting` for the tree, in the words of RabbitMQ's own management page. */
+function waitingBriefly(ready: number | undefined, unacknowledged: number | undefined): readonly Text[] {
+  if (ready === undefined || !unacknowledged) return ready === 0 ? [text("empty")] : waiting(ready, 0);
+  return [...(ready ? waiting(ready, 0) : []), text("{0} unacked", count(unacknowledged))];
 }
 
 const LISTS = {
@@ -65,15 +73,22 @@ const WORKING = /^(running|idle|flow)?$/;
 export function queueNode(list: Address, queue: Queue): Node {
   const { name, type, state, ready, unacknowledged, consumers } = queue;
   const tone = chooseTone(queue);
+  const trouble = WORKING.test(state) ? [] : [verbatim(state)];
+  const kept = type === "stream" && ready ? [text("{0} kept", count(ready))] : undefined;
   return {
     address: child(list, name),
     kind: "rabbitmq.queue",
     ...named(name),
     detail: [
-      ...(WORKING.test(state) ? [] : [verbatim(state)]),
-      ...(type === "stream" && ready ? [text("{0} kept", count(ready))] : waiting(ready, unacknowledged)),
+      ...trouble,
+      ...(kept ?? waiting(ready, unacknowledged)),
       ...(consumers === undefined ? [] : [consumers ? text("consumers: {0}", count(consumers)) : text("no consumers")]),
       ...(type === "classic" || !type ? [] : [verbatim(type)]),
+    ],
+    displayDetail: [
+      ...trouble,
+      ...(kept ?? waitingBriefly(ready, unacknowledged)),
+      ...(tone === "warning" ? [text("no consumers")] : []),
     ],
     icon: type === "stream" ? "list-ordered" : "inbox",
     ...(tone ? { tone } : {}),
@@ -152,18 +167,25 @@ export function connectionNode(list: Address, fields: Fields): Node {
   const name = textIn(fields, "name");
   const label = connectionLabel(fields);
   const state = textIn(fields, "state");
+  const trouble = state === "running" || !state ? [] : [verbatim(shown(state))];
+  const channels = numberIn(fields, "channels");
   return {
     address: child(list, name),
     kind: "rabbitmq.connection",
     label,
     ...(label === name ? {} : { name }),
     detail: [
-      ...(state === "running" || !state ? [] : [verbatim(shown(state))]),
+      ...trouble,
       verbatim(shown(textIn(fields, "user"))),
       ...(label === name
         ? []
         : [verbatim(`${shown(textIn(fields, "peer_host"))}:${numberIn(fields, "peer_port") ?? "?"}`)]),
-      text("channels: {0}", figure(numberIn(fields, "channels"))),
+      text("channels: {0}", figure(channels)),
+    ],
+    displayDetail: [
+      ...trouble,
+      ...(channels === undefined ? [] : [plural(channels, "1 channel", "{0} channels")]),
+      verbatim(shown(textIn(fields, "user"))),
     ],
     icon: "plug",
     ...(/^block/.test(state) ? { tone: "warning" as const } : {}),
@@ -176,6 +198,7 @@ export function connectionNode(list: Address, fields: Fields): Node {
 export function channelNode(connection: Address, fields: Fields): Node {
   const number = `${numberIn(fields, "number") ?? "?"}`;
   const prefetch = numberIn(fields, "prefetch_count");
+  const [consumers, unacknowledged] = [numberIn(fields, "consumer_count"), numberIn(fields, "messages_unacknowledged")];
   return {
     address: child(connection, number),
     kind: "rabbitmq.channel",
@@ -183,10 +206,16 @@ export function channelNode(connection: Address, fields: Fields): Node {
     title: text("Channel {0}", number),
     name: textIn(fields, "name"),
     detail: [
-      text("consumers: {0}", figure(numberIn(fields, "consumer_count"))),
-      text("{0} unacknowledged", figure(numberIn(fields, "messages_unacknowledged"))),
+      text("consumers: {0}", figure(consumers)),
+      text("{0} unacknowledged", figure(unacknowledged)),
       ...(prefetch ? [text("prefetch {0}", count(prefetch))] : []),
     ],
+    ...(consumers !== undefined && {
+      displayDetail: [
+        ...(unacknowledged ? waitingBriefly(0, unacknowledged) : []),
+        plural(consumers, "1 consumer", "{0} consumers"),
+      ],
+    }),
     icon: "symbol-event",
     expandable: false,
     readable: true,

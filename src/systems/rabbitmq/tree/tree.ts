@@ -1,5 +1,7 @@
 import { type Address, child } from "../../../core/address";
+import { BoundedMap } from "../../../core/bounded-map";
 import type { Gap } from "../../../core/contract/coverage";
+import type { LevelSignal } from "../../../core/contract/live";
 import type { Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { withDeadline } from "../../../core/deadline";
@@ -51,12 +53,21 @@ const SUGGESTIONS = 20;
 /** How long the rows of virtual hosts wait for a server without statistics to ask all its queues. */
 const TOTALS_TIMEOUT_MS = 2_000;
 
+/** Each followed level costs a request, for which the server goes through the whole list. */
+const MAX_FOLLOWED_LEVELS = 20;
+const MAX_FOLLOWED_ITEMS = 2_000;
+
+const getListKey = ({ request, names }: WholeList): string => JSON.stringify([request, ...names]);
+const getQueuesKey = (vhost: string): string => `queues ${vhost}`;
+
 const OWN_CONNECTIONS = text("Connections of other users are not listed: the user needs the tag “monitoring”.");
 const NO_CHANNELS = text("RabbitMQ does not report this: its statistics are turned off.");
 
 /** Lists and finds the rows of a connection. Only queues can be many, so only they are read page by page. */
 export class RabbitTree {
   private readonly lists = new RecentCache<readonly Fields[]>(FRESH, MAX_LISTS);
+  /** the length of each list when it was last read */
+  private readonly lengths = new BoundedMap<string, number>(1_000);
 
   constructor(
     private readonly api: Api,
@@ -64,22 +75,37 @@ export class RabbitTree {
     readonly top: Address,
   ) {}
 
+  /** The API has no counter that covers a list, so short lists are read again. */
+  async probe(targets: readonly (RabbitTarget | undefined)[], signal: AbortSignal): Promise<readonly LevelSignal[]> {
+    // The polls of one round share their lists.
+    this.lists.clear();
+    const hasStatistics = await this.visibility.hasStatistics(signal).catch(orUnknown);
+    let followed = 0;
+    return targets.map((target) => {
+      if (!target || this.isLong(target)) return "never";
+      // The server would ask every queue for its counts.
+      if (hasStatistics === false && (target.is === "root" || target.is === "queues")) return "never";
+      return ++followed > MAX_FOLLOWED_LEVELS ? "never" : "list";
+    });
+  }
+
+  private isLong(target: RabbitTarget): boolean {
+    if (target.is === "vhost") return LISTS.some((is) => this.isLong({ is, vhost: target.vhost }));
+    const list = this.wholeList(target);
+    const key = target.is === "queues" ? getQueuesKey(target.vhost) : list && getListKey(list);
+    return key !== undefined && (this.lengths.get(key) ?? 0) > MAX_FOLLOWED_ITEMS;
+  }
+
   async children(target: RabbitTarget, request: PageRequest, signal: AbortSignal): Promise<Page> {
     if (request.refresh) this.visibility.forget();
+    const again = request.refresh === true || (request.cursor === undefined && !request.isPoll);
     if (target.is === "vhost") {
       const { vhost } = target;
-      return fixedPage(await Promise.all(LISTS.map((is) => this.list({ is, vhost }, signal))), request);
+      return fixedPage(await Promise.all(LISTS.map((is) => this.list({ is, vhost }, signal, again))), request);
     }
-    if (target.is === "queues") {
-      const list = this.at(target.vhost, "queues");
-      const { queues, skipped, total, ...more } = await queuePage(this.api, target.vhost, request, signal);
-      const nodes = queues.map((queue) => queueNode(list, queue));
-      const parent = request.filter?.trim() ? undefined : listNode(child(this.top, target.vhost), "queues", total);
-      return { ...buildPage(nodes, more), ...(parent && { parent }), coverage: coverageOf(nodes.length, skipped) };
-    }
+    if (target.is === "queues") return this.listQueues(target.vhost, request, signal);
     const list = this.wholeList(target);
     if (!list) return buildPage([]);
-    const again = request.cursor === undefined || request.refresh === true;
     const all = await this.load(list, signal, again);
     const piece = slicePage(filtered(all, request.filter, list.getName), request, list.getName);
     const nodes = piece.items.map((fields) => list.node(list.parent, fields));
@@ -90,11 +116,26 @@ export class RabbitTree {
     return { ...buildPage(nodes, piece), ...(parent && { parent }), coverage: coverageOf(nodes.length, unlisted) };
   }
 
+  private async listQueues(vhost: string, request: PageRequest, signal: AbortSignal): Promise<Page> {
+    const { queues, skipped, total, ...more } = await queuePage(this.api, vhost, request, signal);
+    const list = this.at(vhost, "queues");
+    const nodes = queues.map((queue) => queueNode(list, queue));
+    const parent = request.filter?.trim() ? undefined : listNode(child(this.top, vhost), "queues", total);
+    if (parent) this.lengths.set(getQueuesKey(vhost), total);
+    return { ...buildPage(nodes, more), ...(parent && { parent }), coverage: coverageOf(nodes.length, skipped) };
+  }
+
   /** The row of a whole list, if it shows the list's length. */
-  private async countedParent(target: RabbitTarget, length: number, { withParent }: PageRequest, signal: AbortSignal) {
+  private async countedParent(
+    target: RabbitTarget,
+    length: number,
+    { withParent, isPoll }: PageRequest,
+    signal: AbortSignal,
+  ) {
     if (target.is === "exchanges" || target.is === "connections")
       return this.listRow(target.is, target.vhost, length, signal);
-    if (target.is !== "connection" || !withParent || !length) return undefined;
+    // The list of connections counts channels later, so a polled row would alternate between two numbers.
+    if (target.is !== "connection" || isPoll || !withParent || !length) return undefined;
     const connections = this.wholeList({ is: "connections", vhost: target.vhost });
     const all = connections && (await this.load(connections, signal, false).catch(orUnknown));
     const own = all?.find((fields) => textIn(fields, "name") === target.name);
@@ -211,7 +252,8 @@ export class RabbitTree {
       const rows = request === "GET /api/vhosts" ? await this.addTotals(listed, signal) : listed;
       return [...rows].sort((one, other) => compareNames(getName(one), getName(other)));
     };
-    const all = await this.lists.load(JSON.stringify([request, ...names]), signal, read, again);
+    const all = await this.lists.load(getListKey(list), signal, read, again);
+    this.lengths.set(getListKey(list), all.length);
     return vhost === undefined ? all : all.filter((fields) => textIn(fields, "vhost") === vhost);
   }
 
@@ -237,8 +279,12 @@ export class RabbitTree {
     return found && list.node(list.parent, found);
   }
 
-  private async list({ is, vhost }: { readonly is: ListName; readonly vhost: string }, signal: AbortSignal) {
-    const length = await this.countItems(is, vhost, signal).catch(orUnknown);
+  private async list(
+    { is, vhost }: { readonly is: ListName; readonly vhost: string },
+    signal: AbortSignal,
+    again = true,
+  ) {
+    const length = await this.countItems(is, vhost, signal, again).catch(orUnknown);
     return this.listRow(is, vhost, length, signal);
   }
 
@@ -247,11 +293,14 @@ export class RabbitTree {
     return listNode(child(this.top, vhost), is, length, isOwn);
   }
 
-  private async countItems(is: ListName, vhost: string, signal: AbortSignal): Promise<number> {
-    if (is === "queues")
-      return (await pageAt(this.api, is, vhost, { page: 1, size: 1, namesOnly: true }, signal)).total;
+  private async countItems(is: ListName, vhost: string, signal: AbortSignal, again: boolean): Promise<number> {
+    if (is === "queues") {
+      const { total } = await pageAt(this.api, is, vhost, { page: 1, size: 1, namesOnly: true }, signal);
+      this.lengths.set(getQueuesKey(vhost), total);
+      return total;
+    }
     const list = this.wholeList({ is, vhost });
-    return list ? (await this.load(list, signal, true)).length : 0;
+    return list ? (await this.load(list, signal, again)).length : 0;
   }
 }
 
