@@ -1,6 +1,6 @@
 import { clip } from "./bytes";
 import type { EditPlan, Loss } from "./contract/edit";
-import { count, type Text, text } from "./text";
+import { plural, type Text, text } from "./text";
 
 export const NO_LOSS: Loss = { kind: "nothing" };
 
@@ -27,7 +27,9 @@ export function planLines({ destroys, sideEffects, writes, detail }: PlanEffects
     ...writes
       .slice(0, MAX_PREVIEWS)
       .map((value) => text("{0}: {1}", value.label, clip(value.text, MAX_PREVIEW_CHARACTERS))),
-    ...(writes.length > MAX_PREVIEWS ? [text("Values not shown: {0}.", count(writes.length - MAX_PREVIEWS))] : []),
+    ...(writes.length > MAX_PREVIEWS
+      ? [plural(writes.length - MAX_PREVIEWS, "1 more value is not shown.", "{0} more values are not shown.")]
+      : []),
     ...detail,
   ];
 }

@@ -86,6 +86,8 @@ type Translate = (message: string, ...args: string[]) => string;
 
 export interface LocaleContext {
   readonly translate: Translate;
+  /** Replaces a message before it is translated. */
+  readonly reword?: (source: Message) => Message;
   /** BCP 47, for numbers and dates */
   readonly locale: string;
   /** milliseconds since 1970, for ages */
@@ -109,7 +111,8 @@ export const english = (): LocaleContext => ({ translate: fill, locale: "en", no
 export function render(text: Text, reader: LocaleContext): string {
   if ("verbatim" in text) return shown(text.verbatim);
   if ("as" in text) return renderFigure(text, reader);
-  return reader.translate(text.message, ...text.args.map((argument) => renderArgument(argument, reader)));
+  const { message, args } = reader.reword?.(text) ?? text;
+  return reader.translate(message, ...args.map((argument) => renderArgument(argument, reader)));
 }
 
 /** `render` for one reader. */

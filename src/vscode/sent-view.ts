@@ -1,8 +1,9 @@
 import { type Disposable, l10n, type OutputChannel, window } from "vscode";
 import { type SentLog, sentLine } from "../core/contract/sent";
 import type { Connection } from "../core/contract/system";
+import { plural } from "../core/text";
 import type { Sessions } from "../observer/sessions";
-import { reader } from "./localize";
+import { localize, reader } from "./localize";
 
 /** milliseconds between updates */
 const POLL_INTERVAL = 1_000;
@@ -68,7 +69,16 @@ class SentOutput implements Disposable {
     const calls = this.log.after(this.last);
     const lost = this.log.total - this.last - calls.length;
     const lines = calls.map((call) => sentLine(call, reader()));
-    if (lost > 0) lines.unshift(l10n.t("… {0} earlier requests are no longer in the log.", lost));
+    if (lost > 0)
+      lines.unshift(
+        localize(
+          plural(
+            lost,
+            "… 1 earlier request is no longer in the log.",
+            "… {0} earlier requests are no longer in the log.",
+          ),
+        ),
+      );
     this.channel.append(`${lines.join("\n")}\n`);
     this.last = this.log.total;
     this.lines += lines.length;

@@ -192,7 +192,7 @@ describe("the table of a collection, in the single tree", () => {
     await panel.button("Count").click();
     await panel.frame.getByRole("combobox", { name: "Count by" }).fill("value.state");
     await panel.frame.getByRole("dialog").getByRole("button").click();
-    await panel.says("Groups: 1 · Counted: 2 · Entries searched: 3");
+    await panel.says("Groups: 1 · Counted: 2 · Searched 3 entries");
   });
 
   it("has the system's menus in the single tree, and switches back to a view for each system", async () => {

@@ -179,7 +179,7 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.picture("kafka-edits-review");
     await workbench.quickInput.asks(question);
     await workbench.quickInput.pick("Continue…");
-    assert.match(await workbench.dialog("Reset Offsets"), /offsets to overwrite[\s\S]*shop › Kafka/);
+    assert.match(await workbench.dialog("Reset Offsets"), /Rewinds 1 partition\.[\s\S]*shop › Kafka/);
     await workbench.quickInput.answer("shop");
     await eventually(
       "the offset to be reset",
@@ -218,7 +218,7 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.quickInput.pick("All records");
     await workbench.page.locator(".monaco-dialog-box").waitFor();
     await workbench.picture("kafka-edits-delete-records");
-    assert.match(await workbench.dialog("Delete Records"), /up to 3 of 3[\s\S]*read them all: edits\.ui-group/);
+    assert.match(await workbench.dialog("Delete Records"), /up to 3 records\.[\s\S]*unread by edits\.ui-group/);
     await workbench.quickInput.answer("shop");
     await isGone("@2");
     await view.collapse("shop", "Topics");
@@ -226,7 +226,7 @@ describe("edits of Kafka in the workbench", () => {
     await view.menu(["shop", "Consumer Groups", GROUP], "Delete…");
     assert.match(await workbench.editorText("LOG-END-OFFSET"), /edits\.ui-orders\s+1\s+0\s+3\s+3/);
     await workbench.quickInput.pick("Continue…");
-    assert.match(await workbench.dialog("Delete"), /Committed offsets to delete: 1,/);
+    assert.match(await workbench.dialog("Delete"), /Deletes 1 committed offset in/);
     await workbench.quickInput.answer("shop");
     await isGone(GROUP);
     await view.collapse("shop", "Consumer Groups");

@@ -189,7 +189,7 @@ describe("searching in the workbench", () => {
     await panel.button("Send Again…").click();
     await workbench.quickInput.pick("To the same topic");
     await workbench.dialog("Send");
-    await workbench.dismiss("1 of 1 records were sent.");
+    await workbench.dismiss("Sent 1 record.");
   });
 
   it("opens a record as a draft", async () => {
@@ -212,7 +212,7 @@ describe("searching in the workbench", () => {
     await panel.button("Add Condition").click();
     await panel.frame.getByRole("textbox", { name: /expression/i }).fill("order＜30 and amount＞1k");
     await panel.button("Add").click();
-    await panel.frame.getByText("Records skipped: 10. A value cannot be compared with “1k”").first().waitFor();
+    await panel.frame.getByText("10 records were skipped. A value cannot be compared with “1k”").first().waitFor();
     await workbench.picture("search-undecided");
     await panel.button("Add Condition").click();
     await panel.frame.getByRole("textbox", { name: /expression/i }).fill("value.custmer = Ada");

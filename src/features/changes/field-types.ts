@@ -1,5 +1,5 @@
 // The types that outliers and rules tell apart, and how both state a difference.
-import { count, type Text, text } from "../../core/text";
+import { plural, type Text, text } from "../../core/text";
 
 export const TYPE_TITLES = {
   absent: text("missing"),
@@ -22,4 +22,4 @@ export type FieldType = keyof typeof TYPE_TITLES;
 
 /** "text, but a number in 35 others" */
 export const describeContrast = (odd: Text, usual: Text, others: number): Text =>
-  text("{0}, but {1} in {2} others", odd, usual, count(others));
+  plural(others, "{1}, but {2} in 1 other", "{1}, but {2} in {0} others", odd, usual);

@@ -5,7 +5,7 @@ import { inSlices } from "../../core/deadline";
 import type { Decoded } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 import { type DecimalMark, toPlainNumber } from "../../core/number-format";
-import { count, size, text } from "../../core/text";
+import { count, plural, size, text } from "../../core/text";
 import type { Amount } from "./amount";
 import { GroupKey, readKey, TAG } from "./group-key";
 import { type GroupHandle, GroupTable } from "./group-table";
@@ -210,7 +210,11 @@ export class Groups {
     const leftOut =
       this.hasNumbers || this.measuredTimes === 0
         ? text("Values that are not numbers are left out of sum, min and max: {0}.", count(notNumber))
-        : text("Values that are not times are left out of min and max: {0}.", count(notNumber));
+        : plural(
+            notNumber,
+            "1 value that is not a time is left out of min and max.",
+            "{0} values that are not times are left out of min and max.",
+          );
     const example = this.example ?? JSON.stringify(this.times.earliest?.written ?? "");
     const items = (amount: number) => ({ count: amount, unit: "items" }) as const;
     const limits = [count(this.maxGroups), size(MAX_BYTES)];

@@ -1,6 +1,6 @@
 import type { EditOutcome } from "../../core/contract/edit";
 import { paragraph } from "../../core/failure";
-import { count, type Text, text } from "../../core/text";
+import { plural, type Text, text } from "../../core/text";
 
 type Words = (part: Text) => string;
 
@@ -13,7 +13,9 @@ export function formatSummary({ done, failed, left }: EditOutcome, words: Words)
     ...(first?.unconfirmed ? [words(text("Not confirmed:"))] : []),
     ...(first ? [paragraph(first, words)] : []),
     ...left.slice(0, 1).map(words),
-    ...(more > 0 ? [words(text("More in the report: {0}.", count(more)))] : []),
+    ...(more > 0
+      ? [words(plural(more, "The report lists 1 more problem.", "The report lists {0} more problems."))]
+      : []),
   ].join(" ");
 }
 

@@ -1,4 +1,4 @@
-import { age, count, duration, type Text, text } from "../../core/text";
+import { age, count, duration, plural, type Text, text } from "../../core/text";
 import type { Change, ChangeKind } from "../../features/changes/change";
 import { countEarlier, listOpenFindings } from "../../features/changes/earlier-findings";
 import { listShownGaps, type MarkState } from "../changes/current-mark";
@@ -49,7 +49,7 @@ export function summarizeMark(
     details: [
       marked,
       isPaused ? text("Compared {0}, at a breakpoint", compared) : text("Compared {0}", compared),
-      text("Findings: {0}", count(findings)),
+      plural(findings, "1 finding", "{0} findings"),
       ...(excluded?.changes ? [text("{0} excluded", count(excluded.changes))] : []),
       ...(report.ignored ? [text("{0} ignored", count(report.ignored))] : []),
     ],

@@ -309,7 +309,7 @@ export class Tally {
   }
 
   outcome(done: readonly Text[], reveal?: Address): EditOutcome {
-    const more = this.unlisted ? [text("Also failed: {0}.", count(this.unlisted))] : [];
+    const more = this.unlisted ? [text("{0} more failed.", count(this.unlisted))] : [];
     return {
       done,
       failed: this.failures,

@@ -4,7 +4,7 @@ import type { Decoding, ValueDecoder, ValueSource } from "../../core/contract/de
 import { TimeSlice } from "../../core/deadline";
 import { getOrCreate, largestGroup } from "../../core/group-by";
 import { isValidJson } from "../../core/json-layout";
-import { count, type Text, text, verbatim } from "../../core/text";
+import { plural, type Text, text, verbatim } from "../../core/text";
 import { formatTitle } from "../../decoders/format-names";
 import { withoutCutCharacter } from "./document-part";
 
@@ -73,7 +73,9 @@ export async function compareFormats(
       warnings.push(text("{0} has no “@class”, unlike the stored JSON. Java programs may fail to read it.", label));
   }
   const more = warnings.splice(MAX_WARNINGS).length;
-  return more ? [...warnings, text("More values with another format: {0}.", count(more))] : warnings;
+  return more
+    ? [...warnings, plural(more, "1 more value has another format.", "{0} more values have another format.")]
+    : warnings;
 }
 
 async function detectFormat(

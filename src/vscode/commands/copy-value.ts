@@ -5,7 +5,7 @@ import type { ValueDecoder } from "../../core/contract/decoding";
 import type { DocumentPart } from "../../core/contract/document";
 import { decodedJson } from "../../core/decoded-json";
 import { Failure } from "../../core/failure";
-import { count, size, text } from "../../core/text";
+import { plural, size, text } from "../../core/text";
 import { valueAt } from "../../observer/decoding/json-value-at";
 import { isAsWritten, mayBeEncoded } from "../../systems/kit/decoded-value";
 import { DECODED_SCHEME } from "../documents/uris";
@@ -43,7 +43,11 @@ export async function copyValueAt({ observer }: Services, address: Address): Pro
   }
   const decoded = utf8(bytes);
   if (decoded === undefined) {
-    const message = text("The value is binary: {0} bytes were copied as Base64.", count(bytes.length));
+    const message = plural(
+      bytes.length,
+      "The value is binary: 1 byte was copied as Base64.",
+      "The value is binary: {0} bytes were copied as Base64.",
+    );
     return copy(Buffer.from(bytes).toString("base64"), localize(message));
   }
   // Documents that we format ourselves end with a line break.

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type CancellationToken, Hover, l10n, MarkdownString, type Position, Range, type TextDocument } from "vscode";
 import { formatAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
-import { age, text } from "../../core/text";
+import { age, plural, text } from "../../core/text";
 import { type RecalledName, recallNames } from "../../observer/names/recall-names";
 import type { Observer } from "../../observer/observer";
 import { localize, localizeAll } from "../localize";
@@ -26,7 +26,7 @@ export async function provideNameHover(
   const { names, more } = await recallNames(observer, literal, sleep(MAX_WAIT_MS), toAbortSignal(token));
   if (!names.length) return undefined;
   const sections = names.map((name) => formatName(observer, name));
-  if (more) sections.push(escapeMarkdown(l10n.t("Other matching names: {0}", more)));
+  if (more) sections.push(escapeMarkdown(localize(plural(more, "1 more name matches.", "{0} more names match."))));
   const markdown = new MarkdownString(sections.join("\n\n"));
   markdown.isTrusted = { enabledCommands: [OPEN] };
   return new Hover(markdown, new Range(position.line, literal.start, position.line, literal.end));

@@ -17,14 +17,14 @@ describe("what came of an edit", () => {
     };
     assert.equal(
       formatSummary(outcome, words),
-      "2 files were deleted. /a was not deleted. Ask its owner. /c More in the report: 1.",
+      "2 files were deleted. /a was not deleted. Ask its owner. /c The report lists 1 more problem.",
     );
   });
 
   it("puts an unconfirmed change first, and does not call it failed", () => {
     const lost = new Failure({ code: "cancelled", what: text("No response."), unconfirmed: true });
     const outcome = { done: [], failed: [failure("/a"), lost], left: [], changed: [] };
-    assert.equal(formatSummary(outcome, words), "Not confirmed: No response. More in the report: 1.");
+    assert.equal(formatSummary(outcome, words), "Not confirmed: No response. The report lists 1 more problem.");
     assert.match(formatReport(outcome, words), /^Not confirmed\n {2}No response\.\n\nFailed\n {2}\/a/);
   });
 

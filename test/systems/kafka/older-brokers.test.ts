@@ -78,7 +78,7 @@ describe("a broker of an older Kafka", () => {
     });
     assert.equal(
       planned(plan),
-      "Create the topic new? Nothing is deleted or overwritten. Partitions: 3. Replication factor: 2.",
+      "Create the topic new? Nothing is deleted or overwritten. It gets 3 partitions with a replication factor of 2.",
     );
   });
 

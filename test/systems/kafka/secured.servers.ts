@@ -241,10 +241,10 @@ describe("a secured cluster", () => {
     const needs = (acl: string) => ({ code: "denied", message: new RegExp(`AUTHORIZATION_FAILED.* the ${acl}\\.$`) });
     try {
       const group = await editor.plan("deleteGroup", at("groups", "mine"));
-      assert.match(planned(group), /to delete: 2, .* may not describe are not listed/);
+      assert.match(planned(group), /Deletes 2 committed offsets .* may not describe are not listed/);
       assert.match(told(await apply(group)).join(), needs("Delete permission on the group mine").message);
       const records = await editor.plan("deleteRecords", topic, { before: "end" });
-      assert.match(planned(records), /read them all: mine\..* Some groups could not be checked/);
+      assert.match(planned(records), /unread by mine\..* Some groups could not be checked/);
       assert.match(told(await apply(records)).join(), needs("Delete permission on the topic allowed").message);
       const adding = editor.plan("addPartitions", topic, { total: "2" });
       await assert.rejects(adding, needs("Alter permission on the topic allowed"));
@@ -303,11 +303,11 @@ describe("a secured cluster", () => {
         value: Buffer.alloc(bytes),
       }));
       const denied = await apply(await editor.planSend([seen], { to: "own" }));
-      assert.match(told(denied).join(" "), /TOPIC_AUTHORIZATION_FAILED.* Not sent: 1 of 1/);
+      assert.match(told(denied).join(" "), /TOPIC_AUTHORIZATION_FAILED.* Did not send 1 record/);
       await eventually(async () =>
         assert.match(planned(await editor.planSend(records, "inbox")), /If inbox is compacted/),
       );
-      assert.deepEqual(told(await apply(await editor.planSend(records, "inbox"))), ["2 of 2 records were sent."]);
+      assert.deepEqual(told(await apply(await editor.planSend(records, "inbox"))), ["Sent 2 records."]);
     } finally {
       await editor.close();
     }

@@ -85,6 +85,6 @@ describe("the format of a written value", () => {
 
   it("is reported for three values, and counted for the others", async () => {
     const warnings = await compare(...Array.from({ length: 5 }, () => value("x", { replaces: PICKLE })));
-    assert.deepEqual(warnings.slice(3), ["More values with another format: 2."]);
+    assert.deepEqual(warnings.slice(3), ["2 more values have another format."]);
   });
 });

@@ -158,7 +158,7 @@ describe("edits of a real Memcached", () => {
     const plan = await editor.plan("deletePattern", ROOT, { pattern: "d:[0-9]" });
     assert.equal(plan.review?.text, "d:2\nd:3");
     await tell("delete d:2", ...stored("d:4", "x"));
-    assert.deepEqual(told(await plan.apply(() => {}, NEVER)), ["1 of 2 keys were deleted.", "Already deleted: 1."]);
+    assert.deepEqual(told(await plan.apply(() => {}, NEVER)), ["1 of 2 keys was deleted.", "1 key was already gone."]);
     assert.match(await tell("get d:4 d:x*"), /d:4.*d:x\*/s);
     await assert.rejects(editor.plan("deletePattern", ROOT, { pattern: "no*" }), {
       code: "notFound",

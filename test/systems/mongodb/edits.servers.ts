@@ -134,7 +134,7 @@ describeMongodb("changes of a real MongoDB", () => {
     assert.ok(reveal);
     assert.equal((await session.find(reveal, NEVER))?.kind, "mongodb.document");
     const again = await plan("insertDocument", [ITEMS], { document: Buffer.from("{ _id: 3 }") });
-    assert.deepEqual(again.detail.map(say), ["Its _id: 3", "Fields: 1"]);
+    assert.deepEqual(again.detail.map(say), ["Its _id: 3", "It has 1 field."]);
     await tellMongodb(server.port, "edits", { insert: "items", documents: [{ _id: 3 }] });
     await assert.rejects(
       again.apply(() => {}, NEVER),
@@ -148,7 +148,7 @@ describeMongodb("changes of a real MongoDB", () => {
     assert.equal(say(deleting.question), "Delete 2 documents?");
     await tell("{ other: 1 }");
     const { done, failed } = await deleting.apply(() => {}, NEVER);
-    assert.deepEqual([done.map(say), failed.map(({ code }) => code)], [["Deleted documents: 1."], ["changed"]]);
+    assert.deepEqual([done.map(say), failed.map(({ code }) => code)], [["1 document was deleted."], ["changed"]]);
     assert.deepEqual(await items(), ['{"_id":1,"other":1}']);
   });
 

@@ -63,7 +63,7 @@ describeMongodb("outcomes of edits on a replica set whose secondary is stalled",
     await assert.rejects(apply(editor.save("items", 2, "n: 1")), UNCONFIRMED);
     assert.match(
       told(await apply(editor.delete("items", 1, 2))).join(" "),
-      /^The change to the document 1 was written.*waiting for replication timed out.* 1 of 2 documents were not deleted.$/,
+      /^The change to the document 1 was written.*waiting for replication timed out.* Did not delete 1 of 2 documents.$/,
     );
     assert.deepEqual(await stored("items"), [{ _id: 2, n: 1 }, { _id: 3 }]);
   });
@@ -125,7 +125,7 @@ describeMongodb("outcomes of edits on a replica set whose secondary is stalled",
           return { done: [], failed: [error], left: [], changed: [] };
         });
         reports.push({
-          done: Number(/Deleted documents: (\d)/.exec(told(outcome).join())?.[1] ?? outcome.done.length),
+          done: Number(/(\d) documents? (?:was|were) deleted/.exec(told(outcome).join())?.[1] ?? outcome.done.length),
           unconfirmed: outcome.failed.filter(({ unconfirmed }) => unconfirmed).length,
         });
       });

@@ -241,8 +241,8 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
           await eventually(`all messages after: ${report}`, collect, (all) =>
             numbers(3).every((number) => all.includes(`${step}:${number}`)),
           );
-          const moved = Number(/moved to target: (\d+)/.exec(report)?.[1] ?? 0);
-          const unconfirmed = Number(/Unconfirmed messages: (\d+)/.exec(report)?.[1] ?? 0);
+          const moved = Number(/Moved (\d+) messages? to target/.exec(report)?.[1] ?? 0);
+          const unconfirmed = Number(/(\d+) messages? (?:is|are) unconfirmed/.exec(report)?.[1] ?? 0);
           assert.ok(arrived.length >= moved && arrived.length <= moved + unconfirmed, `${arrived}: ${report}`);
           assert.ok(
             arrived.slice(0, moved).every((id) => !left.includes(id)),
@@ -282,7 +282,7 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
   it("counts messages that the statistics do not have yet before a purge", async () => {
     await broker.fill("doomed", 40);
     const plan = await editor.plan("purge", queueAt("doomed"));
-    assert.match(planned(plan), /to delete, as last counted: 40\./);
+    assert.match(planned(plan), /Deletes 40 messages, as last counted\./);
     assert.equal((await broker.drainNumbers("doomed")).length, 40);
   });
 

@@ -77,7 +77,7 @@ export function edits(server: () => OwnNeighbour): void {
       "planning takes nothing",
     );
     const { result, ...outcome } = await plan.apply(() => {}, NEVER);
-    assert.deepEqual(told(outcome), ["Messages requeued in from: 2."]);
+    assert.deepEqual(told(outcome), ["Requeued 2 messages in from."]);
     assert.match(result?.text ?? "", /"payload": \{ "order": "O-700042", "total": 12345678901234567890 \}/);
     assert.match(result?.text ?? "", /"payload": "茶"/);
     await assert.rejects(editor.form("peek", queueAt("audit")), { code: "invalid" });
@@ -132,7 +132,7 @@ export function edits(server: () => OwnNeighbour): void {
     const plan = await editor.plan("move", queueAt("from"), { to: "to" });
     assert.match(planned(plan), /If the connection breaks, some may be in both/);
     const outcome = await plan.apply(() => {}, NEVER);
-    assert.deepEqual(told(outcome), ["Messages moved to to: 251."]);
+    assert.deepEqual(told(outcome), ["Moved 251 messages to to."]);
     const after = await messagesOf("to");
     const told1 = ({ content, properties }: (typeof after)[number]) => ({ content, properties });
     assert.deepEqual(after.map(told1), before.map(told1));
@@ -230,11 +230,11 @@ export function edits(server: () => OwnNeighbour): void {
       /delivery limit of 1 are dropped unless/,
     );
     assert.deepEqual(told(await editor.do("peek", queueAt("once-again"), { count: "9" })), [
-      "Messages requeued in once-again: 1.",
+      "Requeued 1 message in once-again.",
     ]);
     assert.deepEqual(told(await editor.do("peek", queueAt("once-again"), { count: "9" })), [
-      "Messages requeued in once-again: 0.",
-      "Messages then dropped or dead-lettered: 1.",
+      "Requeued 0 messages in once-again.",
+      "1 message was then dropped or dead-lettered.",
     ]);
     assert.deepEqual(await messagesOf("once-again"), []);
   });
@@ -249,9 +249,9 @@ export function edits(server: () => OwnNeighbour): void {
 
   it("purges and deletes queues", async () => {
     const outcome = await editor.do("purge", [queueAt("from"), queueAt("full")]);
-    assert.deepEqual(told(outcome), ["Queues purged: 2."]);
+    assert.deepEqual(told(outcome), ["2 queues were purged."]);
     assert.deepEqual(await messagesOf("from"), []);
-    assert.deepEqual(told(await editor.do("deleteQueue", queueAt("to go"))), ["Queues deleted: 1."]);
+    assert.deepEqual(told(await editor.do("deleteQueue", queueAt("to go"))), ["1 queue was deleted."]);
     assert.equal(await editor.session.find(queueAt("to go"), NEVER), undefined);
     await assert.rejects(editor.plan("deleteQueue", queueAt("to go")), { code: "notFound" });
   });

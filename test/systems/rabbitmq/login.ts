@@ -62,7 +62,7 @@ export function logsIn(server: () => SecuredRabbit): void {
       const editor = new SessionEditor(session);
       await editor.do("publish", queueAt("here"), { content: "x" });
       const outcome = await editor.do("move", queueAt("here"), { to: "there" });
-      assert.deepEqual(told(outcome), ["Messages moved to there: 1."]);
+      assert.deepEqual(told(outcome), ["Moved 1 message to there."]);
     });
   });
 }

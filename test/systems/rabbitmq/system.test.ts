@@ -180,7 +180,11 @@ describe("a management API that", () => {
         const values = { url: `http://127.0.0.1:${port}`, amqp: `127.0.0.1:${port}` };
         const editor = new SessionEditor(await openSystem(rabbitmq, "rabbitmq", values, { access: "edit" }));
         for (const id of ["purge", "deleteQueue"])
-          assert.match(planned(await editor.plan(id, queueAt("a"), { to: "b" })), /as last counted: unknown/, id);
+          assert.match(
+            planned(await editor.plan(id, queueAt("a"), { to: "b" })),
+            /(data lost|ready messages) is unknown/,
+            id,
+          );
         await editor.close();
       },
     );

@@ -113,7 +113,7 @@ describe("edits of ZooKeeper", () => {
     const loaded = await read("again");
     const saving = await session.edits?.write?.(child(ROOT, "again"), Buffer.from("two"), loaded.bytes, NEVER);
     const [deleting, first] = [await plan("delete", ["again"]), await plan("delete", ["again"])];
-    assert.equal(await apply(first), "Znodes deleted: 1.");
+    assert.equal(await apply(first), "1 znode was deleted.");
     await write("/again", "of somebody else");
     await assert.rejects(apply(saving ?? assert.fail()), { code: "changed" });
     assert.match(await apply(deleting), /^\/again has changed in the meantime/);
@@ -132,8 +132,8 @@ describe("edits of ZooKeeper", () => {
     assert.equal(planned.review?.text.split("\n").length, 5);
     await write("/old/b/new", "");
     const outcome = await apply(planned);
-    assert.match(outcome, /^Znodes deleted: 3\.\n\/old\/b still has children/);
-    assert.equal(await apply(await plan("delete", ["old"])), "Znodes deleted: 3.");
+    assert.match(outcome, /^3 znodes were deleted\.\n\/old\/b still has children/);
+    assert.equal(await apply(await plan("delete", ["old"])), "3 znodes were deleted.");
     assert.equal(await session.find(child(ROOT, "old"), NEVER), undefined);
     assert.ok(await session.find(child(ROOT, "kept"), NEVER));
     await assert.rejects(plan("delete", []), { code: "invalid" });
@@ -145,7 +145,7 @@ describe("edits of ZooKeeper", () => {
     const stopping = new AbortController();
     const planned = await plan("delete", ["long"]);
     const { done, left } = await planned.apply(() => stopping.abort(), stopping.signal);
-    assert.deepEqual([...done, ...left].map(say), ["Znodes deleted: 500.", "701 of 1,201 were not deleted."]);
+    assert.deepEqual([...done, ...left].map(say), ["500 znodes were deleted.", "Did not delete 701 of 1,201 znodes."]);
     const { nodes, left: more = 0 } = await session.children(child(ROOT, "long"), { limit: 1 }, NEVER);
     assert.equal(nodes.length + more, 700);
   });
@@ -159,7 +159,7 @@ describe("edits of ZooKeeper", () => {
     );
     assert.match(
       planText(await plan("delete", ["service"])),
-      /\? Deletes 2 znodes with 5 B of data\. Ephemeral znodes: 1\./,
+      /\? Deletes 2 znodes with 5 B of data\. 1 znode is ephemeral\./,
     );
   });
 

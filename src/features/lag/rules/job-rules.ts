@@ -1,7 +1,7 @@
 // Rules for job queues. Their lag is only the jobs that are due, and no rates are known.
 
 import type { JobFigures } from "../../../core/contract/job-queues";
-import { count, duration, text } from "../../../core/text";
+import { duration, plural, text } from "../../../core/text";
 import {
   type Facts,
   formatBacklog,
@@ -48,7 +48,11 @@ const ABANDONED: Rule = {
   holds: (facts) => facts.group.owners === "none" && EMPTY.holds(facts) && Boolean(figures(facts).active),
   rule: () => text("Jobs are active, and no worker serves the queue."),
   text: (facts) =>
-    text("There is no worker; jobs that were started and have not ended: {0}.", count(figures(facts).active ?? 0)),
+    plural(
+      figures(facts).active ?? 0,
+      "There is no worker; 1 job was started and has not ended.",
+      "There is no worker; {0} jobs were started and have not ended.",
+    ),
 };
 
 const NONE_WAITING: Rule = {
@@ -56,8 +60,11 @@ const NONE_WAITING: Rule = {
   rule: () => text("No job is waiting. Delayed, retrying and failed jobs do not count."),
   text(facts) {
     const { failed, retrying } = figures(facts);
-    if (failed) return text("Nothing is waiting; failed jobs: {0}.", count(failed));
-    return retrying ? text("Nothing is waiting; jobs to be retried: {0}.", count(retrying)) : EMPTY.text(facts);
+    if (failed)
+      return plural(failed, "Nothing is waiting; 1 job has failed.", "Nothing is waiting; {0} jobs have failed.");
+    return retrying
+      ? plural(retrying, "Nothing is waiting; 1 job will be retried.", "Nothing is waiting; {0} jobs will be retried.")
+      : EMPTY.text(facts);
   },
 };
 

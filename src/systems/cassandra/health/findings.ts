@@ -1,7 +1,7 @@
 import { child } from "../../../core/address";
 import type { Finding } from "../../../core/contract/health";
 import { groupBy } from "../../../core/group-by";
-import { count, type Text, text } from "../../../core/text";
+import { count, plural, type Text, text } from "../../../core/text";
 import { majoritySize, namesText, withRest } from "../../kit/health";
 import { NODES } from "../tree/target";
 import { nodeAddress } from "./nodes";
@@ -105,7 +105,7 @@ export function capped(findings: readonly Finding[]): readonly Finding[] {
     if (same.length === MAX_FINDINGS_PER_RULE + 1) return same;
     return withRest(same, MAX_FINDINGS_PER_RULE, (next, left) => ({
       ...next,
-      text: text("The same applies to {0} more keyspaces.", count(left)),
+      text: plural(left, "The same applies to 1 more keyspace.", "The same applies to {0} more keyspaces."),
       address: undefined,
     }));
   });

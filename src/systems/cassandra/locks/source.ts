@@ -7,7 +7,7 @@ import { coverageOf, IN_PROGRESS, missingGap } from "../../../core/coverage";
 import { isFailure, isUnanswered, orFailure } from "../../../core/failure";
 import { readLockSettings } from "../../../core/lock-settings";
 import { globber } from "../../../core/matcher";
-import { count, text } from "../../../core/text";
+import { plural, text } from "../../../core/text";
 import { quoted, select } from "../client/select";
 import { decodeCell, isShort, numberIn } from "../client/values";
 import { servers } from "../fields";
@@ -74,7 +74,7 @@ export function cassandraLocks(view: View, values: Values): LockSource {
       }
       const complete = table >= tables.length;
       const what = tables.length
-        ? text("Scanned {0} rows of {1}.", count(scanned), tables.join(", "))
+        ? plural(scanned, "Scanned 1 row of {1}.", "Scanned {0} rows of {1}.", tables.join(", "))
         : text("The profile lists no lock tables: see “locks.conventions”.");
       return {
         names: names.map((name) => ({ name })),

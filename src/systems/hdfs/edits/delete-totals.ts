@@ -1,7 +1,8 @@
 import type { Loss } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edit-plan";
 import { type Failure, isFailure } from "../../../core/failure";
-import { count, size, text } from "../../../core/text";
+import { quantity } from "../../../core/quantity";
+import { size, text } from "../../../core/text";
 import { type Content, changedMeanwhile, type HdfsEditContext, readContentSummary, type Target } from "./changes";
 
 const FIGURES = ["files", "directories", "bytes"] as const;
@@ -31,10 +32,10 @@ export function deletionLoss(totals: Totals): Loss {
   const sum = (figure: keyof Content) => [...totals.values()].reduce((all, content) => all + content[figure], 0n);
   return knownLoss(
     text(
-      "Deletes {0} (files: {1}, directories: {2}).",
+      "Deletes {1} and {2} ({0}).",
       size(sum("bytes")),
-      count(sum("files")),
-      count(sum("directories")),
+      quantity(sum("files"), "files"),
+      quantity(sum("directories"), "directories"),
     ),
   );
 }

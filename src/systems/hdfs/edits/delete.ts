@@ -1,5 +1,5 @@
 import { Failure } from "../../../core/failure";
-import { count, duration, type Text, text, verbatim } from "../../../core/text";
+import { count, duration, plural, type Text, text, verbatim } from "../../../core/text";
 import { invalid, reviewList } from "../../kit/edits";
 import { type Path, showPath } from "../client/path";
 import { parseTarget } from "../tree/target";
@@ -136,6 +136,6 @@ function goingWords(
 function doneWords(name: string | undefined, done: number, many: number, how: "trash" | "forever"): Text {
   if (name !== undefined) return how === "trash" ? text("{0} is in the trash.", name) : text("{0} was deleted.", name);
   return how === "trash"
-    ? text("{0} of {1} entries are in the trash.", count(done), count(many))
-    : text("{0} of {1} entries were deleted.", count(done), count(many));
+    ? plural(done, "1 of {1} entries is in the trash.", "{0} of {1} entries are in the trash.", count(many))
+    : plural(done, "1 of {1} entries was deleted.", "{0} of {1} entries were deleted.", count(many));
 }

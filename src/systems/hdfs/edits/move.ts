@@ -1,6 +1,7 @@
 import { child, root } from "../../../core/address";
 import { NO_LOSS } from "../../../core/edit-plan";
 import { Failure } from "../../../core/failure";
+import { portion } from "../../../core/quantity";
 import { count, text } from "../../../core/text";
 import { allDone, assertUsable, invalid, required, reviewList, unusable } from "../../kit/edits";
 import { encodePath, joinPath, showPath } from "../client/path";
@@ -97,7 +98,7 @@ export const moving: HdfsEditKind = {
         const at = first && child(root(first.profile, first.connection), ...directory);
         if (at) tally.change(at);
         const done = tally.succeeded
-          ? [text("{0} of {1} were moved to {2}.", count(tally.succeeded), count(moves.length), shown)]
+          ? [text("Moved {0} to {1}.", portion(tally.succeeded, moves.length, "entries"), shown)]
           : [];
         return tally.outcome(done, at && !other ? child(at, only?.to.at(-1) ?? "") : at);
       },

@@ -1,5 +1,6 @@
 import { NO_LOSS } from "../../../core/edit-plan";
-import { count, type Text, text } from "../../../core/text";
+import { portion } from "../../../core/quantity";
+import { count, plural, type Text, text } from "../../../core/text";
 import { invalid, required, reviewList, unusable } from "../../kit/edits";
 import { permissionOctal, permissionWords, STICKY_BIT, showPath } from "../client/path";
 import {
@@ -62,12 +63,13 @@ export const permissionSetting: HdfsEditKind = {
           : text("Set the permission of {0} entries?", count(changes.length)),
       destroys: NO_LOSS,
       sideEffects: [
-        ...(unstuck ? [text("Entries that lose the sticky bit: {0}.", count(unstuck))] : []),
+        ...(unstuck ? [plural(unstuck, "1 entry loses the sticky bit.", "{0} entries lose the sticky bit.")] : []),
         ...(masked
           ? [
-              text(
-                "Entries with an ACL: {0}. Their group bits set the ACL mask, which also limits named users and groups.",
-                count(masked),
+              plural(
+                masked,
+                "1 entry has an ACL. Its group bits set the ACL mask, which also limits named users and groups.",
+                "{0} entries have an ACL. Their group bits set the ACL mask, which also limits named users and groups.",
               ),
             ]
           : []),
@@ -75,7 +77,9 @@ export const permissionSetting: HdfsEditKind = {
       writes: [],
       detail: [
         ...(changes.length === 1 ? [text("It is currently {0}.", permissionWords(first.before))] : []),
-        ...(unchanged ? [text("Already set: {0}.", count(unchanged))] : []),
+        ...(unchanged
+          ? [plural(unchanged, "1 entry already has this permission.", "{0} entries already have this permission.")]
+          : []),
       ],
       button: text("Set Permission"),
       review: reviewList(text("Permissions"), lines),
@@ -84,7 +88,7 @@ export const permissionSetting: HdfsEditKind = {
           if (current.permission !== target.status.permission) throw changedMeanwhile(target.path);
           await setPermission(now, target.path, after);
         });
-        const done = [text("Permission set: {0} of {1}.", count(tally.succeeded), count(changes.length))];
+        const done = [text("Set the permission of {0}.", portion(tally.succeeded, changes.length, "entries"))];
         return tally.outcome(tally.succeeded ? done : []);
       },
     };

@@ -1,4 +1,5 @@
 import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
+import { portion } from "../../../core/quantity";
 import { count, size, type Text, text } from "../../../core/text";
 import { assertUsable, invalid, required, reviewList } from "../../kit/edits";
 import { showPath } from "../client/path";
@@ -67,7 +68,7 @@ export const replicationSetting: HdfsEditKind = {
           await setReplication(now, target.path, replication);
         });
         const done = [
-          text("Replication set to {0}: {1} of {2}.", replication, count(tally.succeeded), count(changes.length)),
+          text("Set the replication of {0} to {1}.", portion(tally.succeeded, changes.length, "files"), replication),
         ];
         return tally.outcome(tally.succeeded ? done : []);
       },

@@ -115,7 +115,7 @@ function totalInput({ partitions: { length } }: Topic): EditInput {
     name: "total",
     type: "number",
     label: text("Total Partitions"),
-    help: text("Now: {0}. Enter the new total.", count(length)),
+    help: text("The topic has {0} now. Enter the new total.", count(length)),
     check: (answer) =>
       /^\d{1,10}$/.test(answer) && Number(answer) > length && Number(answer) <= length + MAX_ADDED
         ? undefined

@@ -2,7 +2,7 @@ import type { EditInput, EditOutcome } from "../../../core/contract/edit";
 import { NO_LOSS } from "../../../core/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
 import { findSinglePartitionOwner } from "../../../core/frameworks/kafka-services";
-import { count, type Text, text } from "../../../core/text";
+import { count, plural, type Text, text } from "../../../core/text";
 import { checked } from "../../kit/edits";
 import { arePairs, type Pair, parsePairs } from "../../kit/pairs";
 import { addressIn } from "../call-context";
@@ -55,7 +55,12 @@ export const topicCreation: KafkaEditKind = {
       writes: [],
       detail: [
         would.partitions > 0 && would.replicas > 0
-          ? text("Partitions: {0}. Replication factor: {1}.", count(would.partitions), count(would.replicas))
+          ? plural(
+              would.partitions,
+              "It gets 1 partition with a replication factor of {1}.",
+              "It gets {0} partitions with a replication factor of {1}.",
+              count(would.replicas),
+            )
           : text("Uses the brokers' default partition count and replication factor."),
         ...(config.length
           ? [text("Settings: {0}.", config.map(({ name, value }) => `${name}=${value}`).join("; "))]

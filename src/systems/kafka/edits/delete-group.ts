@@ -3,7 +3,8 @@ import { shown } from "../../../core/bytes";
 import type { EditOutcome, EditStep, Loss } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edit-plan";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
-import { count, joinSentences, type Text, text } from "../../../core/text";
+import { portion } from "../../../core/quantity";
+import { count, joinSentences, plural, type Text, text } from "../../../core/text";
 import { Tally } from "../../kit/edits";
 import { addressIn } from "../call-context";
 import type { Cluster } from "../client/cluster";
@@ -101,7 +102,12 @@ function emptyGroup({ listing, described, commits }: GroupResponses, code: "inva
   const { state, members } = described.details;
   if (members.length > 0 || !isIdle(state)) {
     const clients = abbreviateNames([...new Set(members.map(({ clientId, host }) => `${clientId}@${host}`))]);
-    const why = text("State: {0}, members: {1}.", state, count(members.length));
+    const why = plural(
+      members.length,
+      "It has 1 member, and its state is {1}.",
+      "It has {0} members, and its state is {1}.",
+      state,
+    );
     throw hasMembers(id, code, clients ? joinSentences(why, text("Clients: {0}.", clients)) : why);
   }
   if (!commits || !("commits" in commits)) throw unreadable(id, commits);
@@ -158,13 +164,14 @@ function describeLoss(commits: readonly Commit[], topics: readonly string[], may
   const lags = commits.map(computeLag).filter((lag) => lag !== undefined);
   const lag = lags.length === commits.length ? count(lags.reduce((sum, one) => sum + one, 0n)) : text("unknown");
   const what = commits.length
-    ? text(
-        "Committed offsets to delete: {0}, in {1}. Total lag: {2}.",
-        count(commits.length),
+    ? plural(
+        commits.length,
+        "Deletes 1 committed offset in {1}. The total lag is {2}.",
+        "Deletes {0} committed offsets in {1}. The total lag is {2}.",
         abbreviateNames(topics),
         lag,
       )
-    : text("Committed offsets to delete: {0}.", count(0));
+    : text("No committed offsets were found.");
   return mayHaveMore
     ? unknownLoss(what, text("Offsets in topics that your user may not describe are not listed, but also deleted."))
     : knownLoss(what);
@@ -202,7 +209,7 @@ async function deleteAll(
     },
     (rest) => {
       const names = rest.map(({ listing }) => shown(listing.id)).join(", ");
-      return text("{0} of {1} groups were not deleted: {2}.", count(rest.length), count(groups.length), names);
+      return text("Did not delete {0}: {1}.", portion(rest.length, groups.length, "groups"), names);
     },
   );
   tally.change(addressIn(context, "groups"));
@@ -210,7 +217,13 @@ async function deleteAll(
   const summary =
     groups.length === 1
       ? text("The group {0} was deleted.", names)
-      : text("{0} of {1} groups were deleted: {2}.", count(deleted.length), count(groups.length), names);
+      : plural(
+          deleted.length,
+          "1 of {1} groups was deleted: {2}.",
+          "{0} of {1} groups were deleted: {2}.",
+          count(groups.length),
+          names,
+        );
   return tally.outcome(deleted.length ? [summary] : []);
 }
 

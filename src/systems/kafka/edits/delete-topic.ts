@@ -1,7 +1,8 @@
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edit-plan";
 import { Failure, isFailure } from "../../../core/failure";
-import { count, type Text, text } from "../../../core/text";
+import { portion, quantity } from "../../../core/quantity";
+import { count, plural, type Text, text } from "../../../core/text";
 import { endsAll, invalid, Tally } from "../../kit/edits";
 import { addressIn } from "../call-context";
 import { findTopic, isInternal, needTopic, type Topic } from "../client/metadata";
@@ -63,8 +64,8 @@ const ALL_DELETED = text(
 
 const sizeText = (partitions: number, maxRecords: bigint): Text =>
   maxRecords === 0n
-    ? text("Partitions: {0}. Records: none.", count(partitions))
-    : text("Partitions: {0}. Records: up to {1}.", count(partitions), count(maxRecords));
+    ? plural(partitions, "Deletes 1 empty partition.", "Deletes {0} empty partitions.")
+    : text("Deletes {0} with up to {1}.", quantity(partitions, "partitions"), quantity(maxRecords, "records"));
 
 function groupsText(groups: readonly string[], partial: boolean): Text {
   const names = groups.slice(0, MAX_NAMES).join(", ");
@@ -125,7 +126,7 @@ async function deleteAll(
     },
     (rest) => {
       const names = rest.map(({ name }) => name).join(", ");
-      return text("{0} of {1} topics were not deleted: {2}.", count(rest.length), count(topics.length), names);
+      return text("Did not delete {0}: {1}.", portion(rest.length, topics.length, "topics"), names);
     },
     (failure) => isUncertain || endsAll(failure) || failure.code === "unsupported",
   );
@@ -139,7 +140,15 @@ function doneTexts(deleted: readonly string[], of: number): readonly Text[] {
   if (first === undefined) return [];
   return of === 1
     ? [text("The topic {0} was deleted.", first)]
-    : [text("{0} of {1} topics were deleted: {2}.", count(deleted.length), count(of), deleted.join(", "))];
+    : [
+        plural(
+          deleted.length,
+          "1 of {1} topics was deleted: {2}.",
+          "{0} of {1} topics were deleted: {2}.",
+          count(of),
+          deleted.join(", "),
+        ),
+      ];
 }
 
 async function deleteOne(context: KafkaEditContext, topic: Topic): Promise<void> {

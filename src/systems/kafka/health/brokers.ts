@@ -1,7 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import type { Balance, Finding } from "../../../core/contract/health";
 import { formatReason, isFailure } from "../../../core/failure";
-import { count, joinSentences, type Text, text } from "../../../core/text";
+import { count, joinSentences, plural, type Text, text } from "../../../core/text";
 import { withRest } from "../../kit/health";
 import { GROUPS_TOPIC } from "../client/metadata";
 import type { PartitionSurvey } from "./partitions";
@@ -53,7 +53,7 @@ function bounded(findings: readonly Finding[], root: Address): readonly Finding[
   if (findings.length === MAX_FINDINGS + 1) return findings;
   return withRest(findings, MAX_FINDINGS, (next, left) => ({
     ...next,
-    text: text("The same applies to {0} more brokers.", count(left)),
+    text: plural(left, "The same applies to 1 more broker.", "The same applies to {0} more brokers."),
     address: child(root, "brokers"),
   }));
 }

@@ -4,7 +4,7 @@ import type { EditStep, Loss } from "../../../core/contract/edit";
 import { knownLoss } from "../../../core/edit-plan";
 import { Failure, isFailure, isOutcomeUnknown } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
-import { count, size, type Text, text, verbatim } from "../../../core/text";
+import { count, plural, size, type Text, text, verbatim } from "../../../core/text";
 import { type EditKind, endsAll, Meter, required, Tally, unsure } from "../edits";
 import { compareBytes } from "../names/arena";
 import {
@@ -93,7 +93,7 @@ async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
       else if (outcome) deleted++;
       else goneBefore++;
     }
-    meter.add(part.length, () => text("{0} of {1} keys", count(deleted), count(targets.length)));
+    meter.add(part.length, () => plural(targets.length, "{1} of 1 key", "{1} of {0} keys", count(deleted)));
     // If a server is down, every further batch would wait for it again.
     if (outcomes.some((outcome) => isFailure(outcome) && endsAll(outcome))) break;
   }
@@ -102,7 +102,9 @@ async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
   const unknown = lost.filter(({ failure }) => isOutcomeUnknown(failure)).length;
   const kept = targets.length - deleted - goneBefore - unknown;
   if (kept > 0 && targets.length > 1)
-    tally.leave(text("{0} of {1} keys were not deleted.", count(kept), count(targets.length)));
+    tally.leave(
+      plural(kept, "1 of {1} keys was not deleted.", "{0} of {1} keys were not deleted.", count(targets.length)),
+    );
   const [first] = targets;
   if (first) {
     // Refreshing the row of the database refreshes everything below it.
@@ -129,8 +131,10 @@ function doneWords(deleted: number, goneBefore: number, keys: readonly { readonl
         ? [text("{0} had already been deleted.", shownKey(first.key))]
         : [];
   return [
-    ...(deleted ? [text("{0} of {1} keys were deleted.", count(deleted), count(keys.length))] : []),
-    ...(goneBefore ? [text("Already deleted: {0}.", count(goneBefore))] : []),
+    ...(deleted
+      ? [plural(deleted, "1 of {1} keys was deleted.", "{0} of {1} keys were deleted.", count(keys.length))]
+      : []),
+    ...(goneBefore ? [plural(goneBefore, "1 key was already gone.", "{0} keys were already gone.")] : []),
   ];
 }
 

@@ -1,7 +1,8 @@
 import type { Loss } from "../../../core/contract/edit";
 import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
 import { Failure, isOutcomeUnknown } from "../../../core/failure";
-import { count, duration, type Text, text } from "../../../core/text";
+import { portion } from "../../../core/quantity";
+import { count, duration, plural, type Text, text } from "../../../core/text";
 import { type EditKind, required, Tally, unsure } from "../edits";
 import {
   changedBy,
@@ -78,7 +79,7 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
             await write(applying, key, ttl);
           },
           (error, { key }) => (one ? unsure(error, shownKey(key)) : named(error, key)),
-          (rest) => text("{0} of {1} keys were not changed.", count(rest.length), count(chosen.length)),
+          (rest) => text("Did not change {0}.", portion(rest.length, chosen.length, "keys")),
         );
         const keys = chosen.map(({ key }) => key);
         for (const { database } of chosen.slice(0, 1)) tally.change(...changedBy(context, database, keys));
@@ -96,12 +97,13 @@ function expiryLoss(current: readonly (number | undefined)[], ttl: number | "non
   if (current.length === 1) return knownLoss(text("The server will delete the key in {0}.", duration(ttl)));
   const permanent = current.filter((ms) => ms === -1).length;
   return knownLoss(
-    text(
-      "Keys that the server will delete in {0}: {1}.",
+    plural(
+      current.filter((ms) => ms !== -2).length,
+      "The server will delete 1 key in {1}.",
+      "The server will delete {0} keys in {1}.",
       duration(ttl),
-      count(current.filter((ms) => ms !== -2).length),
     ),
-    ...(permanent ? [text("Keys that have no time to live now: {0}.", count(permanent))] : []),
+    ...(permanent ? [plural(permanent, "1 key has no time to live now.", "{0} keys have no time to live now.")] : []),
   );
 }
 
@@ -125,8 +127,10 @@ function formatQuestion(one: EditedKey | undefined, many: number, ttl: number | 
 
 function doneWords(one: EditedKey | undefined, done: number, ttl: number | "none"): Text {
   if (ttl === "none")
-    return one ? text("{0} no longer expires.", shownKey(one.key)) : text("{0} keys no longer expire.", count(done));
+    return one
+      ? text("{0} no longer expires.", shownKey(one.key))
+      : plural(done, "1 key no longer expires.", "{0} keys no longer expire.");
   return one
     ? text("{0} will expire in {1}.", shownKey(one.key), duration(ttl))
-    : text("{0} keys will expire in {1}.", count(done), duration(ttl));
+    : plural(done, "1 key will expire in {1}.", "{0} keys will expire in {1}.", duration(ttl));
 }

@@ -1,7 +1,8 @@
 import type { Address } from "../../../core/address";
 import { knownLoss } from "../../../core/edit-plan";
 import { Failure, isFailure } from "../../../core/failure";
-import { count, size, text } from "../../../core/text";
+import { portion } from "../../../core/quantity";
+import { count, plural, size, text } from "../../../core/text";
 import { invalid, reviewList, Tally } from "../../kit/edits";
 import { stringValue } from "../bson/write";
 import { noDocument, requireId } from "../documents/documents";
@@ -70,10 +71,10 @@ export const deletion: MongodbEditKind = {
             await sendWrite(context, target, { delete: stringValue(target.collection), deletes });
           },
           (error, { target }) => notDeleted(error, target),
-          (rest) => text("{0} of {1} documents were not deleted.", count(rest.length), count(documents.length)),
+          (rest) => text("Did not delete {0}.", portion(rest.length, documents.length, "documents")),
         );
         const done = other
-          ? text("Deleted documents: {0}.", count(tally.succeeded))
+          ? plural(tally.succeeded, "1 document was deleted.", "{0} documents were deleted.")
           : text("The document {0} was deleted.", shownId(first.target));
         return tally.outcome(tally.succeeded ? [done] : []);
       },

@@ -1,6 +1,7 @@
 import type { Loss, ValuePreview } from "../../../core/contract/edit";
 import { knownLoss } from "../../../core/edit-plan";
-import { count, text } from "../../../core/text";
+import { quantity } from "../../../core/quantity";
+import { count, plural, text } from "../../../core/text";
 import { type BsonValue, countElements, readElements, TYPE } from "../bson/elements";
 import { jsonOfValue } from "../bson/json";
 import { childPath, nameList, unmatched, valueKey } from "./fields";
@@ -42,21 +43,20 @@ export function differences(before: Buffer, after: Buffer): { destroys: Loss; wr
       arrays.total += items.length;
     } else if (old) overwritten.push(old.path);
   }
-  const total = count(stored.size);
+  const total = quantity(stored.size, "fields");
   return {
     destroys: knownLoss(
-      ...(removed.length
-        ? [text("Deletes {0} of {1} fields: {2}", count(removed.length), total, nameList(removed))]
-        : []),
+      ...(removed.length ? [text("Deletes {0} of {1}: {2}", count(removed.length), total, nameList(removed))] : []),
       ...(overwritten.length
-        ? [text("Overwrites {0} of {1} fields: {2}", count(overwritten.length), total, nameList(overwritten))]
+        ? [text("Overwrites {0} of {1}: {2}", count(overwritten.length), total, nameList(overwritten))]
         : []),
       ...(arrays.lost
         ? [
-            text(
-              "Deletes or overwrites {0} of {1} array items in: {2}",
+            plural(
+              arrays.total,
+              "Deletes or overwrites {1} of 1 array item in: {2}",
+              "Deletes or overwrites {1} of {0} array items in: {2}",
               count(arrays.lost),
-              count(arrays.total),
               nameList(arrays.paths),
             ),
           ]

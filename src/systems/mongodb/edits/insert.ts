@@ -1,6 +1,6 @@
 import { type Address, child } from "../../../core/address";
 import { Failure } from "../../../core/failure";
-import { text, verbatim } from "../../../core/text";
+import { plural, text, verbatim } from "../../../core/text";
 import { allDone, invalid, missing, requiredContent } from "../../kit/edits";
 import { MIN_NEIGHBORS } from "../../kit/usual-format";
 import { type BsonValue, readElements, textIn, valueAt } from "../bson/elements";
@@ -55,7 +55,10 @@ export const insertion: MongodbEditKind = {
       destroys,
       sideEffects: [...unusual, ...(await expiryEffects(context, target, document)), ...checked.sideEffects],
       writes: [{ label: text("Document"), text: formatJson(document) }, ...checked.writes],
-      detail: [text("Its _id: {0}", verbatim(name)), text("Fields: {0}", readElements(document).length)],
+      detail: [
+        text("Its _id: {0}", verbatim(name)),
+        plural(readElements(document).length, "It has 1 field.", "It has {0} fields."),
+      ],
       button: text("Insert"),
       async run(context) {
         if ((await inspect(context)).kind !== "nothing" && destroys.kind === "nothing")

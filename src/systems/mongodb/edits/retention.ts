@@ -1,7 +1,7 @@
 import type { Loss } from "../../../core/contract/edit";
 import { knownLoss, NO_LOSS, unknownLoss } from "../../../core/edit-plan";
 import { hasCode, isFailure, orNothing } from "../../../core/failure";
-import { count, size, type Text, text } from "../../../core/text";
+import { plural, size, type Text, text } from "../../../core/text";
 import { documentIn, isTrue, numberIn, readElements, TYPE, textIn, valueAt } from "../bson/elements";
 import type { CollectionTarget } from "../tree/target";
 import type { MongodbEditContext } from "./changes";
@@ -37,7 +37,13 @@ export async function evictionLoss(
   const limit = (name: string) => numberIn(valueAt(info, "options", name)) || Number.POSITIVE_INFINITY;
   const documents = stats.count ?? 0;
   return documents > 0 && (documents >= limit("max") || stats.size + document.length > limit("size"))
-    ? knownLoss(text("Deletes at least the oldest of {0} documents: this capped collection is full.", count(documents)))
+    ? knownLoss(
+        plural(
+          documents,
+          "Deletes the only document: this capped collection is full.",
+          "Deletes at least the oldest of {0} documents: this capped collection is full.",
+        ),
+      )
     : unknownLoss(
         rule,
         text(

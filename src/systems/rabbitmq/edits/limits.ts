@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { count, duration, type Text, text } from "../../../core/text";
+import { count, duration, plural, type Text, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { countIn, type Fields, fieldsIn, isDots, numberIn, settingIn } from "../client/api";
 import { needQueue, type Queue, queueIn } from "../client/queues";
@@ -109,10 +109,11 @@ export function assertRoom(queue: QueueLimits, incoming: number, ready = queue.r
   if (overflow !== "drop-head" || maxLength === undefined || ready + incoming <= maxLength) return;
   throw invalid(
     mayDrop(shownName),
-    text(
-      "It holds {0} of at most {1} messages, and would drop the oldest to take {2} more. Raise max-length, or set overflow to reject-publish.",
+    plural(
+      maxLength,
+      "It holds {1} of at most 1 message, and would drop the oldest to take {2} more. Raise max-length, or set overflow to reject-publish.",
+      "It holds {1} of at most {0} messages, and would drop the oldest to take {2} more. Raise max-length, or set overflow to reject-publish.",
       count(ready),
-      count(maxLength),
       count(incoming),
     ),
   );

@@ -1,10 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { child } from "../../../core/address";
 import type { EditInput } from "../../../core/contract/edit";
-import { count, text } from "../../../core/text";
+import { plural, text } from "../../../core/text";
 import { type CheckedDraft, invalid, required, typed } from "../../kit/edits";
 import { Channel } from "../client/channel";
-import { figure } from "../tree/nodes";
 import {
   type QueueTarget,
   queueAt,
@@ -90,8 +89,18 @@ function plan(queue: QueueTarget, planned: Move): CheckedDraft<RabbitEditContext
     sideEffects,
     writes: [],
     detail: [
-      text("Ready messages, as last counted: {0}.", figure(ready)),
-      ...(consumers ? [text("Consumers that will receive them immediately: {0}.", count(consumers))] : []),
+      ready === undefined
+        ? text("The number of ready messages is unknown.")
+        : plural(ready, "1 message was ready at the last count.", "{0} messages were ready at the last count."),
+      ...(consumers
+        ? [
+            plural(
+              consumers,
+              "1 consumer will receive them immediately.",
+              "{0} consumers will receive them immediately.",
+            ),
+          ]
+        : []),
       text(
         "Each is removed from {0} only after {1} has confirmed it. If the connection breaks, some may be in both.",
         shownName,
@@ -109,9 +118,12 @@ function plan(queue: QueueTarget, planned: Move): CheckedDraft<RabbitEditContext
       const { moved, left = 0, failed } = await mover.run(signal, (fraction) => progress({ text: message, fraction }));
       if (moved) await recounted(context, queue, left, progress);
       return {
-        done: moved || !failed.length ? [text("Messages moved to {0}: {1}.", target, count(moved))] : [],
+        done:
+          moved || !failed.length
+            ? [plural(moved, "Moved 1 message to {1}.", "Moved {0} messages to {1}.", target)]
+            : [],
         failed,
-        left: left > 0 ? [text("Messages still in {0}: {1}.", shownName, count(left))] : [],
+        left: left > 0 ? [plural(left, "1 message is still in {1}.", "{0} messages are still in {1}.", shownName)] : [],
         changed: [address, child(top, vhost, "queues", to)],
         ...(left > 0 && !failed.length ? { rest: plan({ ...queue, ready: left }, move) } : {}),
       };

@@ -1,5 +1,5 @@
 import { Failure, isFailure } from "../../../core/failure";
-import { count, text } from "../../../core/text";
+import { plural, text } from "../../../core/text";
 import type { Channel, Delivery } from "../client/channel";
 import { assertRoom } from "./limits";
 import type { Move } from "./move-checks";
@@ -155,7 +155,11 @@ export class Mover {
           "One message may have reached the delivery limit of {0} and been dropped or dead-lettered. Check both queues.",
           this.move.source.shownName,
         )
-      : text("Unconfirmed messages: {0}. Each is in the source, the target or both.", count(this.inTransit));
+      : plural(
+          this.inTransit,
+          "1 message is unconfirmed. It is in the source, the target or both.",
+          "{0} messages are unconfirmed. Each is in the source, the target or both.",
+        );
     return new Failure({ code, what, why, fix, unconfirmed: true, cause: failure });
   }
 }

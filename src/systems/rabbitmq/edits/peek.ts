@@ -3,7 +3,7 @@ import type { Decoded } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
 import { NO_LOSS, unknownLoss } from "../../../core/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
-import { count, text } from "../../../core/text";
+import { count, plural, text } from "../../../core/text";
 import { DocumentDecoder, formatText, UNDECODED } from "../../kit/decoded-value";
 import { checked, invalid } from "../../kit/edits";
 import {
@@ -75,7 +75,7 @@ export const peeking: RabbitEditKind = {
             ),
       sideEffects: [text("RabbitMQ marks them as redelivered, and consumers may receive them in a different order.")],
       writes: [],
-      detail: [text("Messages: {0}.", count(wanted))],
+      detail: [plural(wanted, "Gets 1 message.", "Gets up to {0} messages.")],
       button: text("Peek"),
       async run(now) {
         if ((await checkDeliveryLimit(now, queue, answers)) !== deliveryLimit) throw settingsChanged();
@@ -92,8 +92,16 @@ export const peeking: RabbitEditKind = {
         const shown = await Promise.all(list.map((message: Decoded) => decodeMessage(message, name, decoder)));
         return {
           done: [
-            text("Messages requeued in {0}: {1}.", shownName, count(list.length - ended)),
-            ...(ended ? [text("Messages then dropped or dead-lettered: {0}.", count(ended))] : []),
+            plural(list.length - ended, "Requeued 1 message in {1}.", "Requeued {0} messages in {1}.", shownName),
+            ...(ended
+              ? [
+                  plural(
+                    ended,
+                    "1 message was then dropped or dead-lettered.",
+                    "{0} messages were then dropped or dead-lettered.",
+                  ),
+                ]
+              : []),
           ],
           failed: [],
           left: [],

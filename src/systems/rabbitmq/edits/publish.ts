@@ -1,7 +1,7 @@
 import type { Address } from "../../../core/address";
 import type { EditInput } from "../../../core/contract/edit";
 import { Failure } from "../../../core/failure";
-import { count, duration, text } from "../../../core/text";
+import { duration, plural, text } from "../../../core/text";
 import { allDone, checked, invalid, requiredContent } from "../../kit/edits";
 import { headerPreviews } from "../../kit/pairs";
 import type { WrittenBytes } from "../../kit/read-back";
@@ -104,7 +104,9 @@ export const publishing: RabbitEditKind = {
       detail: [
         ...(expiration === undefined ? [] : [text("The message expires after {0}.", duration(Number(expiration)))]),
         ...(is === "queue" ? [] : [text("Routing key: {0}.", key || '""')]),
-        ...(headers.length ? [text("Headers, all sent as strings: {0}.", count(headers.length))] : []),
+        ...(headers.length
+          ? [plural(headers.length, "Sends 1 header as a string.", "Sends {0} headers as strings.")]
+          : []),
         ...contentTypeNotes(message, peeked),
         ...(isKept ? [] : [text("It does not survive a server restart: its delivery_mode is not 2.")]),
       ],

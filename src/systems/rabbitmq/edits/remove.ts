@@ -1,10 +1,9 @@
 import { toParentAddress } from "../../../core/address";
 import type { Loss } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edit-plan";
-import { count, type Text, text } from "../../../core/text";
+import { count, plural, type Text, text } from "../../../core/text";
 import { invalid, reviewList, Tally } from "../../kit/edits";
 import type { RabbitRequest } from "../allowed";
-import { figure } from "../tree/nodes";
 import { changeFailure, type QueueTarget, queuesAt, type RabbitEditKind, recounted } from "./context";
 import { withLiveCounts } from "./live-counts";
 
@@ -18,23 +17,29 @@ interface Removal {
   query?(queue: QueueTarget): Readonly<Record<string, string>> | undefined;
   deletedMessages(queue: QueueTarget): number | undefined;
   detail(queues: readonly QueueTarget[]): readonly Text[];
-  done(queues: Text): Text;
-  notBegun(queues: Text): Text;
+  done(queues: number): Text;
+  notBegun(queues: number): Text;
   /** true: the rows are gone afterwards */
   readonly endsRows?: boolean;
 }
 
-/** The sum of a figure of all queues; unknown if it is so for one of them. */
-function sum(queues: readonly QueueTarget[], getFigure: (queue: QueueTarget) => number | undefined): Text {
+/** The sum of a figure of all queues; undefined if it is unknown for one of them. */
+function sum(
+  queues: readonly QueueTarget[],
+  getFigure: (queue: QueueTarget) => number | undefined,
+): number | undefined {
   const figures = queues.map(getFigure).filter((value) => value !== undefined);
-  return figure(figures.length < queues.length ? undefined : figures.reduce((total, value) => total + value, 0));
+  return figures.length < queues.length ? undefined : figures.reduce((total, value) => total + value, 0);
 }
 
 function describeLoss(kind: Removal, queues: readonly QueueTarget[]): Loss {
-  const what = text("Messages to delete, as last counted: {0}.", sum(queues, kind.deletedMessages));
-  return queues.some((queue) => kind.deletedMessages(queue) === undefined)
-    ? unknownLoss(what, text("RabbitMQ has no statistics for at least one queue."))
-    : knownLoss(what, text("Messages that arrived after the count are deleted too."));
+  const messages = sum(queues, kind.deletedMessages);
+  return messages === undefined
+    ? unknownLoss(text("Deletes the messages."), text("RabbitMQ has no statistics for at least one queue."))
+    : knownLoss(
+        plural(messages, "Deletes 1 message, as last counted.", "Deletes {0} messages, as last counted."),
+        text("Messages that arrived after the count are deleted too."),
+      );
 }
 
 const allMessages = ({ ready, unacknowledged = 0 }: QueueTarget) =>
@@ -70,11 +75,11 @@ const removal = (kind: Removal): RabbitEditKind => ({
             tally.change(...(kind.endsRows ? [toParentAddress(address) ?? address] : [address]));
           },
           (error, { shownName }) => changeFailure(error, shownName),
-          (left) => kind.notBegun(count(left.length)),
+          (left) => kind.notBegun(left.length),
         );
         const counted = kind.endsRows ? undefined : queues.findLast(({ ready }) => ready);
         if (counted && tally.succeeded) await recounted(context, counted, 0, progress);
-        return tally.outcome(tally.succeeded ? [kind.done(count(tally.succeeded))] : []);
+        return tally.outcome(tally.succeeded ? [kind.done(tally.succeeded)] : []);
       },
     };
   },
@@ -89,14 +94,17 @@ export const purging = removal({
     if (type === "stream") throw invalid(text("{0} is a stream.", shownName), text("Streams cannot be purged."));
   },
   deletedMessages: ({ ready }) => ready,
-  detail: (queues) => [
-    text(
-      "Unacknowledged messages are kept: {0}.",
-      sum(queues, ({ unacknowledged }) => unacknowledged),
-    ),
-  ],
-  done: (queues) => text("Queues purged: {0}.", queues),
-  notBegun: (queues) => text("Queues not purged: {0}.", queues),
+  detail(queues) {
+    const kept = sum(queues, ({ unacknowledged }) => unacknowledged);
+    if (kept === 0) return [];
+    return [
+      kept === undefined
+        ? text("Keeps any unacknowledged messages.")
+        : plural(kept, "Keeps 1 unacknowledged message.", "Keeps {0} unacknowledged messages."),
+    ];
+  },
+  done: (queues) => plural(queues, "1 queue was purged.", "{0} queues were purged."),
+  notBegun: (queues) => plural(queues, "1 queue was not purged.", "{0} queues were not purged."),
 });
 
 export const deletion = removal({
@@ -107,14 +115,18 @@ export const deletion = removal({
   // Only classic queues support the condition.
   query: (queue) => (queue.type === "classic" && allMessages(queue) === 0 ? { "if-empty": "true" } : undefined),
   deletedMessages: allMessages,
-  detail: (queues) => [
-    text(
-      "Consumers to cancel: {0}.",
-      sum(queues, ({ consumers }) => consumers),
-    ),
-    text("The bindings are also deleted, so exchanges no longer route messages there."),
-  ],
-  done: (queues) => text("Queues deleted: {0}.", queues),
-  notBegun: (queues) => text("Queues not deleted: {0}.", queues),
+  detail(queues) {
+    const canceled = sum(queues, ({ consumers }) => consumers);
+    const bindings = text("The bindings are also deleted, so exchanges no longer route messages there.");
+    if (canceled === 0) return [bindings];
+    return [
+      canceled === undefined
+        ? text("Cancels any consumers.")
+        : plural(canceled, "Cancels 1 consumer.", "Cancels {0} consumers."),
+      bindings,
+    ];
+  },
+  done: (queues) => plural(queues, "1 queue was deleted.", "{0} queues were deleted."),
+  notBegun: (queues) => plural(queues, "1 queue was not deleted.", "{0} queues were not deleted."),
   endsRows: true,
 });

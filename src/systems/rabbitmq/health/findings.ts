@@ -1,5 +1,5 @@
 import type { Finding } from "../../../core/contract/health";
-import { count, text } from "../../../core/text";
+import { plural } from "../../../core/text";
 
 const MAX_PER_RULE = 20;
 
@@ -18,7 +18,15 @@ export class BoundedFindings {
       const [model] = first;
       if (!model || total === first.length) return first;
       const { rule, severity, fix } = model;
-      return [...first, { rule, severity, fix, text: text("{0} more are not listed.", count(total - first.length)) }];
+      return [
+        ...first,
+        {
+          rule,
+          severity,
+          fix,
+          text: plural(total - first.length, "1 more is not listed.", "{0} more are not listed."),
+        },
+      ];
     });
   }
 }

@@ -3,7 +3,7 @@ import { chunks } from "../../../core/chunks";
 import type { Loss, ValuePreview } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edit-plan";
 import { groupBy } from "../../../core/group-by";
-import { count, type Text, text } from "../../../core/text";
+import { count, plural, type Text, text } from "../../../core/text";
 import { shownKey } from "../../kit/keys/edited-key";
 import { keyValue } from "../../kit/names/name-address";
 import { overwriteLoss } from "../../kit/overwrite";
@@ -138,9 +138,9 @@ async function countExisting(reader: KeyReader, command: string, entries: readon
 
 function entryLoss(type: Collection["type"], total: number, deleted: number, overwritten: number): Loss {
   const share = (part: number): Text => {
-    if (type === "hash") return text("{0} of {1} fields", count(part), count(total));
-    if (type === "list") return text("{0} of {1} elements", count(part), count(total));
-    return text("{0} of {1} members", count(part), count(total));
+    if (type === "hash") return plural(total, "{1} of 1 field", "{1} of {0} fields", count(part));
+    if (type === "list") return plural(total, "{1} of 1 element", "{1} of {0} elements", count(part));
+    return plural(total, "{1} of 1 member", "{1} of {0} members", count(part));
   };
   return knownLoss(
     ...(deleted > 0 ? [text("Deletes {0}.", share(deleted))] : []),

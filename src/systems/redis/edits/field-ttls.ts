@@ -1,5 +1,5 @@
 // HSET removes the time to live that a field has of its own (Redis 7.4, Valkey 9), so edits restore it.
-import { count, type Text, text } from "../../../core/text";
+import { plural, type Text, text } from "../../../core/text";
 import type { Command } from "../allowed";
 import { readTtls } from "../documents/field-ttls";
 import type { KeyReader } from "../documents/key-reader";
@@ -24,5 +24,7 @@ export function fieldTtlEffects(ttls: FieldTtls): readonly Text[] {
         "HPTTL",
       ),
     ];
-  return ttls.length ? [text("Fields that keep their own time to live: {0}.", count(ttls.length))] : [];
+  return ttls.length
+    ? [plural(ttls.length, "1 field keeps its own time to live.", "{0} fields keep their own time to live.")]
+    : [];
 }

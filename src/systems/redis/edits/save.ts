@@ -1,7 +1,7 @@
 import type { Address } from "../../../core/address";
 import { NO_LOSS } from "../../../core/edit-plan";
 import { Failure } from "../../../core/failure";
-import { count, text, verbatim } from "../../../core/text";
+import { plural, text, verbatim } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";
 import { changedMeanwhile, keyChanged, shownKey } from "../../kit/keys/edited-key";
 import { ttlText } from "../../kit/keys/ttl";
@@ -58,7 +58,7 @@ export async function savePlan(
       text("Database {0}. Type: {1}.", `${db}`, verbatim(now.type)),
       ...(planned.length ? [] : [text("There is nothing to change.")]),
       ...(planned.length && after.type === "list"
-        ? [text("Elements after saving: {0}.", count(after.items.length))]
+        ? [plural(after.items.length, "The list will have 1 element.", "The list will have {0} elements.")]
         : []),
       ...(ttl >= 0 ? [text("It keeps its time to live: {0}.", ttlText(ttl))] : []),
     ],

@@ -1,4 +1,4 @@
-import { count, size, type Text, text, verbatim } from "../../../core/text";
+import { plural, size, type Text, text, verbatim } from "../../../core/text";
 import { gone } from "../../kit/keys/edited-key";
 import { isNearLimit } from "../../kit/overwrite";
 import { ask } from "../client/deployment";
@@ -25,10 +25,15 @@ export async function readStored(reader: KeyReader): Promise<Stored | undefined>
 export function storedText({ type, length }: Stored): Text {
   if (length === undefined) return text("{0}, size unknown", verbatim(type));
   if (type === "string") return text("string, {0}", size(length));
-  if (type === "stream") return text("stream and its consumer groups, entries: {0}", count(length));
-  if (type === "hash") return text("hash, fields: {0}", count(length));
-  if (type === "list") return text("list, elements: {0}", count(length));
-  return text("{0}, members: {1}", verbatim(type), count(length));
+  if (type === "stream")
+    return plural(
+      length,
+      "stream with 1 entry and its consumer groups",
+      "stream with {0} entries and its consumer groups",
+    );
+  if (type === "hash") return plural(length, "hash with 1 field", "hash with {0} fields");
+  if (type === "list") return plural(length, "list with 1 element", "list with {0} elements");
+  return plural(length, "{1} with 1 member", "{1} with {0} members", verbatim(type));
 }
 
 /** Whether the server that has the key is known to evict others if it gets this many bytes more. */

@@ -1,5 +1,5 @@
 import { type Failure, isFailure, orFailure } from "../../../core/failure";
-import { count, type Text, text } from "../../../core/text";
+import { count, plural, type Text, text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
 import { SharedTask } from "../../kit/recent-cache";
 import type { Opened } from "../client/connect";
@@ -114,7 +114,7 @@ export class ScanRounds {
 function progressText({ scanned, keys }: Round): Text {
   const progress =
     keys === undefined
-      ? text("Scanned {0} keys.", count(scanned))
+      ? plural(scanned, "Scanned 1 key.", "Scanned {0} keys.")
       : text("Scanned {0} of about {1} keys.", count(Math.min(scanned, keys)), count(keys));
   return text("{0} The scan continues with each refresh.", progress);
 }

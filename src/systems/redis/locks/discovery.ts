@@ -5,7 +5,7 @@ import { groupBy } from "../../../core/group-by";
 import { isRecord } from "../../../core/is-record";
 import { isGlob } from "../../../core/lock-settings";
 import { globber } from "../../../core/matcher";
-import { count, joinSentences, type Text, text, verbatim } from "../../../core/text";
+import { count, joinSentences, plural, type Text, text, verbatim } from "../../../core/text";
 import { readKeyTypes } from "../client/deployment";
 import { isRefusal } from "../client/refusals";
 import { numberIn, serverMessage } from "../client/replies";
@@ -93,7 +93,7 @@ function describeProgress(scanned: number, of: number | undefined, away: number,
   );
   if (numbers.every((db) => db === 0)) {
     return of === undefined
-      ? text("Scanned {0} keys.", count(scanned))
+      ? plural(scanned, "Scanned 1 key.", "Scanned {0} keys.")
       : text("Scanned {0} of about {1} keys.", count(scanned), count(of));
   }
   const where =
@@ -101,7 +101,7 @@ function describeProgress(scanned: number, of: number | undefined, away: number,
       ? text("{0} databases", count(numbers.length))
       : verbatim(numbers.map((db) => `db${db}`).join(", "));
   return of === undefined
-    ? text("Scanned {0} keys in {1}.", count(scanned), where)
+    ? plural(scanned, "Scanned 1 key in {1}.", "Scanned {0} keys in {1}.", where)
     : text("Scanned {0} of about {1} keys in {2}.", count(scanned), count(of), where);
 }
 

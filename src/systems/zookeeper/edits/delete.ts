@@ -1,7 +1,8 @@
 import type { EditStep } from "../../../core/contract/edit";
 import { knownLoss } from "../../../core/edit-plan";
 import { Failure, hasCode, isFailure, isOutcomeUnknown } from "../../../core/failure";
-import { count, size, text } from "../../../core/text";
+import { portion } from "../../../core/quantity";
+import { count, plural, size, text } from "../../../core/text";
 import { invalid, Meter, reviewList, Tally, unsure } from "../../kit/edits";
 import type { Client } from "../client/client";
 import { exists, getChildren, remove, type Stat } from "../client/requests";
@@ -46,9 +47,10 @@ export const deletion: ZnodeEditKind = {
           : text("Deletes {0} znodes with {1} of data.", count(found.length), bytes),
         ...(ephemeral
           ? [
-              text(
-                "Ephemeral znodes: {0}. Their clients lose the corresponding locks or registrations.",
-                count(ephemeral),
+              plural(
+                ephemeral,
+                "1 znode is ephemeral. Its client loses the corresponding lock or registration.",
+                "{0} znodes are ephemeral. Their clients lose the corresponding locks or registrations.",
               ),
             ]
           : []),
@@ -104,7 +106,7 @@ async function deleteAll(
   const { signal: never } = new AbortController();
   const deepestFirst = [...found].sort((one, other) => namesIn(other.path).length - namesIn(one.path).length);
   const leave = (left: number) => {
-    if (left) tally.leave(text("{0} of {1} were not deleted.", count(left), count(found.length)));
+    if (left) tally.leave(text("Did not delete {0}.", portion(left, found.length, "znodes")));
   };
   let gone = 0;
   tally.change(...targets.flatMap(({ address }) => [above(address), address]));
@@ -145,8 +147,8 @@ async function deleteAll(
     meter.add(next.length, () => text("Deleting {0}", shownZnode(next.at(-1)?.path ?? "")));
   }
   return tally.outcome([
-    ...(tally.succeeded ? [text("Znodes deleted: {0}.", count(tally.succeeded))] : []),
-    ...(gone ? [text("Already deleted: {0}.", count(gone))] : []),
+    ...(tally.succeeded ? [plural(tally.succeeded, "1 znode was deleted.", "{0} znodes were deleted.")] : []),
+    ...(gone ? [plural(gone, "1 znode was already gone.", "{0} znodes were already gone.")] : []),
   ]);
 }
 

@@ -141,7 +141,7 @@ describe("changing a real HDFS", () => {
     await files.write([TOP, "to", "b"], Buffer.from("in the way"));
     const outcome = await plan.apply(() => {}, NEVER);
     assert.deepEqual(told(outcome), [
-      "2 of 3 were moved to /changes.servers/to.",
+      "Moved 2 of 3 entries to /changes.servers/to.",
       "/changes.servers/to/b already exists. Refresh to see it. Choose another name or location, or move it first.",
     ]);
     assert.deepEqual(await paths(`/${TOP}/from`), [`/${TOP}/from/b`]);
@@ -157,7 +157,7 @@ describe("changing a real HDFS", () => {
     const plan = await editor.plan("setPermission", both, { mode: "u+x,go=rX" });
     assert.match(
       planned(plan),
-      /changes\.servers\/mode to rwxr--r-- \(0744\)\? Nothing is deleted or overwritten\. It is currently rw-r----- \(0640\)\. Already set: 1/,
+      /changes\.servers\/mode to rwxr--r-- \(0744\)\? Nothing is deleted or overwritten\. It is currently rw-r----- \(0640\)\. 1 entry already has/,
     );
     await plan.apply(() => {}, NEVER);
     assert.equal(
@@ -197,7 +197,7 @@ describe("changing a real HDFS", () => {
       const plan = await editor.plan("delete", at(TOP, "trashed"));
       assert.match(
         planned(plan),
-        /^Move \/changes\.servers\/trashed to the trash\? Deletes \d+ B \(files: 1, directories: 1\)/,
+        /^Move \/changes\.servers\/trashed to the trash\? Deletes 1 file and 1 directory \(\d+ B\)/,
       );
       assert.match(planned(plan), /It will be moved to \/user\/hdfs\/\.Trash\/Current\/changes\.servers\/trashed\./);
       assert.deepEqual((await plan.apply(() => {}, NEVER)).failed, []);
@@ -249,7 +249,7 @@ describe("changing a real HDFS", () => {
     const plan = await editor.plan("delete", targets, { how: "forever" });
     assert.match(
       planned(plan),
-      /^Delete \/changes\.servers\/gone permanently\? Deletes 5 B \(files: 1, directories: 1\).* cannot be undone/,
+      /^Delete \/changes\.servers\/gone permanently\? Deletes 1 file and 1 directory \(5 B\).* cannot be undone/,
     );
     assert.deepEqual(told(await plan.apply(() => {}, NEVER)), ["/changes.servers/gone was deleted."]);
     assert.equal(await exists("gone"), false);

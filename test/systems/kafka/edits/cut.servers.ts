@@ -60,8 +60,8 @@ describe("Kafka edits with a connection that is cut at each step", () => {
         arm();
         const outcome = await apply(plan);
         const report = told(outcome).join(" ");
-        const sent = Number(/(\d+) of 501 records were sent/.exec(report)?.[1] ?? 0);
-        const unsent = Number(/Not sent: (\d+)/.exec(report)?.[1] ?? 0);
+        const sent = Number(/Sent (\d+) /.exec(report)?.[1] ?? 0);
+        const unsent = Number(/Did not send (\d+)/.exec(report)?.[1] ?? 0);
         assert.equal(isUnconfirmed(outcome), sent + unsent < 501, report);
         reports.push({ sent, unsent });
         if (!outcome.rest) return;
@@ -93,7 +93,7 @@ describe("Kafka edits with a connection that is cut at each step", () => {
       if ((await committed(GROUP)) !== "1")
         await editor.do("resetOffsets", at("groups", GROUP), { to: "offset", offset: "1" });
       const plan = await editor.plan("resetOffsets", at("groups", GROUP), { to: "latest" });
-      assert.match(planned(plan), /\? Unread records to skip: up to 2\./);
+      assert.match(planned(plan), /\? Advances 1 partition\. Skips up to 2 unread records\./);
       arm();
       const outcome = await apply(plan).catch((error: unknown) => {
         assert.ok(isFailure(error));

@@ -124,7 +124,7 @@ describe("changing a real Kafka", () => {
     const creation = await plan("createTopic", at("topics"), answers);
     assert.match(
       planned(creation),
-      /Create the topic edits\.servers-new\?\nNothing is deleted.*\nPartitions: 2\. Replication factor: 1\./,
+      /Create the topic edits\.servers-new\?\nNothing is deleted.*\nIt gets 2 partitions with a replication factor of 1\./,
     );
     assert.doesNotMatch(await tools.tool("TopicCommand", ["--list"]), /edits\.servers-new/);
     await creation.apply(() => {}, NEVER);
@@ -134,10 +134,13 @@ describe("changing a real Kafka", () => {
     await assert.rejects(plan("createTopic", at("topics"), { ...answers, name: "a b" }), { code: "invalid" });
     await assert.rejects(plan("createTopic", at("topics"), { ...answers, name: "x", config: "no.such=1" }), /no\.such/);
 
-    assert.match(planned(await plan("deleteTopic", at("topics", OTHER))), /\nPartitions: 2\. Records: none\./);
+    assert.match(planned(await plan("deleteTopic", at("topics", OTHER))), /\nDeletes 2 empty partitions\./);
     await tools.produce(OTHER, [{ value: "1" }, { value: "2" }]);
     const deletion = await plan("deleteTopic", at("topics", OTHER));
-    assert.match(planned(deletion), /Delete the topic edits\.servers-new\?\nPartitions: 2\. Records: up to 2\./);
+    assert.match(
+      planned(deletion),
+      /Delete the topic edits\.servers-new\?\nDeletes 2 partitions with up to 2 records\./,
+    );
     await deletion.apply(() => {}, NEVER);
     await eventually(async () =>
       assert.doesNotMatch(await tools.tool("TopicCommand", ["--list"]), /edits\.servers-new/),

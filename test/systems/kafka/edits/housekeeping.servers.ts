@@ -64,7 +64,7 @@ describe("Kafka housekeeping", () => {
       await fill(topic, 0, 0, 0, 0);
       for (const id of ["a", "b", "kept"]) await commit(`housekeeping-${id}`, topic, 1, 0);
       const plan = await editor.plan("deleteGroup", [at("groups", "housekeeping-a"), at("groups", "housekeeping-b")]);
-      assert.match(planned(plan), /^Delete 2 groups\? Committed offsets to delete: 4, in \S+groups\. Total lag: 4\./);
+      assert.match(planned(plan), /^Delete 2 groups\? Deletes 4 committed offsets in \S+groups\. The total lag is 4\./);
       assert.match(plan.review?.text ?? "", /^housekeeping-b +housekeeping-groups +0 +1 +3 +2$/m);
       assert.match(told(await apply(plan)).join(), /^2 of 2 groups were deleted/);
       const listed = await tools.tool("consumer.group.ConsumerGroupCommand", ["--list"]);
@@ -84,7 +84,10 @@ describe("Kafka housekeeping", () => {
       try {
         await consumer.subscribe({ topic });
         await consumer.run({ eachMessage: async () => {} });
-        await assert.rejects(plan(), { code: "invalid", message: /it has members.*members: 1\. Clients: test@.*Stop/ });
+        await assert.rejects(plan(), {
+          code: "invalid",
+          message: /it has members.*It has 1 member, .*\. Clients: test@.*Stop/,
+        });
         assert.match(told(await apply(beforeJoin)).join(), /it has members/);
       } finally {
         await consumer.disconnect();
@@ -102,7 +105,7 @@ describe("Kafka housekeeping", () => {
       await commit("housekeeping-ahead", topic, 5, 1);
       const time = new Date(Date.now() - 2 * DAY).toISOString();
       const byTime = await editor.plan("deleteRecords", at("topics", topic), { before: "time", time });
-      assert.match(planned(byTime), /up to 3 of 6\..* read them all: housekeeping-behind\. Unread records: up to 2 /);
+      assert.match(planned(byTime), /up to 3 of 6 records\..* Up to 2 records per group .* by housekeeping-behind\./);
       assert.deepEqual((await apply(byTime)).failed, []);
       assert.deepEqual(await starts(topic), ["2", "1"]);
 
@@ -164,7 +167,7 @@ describe("Kafka housekeeping", () => {
           topic,
           "retention.ms",
           "1 d",
-          /older than 1 d\. .* up to 2 of 3\. .*housekeeping-loss\. Unread records: up to 1 /,
+          /older than 1 d\. .* 2 records of 3 are already older\. Up to 1 record per group .* by housekeeping-loss\./,
         ],
         [topic, "retention.ms", "9 d", /No records are due/],
         [topic, "retention.bytes", "10 B", /Already over the limit: \d+ B of \d+ B/],
@@ -172,9 +175,9 @@ describe("Kafka housekeeping", () => {
           topic,
           "cleanup.policy",
           "compact",
-          /newest record of each key.* up to 3\. The amount of data lost is unknown/,
+          /newest record of each key.* up to 3 records\. The amount of data lost is unknown/,
         ],
-        [compact, "cleanup.policy", "default", /older than 1 d\. .* up to 2 of 3\./],
+        [compact, "cleanup.policy", "default", /older than 1 d\. .* 2 records of 3 are already older\./],
         [compact, "retention.ms", "1 h", /Nothing is deleted.* no effect/],
         [compact, "delete.retention.ms", "1 h", /tombstones sooner/],
       ] as const)

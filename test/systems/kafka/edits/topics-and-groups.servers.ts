@@ -75,7 +75,7 @@ describe("changing several things of a real Kafka", () => {
       ],
     );
     const outcome = await plan.apply(() => {}, NEVER);
-    assert.match(told(outcome).join(), /2 of 2 partitions/);
+    assert.match(told(outcome).join(), /reset in 2 partitions/);
     assert.deepEqual(await committed(GROUP), [`${ONE}/0/2`, `${ONE}/1/0`, `${TWO}/0/1`]);
   });
 
@@ -117,7 +117,7 @@ describe("changing several things of a real Kafka", () => {
     const plan = await editor.plan("deleteTopic", [at("topics", ONE), at("topics", TWO)]);
     assert.match(
       planned(plan),
-      /Delete 2 topics\? Partitions: 3\. Records: up to 4\. .* Groups with committed offsets: .*名/,
+      /Delete 2 topics\? Deletes 3 partitions with up to 4 records\. .* Groups with committed offsets: .*名/,
     );
     assert.match(plan.review?.text ?? "", /edits\.more-one {2}2 .*≤ 3/);
     const admin = tools.client.admin();
@@ -128,7 +128,7 @@ describe("changing several things of a real Kafka", () => {
     const outcome = await plan.apply(() => {}, NEVER);
     assert.deepEqual(
       told(outcome).map((line) => line.slice(0, 51)),
-      ["1 of 2 topics were deleted: edits.more-two.", "The topic edits.more-one had already been deleted."],
+      ["1 of 2 topics was deleted: edits.more-two.", "The topic edits.more-one had already been deleted."],
     );
     await eventually(async () =>
       assert.doesNotMatch(await tools.tool("TopicCommand", ["--list"]), /edits\.more-(one|two)/),
@@ -137,7 +137,7 @@ describe("changing several things of a real Kafka", () => {
 
   it("creates a topic by the brokers' defaults", async () => {
     const plan = await editor.plan("createTopic", at(), { name: TWO });
-    assert.match(planned(plan), /Partitions: 1\. Replication factor: 1\./);
+    assert.match(planned(plan), /It gets 1 partition with a replication factor of 1\./);
     const outcome = await plan.apply(() => {}, NEVER);
     assert.deepEqual(outcome.reveal, at("topics", TWO));
     assert.match(await tools.tool("TopicCommand", ["--describe", "--topic", TWO]), /PartitionCount: 1\s/);

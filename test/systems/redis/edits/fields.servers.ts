@@ -46,7 +46,7 @@ describe("fields of a Valkey 9 that have a time to live of their own", () => {
     const editor = await Editor.open({ url: server.url });
     try {
       const said = await edit(editor, (text) => text.replace('"1"', '"9"').replace('"3"', '"7"').replace('"4"', '"5"'));
-      assert.match(said, /Overwrites 3 of 4 fields\.\nFields that keep their own time to live: 2\./);
+      assert.match(said, /Overwrites 3 of 4 fields\.\n2 fields keep their own time to live\./);
       assert.deepEqual(await client.hgetall("h"), { a: "9", b: "2", "c d": "7", never: "5" });
       assert.deepEqual(await lives(), ["lives on", "lives on", "lives on", -1]);
       // One that is new has none, also where it has the name of one that is removed at the same time.

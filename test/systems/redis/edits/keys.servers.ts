@@ -71,7 +71,7 @@ describe("changing the keys of a real Redis", () => {
     await client.pexpire("k", 500_000);
     const answers = { name: "k", type: "string", value: Buffer.from("new") };
     const plan = await editor.plan("setKey", below(DB, "k"), answers);
-    assert.match(planned(plan), /Replace the value of k\?\nDeletes the current value \(list, elements: 2\)/);
+    assert.match(planned(plan), /Replace the value of k\?\nDeletes the current value \(list with 2 elements\)/);
     await client.rpush("k", "c");
     assert.match(await saidBy(plan.apply(() => {}, NEVER)), /^changed: The key k has changed in the meantime/);
     assert.equal(await client.type("k"), "list");
@@ -137,7 +137,7 @@ describe("changing the keys of a real Redis", () => {
     await client.set("app:later", "v");
     await client.del("app:7");
     const said = told(await plan.apply(() => {}, NEVER));
-    assert.equal(said, "1,202 of 1,203 keys were deleted.\nAlready deleted: 1.");
+    assert.equal(said, "1,202 of 1,203 keys were deleted.\n1 key was already gone.");
     assert.deepEqual((await client.keys("*")).sort(), ["app:later", "other"]);
     assert.match(await saidBy(editor.plan("deletePattern", ROOT, { pattern: "no*" })), /^notFound: No key matches/);
     await editor.do("delete", [keyAt(DB, "other"), keyAt(DB, "app:later")]);

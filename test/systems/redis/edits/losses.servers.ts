@@ -69,14 +69,11 @@ describe("what Redis edits destroy", () => {
     assert.match(planned(await save("set", '["a", "b", "c", "d"]')), /\?\nNothing is deleted.*\nValue \(1 B\): d\n/);
     assert.match(
       planned(await replace("stream", "string", "x")),
-      /consumer groups, entries: 1.*\nIts type changes from stream/,
+      /with 1 entry and its consumer groups.*\nIts type changes from stream/,
     );
     const keys = ["set", "absent"].map((key) => keyAt(0, key));
-    assert.match(planned(await editor.plan("delete", keys)), /\?\nDeletes set \(set, members: 3\)\.\nThis cannot/);
-    assert.match(
-      planned(await editor.plan("setTtl", keys, { ttl: "1h" })),
-      /\?\nKeys that the server will delete in 1 h: 1/,
-    );
+    assert.match(planned(await editor.plan("delete", keys)), /\?\nDeletes set \(set with 3 members\)\.\nThis cannot/);
+    assert.match(planned(await editor.plan("setTtl", keys, { ttl: "1h" })), /\?\nThe server will delete 1 key in 1 h/);
   });
 
   it("refuses a replacement whose loss has grown since the plan", async () => {

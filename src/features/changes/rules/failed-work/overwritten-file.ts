@@ -1,6 +1,6 @@
 import { isTaskOutput } from "../../../../core/frameworks/hadoop-output";
 import { groupBy } from "../../../../core/group-by";
-import { count, text } from "../../../../core/text";
+import { count, plural } from "../../../../core/text";
 import { type FileChange, splitLines } from "../../file-change";
 import type { Finding } from "../../finding";
 import { toPattern } from "../../names";
@@ -33,10 +33,11 @@ export function* findOverwrittenFiles(changes: readonly FileChange[]): Generator
   return [...groupBy(overwritten, ({ name }) => toPattern(name)).values()].flatMap((own) => {
     if (!hasAny(own)) return [];
     const { name, text: { before = "", after = "" } = {} }: FileChange = own[0];
-    const sentence = text(
-      "{0} was overwritten with lines that seem to continue the earlier ones, which are gone (lines: {1} → {2}).",
+    const sentence = plural(
+      splitLines(before).length,
+      "{1} was overwritten with lines that seem to continue the earlier ones, which are gone. It had 1 line, and now has {2}.",
+      "{1} was overwritten with lines that seem to continue the earlier ones, which are gone. It had {0} lines, and now has {2}.",
       formatItem(name),
-      count(splitLines(before).length),
       count(splitLines(after).length),
     );
     return buildFinding("overwritten-file", sentence, own);

@@ -11,7 +11,7 @@ import {
   SUCCESS_MARKER,
 } from "../../../../core/frameworks/hadoop-output";
 import { getOrCreate } from "../../../../core/group-by";
-import { count, joinSentences, type Text, text } from "../../../../core/text";
+import { count, joinSentences, plural, type Text, text } from "../../../../core/text";
 import type { MarkedItem } from "../../change";
 import { type FileChange, hasSameContent } from "../../file-change";
 import type { Finding } from "../../finding";
@@ -96,7 +96,11 @@ export function* findUnfinishedOutput(
   }
   return [...bySubject].map(([subject, own]) => {
     const { directory, sentence, symptom } = own[0] as Problem;
-    const others = text("Similar directories with unfinished output: {0}.", count(own.length - 1));
+    const others = plural(
+      own.length - 1,
+      "1 similar directory has unfinished output.",
+      "{0} similar directories have unfinished output.",
+    );
     return {
       rule: "unfinished-output",
       subject,

@@ -2,7 +2,7 @@
 import type { GroupSample, Join, PartitionSample } from "../../../../core/contract/lag";
 import type { LogTopic } from "../../../../core/contract/log-changes";
 import { groupBy } from "../../../../core/group-by";
-import { count, text } from "../../../../core/text";
+import { count, plural } from "../../../../core/text";
 import type { Consumption } from "../../consumption";
 import type { NewRecords } from "../unconsumed";
 
@@ -110,7 +110,21 @@ export function describeGroupRun(
   if (!available) return undefined;
   const isExact = !mayHaveSkipped && [...done, ...left].every((one) => one.isExact);
   const sentence = isExact
-    ? text("{0} committed {1} of {2} records of {3}", group, count(consumed), count(available), name)
-    : text("{0} advanced by {1} of {2} offsets of {3}", group, count(consumed), count(available), name);
+    ? plural(
+        available,
+        "{1} committed {2} of 1 record of {3}",
+        "{1} committed {2} of {0} records of {3}",
+        group,
+        count(consumed),
+        name,
+      )
+    : plural(
+        available,
+        "{1} advanced by {2} of 1 offset of {3}",
+        "{1} advanced by {2} of {0} offsets of {3}",
+        group,
+        count(consumed),
+        name,
+      );
   return { address, source: name, group, consumed, available, isExact, text: sentence };
 }

@@ -1,6 +1,7 @@
 // The rules for the messages that a run leaves in a queue of RabbitMQ.
 import { generalizePart } from "../../../../core/name-patterns";
-import { count, type Text, text } from "../../../../core/text";
+import { quantity } from "../../../../core/quantity";
+import { count, plural, type Text, text } from "../../../../core/text";
 import type { Consumption } from "../../consumption";
 import type { Finding, RuleId } from "../../finding";
 import { isTypo } from "../typo";
@@ -15,10 +16,11 @@ export function describeQueueRun(run: QueueRun, isExact: boolean): Consumption |
   const { queue, consumed, rejected, taken } = run;
   const available = consumed + rejected + countMessages(queue);
   if (!available || (!consumed && !run.delivered) || (isExact && !run.isBalanced)) return undefined;
-  const show = (amount: number) => (isExact ? count(amount) : text("up to {0}", count(amount)));
+  const show = (amount: Text) => (isExact ? amount : text("up to {0}", amount));
+  const [done, all] = [show(count(consumed)), show(quantity(available, "messages"))];
   const sentence = taken
-    ? text("Consumers took {0} of {1} messages of {2}", show(consumed), show(available), queue.name)
-    : text("Consumers acknowledged {0} of {1} messages of {2}", show(consumed), show(available), queue.name);
+    ? text("Consumers took {0} of {1} of {2}", done, all, queue.name)
+    : text("Consumers acknowledged {0} of {1} of {2}", done, all, queue.name);
   return {
     address: queue.address,
     source: queue.name,
@@ -46,11 +48,12 @@ export function judgeQueueRun(run: QueueRun, host: HostRun): Finding | undefined
   if (redelivered >= MIN_LOOP_DELIVERIES * left + consumed + rejected)
     return report(
       "unacknowledged",
-      text(
-        "Messages of {0} were delivered again {1} times without being acknowledged (messages left: {2}).",
+      plural(
+        left,
+        "Messages of {1} were delivered again {2} times without being acknowledged; 1 is left.",
+        "Messages of {1} were delivered again {2} times without being acknowledged; {0} are left.",
         name,
         count(redelivered),
-        count(left),
       ),
     );
   if (queue.consumers !== 0 || queue.unacknowledged) return undefined;
@@ -64,28 +67,35 @@ export function judgeQueueRun(run: QueueRun, host: HostRun): Finding | undefined
   if (returned && !holdsScheduled)
     return report(
       "unacknowledged",
-      text(
-        "Messages of {0} went back into the queue without an acknowledgement ({1} of {2} deliveries; messages left: {3}).",
+      plural(
+        ready,
+        "Messages of {1} went back into the queue without an acknowledgement ({2} of {3} deliveries); 1 is left.",
+        "Messages of {1} went back into the queue without an acknowledgement ({2} of {3} deliveries); {0} are left.",
         name,
         count(returned),
         count(delivered + (marked?.unacknowledged ?? 0)),
-        count(ready),
       ),
     );
   if (ready <= returned || (holdsScheduled && !run.isBalanced)) return undefined;
   if (countDeliveries(run) || (marked?.consumers && published))
     return report(
       "unconsumed",
-      text("The consumers of {0} stopped before it was empty (messages left: {1}).", name, count(ready)),
+      plural(
+        ready,
+        "The consumers of {1} stopped before it was empty; 1 message is left.",
+        "The consumers of {1} stopped before it was empty; {0} messages are left.",
+        name,
+      ),
     );
   if (!published || ready < published) return undefined;
   if (isCelery && host.hasCeleryWorker)
     return report(
       "unconsumed",
-      text(
-        "A Celery worker ran, but none took the tasks that were sent to {0} (messages left: {1}).",
+      plural(
+        ready,
+        "A Celery worker ran, but none took the tasks that were sent to {1}; 1 message is left.",
+        "A Celery worker ran, but none took the tasks that were sent to {1}; {0} messages are left.",
         name,
-        count(ready),
       ),
     );
   const twin = findIdleTwin(run, host);

@@ -9,6 +9,7 @@ import {
 } from "../../../../core/frameworks/consumer-groups";
 import { toMainTopic } from "../../../../core/frameworks/dead-letters";
 import { generalizePart } from "../../../../core/name-patterns";
+import { quantity } from "../../../../core/quantity";
 import { count, type Text, text } from "../../../../core/text";
 import type { Finding } from "../../finding";
 import { countBefore, hasMembers, MAX_MARKER_OFFSETS, type NewRecords } from "../unconsumed";
@@ -119,16 +120,10 @@ const describeShort = ({ group, topic }: GroupRun, partitions: number, where: Te
       );
 
 function describeStop({ group, topic, hasMoved }: GroupRun, left: readonly Remainder[], where: Text): Text {
-  const total = count(sumCounts(left));
+  const total = quantity(sumCounts(left), "records");
   const amount = left.every(({ isExact }) => isExact) ? total : text("up to {0}", total);
   return hasMoved
-    ? text(
-        "The group {0} stopped before the end of {1}, at {2} (records left: {3}).",
-        group.id,
-        topic.name,
-        where,
-        amount,
-      )
+    ? text("The group {0} stopped before the end of {1}, at {2}, with {3} left.", group.id, topic.name, where, amount)
     : text(
         "The group {0} subscribed to {1}, but committed none of its waiting records ({2}, starting at {3}).",
         group.id,

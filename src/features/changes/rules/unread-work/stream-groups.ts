@@ -3,7 +3,8 @@ import type { Gap } from "../../../../core/contract/coverage";
 import type { StreamGroup, StreamProgress } from "../../../../core/contract/queue-progress";
 import { placeGap } from "../../../../core/coverage";
 import { generalizePart } from "../../../../core/name-patterns";
-import { count, joinSentences, type Text, text } from "../../../../core/text";
+import { quantity } from "../../../../core/quantity";
+import { count, joinSentences, plural, type Text, text } from "../../../../core/text";
 import type { Consumption } from "../../consumption";
 import type { Finding, RuleId } from "../../finding";
 import { MIN_LOOP_DELIVERIES } from "./limits";
@@ -62,11 +63,9 @@ export function describeStreamRun(run: StreamRun): Consumption | undefined {
   // Entries may have been removed unread, and a new group may have begun after the old ones.
   const hasAll = stream.length === (markedStream?.length ?? 0n) + added;
   const isExact = hasAll && (marked ? marked.isExact : !waiting || (!added && hasRead));
-  const [done, all] = [consumed, available].map((one) => (isExact ? count(one) : text("up to {0}", count(one)))) as [
-    Text,
-    Text,
-  ];
-  const sentence = text("{0} acknowledged {1} of {2} entries of {3}", group.name, done, all, stream.name);
+  const bound = (amount: Text) => (isExact ? amount : text("up to {0}", amount));
+  const [done, all] = [bound(count(consumed)), bound(quantity(available, "entries"))];
+  const sentence = text("{0} acknowledged {1} of {2} of {3}", group.name, done, all, stream.name);
   return {
     address: stream.address,
     source: stream.name,
@@ -136,7 +135,10 @@ export function judgeStreamRun(run: StreamRun, timing: StreamTiming): Finding | 
             stream.name,
             first.label,
           );
-    const rest = undelivered && group.isExact && text("Further entries that it has not read: {0}.", count(undelivered));
+    const rest =
+      undelivered &&
+      group.isExact &&
+      plural(undelivered, "It has not read 1 further entry.", "It has not read {0} further entries.");
     return report("unacknowledged", rest ? joinSentences(pending, rest) : pending, symptom);
   }
   if (hasRead && (group.pending > group.entries.length || undelivered === undefined)) return unknown;

@@ -1,7 +1,8 @@
 import { basename, dirname, join } from "node:path";
 import type { EditOutcome } from "../../../../core/contract/edit";
 import { knownLoss, NO_LOSS } from "../../../../core/edit-plan";
-import { count, size, type Text, text, verbatim } from "../../../../core/text";
+import { portion } from "../../../../core/quantity";
+import { count, plural, size, type Text, text, verbatim } from "../../../../core/text";
 import { invalid, Meter, required, reviewList, Tally } from "../../../kit/edits";
 import { type Path, showPath } from "../../client/path";
 import { type HdfsEditKind, resolveTargets } from "../changes";
@@ -34,7 +35,14 @@ export const download: HdfsEditKind = {
     return {
       question: formatQuestion(plan, folder),
       destroys: replaced.length
-        ? knownLoss(text("Local files to overwrite: {0} ({1}).", count(replaced.length), size(replacedBytes)))
+        ? knownLoss(
+            plural(
+              replaced.length,
+              "Overwrites 1 local file ({1}).",
+              "Overwrites {0} local files ({1}).",
+              size(replacedBytes),
+            ),
+          )
         : NO_LOSS,
       sideEffects: [
         ...(replaced.length
@@ -64,7 +72,7 @@ export const download: HdfsEditKind = {
             made++;
           },
           (error, names) => downloadFailure(error, names),
-          (rest) => text("Folders not created: {0}.", count(rest.length)),
+          (rest) => plural(rest.length, "1 folder was not created.", "{0} folders were not created."),
         );
         tally.succeeded = 0;
         await tally.each(
@@ -89,7 +97,7 @@ export const download: HdfsEditKind = {
             }
           },
           (error, { path }) => downloadFailure(error, path),
-          (rest) => text("{0} of {1} files were not downloaded.", count(rest.length), count(files.length)),
+          (rest) => text("Did not download {0}.", portion(rest.length, files.length, "files")),
           endsDownload,
         );
         return tally.outcome([
@@ -111,22 +119,39 @@ function formatQuestion({ files, bytes }: DownloadPlan, folder: string): Text {
       : text("Download {0} ({1}) to {2}?", showPath(only.path), size(bytes), here);
   }
   return replaced
-    ? text(
+    ? plural(
+        files.length,
+        "Download 1 file ({1}) to {2} and replace {3} there?",
         "Download {0} files ({1}) to {2} and replace {3} there?",
-        count(files.length),
         size(bytes),
         verbatim(folder),
         count(replaced),
       )
-    : text("Download {0} files ({1}) to {2}?", count(files.length), size(bytes), verbatim(folder));
+    : plural(
+        files.length,
+        "Download 1 file ({1}) to {2}?",
+        "Download {0} files ({1}) to {2}?",
+        size(bytes),
+        verbatim(folder),
+      );
 }
 
 function formatDetail({ folders, renamed, leftOut, closed }: DownloadPlan): readonly Text[] {
   return [
-    ...(folders.length ? [text("Folders: {0}.", count(folders.length))] : []),
-    ...(renamed.length ? [text("Renamed to be valid on this machine: {0}.", count(renamed.length))] : []),
-    ...(leftOut.length ? [text("Skipped (links): {0}.", count(leftOut.length))] : []),
-    ...(closed.length ? [text("Directories without read permission: {0}.", count(closed.length))] : []),
+    ...(folders.length ? [plural(folders.length, "Includes 1 folder.", "Includes {0} folders.")] : []),
+    ...(renamed.length
+      ? [
+          plural(
+            renamed.length,
+            "Changes 1 name that is not valid on this machine.",
+            "Changes {0} names that are not valid on this machine.",
+          ),
+        ]
+      : []),
+    ...(leftOut.length ? [plural(leftOut.length, "Leaves out 1 link.", "Leaves out {0} links.")] : []),
+    ...(closed.length
+      ? [plural(closed.length, "You may not read 1 directory.", "You may not read {0} directories.")]
+      : []),
   ];
 }
 
@@ -153,13 +178,14 @@ function doneWords(
   made: number,
   open: number,
 ): readonly Text[] {
-  if (files.length === 0 && folders.length) return made ? [text("Folders created: {0}.", count(made))] : [];
+  if (files.length === 0 && folders.length)
+    return made ? [plural(made, "Created 1 folder.", "Created {0} folders.")] : [];
   if (done === 0) return [];
   const [only] = files;
   return [
     only && files.length === 1
       ? text("{0} was saved as {1}.", showPath(only.path), verbatim(join(folder, ...only.local)))
-      : text("{0} of {1} files were saved in {2}.", count(done), count(files.length), verbatim(folder)),
+      : text("Saved {0} in {1}.", portion(done, files.length, "files"), verbatim(folder)),
     ...(done > open ? [comparedWords(compared, done - open)] : []),
   ];
 }
@@ -167,11 +193,6 @@ function doneWords(
 function openWords([first, ...others]: readonly Path[]): readonly Text[] {
   if (!first) return [];
   return others.length
-    ? [
-        text(
-          "Files that are still being written: {0}. Only the data available so far was saved.",
-          count(others.length + 1),
-        ),
-      ]
+    ? [text("{0} files are still being written. Only the data available so far was saved.", count(others.length + 1))]
     : [text("{0} is still being written: only the data available so far was saved.", showPath(first))];
 }

@@ -1,6 +1,6 @@
 import type { Loss } from "../../../../core/contract/edit";
 import { knownLoss } from "../../../../core/edit-plan";
-import { count, size, type Text, text } from "../../../../core/text";
+import { plural, size, type Text } from "../../../../core/text";
 import type { FileStatus } from "../../client/path";
 import { type HdfsEditContext, pathKey, statusAt, userName } from "../changes";
 import type { UploadFile, UploadPlan } from "./upload-plan";
@@ -12,10 +12,24 @@ export function uploadLoss({ replaced }: UploadPlan): Loss {
     size(files.reduce((sum, { replaces }) => sum + (replaces?.length ?? 0n), 0n));
   return knownLoss(
     ...(deleted.length
-      ? [text("Replaced files that are deleted permanently: {0} ({1}).", count(deleted.length), bytes(deleted))]
+      ? [
+          plural(
+            deleted.length,
+            "Permanently deletes 1 replaced file ({1}).",
+            "Permanently deletes {0} replaced files ({1}).",
+            bytes(deleted),
+          ),
+        ]
       : []),
     ...(trashed.length
-      ? [text("Replaced files that go to the trash: {0} ({1}).", count(trashed.length), bytes(trashed))]
+      ? [
+          plural(
+            trashed.length,
+            "Moves 1 replaced file ({1}) to the trash.",
+            "Moves {0} replaced files ({1}) to the trash.",
+            bytes(trashed),
+          ),
+        ]
       : []),
   );
 }
@@ -36,11 +50,31 @@ export async function uploadSideEffects(context: HdfsEditContext, { replaced }: 
   }
   return [
     ...(owners
-      ? [text("Files owned by other users: {0}. Unless you are a superuser, you become their owner.", count(owners))]
+      ? [
+          plural(
+            owners,
+            "1 file belongs to another user. Unless you are a superuser, you become its owner.",
+            "{0} files belong to other users. Unless you are a superuser, you become their owner.",
+          ),
+        ]
       : []),
-    ...(groups ? [text("Files that keep their group only if you may assign it: {0}.", count(groups))] : []),
+    ...(groups
+      ? [
+          plural(
+            groups,
+            "1 file keeps its group only if you may assign it.",
+            "{0} files keep their group only if you may assign it.",
+          ),
+        ]
+      : []),
     ...(policies
-      ? [text("Files that get the storage and erasure coding policies of their directory: {0}.", count(policies))]
+      ? [
+          plural(
+            policies,
+            "1 file gets the storage and erasure coding policies of its directory.",
+            "{0} files get the storage and erasure coding policies of their directory.",
+          ),
+        ]
       : []),
   ];
 }

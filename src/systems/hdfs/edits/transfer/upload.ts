@@ -1,6 +1,7 @@
 import { child } from "../../../../core/address";
 import type { EditInput } from "../../../../core/contract/edit";
-import { count, size, type Text, text, verbatim } from "../../../../core/text";
+import { portion, quantity } from "../../../../core/quantity";
+import { count, plural, size, type Text, text, verbatim } from "../../../../core/text";
 import { endsAll, invalid, Meter, reviewList, Tally } from "../../../kit/edits";
 import { type Path, showPath } from "../../client/path";
 import { type HdfsEditContext, type HdfsEditKind, isWithin, makeDirectory, requireDirectory } from "../changes";
@@ -76,7 +77,7 @@ function upload(input: EditInput): HdfsEditKind {
               if (arrived.cleanupFailure) tally.fail(arrived.cleanupFailure);
             },
             (error, { to }) => asFailure(error, to),
-            (rest) => text("{0} of {1} files were not uploaded.", count(rest.length), count(plan.files.length)),
+            (rest) => text("Did not upload {0}.", portion(rest.length, plan.files.length, "files")),
           );
           const [top] = plan.tops;
           const reveal = top && plan.tops.length === 1 ? child(target.address, top) : target.address;
@@ -98,19 +99,20 @@ function formatQuestion({ files, bytes, replaced }: UploadPlan, shown: string): 
       : text("Upload {0} ({1}) to {2}?", verbatim(only.source), size(bytes), shown);
   }
   return replaced.length
-    ? text(
+    ? plural(
+        files.length,
+        "Upload 1 file ({1}) to {2} and replace {3} there?",
         "Upload {0} files ({1}) to {2} and replace {3} there?",
-        count(files.length),
         size(bytes),
         shown,
         count(replaced.length),
       )
-    : text("Upload {0} files ({1}) to {2}?", count(files.length), size(bytes), shown);
+    : plural(files.length, "Upload 1 file ({1}) to {2}?", "Upload {0} files ({1}) to {2}?", size(bytes), shown);
 }
 
 function formatDetail({ files, missing, leftOut }: UploadPlan): readonly Text[] {
   return [
-    ...(missing.length ? [text("New directories: {0}.", count(missing.length))] : []),
+    ...(missing.length ? [plural(missing.length, "Creates 1 directory.", "Creates {0} directories.")] : []),
     ...skippedText(leftOut),
     ...(files.length
       ? [text("Each file is uploaded as a hidden file in the same directory, and renamed when complete.")]
@@ -136,14 +138,16 @@ function doneWords(
 ): readonly Text[] {
   // Created directories are only mentioned if something failed.
   const directories =
-    made && (done === 0 || done < files.length) ? [text("Directories created: {0}.", count(made))] : [];
+    made && (done === 0 || done < files.length)
+      ? [plural(made, "Created 1 directory.", "Created {0} directories.")]
+      : [];
   if (done === 0) return directories;
   const [only] = files;
   const name: Path | undefined = files.length === 1 ? only?.to : undefined;
   return [
     name
       ? text("{0} was uploaded.", showPath(name))
-      : text("{0} of {1} files were uploaded to {2}.", count(done), count(files.length), shown),
+      : text("Uploaded {0} to {1}.", portion(done, files.length, "files"), shown),
     ...directories,
     comparedWords(compared, done),
   ];
@@ -168,16 +172,24 @@ async function makeMissing(context: HdfsEditContext, plan: UploadPlan, tally: Ta
       blocked.push(path);
       if (!endsAll(failure)) continue;
       const rest = plan.missing.length - index - 1;
-      if (rest) tally.leave(text("Directories not created: {0}.", count(rest)));
-      if (plan.files.length) tally.leave(text("Files not uploaded: {0}.", count(plan.files.length)));
+      if (rest) tally.leave(plural(rest, "1 directory was not created.", "{0} directories were not created."));
+      if (plan.files.length) tally.leave(text("Did not upload {0}.", quantity(plan.files.length, "files")));
       return { count: made, blocked: [[]] };
     }
   }
   const below = plan.files.filter(({ to }) => blocked.some((above) => isWithin(to, above)));
   if (below.length)
-    tally.leave(text("Files not uploaded, because their directory is missing: {0}.", count(below.length)));
+    tally.leave(
+      plural(
+        below.length,
+        "1 file was not uploaded, because its directory is missing.",
+        "{0} files were not uploaded, because their directory is missing.",
+      ),
+    );
   return { count: made, blocked };
 }
 
 const skippedText = (paths: readonly string[]): readonly Text[] =>
-  paths.length ? [text("Skipped (links and special files): {0}.", count(paths.length))] : [];
+  paths.length
+    ? [plural(paths.length, "1 link or special file is left out.", "{0} links or special files are left out.")]
+    : [];

@@ -2,7 +2,7 @@ import type { Address } from "../../../../core/address";
 import { isReadable, shown, utf8 } from "../../../../core/bytes";
 import type { InputProblem, ValuePreview } from "../../../../core/contract/edit";
 import { Failure, nothingAt } from "../../../../core/failure";
-import { count, type Text, text } from "../../../../core/text";
+import { plural, type Text, text } from "../../../../core/text";
 import { problemText } from "../../../../decoders/decoding-text";
 import { namedSchema } from "../../../../decoders/schemas/wire-format";
 import { mayBeEncoded } from "../../../kit/decoded-value";
@@ -99,7 +99,13 @@ export const producingFromDocument: KafkaEditKind = {
     });
     const warnings = problems.slice(0, MAX_WARNINGS).map((problem) => atLine(content, problem));
     if (problems.length > MAX_WARNINGS)
-      warnings.push(text("More problems are marked in the document: {0}.", count(problems.length - MAX_WARNINGS)));
+      warnings.push(
+        plural(
+          problems.length - MAX_WARNINGS,
+          "1 more problem is marked in the document.",
+          "{0} more problems are marked in the document.",
+        ),
+      );
     return { ...plan, detail: [...warnings, ...plan.detail] };
   },
 };
@@ -116,7 +122,13 @@ function invalidDocument(content: string, problems: readonly InputProblem[]): Fa
     what: text("The record is invalid, so nothing was written."),
     why: errors[0] && atLine(content, errors[0]),
     fix:
-      errors.length > 1 ? text("More problems are marked in the document: {0}.", count(errors.length - 1)) : undefined,
+      errors.length > 1
+        ? plural(
+            errors.length - 1,
+            "1 more problem is marked in the document.",
+            "{0} more problems are marked in the document.",
+          )
+        : undefined,
   });
 }
 

@@ -1,7 +1,7 @@
 import type { Loss } from "../../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../../core/edit-plan";
 import { isFailure, orFailure } from "../../../../core/failure";
-import { count, joinSentences, size, type Text, text } from "../../../../core/text";
+import { count, joinSentences, plural, size, type Text, text } from "../../../../core/text";
 import type { Topic } from "../../client/metadata";
 import { fetchExtents, greater, maxRecordCount } from "../../client/offsets";
 import { replicaSizes } from "../../documents/descriptions";
@@ -89,7 +89,12 @@ async function byAge(context: KafkaEditContext, topic: Topic, maxAge: bigint): P
   if (isFailure(cuts)) return { what: [rule], unknown: cuts.what };
   const { deleted, stored } = recordsIn(cuts);
   if (!deleted) return { what: [rule, text("No records are due for deletion now.")] };
-  const amount = text("Records that are already older: up to {0} of {1}.", count(deleted), count(stored));
+  const amount = plural(
+    deleted,
+    "Up to 1 record of {1} is already older.",
+    "Up to {0} records of {1} are already older.",
+    count(stored),
+  );
   return { what: [rule, amount, ...unreadTexts(cuts, await topicGroups(context, [topic.name]))] };
 }
 
@@ -117,7 +122,7 @@ async function byCompaction(context: KafkaEditContext, topic: Topic): Promise<Ef
   return {
     what: [
       text("Compaction will delete all but the newest record of each key, and all records without a key."),
-      ...(maxRecords ? [text("Records in the topic: up to {0}.", count(maxRecords))] : []),
+      ...(maxRecords ? [plural(maxRecords, "The topic has up to 1 record.", "The topic has up to {0} records.")] : []),
     ],
     unknown: DEPENDS_ON_KEYS,
   };

@@ -1,4 +1,4 @@
-import { count, size, type Text, text } from "../../../../core/text";
+import { count, plural, size, type Text, text } from "../../../../core/text";
 import type { Topic } from "../../client/metadata";
 import type { KafkaEditContext } from "../context";
 import { sampleTopic } from "../produce/topic-sample";
@@ -26,9 +26,10 @@ export async function describeProducerEffects(
     return [
       ...(short.length
         ? [
-            text(
-              "Partitions with too few in-sync replicas, which will reject writes with acks=all: {0}.",
-              count(short.length),
+            plural(
+              short.length,
+              "1 partition has too few in-sync replicas, and will reject writes with acks=all.",
+              "{0} partitions have too few in-sync replicas, and will reject writes with acks=all.",
             ),
           ]
         : []),

@@ -2,7 +2,8 @@ import { shown } from "../../../../core/bytes";
 import type { EditOutcome } from "../../../../core/contract/edit";
 import { Failure, isFailure } from "../../../../core/failure";
 import { groupBy } from "../../../../core/group-by";
-import { count, type Text, text, verbatim } from "../../../../core/text";
+import { portion, quantity } from "../../../../core/quantity";
+import { plural, type Text, text, verbatim } from "../../../../core/text";
 import type { Cluster } from "../../client/cluster";
 import { describeGroup } from "../../client/group-details";
 import { fetchCommits, type GroupCommits, lookUpGroup, noGroup } from "../../client/groups";
@@ -53,7 +54,7 @@ export async function commitOffsets(
   const left = moves.slice(begun);
   return {
     done: done
-      ? [text("The offsets of {0} were reset: {1} of {2} partitions.", shown(id), count(done), count(moves.length))]
+      ? [text("The offsets of {0} were reset in {1}.", shown(id), portion(done, moves.length, "partitions"))]
       : [],
     failed,
     left: [...groupBy(left, ({ topic }) => topic)].map(([topic, list]) =>
@@ -63,7 +64,7 @@ export async function commitOffsets(
 }
 
 const unknownText = (id: string, partitions: number): Text =>
-  text("It is not known whether the offsets of {0} were reset (partitions: {1}).", shown(id), count(partitions));
+  text("It is not known whether the offsets of {0} were reset in {1}.", shown(id), quantity(partitions, "partitions"));
 
 function requestFor(groupId: string, moves: readonly Move[]): Struct {
   const topics = groupBy(moves, ({ topic }) => topic);
@@ -188,7 +189,12 @@ export async function idleGroup(
       throw new Failure({
         code,
         what: text("The offsets of {0} were not reset: the group is not empty.", shown(id)),
-        why: text("State: {0}, members: {1}.", verbatim(shown(state)), count(members)),
+        why: plural(
+          members,
+          "It has 1 member, and its state is {1}.",
+          "It has {0} members, and its state is {1}.",
+          verbatim(shown(state)),
+        ),
         fix: text(
           "Stop its consumers first: they would continue from their current positions and overwrite the new offsets.",
         ),

@@ -4,7 +4,7 @@ import { shown } from "../../../../core/bytes";
 import type { EditInput } from "../../../../core/contract/edit";
 import { knownLoss } from "../../../../core/edit-plan";
 import { Failure } from "../../../../core/failure";
-import { count, type Text, text } from "../../../../core/text";
+import { count, plural, type Text, text } from "../../../../core/text";
 import { invalid, typed } from "../../../kit/edits";
 import { greater } from "../../client/offsets";
 import type { RecordEntry } from "../../client/records/log";
@@ -77,14 +77,16 @@ export const partitionReset: KafkaEditKind = {
     return {
       question: text("Reset the offset of {0} in {1}?", shown(target.group), formatName(target)),
       destroys: knownLoss(
-        ...(skipped ? [text("Unread records to skip: up to {0}.", count(skipped))] : []),
+        ...(skipped ? [plural(skipped, "Skips up to 1 unread record.", "Skips up to {0} unread records.")] : []),
         ...(now === undefined ? [] : [OVERWRITES]),
       ),
       sideEffects: await describeRewind(context, target.group, [move]),
       writes: [],
       detail: [
         describeMove(move),
-        ...(now !== undefined && now > then ? [text("Records to read again: up to {0}.", count(now - then))] : []),
+        ...(now !== undefined && now > then
+          ? [plural(now - then, "Up to 1 record will be read again.", "Up to {0} records will be read again.")]
+          : []),
         ...(bounded ? [text("The requested offset is outside of the log, so the nearest one is used.")] : []),
       ],
       button: text("Reset Offset"),
@@ -156,7 +158,9 @@ export const recordSkip: KafkaEditKind = {
       ),
       destroys: knownLoss(
         text("The group will not process this record. It stays in the topic."),
-        ...(firstAborted && skipped !== firstAborted ? [text("Aborted records before it: {0}.", count(aborted))] : []),
+        ...(firstAborted && skipped !== firstAborted
+          ? [plural(aborted, "Also skips 1 aborted record before it.", "Also skips {0} aborted records before it.")]
+          : []),
         OVERWRITES,
       ),
       sideEffects: [],

@@ -2,7 +2,7 @@ import { shown } from "../../../../core/bytes";
 import type { Loss } from "../../../../core/contract/edit";
 import { knownLoss } from "../../../../core/edit-plan";
 import { Failure } from "../../../../core/failure";
-import { count, type Text, text, time } from "../../../../core/text";
+import { count, plural, type Text, text, time } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import type { TopicCommits } from "../../client/groups";
 import { greater, lesser } from "../../client/offsets";
@@ -126,10 +126,22 @@ export function indexCommits(commits: readonly TopicCommits[]): ReadonlyMap<stri
 /** "Up to", since compaction and transaction markers leave offsets without a record. */
 export function resetLoss({ moves }: ResetPlan): Loss {
   const skipped = moves.reduce((sum, move) => sum + move.skipped, 0n);
-  const overwritten = moves.filter(({ now }) => now !== undefined).length;
+  const rewound = moves.filter(({ now, then }) => now !== undefined && then < now).length;
+  const advanced = moves.filter(({ now, then }) => now !== undefined && then > now).length;
+  const overwritten = rewound + advanced;
   return knownLoss(
-    ...(skipped ? [text("Unread records to skip: up to {0}.", count(skipped))] : []),
-    ...(overwritten ? [text("Committed offsets to overwrite, with their metadata: {0}.", count(overwritten))] : []),
+    ...(rewound ? [plural(rewound, "Rewinds 1 partition.", "Rewinds {0} partitions.")] : []),
+    ...(advanced ? [plural(advanced, "Advances 1 partition.", "Advances {0} partitions.")] : []),
+    ...(skipped ? [plural(skipped, "Skips up to 1 unread record.", "Skips up to {0} unread records.")] : []),
+    ...(overwritten
+      ? [
+          plural(
+            overwritten,
+            "The old offset and its metadata are overwritten.",
+            "The old offsets and their metadata are overwritten.",
+          ),
+        ]
+      : []),
   );
 }
 
@@ -159,11 +171,29 @@ export function formatDetail({ moves, same, unknown }: ResetPlan): readonly Text
   const bounded = moves.filter((move) => move.bounded).length;
   const repeated = moves.reduce((sum, { now, then }) => sum + greater((now ?? then) - then, 0n), 0n);
   return [
-    ...(repeated ? [text("Records to read again: up to {0}.", count(repeated))] : []),
-    ...(bounded ? [text("Partitions without this offset, reset to the nearest one: {0}.", count(bounded))] : []),
-    ...(same.length ? [text("Partitions already at this offset: {0}.", count(same.length))] : []),
+    ...(repeated
+      ? [plural(repeated, "Up to 1 record will be read again.", "Up to {0} records will be read again.")]
+      : []),
+    ...(bounded
+      ? [
+          plural(
+            bounded,
+            "1 partition lacks this offset, and gets the nearest one.",
+            "{0} partitions lack this offset, and get the nearest one.",
+          ),
+        ]
+      : []),
+    ...(same.length
+      ? [plural(same.length, "1 partition is already at this offset.", "{0} partitions are already at this offset.")]
+      : []),
     ...(unknown.length
-      ? [text("Partitions left unchanged, because the new offset is unknown: {0}.", count(unknown.length))]
+      ? [
+          plural(
+            unknown.length,
+            "1 partition stays unchanged, because the new offset is unknown.",
+            "{0} partitions stay unchanged, because the new offset is unknown.",
+          ),
+        ]
       : []),
   ];
 }
@@ -173,6 +203,10 @@ export const nothingToDo = (id: string, { unknown }: ResetPlan): Failure =>
     ? new Failure({
         code: "unavailable",
         what: text("No offsets of {0} can be reset: the new ones are unknown or equal the current ones.", shown(id)),
-        why: text("Partitions without a leader, a commit or a topic: {0}.", count(unknown.length)),
+        why: plural(
+          unknown.length,
+          "1 partition lacks a leader, a commit or a topic.",
+          "{0} partitions lack a leader, a commit or a topic.",
+        ),
       })
     : invalid(text("The offsets of {0} are already at the target.", shown(id)));

@@ -40,7 +40,7 @@ export function compactionLoss(writes: readonly TopicWrite[]): Loss {
   return affected.every(({ compacted }) => compacted)
     ? unknownLoss(
         text(
-          "Compaction of {0} discards current values. Keys overwritten: up to {1}, deleted: up to {2}.",
+          "Compaction of {0} discards current values: it overwrites up to {1} and deletes up to {2} of them.",
           topics,
           replaced,
           deleted,
@@ -49,7 +49,7 @@ export function compactionLoss(writes: readonly TopicWrite[]): Loss {
       )
     : unknownLoss(
         text(
-          "If {0} is compacted, current values are discarded. Keys overwritten: up to {1}, deleted: up to {2}.",
+          "If {0} is compacted, current values are discarded: this overwrites up to {1} and deletes up to {2} of them.",
           topics,
           replaced,
           deleted,

@@ -1,6 +1,6 @@
 import type { SendTarget, SentRecord } from "../../../../core/contract/edit";
 import { groupBy } from "../../../../core/group-by";
-import { count, type Text, text } from "../../../../core/text";
+import { count, plural, type Text, text } from "../../../../core/text";
 import { assertUsable, type CheckedDraft, invalid, reviewList } from "../../../kit/edits";
 import type { KafkaEditContext } from "../context";
 import { describeOwners } from "../topic-owner";
@@ -67,7 +67,14 @@ async function describeDifferences(
 ): Promise<readonly Text[]> {
   const differences = [...(await compareWithNeighbors(context, { topic, sample, records }))];
   const keyless = areKeyed(sample) ? records.filter(({ key }) => !key).length : 0;
-  if (keyless) differences.push(text("Records without a key, unlike the newest ones there: {0}.", count(keyless)));
+  if (keyless)
+    differences.push(
+      plural(
+        keyless,
+        "1 record has no key, unlike the newest ones there.",
+        "{0} records have no key, unlike the newest ones there.",
+      ),
+    );
   // The rules of the target's subjects are the same for all records, so one is enough.
   const example = records.find(({ value }) => value);
   for (const part of example ? listWrittenParts(topic, example) : [])
@@ -80,9 +87,23 @@ function omissions(records: readonly SentRecord[]): readonly Text[] {
   const aborted = records.filter(({ outcome }) => outcome === "aborted").length;
   const unstable = records.filter(({ outcome }) => outcome === "unstable").length;
   return [
-    ...(aborted ? [text("Records skipped because their transaction was aborted: {0}.", count(aborted))] : []),
+    ...(aborted
+      ? [
+          plural(
+            aborted,
+            "Skips 1 record whose transaction was aborted.",
+            "Skips {0} records whose transaction was aborted.",
+          ),
+        ]
+      : []),
     ...(unstable
-      ? [text("Records skipped because a transaction was still open during the search: {0}.", count(unstable))]
+      ? [
+          plural(
+            unstable,
+            "Skips 1 record, because a transaction was still open during the search.",
+            "Skips {0} records, because a transaction was still open during the search.",
+          ),
+        ]
       : []),
   ];
 }
@@ -116,7 +137,9 @@ function buildDraft(queues: readonly PartitionQueue[], findings: Findings): Chec
     ],
     writes: [],
     detail: [
-      ...topics.map(({ topic, records }) => text("To {0}: {1}.", topic, count(records.length))),
+      ...topics.map(({ topic, records }) =>
+        plural(records.length, "Sends 1 record to {1}.", "Sends {0} records to {1}.", topic),
+      ),
       text("Keys, values and headers are unchanged. Consumers receive the records as new ones."),
     ],
     button: text("Send"),

@@ -1,6 +1,7 @@
 import type { EditOutcome, EditStep, SentRecord } from "../../../../core/contract/edit";
 import { Failure, isFailure } from "../../../../core/failure";
-import { count, type Text, text } from "../../../../core/text";
+import { portion } from "../../../../core/quantity";
+import { count, plural, type Text, text } from "../../../../core/text";
 import { endsAll, Meter } from "../../../kit/edits";
 import { addressIn } from "../../call-context";
 import type { Topic } from "../../client/metadata";
@@ -36,7 +37,7 @@ export async function sendQueues(
   let sent = 0;
   const onConfirmed = (records: number) => {
     sent += records;
-    meter.add(records, () => text("{0} of {1} records", count(sent), count(total)));
+    meter.add(records, () => plural(total, "{1} of 1 record", "{1} of {0} records", count(sent)));
   };
   for (const queue of queues) {
     const { rest, failure } = failed.some(endsAll) ? { rest: queue } : await sendQueue(context, queue, onConfirmed);
@@ -44,9 +45,9 @@ export async function sendQueues(
     if (rest.records.length) unsent.push(rest);
   }
   return {
-    done: sent ? [text("{0} of {1} records were sent.", count(sent), count(total))] : [],
+    done: sent ? [text("Sent {0}.", portion(sent, total, "records"))] : [],
     failed,
-    left: unsent.length ? [text("Not sent: {0} of {1} records.", count(countRecords(unsent)), count(total))] : [],
+    left: unsent.length ? [text("Did not send {0}.", portion(countRecords(unsent), total, "records"))] : [],
     changed: queues.map(({ topic, partition }) => addressIn(context, "topics", topic.name, `${partition}`)),
     unsent,
   };

@@ -4,7 +4,7 @@ import { TimeSlice } from "../../../../core/deadline";
 import { decodedJson } from "../../../../core/decoded-json";
 import { Failure, hasCode, isFailure, orFailure } from "../../../../core/failure";
 import { groupBy } from "../../../../core/group-by";
-import { count, type Text, text } from "../../../../core/text";
+import { plural, type Text, text } from "../../../../core/text";
 import { RegistryLookup } from "../../../../decoders/schemas/registry-lookup";
 import { namedSchema } from "../../../../decoders/schemas/wire-format";
 import { parseJson } from "../../../../decoders/values/json";
@@ -89,9 +89,10 @@ export async function compareSchemas(
   }
   if (!unknown) return [];
   return [
-    text(
-      "Schema IDs that could not be compared between the two registries: {0}. If they differ, consumers misread the records.",
-      count(unknown),
+    plural(
+      unknown,
+      "1 schema ID could not be compared between the two registries. If they differ, consumers misread the records.",
+      "{0} schema IDs could not be compared between the two registries. If they differ, consumers misread the records.",
     ),
   ];
 }

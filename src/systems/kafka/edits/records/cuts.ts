@@ -1,4 +1,4 @@
-import { count, type Text, text } from "../../../../core/text";
+import { plural, type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import type { Cluster } from "../../client/cluster";
 import { requireLeader, type Topic } from "../../client/metadata";
@@ -73,10 +73,11 @@ export function unreadTexts(cuts: readonly Cut[], { groups, partial }: TopicGrou
   const names = abbreviateNames(behind.map(({ name }) => name));
   const known = first
     ? [
-        text(
-          "Groups that have not read them all: {0}. Unread records: up to {1} per group.",
+        plural(
+          first.unread,
+          "Up to 1 record per group is still unread by {1}.",
+          "Up to {0} records per group are still unread by {1}.",
           names,
-          count(first.unread),
         ),
       ]
     : [];

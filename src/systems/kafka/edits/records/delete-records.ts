@@ -1,7 +1,8 @@
 import type { Address } from "../../../../core/address";
 import type { Answers, EditInput } from "../../../../core/contract/edit";
 import { knownLoss } from "../../../../core/edit-plan";
-import { count, type Text, text, time } from "../../../../core/text";
+import { portion } from "../../../../core/quantity";
+import { type Text, text, time } from "../../../../core/text";
 import { checked, invalid, typed, unusable } from "../../../kit/edits";
 import { needPartition, type Topic } from "../../client/metadata";
 import { cleanupPolicy } from "../config/cleanup-policy";
@@ -33,7 +34,7 @@ export const recordDeletion: KafkaEditKind = {
     return {
       question: formatQuestion(label, boundary),
       destroys: knownLoss(
-        text("Records to delete: up to {0} of {1}. They cannot be recovered.", count(deleted), count(stored)),
+        text("Permanently deletes up to {0}.", portion(deleted, stored, "records")),
         ...(policy?.compacts ? [text("The topic is compacted: keys without a newer record lose their value.")] : []),
         ...(policy ? [] : [text("If the topic is compacted, keys without a newer record lose their value.")]),
         ...unreadTexts(cuts, groups),

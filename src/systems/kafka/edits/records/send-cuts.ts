@@ -1,7 +1,8 @@
 import type { EditOutcome, EditStep } from "../../../../core/contract/edit";
 import { Failure, isFailure } from "../../../../core/failure";
 import { groupBy } from "../../../../core/group-by";
-import { count, type Text, text } from "../../../../core/text";
+import { portion, quantity } from "../../../../core/quantity";
+import { type Text, text } from "../../../../core/text";
 import { Tally } from "../../../kit/edits";
 import { addressIn } from "../../call-context";
 import { requireLeader, type Topic } from "../../client/metadata";
@@ -54,11 +55,10 @@ export async function sendCuts(
   tally.change(addressIn(context, "topics", name));
   for (const { partition } of cuts) tally.change(addressIn(context, "topics", name, String(partition)));
   const summary = text(
-    "Deleted up to {0} records of {1}, in {2} of {3} partitions.",
-    count(recordsIn(done).deleted),
+    "Deleted up to {0} of {1}, in {2}.",
+    quantity(recordsIn(done).deleted, "records"),
     name,
-    count(done.length),
-    count(topic.partitions.length),
+    portion(done.length, topic.partitions.length, "partitions"),
   );
   return tally.outcome(done.length ? [summary] : []);
 }

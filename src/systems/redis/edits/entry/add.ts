@@ -132,7 +132,7 @@ async function addElement(
     async run(context) {
       const length = numberIn(await append(context, target, isAtHead ? "LPUSHX" : "RPUSHX", value));
       if (length === 0) throw gone(target.key);
-      return keyChanged(context, target, text("Added an element to {0}. Length: {1}.", name, count(length)));
+      return keyChanged(context, target, text("Added an element to {0}, which now has {1}.", name, count(length)));
     },
   };
 }

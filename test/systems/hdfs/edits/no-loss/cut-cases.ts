@@ -63,8 +63,7 @@ export function cutCases(inLane: LaneTest, name: string, route: Route, { staysDo
           const outcome = await plan.apply(() => {}, NEVER);
           const report = told(outcome).join(" ");
           assert.deepEqual((await dfs("-stat", "%n", `/${top}/{${from},${to}}/*`)).split("\n").sort(), ["a", "b"]);
-          const unreported =
-            (await files.names(top, to)).length - Number(/(\d) of 2 were moved/.exec(report)?.[1] ?? 0);
+          const unreported = (await files.names(top, to)).length - Number(/Moved (\d) /.exec(report)?.[1] ?? 0);
           assert.ok(unreported === 0 || (unreported === 1 && outcome.failed[0]?.unconfirmed), report);
         },
         { staysDown },

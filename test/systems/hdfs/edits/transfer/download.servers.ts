@@ -72,7 +72,7 @@ describe("downloading from a real HDFS", () => {
       await files.mkdir(TOP, "tree", "nothing");
       assert.equal((await reader.form("download", at(TOP, "tree")))[0]?.type, "saveFolder");
       const plan = await reader.plan("download", [at(TOP, "tree"), at(TOP, "empty")], { folder });
-      assert.match(planned(plan), /^Download 6 files \(\d+ B\) to .*Folders: 3\. Renamed to be valid on.*: 2\./);
+      assert.match(planned(plan), /^Download 6 files \(\d+ B\) to .*Includes 3 folders\. Changes 2 names/);
       assert.equal(plan.asks, true, "it says first which names are others here");
       assert.deepEqual(await readdir(folder), []);
       const outcome = await plan.apply(() => {}, NEVER);
@@ -162,7 +162,7 @@ describe("downloading from a real HDFS", () => {
         outcome.failed.map(({ code }) => code),
         ["cancelled"],
       );
-      assert.deepEqual(told(outcome).slice(1), ["1 of 2 files were not downloaded."]);
+      assert.deepEqual(told(outcome).slice(1), ["Did not download 1 of 2 files."]);
       assert.deepEqual(await readdir(folder), []);
       assert.deepEqual([...seen], ["big.….part"]);
       assert.equal(proxy.connections, 0);

@@ -93,7 +93,7 @@ describe("downloading what is not as it should be", () => {
           outcome.failed.map(({ code }) => code),
           ["unavailable"],
         );
-        assert.match(told(outcome)[0] ?? "", /^2 of 3 files were saved/);
+        assert.match(told(outcome)[0] ?? "", /^Saved 2 of 3 files/);
         assert.deepEqual((await readdir(join(folder, "lost"))).sort(), ["b", "c"]);
       } finally {
         await cut.close();
@@ -109,7 +109,7 @@ describe("downloading what is not as it should be", () => {
       const stranger = new Editor(await openedToEdit({ url: hdfs.url, user: "stranger" }, 4_000, "observe"));
       try {
         const plan = await stranger.plan("download", at(TOP, "some"), { folder });
-        assert.match(planned(plan), /^Download \/.*open\/f \(1 B\).*Directories without read permission: 1\./);
+        assert.match(planned(plan), /^Download \/.*open\/f \(1 B\).*You may not read 1 directory\./);
         const outcome = await plan.apply(() => {}, NEVER);
         assert.equal(outcome.done.length, 2);
         assert.match(told(outcome)[2] ?? "", /^Permission denied to read \/fetch-file\.servers\/some\/closed\./);

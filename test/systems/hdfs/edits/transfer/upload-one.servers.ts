@@ -55,7 +55,7 @@ describe("an upload that fails half-way", () => {
       const stop = new AbortController();
       const outcome = await editor.do("uploadFolder", at(TOP), tree, () => stop.abort(), stop.signal);
       assert.deepEqual(told(outcome), [
-        "Directories created: 3.",
+        "Created 3 directories.",
         "The upload was canceled, and the partial file was deleted.",
       ]);
       assert.deepEqual(await files.names(TOP, "tree", "a"), ["b"]);

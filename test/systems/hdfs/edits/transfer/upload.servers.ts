@@ -82,7 +82,7 @@ describe("uploading to a real HDFS", () => {
       assert.match(planned(plan), /^Upload 6 files \(3 MB\) to \/upload\.servers\/any\?/);
       assert.deepEqual(await names(`/${TOP}/any`), []);
       const outcome = await plan.apply(({ fraction }) => steps.push(fraction ?? -1), NEVER);
-      assert.deepEqual(told(outcome).slice(0, 1), ["6 of 6 files were uploaded to /upload.servers/any."]);
+      assert.deepEqual(told(outcome).slice(0, 1), ["Uploaded 6 files to /upload.servers/any."]);
       assert.deepEqual(await names(`/${TOP}/any`), [...contents.keys()].sort());
       for (const [name, bytes] of contents) {
         // The tool takes a backslash for its own.
@@ -116,7 +116,7 @@ describe("uploading to a real HDFS", () => {
       const plan = await editor.plan("uploadFolder", at(TOP), { folder: join(folder, "tree") });
       assert.match(
         planned(plan),
-        /and replace 1 there\?.*go to the trash.*New directories: 1.*Skipped \(links and special files\): 1/,
+        /and replace 1 there\?.*to the trash.*Creates 1 directory.*1 link or special file is left out/,
       );
       const outcome = await plan.apply(() => {}, NEVER);
       assert.deepEqual(outcome.failed, []);
@@ -174,7 +174,7 @@ describe("uploading to a real HDFS", () => {
       await files.write([TOP, "slow", "slow"], Buffer.from("old"));
       proxy.rate = MB;
       const plan = await slow.plan("upload", at(TOP, "slow"), { files: [file] });
-      assert.match(planned(plan), /go to the trash: 1 \(3 B\)/);
+      assert.match(planned(plan), /Moves 1 replaced file \(3 B\) to the trash/);
       let over = false;
       const applying = plan
         .apply(() => {}, NEVER)
@@ -227,10 +227,10 @@ describe("uploading to a real HDFS", () => {
         ["cancelled"],
       );
       assert.deepEqual(told(outcome), [
-        "1 of 3 files were uploaded to /upload.servers/cancelled.",
+        "Uploaded 1 of 3 files to /upload.servers/cancelled.",
         "The checksums match.",
         "The upload was canceled, and the partial file was deleted.",
-        "1 of 3 files were not uploaded.",
+        "Did not upload 1 of 3 files.",
       ]);
       assert.deepEqual(await names(`/${TOP}/cancelled`), ["one"]);
       // The proxy first passes on what the client had already sent.

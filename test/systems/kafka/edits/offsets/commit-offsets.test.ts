@@ -41,7 +41,7 @@ async function outcome(codes: Readonly<Record<string, number | undefined>>, move
 describe("committing the offsets of a plan", () => {
   it("says which partitions were not reset, and why", async () => {
     assert.deepEqual(await outcome({ "a/0": 0, "a/1": 3, "b/7": 0 }), [
-      "The offsets of g were reset: 2 of 3 partitions.",
+      "The offsets of g were reset in 2 of 3 partitions.",
       "Not reset in a: partition 1. UNKNOWN_TOPIC_OR_PARTITION. Refresh, and check it again.",
     ]);
   });
@@ -56,7 +56,7 @@ describe("committing the offsets of a plan", () => {
   it("does not say that nothing was done where the coordinator may have written", async () => {
     assert.match((await outcome({ "a/0": 0, "a/1": 0, "b/7": 16 })).join(), /not known .* NOT_COORDINATOR/);
     assert.deepEqual(await outcome({ "a/0": 0, "a/1": 15, "b/7": undefined }), [
-      "The offsets of g were reset: 1 of 3 partitions.",
+      "The offsets of g were reset in 1 of 3 partitions.",
       "It is not known whether offsets were reset in a: partition 1. COORDINATOR_NOT_AVAILABLE. Check whether the change was applied before you try again.",
       "It is not known whether offsets were reset in b: partition 7. UNKNOWN_SERVER_ERROR. Check whether the change was applied before you try again.",
     ]);

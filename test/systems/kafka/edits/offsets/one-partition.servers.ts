@@ -102,7 +102,7 @@ describe("the offset of one partition", () => {
     assert.match(planned(await plan("skipRecord", { isolation: "read_uncommitted" })), /Value: x .* from 4 to 6\./);
     assert.match(
       planned(await plan("skipRecord", { isolation: "read_committed" })),
-      /before it: 2\..* Value: c .* from 4 to 9\./,
+      /2 aborted records before it\..* Value: c .* from 4 to 9\./,
     );
   });
 
@@ -110,9 +110,12 @@ describe("the offset of one partition", () => {
     await commit(3, 1);
     const box = (await editor.form("resetOffset", ...targets())).find(({ name }) => name === "offset");
     assert.match(say(box?.help ?? { verbatim: "" }), /\/0 is at offset 3\. Valid offsets: 0 to \d+\.$/);
-    assert.match(planned(await plan("resetOffset", { to: "earliest" })), /from 3 to 0\..* read again: up to 3\./);
+    assert.match(
+      planned(await plan("resetOffset", { to: "earliest" })),
+      /from 3 to 0\..* Up to 3 records will be read again\./,
+    );
     const reset = await plan("resetOffset", { to: "offset", offset: "99" }, 1);
-    assert.match(planned(reset), /to skip: up to 2\..* from 1 to 3\..* the nearest one/);
+    assert.match(planned(reset), /Skips up to 2 unread records\..* from 1 to 3\..* the nearest one/);
     await apply(reset);
     assert.deepEqual(await committed(), ["0:3", "1:3"]);
     await assert.rejects(plan("skipRecord", {}, 1), /has no unread record/);

@@ -116,7 +116,7 @@ describe("the plan of a reset, beside Kafka's own", () => {
       { code: "changed", message: /have changed in the meantime/ },
     );
     const shift = await editor.plan("resetOffsets", at("groups", GROUP), { to: "shift", by: "1", topic: ONE });
-    assert.match(planned(shift), /left unchanged, because the new offset is unknown: 1\./);
+    assert.match(planned(shift), /1 partition stays unchanged, because the new offset is unknown\./);
   });
 
   it("is not made for a group that shares records, but names Kafka's tool for it", async () => {

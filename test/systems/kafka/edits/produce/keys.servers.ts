@@ -43,7 +43,7 @@ describe("the key of a produced record", () => {
       await apply(plan);
       const [first, second] = await client.consume(topic);
       assert.deepEqual(second, { ...first, value: null });
-      assert.match(planned(plan), /deleted: up to 1\..*Key \(8 B, int64\): 1042/);
+      assert.match(planned(plan), /deletes up to 1 of them\..*Key \(8 B, int64\): 1042/);
       // Eight characters would decode as some Long.
       await assert.rejects(tombstone(topic, "1,042.00"), /Enter an integer/);
     });

@@ -44,7 +44,7 @@ describe("sending records again to a real Kafka", () => {
     const planned = await plan(records, { to: "topic", topic: TARGET });
     assert.equal(say(planned.question), "Send 1,700 records again?");
     const { done, rest } = await planned.apply(() => {}, NEVER);
-    assert.deepEqual([done.map(say), rest], [["1,700 of 1,700 records were sent."], undefined]);
+    assert.deepEqual([done.map(say), rest], [["Sent 1,700 records."], undefined]);
     assert.equal(await ends(TARGET), 1_700);
   });
 

@@ -104,7 +104,7 @@ describe("what Send Again preserves", () => {
     const refunds = await connect({ 1: avroRecord("Refund", { euros: "int" }) });
     await assert.rejects(refunds.planSend(records, OWN), /the ID 1 belongs to a different schema/);
     await assert.rejects((await connect({})).planSend(records, OWN), /no schema with the ID 1/);
-    assert.match(planned(await editor.planSend(records, OWN)), /could not be compared.*: 1\./);
+    assert.match(planned(await editor.planSend(records, OWN)), /1 schema ID could not be compared/);
     const plan = await (await connect({ 1: avroRecord("Order", { quantity: "int" }, 2) })).planSend(records, OWN);
     assert.doesNotMatch(planned(plan), /compared/);
     assert.match(planned(plan), /"quantity": ?7/);
@@ -135,7 +135,7 @@ describe("what Send Again preserves", () => {
     const plan = await editor.planSend(records, target);
     await apply(plan);
     assert.deepEqual(await client.values(target), ["committed"]);
-    assert.match(planned(plan), /was aborted: 1\..*still open during the search: 1\./);
+    assert.match(planned(plan), /1 record whose transaction was aborted\..*1 record, because .* still open/);
     await assert.rejects(
       editor.planSend(
         records.filter(({ outcome }) => outcome),
@@ -153,7 +153,7 @@ describe("what Send Again preserves", () => {
       values.map((value) => ({ value })),
     );
     const outcome = await apply(await editor.planSend(await editor.records(source), target));
-    assert.deepEqual(told(outcome), ["200 of 200 records were sent."]);
+    assert.deepEqual(told(outcome), ["Sent 200 records."]);
     assert.deepEqual(await client.values(target), values);
   });
 
@@ -166,7 +166,10 @@ describe("what Send Again preserves", () => {
     const records = await editor.records(topic);
     const refused = await apply(await editor.planSend(records, tiny));
     assert.deepEqual(await client.values(tiny), ["before"]);
-    assert.match(told(refused).join(" "), /^1 of 3 .* stopped before \S+@1\. MESSAGE_TOO_LARGE.* Not sent: 2 of 3/);
+    assert.match(
+      told(refused).join(" "),
+      /^Sent 1 of 3 .* stopped before \S+@1\. MESSAGE_TOO_LARGE.* Did not send 2 of 3/,
+    );
     await apply(await editor.planSend(records, OWN));
     const printed = await tools.tool("consumer.ConsoleConsumer", [
       "--topic",
@@ -196,7 +199,7 @@ describe("what Send Again preserves", () => {
     const records = await editor.records(topic);
     assert.match(
       planned(await editor.planSend(records, OWN)),
-      /again\? Compaction .* overwritten: up to 1, deleted: up to 1\./,
+      /again\? Compaction .* overwrites up to 1 and deletes up to 1 of them\./,
     );
     await assert.rejects(editor.planSend(records, await newTopic("longs")), /Key \(\S+@0\) does not match the format/);
   });
