@@ -22,6 +22,7 @@ import { MemcachedHealth } from "./health/source";
 import { createKeyspaces, keyFacts, keyNode } from "./tree/keys";
 import { listSlabs, readSlabs, slabFacts, slabNode, slabsNode } from "./tree/slabs";
 import { parseTarget, requireTarget, slabsAt } from "./tree/target";
+import { WriteCounters } from "./tree/write-counters";
 import { MemcachedUsage } from "./usage/source";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
@@ -40,7 +41,8 @@ export async function openSession(connection: Connection, context: SessionContex
   const now = createServerClock(stats);
   const listed = new ItemTable(now);
   const items = new Items(client, versionIn(stats), listed);
-  const keyspaces = createKeyspaces(client, context, items.keepsOrder ? undefined : listed);
+  const counters = new WriteCounters();
+  const keyspaces = createKeyspaces(client, context, counters, items.keepsOrder ? undefined : listed);
   // The name tree provides the rows of keys and namespaces.
   const tree = new NameTree({
     system: "memcached",
@@ -63,6 +65,8 @@ export async function openSession(connection: Connection, context: SessionContex
     describeTrace(0, true),
   );
 
+  let canList = true;
+
   const session = {
     decoder,
     changes,
@@ -72,14 +76,28 @@ export async function openSession(connection: Connection, context: SessionContex
     suggest: (way, typed, signal) => tree.suggest(way, typed, signal),
     async children(parent, request, signal) {
       if (parseTarget(parent)?.kind === "slabs") return listSlabs(client, top, request, signal);
+      if (request.refresh) canList = true;
       const page = await tree.children(parent, request, signal).catch((error: unknown): Page => {
         // A server that cannot list its keys still reports its slabs.
         if (!hasCode(error, "unsupported") || !isFailure(error) || parent.path.length) throw error;
+        canList = false;
         const { what, fix = verbatim("") } = error;
         return { nodes: [], coverage: coverageOf(0, gap(text("{0} {1}", what, fix))) };
       });
       const isTop = parent.path.length === 0 && request.cursor === undefined && !request.filter && !request.brief;
       return isTop ? { ...page, nodes: [await slabsRow(signal), ...page.nodes] } : page;
+    },
+
+    async probe(levels, signal) {
+      const current = await readStats(client, "", signal);
+      // Before 1.6, rows take their facts from the latest dump, which another one would clear.
+      const stamp = items.keepsOrder && canList ? counters.stamp(current) : undefined;
+      const keys = (stamp && keyspaces.probe(new Map([[0, stamp]])).get(0)) ?? "never";
+      return levels.map(({ parent }) => {
+        if (parseTarget(parent)?.kind === "slabs") return "list";
+        if (parent.path.length || typeof keys === "string") return keys;
+        return { revision: `${keys.revision} ${JSON.stringify(slabsNode(top, current).detail)}` };
+      });
     },
 
     async find(address, signal) {
@@ -133,7 +151,7 @@ export async function openSession(connection: Connection, context: SessionContex
 
     check: async (signal) => serverFacts(await readStats(client, "", signal)),
     async close() {
-      keyspaces.forget();
+      keyspaces.close();
       client.close();
     },
   } satisfies Session;

@@ -25,6 +25,7 @@ import { describeReport, readReport } from "./reports/document";
 import { reportAt, reportNode, withReports } from "./reports/rows";
 import { searchAlongScans } from "./search/along-scans";
 import { keySource } from "./search/key-source";
+import { probeLevels } from "./tree/probe";
 import { RedisTree } from "./tree/redis-tree";
 import { RedisUsage } from "./usage/source";
 
@@ -68,6 +69,7 @@ export async function openSession(connection: Connection, context: SessionContex
     },
     usage: new RedisUsage(opened, reads, () => tree.delimiter()),
     children: (...request) => tree.children(...request),
+    probe: (levels, signal) => probeLevels(tree, levels, signal),
     find(address, signal) {
       const entry = parseEntry(address);
       if (!entry) return tree.find(address, signal);
@@ -90,7 +92,7 @@ export async function openSession(connection: Connection, context: SessionContex
     rights: (signal) => tryCommands(opened.node, opened.home, signal),
     servers: async (signal) => clusterServers(connection.values, await opened.deployment.nodes(signal)),
     async close() {
-      tree.forget();
+      tree.keyspaces.close();
       health.close();
       locks.close();
       reads.close();

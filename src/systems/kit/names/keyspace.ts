@@ -5,9 +5,9 @@ import { type Failure, hasCode, isFailure } from "../../../core/failure";
 import { count, size, text } from "../../../core/text";
 import { SharedTask } from "../recent-cache";
 import { MAX_INDEX_BYTES, NameIndex } from "./name-index";
-import { type KnownNames, missingNodes, type NamesRequest } from "./name-tree";
+import { missingNodes } from "./name-tree";
 import { NameView } from "./name-view";
-import { type LongNamed, LongNames, Scanner, type Source } from "./scanner";
+import { LongNames, Scanner, type Source } from "./scanner";
 
 /**
  * Milliseconds of the first scan step, and the min and max of each later one. The known names are shown after each
@@ -18,6 +18,8 @@ const NEXT_LOOK = 300;
 const LONGEST_LOOK = 2_000;
 /** How many times as long as the last sort a step scans, so that a larger database gets longer steps. */
 const SCANNING_SHARE = 6;
+/** Milliseconds without a step after which a scan no longer counts as running. */
+const MAX_STEP_PAUSE = 5_000;
 
 export type Progress =
   | { readonly state: "scanning" | "paused" | "complete" }
@@ -30,7 +32,16 @@ export type Progress =
   /** some nodes did not respond, so their names are missing */
   | { readonly state: "missing"; readonly nodes: readonly Failure[] };
 
+/** The state of a server's counters for one database. */
+export interface WriteStamp {
+  /** differs whenever a key may have changed */
+  readonly writes: string;
+  readonly keys: number;
+}
+
 export interface KeyspaceOptions {
+  /** called after `sources` and before the first name is read */
+  stamp?(signal: AbortSignal): Promise<WriteStamp | undefined>;
   /** one source for each master */
   sources(signal: AbortSignal): Promise<readonly Source[]>;
   /**
@@ -48,6 +59,11 @@ export interface KeyspaceOptions {
 export class Keyspace {
   private readonly index: NameIndex;
   readonly long = new LongNames();
+  /** the beginning of the scan: in milliseconds since 1970, and on the monotonic clock */
+  readonly listedAt = Date.now();
+  readonly begun = performance.now();
+  /** the counters from before the scan, if the server has any */
+  stamp: WriteStamp | undefined;
   private scanners: readonly Scanner[] | undefined;
   private topologyBefore: string | undefined;
   private moved = false;
@@ -113,6 +129,19 @@ export class Keyspace {
     ].flat();
   }
 
+  get isFinished(): boolean {
+    return this.finished;
+  }
+
+  get isRunning(): boolean {
+    return this.progress.state === "scanning" && this.age < MAX_STEP_PAUSE;
+  }
+
+  /** number of names after which a new scan pauses */
+  get pausesAt(): number {
+    return this.options.limit;
+  }
+
   /** True after a user asked to scan beyond the limit: the result does not expire. */
   get extended(): boolean {
     return this.limit > this.options.limit;
@@ -156,7 +185,8 @@ export class Keyspace {
     return this.latest;
   }
 
-  private advance(ms: number, signal: AbortSignal): Promise<void> {
+  /** Scans for about `ms` milliseconds. */
+  advance(ms: number, signal: AbortSignal): Promise<void> {
     return this.steps.run(signal, () => this.step(ms, signal));
   }
 
@@ -215,7 +245,10 @@ export class Keyspace {
     if (this.scanners) return this.scanners;
     const [topology, sources] = [await this.options.topology(signal), await this.options.sources(signal)];
     const scanners = sources.map((source) => new Scanner(source));
+    // The stamp is optional, and a failed node is noticed by the scan.
+    const stamping = this.options.stamp?.(signal).catch(() => undefined);
     await Promise.all(scanners.map((scanner) => scanner.measure(signal)));
+    this.stamp = await stamping;
     this.topologyBefore = topology;
     this.scanners = scanners;
     return scanners;
@@ -227,91 +260,6 @@ export class Keyspace {
     if (!scanner || !others || !isFailure(reason) || hasCode(reason, "cancelled")) throw reason;
     scanner.fail(reason);
   }
-}
-
-/** The min age in milliseconds at which names are scanned again automatically. */
-const FRESH = 5_000;
-/** Names must also be this many times as old as their scan took, so that only fast scans are repeated often. */
-const FRESH_TIMES = 50;
-/** milliseconds for which an unfinished scan is kept, so that it can be continued */
-const WAITING = 300_000;
-
-/** The key names of each database that was listed, cached. */
-export class Keyspaces {
-  private readonly known = new Map<number, Keyspace>();
-
-  /** @param getOptions returns how to scan a database; called at the beginning of a scan */
-  constructor(private readonly getOptions: (db: number) => KeyspaceOptions) {}
-
-  /** Scans for a short time if requested, and returns the known names. */
-  async names(db: number, request: NamesRequest, signal: AbortSignal): Promise<KnownNames> {
-    const { level, begins = false, resume = false, refresh } = request;
-    if (refresh || (request.current && !isRunning(this.known.get(db)))) this.forget(db);
-    const keyspace = this.get(db, begins);
-    await keyspace.look(level, resume, signal);
-    const known = { view: keyspace.view(), gaps: keyspace.gaps };
-    if (level !== undefined) keyspace.told(level);
-    return known;
-  }
-
-  /** The number of keys in a database; undefined unless its scan has found all of them. */
-  countKeys(db: number): number | undefined {
-    const keyspace = this.known.get(db);
-    return keyspace?.gaps.length === 0 ? keyspace.size + keyspace.long.merged : undefined;
-  }
-
-  /** The number and max length of the long names that were truncated to `beginning`. */
-  longNames(db: number, beginning: Uint8Array): LongNamed | undefined {
-    return this.known.get(db)?.long.of(beginning);
-  }
-
-  /**
-   * The keyspace of a database, cached or new.
-   * @param again true at the beginning of a listing: outdated names are scanned again
-   */
-  private get(db: number, again: boolean): Keyspace {
-    const known = this.known.get(db);
-    if (known && !(again && isOld(known))) {
-      // Kept in the order of use.
-      this.known.delete(db);
-      this.known.set(db, known);
-      return known;
-    }
-    const keyspace = new Keyspace(this.getOptions(db));
-    this.known.delete(db);
-    this.known.set(db, keyspace);
-    this.makeRoom();
-    return keyspace;
-  }
-
-  forget(db?: number): void {
-    for (const [known, keyspace] of this.known) {
-      if (db !== undefined && known !== db) continue;
-      keyspace.close();
-      this.known.delete(known);
-    }
-  }
-
-  /** Limits the memory of all databases together. The least recently used are dropped first. */
-  private makeRoom(): void {
-    let sum = 0;
-    for (const { bytes } of this.known.values()) sum += bytes;
-    for (const [db, { bytes }] of this.known) {
-      if (sum <= MAX_INDEX_BYTES || this.known.size === 1) return;
-      this.known.delete(db);
-      sum -= bytes;
-    }
-  }
-}
-
-const isRunning = (keyspace: Keyspace | undefined): boolean =>
-  keyspace?.progress.state === "scanning" && keyspace.age < FRESH;
-
-function isOld(keyspace: Keyspace): boolean {
-  if (keyspace.extended) return false;
-  const { state } = keyspace.progress;
-  const waiting = state === "scanning" || state === "paused" ? WAITING : 0;
-  return keyspace.age > Math.max(FRESH, waiting, keyspace.spent * FRESH_TIMES);
 }
 
 const SLOTS_MOVED = gap(text("Slots moved between nodes during the scan: keys may be missing. Refresh to scan again."));

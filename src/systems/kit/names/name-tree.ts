@@ -28,14 +28,18 @@ const SUGGESTIONS = 20;
 /** milliseconds for which a scan continues to find suggestions */
 const TIMEOUT_MS = 700;
 
+/** The first detail of a key that was deleted or has expired since the scan. A poll leaves its row out. */
+export const GONE = text("gone");
+const OUTDATED_COUNT = text("Keys were added or deleted since the scan. Refresh to count them again.");
+
 /** The names that are known at the moment. */
-export interface KnownNames {
+export interface KnownNames extends Pick<Page, "listedAt">, Pick<KeyCount, "isEstimate"> {
   readonly view: NameView;
   /** why names may be missing */
   readonly gaps?: readonly Gap[];
 }
 
-export interface NamesRequest extends Pick<PageRequest, "refresh" | "resume"> {
+export interface NamesRequest extends Pick<PageRequest, "refresh" | "resume" | "isPoll"> {
   /** the prefix whose rows are listed; absent if names are only looked up */
   readonly level?: string;
   /** true at the beginning of a listing, when outdated names are scanned again */
@@ -90,29 +94,33 @@ export class NameTree {
     const target = this.target(parent);
     if (target.kind === "name") throw new Failure({ code: "invalid", what: text("A key has no children.") });
     const prefix = target.kind === "top" ? Buffer.alloc(0) : target.prefix;
-    const { cursor, refresh, resume } = request;
+    const { cursor, refresh, resume, isPoll } = request;
     const begins = cursor === undefined && !resume;
-    const known = await this.options.names({ level: prefix.toString("hex"), begins, refresh, resume }, signal);
+    const known = await this.options.names({ level: prefix.toString("hex"), begins, refresh, resume, isPoll }, signal);
+    const { listedAt, isEstimate } = known;
     const view = await known.view.matching(request.filter, signal);
     const { namespaces, names, next, left } = await view.page(prefix, this.options.delimiter(), request, signal);
     const rows = await this.options.rows(names, prefix.length, signal, request.brief);
-    const shownRows = rows.filter((row): row is Node => !isFailure(row));
+    const shownRows = rows.filter((row): row is Node => !isFailure(row) && !(isPoll && row.detail?.[0] === GONE));
     const failures = rows.filter((row) => isFailure(row));
     if (failures[0] && failures.length === rows.length && !namespaces.length) throw failures[0];
     const gaps = [...(known.gaps ?? []), ...(failures.length ? [missingNodes(failures)] : [])];
     const isLowerBound = gaps.length > 0;
     return {
       ...(prefix.length
-        ? { parent: this.namespaceNode(prefix, { keys: countBelow(view.names, prefix), isLowerBound }) }
+        ? { parent: this.namespaceNode(prefix, { keys: countBelow(view.names, prefix), isLowerBound, isEstimate }) }
         : {}),
-      ...(request.withParent && prefix.length && !isLowerBound ? { ancestors: this.countAncestors(parent, view) } : {}),
+      ...(request.withParent && prefix.length && !isLowerBound
+        ? { ancestors: this.countAncestors(parent, view, isEstimate) }
+        : {}),
       nodes: [
         ...namespaces.map((found) =>
-          this.namespaceNode(found.prefix, { keys: found.keys, isLowerBound }, prefix.length),
+          this.namespaceNode(found.prefix, { keys: found.keys, isLowerBound, isEstimate }, prefix.length),
         ),
         ...shownRows,
       ],
       ...(next === undefined ? {} : { next, ...(isLowerBound ? {} : { left }) }),
+      ...(listedAt === undefined ? {} : { listedAt }),
       coverage: coverageOf(namespaces.length + shownRows.length, ...gaps),
     };
   }
@@ -146,11 +154,11 @@ export class NameTree {
       if (isFailure(row)) throw row;
       return row?.readable ? row : undefined;
     }
-    const { view, gaps = [] } = await this.options.names({}, signal);
+    const { view, gaps = [], isEstimate } = await this.options.names({}, signal);
     throwIfAborted(signal);
     const keys = countBelow(view.names, target.prefix);
     if (keys === 0 && !gaps.length) return undefined;
-    const node = this.namespaceNode(target.prefix, { keys, isLowerBound: gaps.length > 0 });
+    const node = this.namespaceNode(target.prefix, { keys, isLowerBound: gaps.length > 0, isEstimate });
     return keys > 0 ? node : { ...node, detail: [text("no keys found yet")], tone: "muted" };
   }
 
@@ -166,6 +174,7 @@ export class NameTree {
     return [
       { label: text("Prefix"), value: verbatim(shown(prefix)) },
       { label: text("Keys"), value: node?.detail?.[0] ?? count(0), isSelfExplanatory: node !== undefined },
+      ...(node?.displayDetail ? [{ label: text("Estimate"), value: OUTDATED_COUNT }] : []),
     ];
   }
 
@@ -184,11 +193,11 @@ export class NameTree {
     }
   }
   /** The namespaces above an address, with their counts in a complete view. */
-  private countAncestors(address: Address, { names }: NameView): readonly Node[] {
+  private countAncestors(address: Address, { names }: NameView, isEstimate?: boolean): readonly Node[] {
     return this.ancestors(address).flatMap((above) => {
       const target = this.targetAt(above);
       if (target?.kind !== "namespace") return [];
-      return [this.namespaceNode(target.prefix, { keys: countBelow(names, target.prefix) })];
+      return [this.namespaceNode(target.prefix, { keys: countBelow(names, target.prefix), isEstimate })];
     });
   }
 
@@ -201,12 +210,14 @@ export class NameTree {
     const { system, top, delimiter } = this.options;
     const shownAbove = above ?? bytesShownBy(rowsAboveNamespace(top, prefix, delimiter()), top);
     const length = shownAbove < JAVA_HEADER ? javaNameLength(prefix) : undefined;
+    // Java stores the length before the text, so names of different length are in different namespaces.
+    const notes = length === undefined ? [] : [text("Java names of {0}", size(length))];
     return {
       address: namespaceAt(top, prefix),
       kind: `${system}.namespace`,
       ...labelBelow(prefix, shownAbove),
-      // Java stores the length before the text, so names of different length are in different namespaces.
-      detail: [countText(keys), ...(length === undefined ? [] : [text("Java names of {0}", size(length))])],
+      detail: [countText(keys), ...notes],
+      ...(keys.isEstimate && !keys.isLowerBound ? { displayDetail: [text("~{0}", countText(keys)), ...notes] } : {}),
       icon: "folder",
       expandable: true,
       readable: false,
@@ -219,6 +230,8 @@ export class NameTree {
 export interface KeyCount {
   readonly keys: number | undefined;
   readonly isLowerBound?: boolean;
+  /** true if keys were added or deleted since the scan, which is too large to repeat */
+  readonly isEstimate?: boolean;
 }
 
 export function countText({ keys, isLowerBound }: KeyCount): Text {

@@ -1,9 +1,10 @@
 import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Fact, Node, SessionContext } from "../../../core/contract/system";
-import { duration, size, type Text, text, verbatim } from "../../../core/text";
-import { Keyspaces } from "../../kit/names/keyspace";
-import { labelBelow } from "../../kit/names/name-tree";
+import { duration, expiry, size, type Text, text, verbatim } from "../../../core/text";
+import { MAX_RESCAN_KEYS } from "../../kit/names/followed-names";
+import { Keyspaces } from "../../kit/names/keyspaces";
+import { GONE, labelBelow } from "../../kit/names/name-tree";
 import type { Source } from "../../kit/names/scanner";
 import { beginDump } from "../client/begin-dump";
 import type { Client } from "../client/client";
@@ -12,13 +13,20 @@ import { dumpGap } from "../client/dump-coverage";
 import { itemsIn, namesIn } from "../client/dumped-items";
 import type { Item, ItemTable } from "../client/item-table";
 import { numberIn, readStats, type Stats } from "../client/stats";
+import type { WriteCounters } from "./write-counters";
 
 const SCAN_LIMIT = 1_000_000;
 
 /** The names of all keys, scanned in steps. @param listed gets what the list tells about each item, where that is needed */
-export const createKeyspaces = (client: Client, context: SessionContext, listed: ItemTable | undefined): Keyspaces =>
+export const createKeyspaces = (
+  client: Client,
+  context: SessionContext,
+  counters: WriteCounters,
+  listed: ItemTable | undefined,
+): Keyspaces =>
   new Keyspaces(() => ({
-    sources: async () => [new DumpSource(client, context.timeout, listed)],
+    sources: async () => [new DumpSource(client, context.timeout, counters, listed)],
+    stamp: async (signal) => counters.stamp(await readStats(client, "", signal)),
     topology: async () => "",
     limit: context.setting("scanLimit", SCAN_LIMIT),
   }));
@@ -31,6 +39,7 @@ class DumpSource implements Source {
   constructor(
     private readonly client: Client,
     private readonly timeout: () => number,
+    private readonly counters: WriteCounters,
     private readonly listed: ItemTable | undefined,
   ) {}
 
@@ -43,6 +52,9 @@ class DumpSource implements Source {
     }
     const lines = await this.dump.next(signal);
     if (!lines) return { cursor: "0", items: [] };
+    // A large dump must stay fast, and its first lines are a sample that tells when it is out of date.
+    if (cursor === "0" || (numberIn(this.stats, "curr_items") ?? 0) < MAX_RESCAN_KEYS)
+      this.counters.noteExpiries(lines);
     if (this.listed) for (const item of itemsIn(lines)) this.listed.add(item);
     return { cursor: "1", items: namesIn(lines) };
   }
@@ -74,12 +86,14 @@ export function keyNode(
 ): Node {
   const isGone = item === "gone";
   const known = isGone ? undefined : item;
+  const ttl = known?.ttl ?? -1;
   const isReadable = !isGone && isAskable;
   return {
     address: child(top, key),
     kind: "memcached.key",
     ...labelBelow(key, above),
-    detail: isGone ? [text("gone")] : isAskable ? formatDetail(known) : [text("unknown")],
+    detail: isGone ? [GONE] : isAskable ? formatDetail(known) : [text("unknown")],
+    ...(ttl > 0 ? { displayDetail: [expiry(Date.now() + ttl), ...formatDetail({ ...known, ttl: undefined })] } : {}),
     icon: isReadable ? "symbol-key" : "circle-slash",
     ...(isReadable ? { hasBytes: true, copyable: true } : { tone: "muted" as const }),
     expandable: false,

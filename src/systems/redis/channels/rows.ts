@@ -87,15 +87,17 @@ export async function channelNodes(
   return channels.map((channel) => {
     const { kind, name } = channel;
     const subscribers = counts.get(channel);
+    const notes = kind === "channel" ? [] : [KIND_TITLES[kind]];
     return {
       address: channelAddress(connection, kind, name),
       kind: "redis.channel",
       label: shown(name) || '""',
       name: utf8(name),
       detail: [
-        ...(subscribers ? [text("Subscribers: {0}", subscribers)] : []),
-        ...(kind === "channel" ? [] : [KIND_TITLES[kind]]),
+        ...(subscribers ? [text("Subscribers: {0}", withBound(count(subscribers.total), subscribers))] : []),
+        ...notes,
       ],
+      ...(subscribers && { displayDetail: [withBound(subscribersText(subscribers.total), subscribers), ...notes] }),
       icon: "broadcast",
       expandable: false,
       readable: false,
@@ -103,13 +105,24 @@ export async function channelNodes(
   });
 }
 
+interface SubscriberCount {
+  readonly total: number;
+  readonly isLowerBound: boolean;
+}
+
+const withBound = (amount: Text, { isLowerBound }: SubscriberCount): Text =>
+  isLowerBound ? text("≥ {0}", amount) : amount;
+
+const subscribersText = (total: number): Text =>
+  total === 1 ? text("1 subscriber") : text("{0} subscribers", count(total));
+
 /** A channel is missing if its number is unknown. Subscribers of patterns are not counted. */
 async function subscriberCounts(
   opened: Opened,
   channels: readonly Channel[],
   signal: AbortSignal,
-): Promise<ReadonlyMap<Channel, Text>> {
-  const counts = new Map<Channel, Text>();
+): Promise<ReadonlyMap<Channel, SubscriberCount>> {
+  const counts = new Map<Channel, SubscriberCount>();
   for (const [kind, subcommand] of [
     ["channel", "NUMSUB"],
     ["sharded", "SHARDNUMSUB"],
@@ -119,8 +132,8 @@ async function subscriberCounts(
     const { replies, failures } = await askAll(opened, ["PUBSUB", subcommand, ...own.map(({ name }) => name)], signal);
     const lists = replies.map((reply) => pairsIn(arrayIn(reply)));
     for (const [index, channel] of replies.length ? own.entries() : []) {
-      const total = count(lists.reduce((sum, pairs) => sum + numberIn(pairs[index]?.[1]), 0));
-      counts.set(channel, failures.length ? text("≥ {0}", total) : total);
+      const total = lists.reduce((sum, pairs) => sum + numberIn(pairs[index]?.[1]), 0);
+      counts.set(channel, { total, isLowerBound: failures.length > 0 });
     }
   }
   return counts;

@@ -27,7 +27,9 @@ export const withOrigin = <T extends object>(result: T, origin: ReadSource | und
 /** The label comes first, since a narrow sidebar cuts off the end. */
 export function labelRow(node: Node, origin: ReadSource | undefined): Node {
   if (!origin) return node;
-  return { ...node, detail: [origin.isReplica ? text("replica") : text("primary"), ...(node.detail ?? [])] };
+  const label = origin.isReplica ? text("replica") : text("primary");
+  const { detail = [], displayDetail } = node;
+  return { ...node, detail: [label, ...detail], ...(displayDetail && { displayDetail: [label, ...displayDetail] }) };
 }
 
 export function labelPage(page: Page, origin: ReadSource | undefined): Page {

@@ -67,7 +67,7 @@ export async function countKeys({ deployment }: Routed, db: number, signal: Abor
 }
 
 /** Asks every node; returns the failure if the command is refused. Rejects if no node answers. */
-async function askNodes(
+export async function askNodes(
   deployment: KeyAccess,
   db: number,
   command: Command,

@@ -3,9 +3,9 @@ import { clip, shown } from "../../../core/bytes";
 import type { CollectionType } from "../../../core/contract/entries";
 import type { Node } from "../../../core/contract/system";
 import { type Failure, isFailure } from "../../../core/failure";
-import { count, size, type Text, text, verbatim } from "../../../core/text";
+import { count, expiry, size, type Text, text, verbatim } from "../../../core/text";
 import { ttlText } from "../../kit/keys/ttl";
-import { javaNameLength, LONG_NAME, labelBelow } from "../../kit/names/name-tree";
+import { GONE, javaNameLength, LONG_NAME, labelBelow } from "../../kit/names/name-tree";
 import type { LongNamed } from "../../kit/names/scanner";
 import { aboutKey, type Command, fullName } from "../allowed";
 import type { KeyAccess, KeyCommand } from "../client/deployment";
@@ -105,13 +105,16 @@ const orNothing =
 export function keyNode(database: Address, key: Uint8Array, above: number, look: KeySummary): Node {
   const gone = look.type === "none";
   // Deeper in the tree, the parent row already says so.
-  const isJavaName = above === 0 && javaNameLength(key) !== undefined;
+  const notes = above === 0 && javaNameLength(key) !== undefined ? [text("Java name")] : [];
+  const style = TYPES[look.type ?? ""];
   return {
     address: child(database, key),
     kind: "redis.key",
     ...labelBelow(key, above),
-    detail: [...(gone ? [text("gone")] : formatDetail(look)), ...(isJavaName ? [text("Java name")] : [])],
-    icon: gone ? "circle-slash" : (TYPES[look.type ?? ""]?.icon ?? "symbol-key"),
+    detail: [...(gone ? [GONE] : formatDetail(look)), ...notes],
+    ...(gone || look.denied ? {} : { displayDetail: [...formatRow(look), ...notes] }),
+    icon: gone ? "circle-slash" : (style?.icon ?? "symbol-key"),
+    ...(style && { iconColor: style.color }),
     ...(gone || look.denied ? { tone: "muted" as const } : {}),
     expandable: false,
     readable: !gone,
@@ -167,19 +170,32 @@ function formatDetail({ type, ttl, memory, denied }: KeySummary): readonly Text[
   const parts: Text[] = [];
   if (ttl !== undefined) parts.push(ttlText(ttl));
   if (memory !== undefined) parts.push(size(memory));
-  // The type comes last, since a narrow sidebar cuts off the end, and the icon shows it as well.
   if (type !== undefined) parts.push(verbatim(shown(type)));
   return parts;
 }
 
-/** By the type names that TYPE returns: the icon, and the command that returns the length. */
-export const TYPES: Readonly<Record<string, { readonly icon: string; readonly length?: string }>> = {
-  string: { icon: "symbol-string", length: "STRLEN" },
-  hash: { icon: "symbol-object", length: "HLEN" },
-  list: { icon: "list-ordered", length: "LLEN" },
-  set: { icon: "symbol-enum", length: "SCARD" },
-  zset: { icon: "graph", length: "ZCARD" },
-  stream: { icon: "pulse", length: "XLEN" },
-  "ReJSON-RL": { icon: "json" },
-  vectorset: { icon: "symbol-array" },
+/** The detail in a tree: the TTL counts down, and only a type without an icon is named. */
+function formatRow({ type, ttl, memory }: KeySummary): readonly Text[] {
+  const rest = formatDetail({ memory, type: TYPES[type ?? ""] ? undefined : type });
+  return ttl === undefined ? rest : [ttl < 0 ? ttlText(ttl) : expiry(Date.now() + ttl), ...rest];
+}
+
+interface KeyType {
+  readonly icon: string;
+  /** a theme color, but not the red and yellow of errors and warnings */
+  readonly color: string;
+  /** the command that returns the length */
+  readonly length?: string;
+}
+
+/** By the type names that TYPE returns. */
+export const TYPES: Readonly<Record<string, KeyType>> = {
+  string: { icon: "symbol-string", color: "charts.blue", length: "STRLEN" },
+  hash: { icon: "symbol-object", color: "charts.purple", length: "HLEN" },
+  list: { icon: "list-ordered", color: "charts.green", length: "LLEN" },
+  set: { icon: "symbol-enum", color: "symbolIcon.enumeratorForeground", length: "SCARD" },
+  zset: { icon: "graph", color: "terminal.ansiCyan", length: "ZCARD" },
+  stream: { icon: "pulse", color: "terminal.ansiMagenta", length: "XLEN" },
+  "ReJSON-RL": { icon: "json", color: "debugTokenExpression.string" },
+  vectorset: { icon: "symbol-array", color: "debugTokenExpression.number" },
 };

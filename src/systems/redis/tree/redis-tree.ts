@@ -16,7 +16,8 @@ import { getOrCreate } from "../../../core/group-by";
 import { count, duration, size, type Text, text, time, verbatim } from "../../../core/text";
 import { keyNotFound } from "../../kit/keys/not-found";
 import { ttlText } from "../../kit/keys/ttl";
-import { Keyspace, type KeyspaceOptions, Keyspaces } from "../../kit/names/keyspace";
+import { Keyspace, type KeyspaceOptions } from "../../kit/names/keyspace";
+import { Keyspaces } from "../../kit/names/keyspaces";
 import { keyValue } from "../../kit/names/name-address";
 import { javaNameLength, type KnownNames, LONG_NAME, type NamesRequest, NameTree } from "../../kit/names/name-tree";
 import type { Command } from "../allowed";
@@ -37,6 +38,7 @@ import { shardSource } from "../replicas/shard-source";
 import { countKeys, databaseNode, findDatabase, listDatabases, readDatabases, unlessRefused } from "./databases";
 import { isCollection, KeySummaries, keyNode, longNamesNode, longNamesText, TYPES, whyUnknown } from "./keys";
 import { type KeyTarget, parseTarget, requireTarget, splitTyped } from "./target";
+import { WriteCounters } from "./write-counters";
 
 const SCAN_LIMIT = 200_000;
 
@@ -46,7 +48,8 @@ type KnownGroups = (stream: StreamKey) => readonly Buffer[] | undefined;
 export class RedisTree {
   private readonly root: Address;
   private readonly summaries = new KeySummaries();
-  private readonly keyspaces: Keyspaces;
+  readonly keyspaces: Keyspaces;
+  counters: WriteCounters;
   /** the route of the latest scan of each database */
   private readonly scans = new Map<number, Route>();
 
@@ -58,15 +61,20 @@ export class RedisTree {
     private readonly knownGroups: KnownGroups = () => undefined,
   ) {
     this.root = root(connection.profile.id, connection.name);
-    this.keyspaces = new Keyspaces((db) => this.keyspaceOptions(db));
+    this.keyspaces = new Keyspaces((db, isPoll) => this.keyspaceOptions(db, isPoll));
+    this.counters = new WriteCounters(opened.home);
   }
 
   async children(parent: Address, request: PageRequest, signal: AbortSignal): Promise<Page> {
     const target = requireTarget(parent);
-    if (request.refresh) this.summaries.forgetRefusals();
+    if (request.refresh) {
+      this.summaries.forgetRefusals();
+      this.counters = new WriteCounters(this.opened.home);
+    }
     if (target.kind !== "root") {
       const page = await this.names(target.db).children(parent, request, signal);
-      const keys = this.keyspaces.countKeys(target.db);
+      // In a poll, the list of databases has the count, which may be newer than the scan.
+      const keys = request.isPoll ? undefined : this.keyspaces.countKeys(target.db);
       const database = keys === undefined ? undefined : databaseNode(this.root, target.db, this.opened.home, { keys });
       const counted = {
         ...page,
@@ -183,15 +191,17 @@ export class RedisTree {
     }
   }
 
-  private keyspaceOptions(db: number): KeyspaceOptions {
+  private keyspaceOptions(db: number, isPoll = false): KeyspaceOptions {
     const { deployment } = this.opened;
     return {
       sources: async (signal) => {
         const nodes = await deployment.nodes(signal);
-        const route = this.reads.route("names");
+        // A poll stays on the replicas whose counters it compares.
+        const route = isPoll ? this.scanRoute(db) : this.reads.route("names");
         this.scans.set(db, route);
         return nodes.map((node) => shardSource(route, node, nodes.length, db));
       },
+      stamp: async (signal) => (await this.counters.read(this.scanRoute(db), signal))?.(db),
       topology: (signal) => deployment.topology(signal),
       limit: this.context.setting("scanLimit", SCAN_LIMIT),
     };
