@@ -4,7 +4,7 @@ import type { Keyspace, WriteStamp } from "./keyspace";
 import type { KnownNames } from "./name-tree";
 import type { NameView } from "./name-view";
 
-/** A database up to this size is scanned after every write. That takes a Redis server about 30 ms. */
+/** A database up to this size is scanned after every write. */
 const MAX_EAGER_KEYS = 50_000;
 /** A larger database than this is only scanned on request. */
 export const MAX_RESCAN_KEYS = 200_000;
@@ -143,6 +143,8 @@ export class FollowedNames {
     // A scan that nobody continues, such as that of a stopped search, would stay partial.
     if (isScanning(shown)) return !shown.isRunning;
     if (this.isCurrent(shown) && (!shown.gaps.length || this.retries > MAX_RETRIES)) return false;
+    // An edit discards the shared scan, and its result must not wait.
+    if (!this.shared.peek()) return true;
     const keys = this.stamp?.keys ?? shown.size;
     const rate = keys === shown.stamp?.keys ? KEYS_PER_SECOND.sameSize : KEYS_PER_SECOND.resized;
     const sizePause = keys > MAX_EAGER_KEYS ? (keys / rate) * 1_000 : 0;

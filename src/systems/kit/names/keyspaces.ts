@@ -17,6 +17,8 @@ const WAITING = 300_000;
 export class Keyspaces {
   private readonly known = new Map<number, Keyspace>();
   private readonly followed = new Map<number, FollowedNames>();
+  /** A scan that began before this time may lack an edit. */
+  private forgottenAt = 0;
 
   /** @param getOptions returns how to scan a database; called at the beginning of a scan */
   constructor(private readonly getOptions: (db: number, isPoll?: boolean) => KeyspaceOptions) {}
@@ -63,9 +65,10 @@ export class Keyspaces {
           begin: () => this.get(db, false),
           repeat: () => new Keyspace(this.getOptions(db, true)),
           offer: (keyspace) => {
-            // Without a cached scan, an edit may have discarded it after this one began.
             const known = this.known.get(db);
-            if (known?.isFinished && known.begun < keyspace.begun) this.known.set(db, keyspace);
+            if (known?.isRunning || keyspace.begun < (known?.begun ?? this.forgottenAt)) return;
+            known?.close();
+            this.known.set(db, keyspace);
           },
         }),
     );
@@ -102,6 +105,7 @@ export class Keyspaces {
   }
 
   forget(db?: number): void {
+    this.forgottenAt = performance.now();
     for (const [known, keyspace] of this.known) {
       if (db !== undefined && known !== db) continue;
       keyspace.close();

@@ -4,7 +4,7 @@ import type { Gap } from "../../../core/contract/coverage";
 import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, hasCode, isFailure, orFailure } from "../../../core/failure";
-import { count, type Text, text, verbatim } from "../../../core/text";
+import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import { buildPage, compareNames, filtered, slicePage } from "../../kit/paging";
 import { type Command, fullName } from "../allowed";
 import type { Opened } from "../client/connect";
@@ -97,7 +97,9 @@ export async function channelNodes(
         ...(subscribers ? [text("Subscribers: {0}", withBound(count(subscribers.total), subscribers))] : []),
         ...notes,
       ],
-      ...(subscribers && { displayDetail: [withBound(subscribersText(subscribers.total), subscribers), ...notes] }),
+      ...(subscribers && {
+        displayDetail: [withBound(plural(subscribers.total, "1 subscriber", "{0} subscribers"), subscribers), ...notes],
+      }),
       icon: "broadcast",
       expandable: false,
       readable: false,
@@ -112,9 +114,6 @@ interface SubscriberCount {
 
 const withBound = (amount: Text, { isLowerBound }: SubscriberCount): Text =>
   isLowerBound ? text("≥ {0}", amount) : amount;
-
-const subscribersText = (total: number): Text =>
-  total === 1 ? text("1 subscriber") : text("{0} subscribers", count(total));
 
 /** A channel is missing if its number is unknown. Subscribers of patterns are not counted. */
 async function subscriberCounts(

@@ -7,8 +7,9 @@ import { join } from "node:path";
 import { type Daemon, freePort, isListening, launch, stop, waitUntil } from "../../../../dev/servers/process";
 import { redisCli } from "../../../../dev/servers/redis";
 import { listChanges, withApi } from "../../../support/change-lines";
+import { FollowedLevels } from "../../../support/followed-levels";
 import { facts, NEVER } from "../../../support/session";
-import { allRows, opened, ROOT, rowsOf, withSession } from "../opened";
+import { allRows, database, opened, ROOT, rowsOf, withSession } from "../opened";
 import { type OwnServer, ownServer } from "../own-server";
 
 describe("a master that Sentinels watch", () => {
@@ -69,4 +70,14 @@ describe("a master that Sentinels watch", () => {
     const down = await freePort();
     await assert.rejects(opened({ url: `redis://127.0.0.1:${down}`, master: "main" }), { code: "refused" });
   });
+
+  it("is followed by a tree", () =>
+    withSession({ url: `redis://127.0.0.1:${port}`, master: "main" }, {}, async (session) => {
+      const tree = new FollowedLevels(session, [database(3)]);
+      await redisCli(master, ["-n", "3", "SET", "old", "x"]);
+      await tree.shows(["old"]);
+      await redisCli(master, ["-n", "3", "RENAME", "old", "new"]);
+      await tree.shows(["new"]);
+      assert.equal(typeof tree.signals[0], "object");
+    }));
 });

@@ -2,8 +2,9 @@
 
 import assert from "node:assert/strict";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
+import { FollowedLevels } from "../../../support/followed-levels";
 import { NEVER, say } from "../../../support/session";
-import { keyAt, withSession } from "../opened";
+import { database, keyAt, withSession } from "../opened";
 import { type OwnServer, ownServer } from "../own-server";
 import { cli, fromReplica, PATIENT, QUICK, serving, stopAll, synced } from "./replicated";
 
@@ -33,5 +34,18 @@ describe("a replica of Valkey 9", () => {
       assert.equal(await frequency(), before);
       await cli(replica, "-n", "2", "GET", "greeting");
       assert.notEqual(await frequency(), before);
+    }));
+
+  it("is followed by a tree, which scans only the replica", () =>
+    withSession({ url: primary.url, readFrom: "replica" }, PATIENT, async (session) => {
+      await serving(session, 1);
+      const tree = new FollowedLevels(session, [database(3)]);
+      await cli(primary, "-n", "3", "SET", "old", "x");
+      await tree.shows(["old"]);
+      await cli(primary, "-n", "3", "RENAME", "old", "new");
+      await tree.shows(["new"]);
+      assert.equal(typeof tree.signals[0], "object");
+      assert.equal(say(tree.pages[0]?.nodes[0]?.displayDetail?.[0]), "replica");
+      assert.doesNotMatch(await cli(primary, "INFO", "commandstats"), /cmdstat_scan/);
     }));
 });
