@@ -150,7 +150,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
         await application.subscribe("news");
         await view.collapse("mine", "db0");
         await view.expand("mine", "Channels");
-        assert.match((await view.find(["mine", "Channels", "news"])).description ?? "", /Subscribers: 1/);
+        assert.match((await view.find(["mine", "Channels", "news"])).description ?? "", /1 subscriber/);
         await subscribers(1, "NUMSUB", "news");
         await view.action(["mine", "Channels", "news"], "Listen to Channel as a Subscriber…");
         await subscribers(2, "NUMSUB", "news");

@@ -77,8 +77,8 @@ export class NameRecorder {
     private readonly address: Address,
   ) {}
 
-  addPage({ cursor, filter }: PageRequest, { nodes, next, coverage }: Page): void {
-    if (cursor === undefined && next === undefined && !filter && !coverage.gaps.length) {
+  addPage({ cursor, filter }: PageRequest, { nodes, next, coverage, listedAt }: Page): void {
+    if (cursor === undefined && next === undefined && !filter && !coverage.gaps.length && listedAt === undefined) {
       const own = toIdPrefix(this.address);
       const ownId = toId(this.address);
       const listed = new Set(nodes.map(({ address }) => toId(address)));
@@ -128,8 +128,10 @@ export class NameRecorder {
     if (!name) return;
     // These are the rows of a key that is gone, and of a prefix for which a scan has found nothing yet.
     const isAbsent = this.codeNames.levels === "keys" && (expandable ? tone === "muted" : !readable);
+    // The row of a key leaves its type to the icon, which a hover lacks.
+    const isKey = this.codeNames.levels === "keys" && !expandable;
     if (isAbsent) this.names.delete(toId(address));
-    else this.add({ ...name, seenAt: Date.now(), detail: displayDetail ?? detail });
+    else this.add({ ...name, seenAt: Date.now(), detail: isKey ? detail : (displayDetail ?? detail) });
   }
 
   private addItem(address: Address, state: ItemState | undefined, seenAt: number, isAdded: boolean): void {

@@ -16,6 +16,7 @@ const KEYS_PER_SECOND = { resized: 10_000, sameSize: 1_000 };
 const MAX_ROUND_MS = 1_000;
 /** The pause after such a slow scan, as a multiple of its duration. */
 const SLOW_PAUSE_FACTOR = 10;
+const MAX_SLOW_PAUSE_MS = 60_000;
 /** How often a scan with gaps is repeated although nothing was written. */
 const MAX_RETRIES = 2;
 
@@ -149,7 +150,8 @@ export class FollowedNames {
     const rate = keys === shown.stamp?.keys ? KEYS_PER_SECOND.sameSize : KEYS_PER_SECOND.resized;
     const sizePause = keys > MAX_EAGER_KEYS ? (keys / rate) * 1_000 : 0;
     const expectedMs = shown.spent * Math.min(1, (keys + 1) / (shown.size + 1));
-    return shown.age >= Math.max(sizePause, expectedMs > MAX_ROUND_MS ? expectedMs * SLOW_PAUSE_FACTOR : 0);
+    const slowPause = expectedMs > MAX_ROUND_MS ? Math.min(expectedMs * SLOW_PAUSE_FACTOR, MAX_SLOW_PAUSE_MS) : 0;
+    return shown.age >= Math.max(sizePause, slowPause);
   }
 }
 

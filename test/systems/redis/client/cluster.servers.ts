@@ -7,6 +7,7 @@ import { valkeyProgram } from "../../../../dev/servers/valkey";
 import type { Session } from "../../../../src/core/contract/system";
 import { isComplete } from "../../../../src/core/coverage";
 import { listChanges, withApi } from "../../../support/change-lines";
+import { FollowedLevels } from "../../../support/followed-levels";
 import { facts, NEVER, say } from "../../../support/session";
 import { searchAll } from "../../kit/search/search-all";
 import { Editor } from "../edits/editing";
@@ -60,6 +61,21 @@ describe("a cluster of Valkey 9 with several databases", () => {
     await withSession({ url: `${nodes[0]?.url}/3` }, {}, async (session) => {
       assert.deepEqual(rowsOf(await allRows(session, ROOT)), ["db0: 0 keys", "db2: 19 keys", "db3: 0 keys"]);
     });
+  });
+
+  it("is followed by a tree on every node", async () => {
+    const run = (...command: string[]) => redisCli(nodes[0] ?? assert.fail(), ["-c", ...command]);
+    const tree = new FollowedLevels(editor.session, [database(0)]);
+    // These tags have the slots 15495, 3300 and 7365.
+    const names = ["{a}", "{b}", "{c}"];
+    for (const name of names) await run("SET", name, "x");
+    await tree.shows(names);
+    for (const [at, name] of names.entries()) {
+      await run("RENAME", name, `${name}new`);
+      names[at] = `${name}new`;
+      await tree.shows(names);
+    }
+    assert.equal(typeof tree.signals[0], "object");
   });
 });
 

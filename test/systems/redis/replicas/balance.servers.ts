@@ -193,7 +193,7 @@ describe("reads from the replicas of one primary", () => {
         }),
       );
       const names = Object.keys(own ?? {}).map((name) => name.split("|")[0]);
-      assert.deepEqual(names.sort(), ["dbsize", "getrange", "memory", "pttl", "scan", "strlen", "type"]);
+      assert.deepEqual(names.sort(), ["dbsize", "getrange", "info", "memory", "pttl", "scan", "strlen", "type"]);
       assert.deepEqual(others, [{}, {}]);
     }
   });
