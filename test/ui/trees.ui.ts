@@ -47,11 +47,11 @@ describe("the trees in the workbench", () => {
     const view = await workbench.view("Redis", { alone: true });
     await view.expand("local", "db0");
     assert.match(await view.hover("local"), /Server: Redis .*Running for: .*Memory: /s);
-    assert.match((await view.find(["local", "db0", "key"])).description, /^no TTL · .* · string$/);
+    assert.match((await view.find(["local", "db0", "key"])).description, /^no TTL · \d+ B$/);
     await workbench.openDocument(view, ["local", "db0", "key"]);
     assert.equal(await workbench.editorText("value"), "value");
     await view.expand("local", "db0", "shop:", "session:");
-    const [session] = (await view.rows()).filter((row) => /^TTL .* · hash$/.test(row.description));
+    const [session] = (await view.rows()).filter((row) => /^TTL .* · \d+ B$/.test(row.description));
     assert.ok(session, "a session with a time to live");
     await workbench.openDocument(
       view,
