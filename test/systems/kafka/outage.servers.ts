@@ -14,6 +14,7 @@ import { GROUPS_TOPIC } from "../../../src/systems/kafka/client/metadata";
 import { withCount } from "../../support/count";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
+import { FollowedTree } from "./live/followed-tree";
 import { at, detail, opened, rows } from "./opened";
 import { searchAll } from "./search/search-all";
 import { Tools } from "./tools";
@@ -131,6 +132,8 @@ describe("a cluster whose broker goes away", () => {
   });
 
   it("shows offline and under-replicated partitions and a broker that is down", async () => {
+    const tree = new FollowedTree(session, ["", "topics", "topics/split", "brokers"]);
+    await eventually(async () => void (await tree.update()));
     const pid = pidOf(2);
     signalGroup(pid, "SIGKILL");
     await eventually(async () => {
@@ -156,6 +159,13 @@ describe("a cluster whose broker goes away", () => {
     const brokers = await children("brokers");
     assert.match(rows(brokers)["2"] ?? "", /^down · /);
     assert.equal(brokers.nodes[1]?.tone, "error");
+    await eventually(async () => {
+      await tree.update();
+      assert.equal(tree.describe("", "Brokers"), "1 of 2");
+      assert.equal(tree.describe("topics", "copied"), "under-replicated: 1 of 1 · ≤ 1 record");
+      assert.match(tree.describe("topics/split", "1") ?? "", /^offline/);
+      assert.match(tree.describe("brokers", "2") ?? "", /^down/);
+    });
     // Its groups have moved to the other broker.
     await eventually(groupsAreWhole);
   });
