@@ -134,6 +134,8 @@ export function rowItems(feature: Feature, system: System): Entry[] {
     ),
     ...marked(watches?.watch, "unwatched", "1_panel@2"),
     ...marked(watches?.unwatch, "watched", "1_panel@2"),
-    ...Object.keys(edits).flatMap((command) => marked(command, "edit", "7_edit@1")),
+    ...Object.keys(system.id === (feature.editSystem ?? system.id) ? edits : {}).flatMap((command) =>
+      marked(command, "edit", "7_edit@1"),
+    ),
   ];
 }

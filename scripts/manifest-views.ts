@@ -10,14 +10,15 @@ export function views(): Entry {
     viewsContainers: { activitybar: [{ id: ID, title: "Cluster Observer", icon }] },
     views: {
       [ID]: [
-        { id: `${ID}.favoritesView`, name: "%view.favorites%", icon, size: 1, when: `${ID}.hasFavorites` },
-        { id: profiles, name: "%view.profiles%", icon, size: 2, when: `!${SINGLE_TREE.isOn}` },
-        { id: SINGLE_TREE.id, name: "%view.tree%", icon, size: 8, when: SINGLE_TREE.isOn },
+        { id: `${ID}.favoritesView`, name: "%view.favorites%", icon, initialSize: 1, when: `${ID}.hasFavorites` },
+        { id: profiles, name: "%view.profiles%", icon, initialSize: 1, when: `!${SINGLE_TREE.isOn}` },
+        { id: SINGLE_TREE.id, name: "%view.tree%", icon, initialSize: 8, when: SINGLE_TREE.isOn },
         ...systems.map((system, index) => ({
           id: viewId(system),
           name: system.title,
           icon,
-          size: 4,
+          // The root of HDFS has only a few directories.
+          initialSize: system.id === "hdfs" ? 2 : 4,
           when: `${viewId(system)}.shown && !${SINGLE_TREE.isOn}`,
           ...(index >= EXPANDED_VIEWS && { visibility: "collapsed" }),
         })),
@@ -47,6 +48,12 @@ const STEPS = {
   edit: "edit",
 };
 
+/**
+ * VS Code ignores a condition that is already true when it registers the walkthrough. At most one of these two is, and
+ * the other becomes true when the walkthrough gets or loses the focus.
+ */
+const CONNECTED = ["==", "!="].map((is) => `onContext:${ID}.hasConnections && activeEditor ${is} gettingStartedPage`);
+
 export const walkthrough = (): Entry => ({
   id: "start",
   title: "%walkthrough.title%",
@@ -56,8 +63,6 @@ export const walkthrough = (): Entry => ({
     title: `%walkthrough.${id}.title%`,
     description: `%walkthrough.${id}%`,
     media: { image: `media/${picture}.png`, altText: `%walkthrough.${id}.title%` },
-    ...(id === "connect" && {
-      completionEvents: [`onContext:${ID}.hasConnections`],
-    }),
+    ...(id === "connect" && { completionEvents: CONNECTED }),
   })),
 });

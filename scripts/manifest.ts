@@ -8,6 +8,8 @@ import type { System } from "../src/core/contract/system";
 import { fill, type LocaleContext, render } from "../src/core/text";
 import { features } from "../src/features/features";
 import { systems } from "../src/systems/index";
+import { findPaletteAlias } from "../src/vscode/commands/palette-aliases";
+import { SEARCH_JOBS } from "../src/vscode/commands/search-jobs";
 import { OWN_LANGUAGES, SAVE_SETTINGS } from "../src/vscode/documents/save-settings";
 import { withAllowed } from "./allowed-table";
 import { configuration, fieldWords, profileWords, ruleWords } from "./manifest-configuration";
@@ -24,7 +26,7 @@ import {
   SHORTCUTS,
 } from "./manifest-features";
 import { keybindings, TREE_KEYS } from "./manifest-keybindings";
-import { submenus, withTopicMenu } from "./manifest-topic-menu";
+import { submenus, withSubmenus } from "./manifest-submenus";
 import { views, walkthrough } from "./manifest-views";
 
 /** Commands of the palette: id → icon. Their titles are `command.<id>` of package.nls.json. */
@@ -71,6 +73,8 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   markAndAsk: undefined,
   showChanges: "diff",
   clearMark: undefined,
+  compare: undefined,
+  ...Object.fromEntries(Object.keys(SEARCH_JOBS).map((id) => [id, undefined])),
   ...FEATURE_COMMANDS,
   ...FEATURE_VIEW_COMMANDS,
 };
@@ -127,6 +131,8 @@ const editWords = (reader: LocaleContext): Record<string, string> =>
     ),
   );
 
+const IS_READ_ONLY = "!(viewItem =~ / editable\\b/)";
+
 const CATEGORY = "Cluster Observer";
 
 function command(id: string, icon: string | undefined, title = `%command.${id}%`, category = findCategory(id)): Entry {
@@ -146,9 +152,12 @@ function commands(): Entry[] {
     ),
     ...listToggleCommands(system).map((id) => command(id, undefined, undefined, system.title)),
     ...system.goTo.map((way) => command(`${system.id}.${way.id}`, "go-to-search")),
-    ...(system.edits ?? []).map((edit) => {
+    ...(system.edits ?? []).flatMap((edit) => {
       const category = edit.subject ? `%${categoryKey(system, edit)}%` : system.title;
-      return command(`${system.id}.${edit.id}`, undefined, `%${editKey(system, edit)}%`, category);
+      const id = `${system.id}.${edit.id}`;
+      const alias = findPaletteAlias(id);
+      const own = command(id, undefined, `%${editKey(system, edit)}%`, category);
+      return alias ? [own, command(alias, undefined, `%alias.${edit.id}%`, category)] : [own];
     }),
   ]);
   return [
@@ -209,6 +218,13 @@ function menus(): Record<string, Entry[]> {
         command: `${ID}.${id}`,
         when: `${anyDocument} || ${asTable}`,
       })),
+      { command: `${ID}.compare`, when: `${ID}.hasConnections` },
+      ...Object.entries(SEARCH_JOBS)
+        .filter(([id]) => findCategory(id) === CATEGORY)
+        .map(([id, own]) => ({
+          command: `${ID}.${id}`,
+          when: own.map((system) => `${ID}.${system}.shown`).join(" || "),
+        })),
       ...featurePaletteItems(),
       ...systems.flatMap(systemPaletteItems),
     ],
@@ -243,6 +259,7 @@ function menus(): Record<string, Entry[]> {
       item("editProfile", profileRow, "1_profile@1"),
       item("addConnection", profileRow, "1_profile@2"),
       item("allowAgents", profileRow, "1_profile@3"),
+      item("allowEditing", `${profileRow} && ${IS_READ_ONLY}`, "1_profile@3"),
       item("removeProfile", profileRow, "9_remove@1"),
       item("testConnection", profileConnection, "inline@1"),
       item("testConnection", profileConnection, "1_connection@1"),
@@ -251,7 +268,8 @@ function menus(): Record<string, Entry[]> {
       item("setPassword", profileConnection, "2_secret@1"),
       item("showSent", profileConnection, "1_connection@4"),
       item("editProfile", profileConnection, "3_edit@1"),
-      item("open", row("^node .*readable"), "inline@1"),
+      // A click on a topic opens its messages, so it needs no button for its document.
+      item("open", row("^node (?!kafka\\.topic ).*readable"), "inline@1"),
       item("open", row("^node .*readable"), "1_open@1"),
       item("openToSide", row("^node .*readable"), "1_open@2"),
       item("decodeAs", row("^node (kafka\\.record|.*\\bbytes)\\b"), "1_open@3"),
@@ -268,11 +286,11 @@ function menus(): Record<string, Entry[]> {
       item("removeFavorite", `view == ${ID}.favoritesView`, "9_remove@1"),
       item("selectForCompare", row("^node .*readable"), "3_compare@1"),
       item("compareWithSelected", `${row("^node .*readable")} && ${ID}.compareFrom`, "3_compare@2"),
-      item("refreshNode", row("^(node .*expandable|connection)|(^| )stale( |$)"), "inline@9"),
+      item("refreshNode", row("^(node .*expandable|connection)"), "inline@9"),
       item("refreshNode", row("^(node .*expandable|connection)"), "4_refresh@1"),
-      item("testConnection", row("^connection\\\\.failed"), "inline@1"),
+      item("testConnection", row("^connection\\.failed"), "inline@1"),
       item("testConnection", row("^connection"), "5_connection@1"),
-      item("disconnect", row("^connection\\\\.connected"), "5_connection@2"),
+      item("disconnect", row("^connection\\.connected"), "5_connection@2"),
       item("setPassword", row("^connection"), "5_connection@3"),
       item("showSent", row("^connection"), "5_connection@4"),
       item("editProfile", row("^connection"), "6_profile@1"),
@@ -352,27 +370,33 @@ function systemPaletteItems(system: System): Entry[] {
     const edit = system.edits?.find((candidate) => candidate.id === id);
     // The button in a view's title repeats the general command of its feature.
     if (edit?.isMenuOnly || `${system.id}.${id}` in FEATURE_VIEW_COMMANDS) return { command, when: "false" };
-    // People look for "produce" or "publish" before they have allowed editing, and the command then offers it.
-    const isHidden = edit && !edit.reads && edit.group !== "create";
-    return {
-      command,
-      when: id === "clearFilter" ? `${viewId(system)}.filtered` : isHidden ? `${inUse} && ${ID}.mayEdit` : inUse,
-    };
+    if (findPaletteAlias(`${system.id}.${id}`)) return { command, when: "false" };
+    // Edits are also listed while every profile is read-only: the command then offers to allow editing.
+    return { command, when: id === "clearFilter" ? `${viewId(system)}.filtered` : inUse };
   });
 }
 
 const GROUPS = ["create", "change", "transfer", "remove"] as const;
 
-/** What can be done with rows, where the profile allows it. */
+/** What can be done with rows. Where the profile does not allow it, “Allow Editing…” has that place. */
 function editItems(system: System): Entry[] {
-  return (system.edits ?? []).map((edit, index) => {
-    const kinds = edit.on.map((kind) =>
+  const { edits = [] } = system;
+  const on = (kinds: readonly string[], mark: string) => {
+    const rows = kinds.map((kind) =>
       kind === "connection" ? "connection\\.\\w+" : `node ${kind.replace(".", "\\.")}`,
     );
-    const mark = edit.reads ? "\\b" : " (.* )?editable\\b";
-    const when = `${rowOfSystem(system)} && viewItem =~ /^(${kinds.join("|")})${mark}/`;
-    return item(`${system.id}.${edit.id}`, when, `7_${GROUPS.indexOf(edit.group)}${edit.group}@${index}`);
-  });
+    return `${rowOfSystem(system)} && viewItem =~ /^(${rows.join("|")})${mark}/`;
+  };
+  const items = edits.map(({ id, on: kinds, reads, group }, index) =>
+    item(
+      `${system.id}.${id}`,
+      on(kinds, reads ? "\\b" : " (.* )?editable\\b"),
+      `7_${GROUPS.indexOf(group)}${group}@${index}`,
+    ),
+  );
+  const changed = [...new Set(edits.flatMap((edit) => (edit.reads ? [] : edit.on)))];
+  if (changed.length) items.push(item("allowEditing", `${on(changed, "\\b")} && ${IS_READ_ONLY}`, "7_9allow@1"));
+  return items;
 }
 
 /** Languages in which nothing is saved or changed automatically. See `src/vscode/documents/languages.ts`. */
@@ -423,7 +447,7 @@ export function contributes(): Entry {
     "markdown.previewStyles": ["./media/manual.css"],
     commands: commands(),
     submenus: submenus(),
-    menus: withTopicMenu(menus()),
+    menus: withSubmenus(menus()),
     keybindings: keybindings(),
     configuration: configuration(),
     customEditors: customEditors(),

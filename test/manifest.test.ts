@@ -67,6 +67,24 @@ describe("package.json", () => {
     );
   });
 
+  it("finds each job by the words that people type, with nothing selected and nothing editable", () => {
+    const entries = listPalette().filter(({ when }) =>
+      /^(clusterObserver\.(\w+\.shown|hasConnections)( \|\| )?)+$/.test(when),
+    );
+    const jobs = {
+      "Cluster Observer": ["count", "group by", "duplicates", "export", "diff"],
+      Kafka: ["replay", "purge", "truncate", "reset offsets", "rewind", "delete"],
+      Redis: ["flush", "purge", "expire", "ttl", "rename", "delete"],
+      Memcached: ["flush", "expire"],
+      HDFS: ["upload", "download", "export", "rename", "delete"],
+      RabbitMQ: ["purge", "replay"],
+    };
+    for (const [system, typed] of Object.entries(jobs)) {
+      const titles = entries.filter(({ category }) => category.startsWith(system)).map(({ title }) => title);
+      for (const word of typed) assert.match(titles.join(), new RegExp(`\\b${word}\\b`, "i"), system);
+    }
+  });
+
   it("binds each key of a row to at most one edit", () => {
     for (const { id, edits = [] } of systems) {
       const bound = edits.flatMap(({ key, on }) => (key ? on.map((kind) => `${key} ${kind}`) : []));

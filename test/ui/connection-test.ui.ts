@@ -78,7 +78,7 @@ describe("the test of a connection in the workbench", () => {
   });
 
   async function test(name: string): Promise<void> {
-    const view = await workbench.view("Profiles");
+    const view = await workbench.view("Profiles", { alone: true });
     await view.expand("staging");
     await view.menu(["staging", name], "Test Connection");
     await workbench.quickInput.asks(`Test Connection: staging › ${name}`);

@@ -30,4 +30,14 @@ describe("the window that npm start opens", () => {
     await page.getByText("Find an ID everywhere").first().waitFor();
     await workbench.picture("first-look");
   });
+
+  it("opens a panel of the walkthrough beside it, and has ticked “Connect”", async () => {
+    const { page } = workbench;
+    await page.getByText("Find a forgotten lock").first().click();
+    // The button moves while its step unfolds.
+    await page.locator(".getting-started-step .monaco-button", { hasText: "Lock Status" }).dispatchEvent("click");
+    await page.locator(".editor-group-container").first().locator(".tab", { hasText: "Lock Status" }).waitFor();
+    await page.locator('[data-done-step-id$="#connect"].complete').waitFor();
+    await workbench.picture("first-panel");
+  });
 });

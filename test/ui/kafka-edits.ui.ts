@@ -71,25 +71,17 @@ describe("edits of Kafka in the workbench", () => {
   it("offers no change in a profile that observes", async () => {
     await view.expand("looks", "Topics");
     const entries = await view.entries("looks", "Topics", ORDERS);
-    const looking = [
-      "Browse Messages…",
-      "Tail Topic…",
-      "Consumer Lag",
-      "Copy Name",
-      "Add to Favorites",
-      "Find in Workspace",
-      "More",
-    ];
+    const looking = ["Browse Messages…", "Tail Topic…", "Consumer Lag", "Copy", "Allow Editing…", "More"];
     assert.deepEqual(entries, looking);
     const more = await view.submenuEntries(["looks", "Topics", ORDERS], "More");
     assert.deepEqual(more, [
       "Open",
       "Open to the Side",
-      "Refresh",
       "Mark Now",
-      "Copy Address",
-      "Copy Link",
+      "Add to Favorites",
+      "Find in Workspace",
       "Select for Compare",
+      "Refresh",
     ]);
     await view.collapse("looks");
   });
@@ -164,7 +156,7 @@ describe("edits of Kafka in the workbench", () => {
   });
 
   it("asks for the group in the palette, shows the plan until it is read, and resets", async () => {
-    await workbench.runCommand("Kafka: Group: Reset Offsets…");
+    await workbench.runCommand("Kafka: Group: Reset Offsets (Rewind, Seek)…");
     await workbench.quickInput.asks("Reset Offsets: shop › kafka");
     await workbench.quickInput.answer(GROUP);
     await workbench.quickInput.pick("All partitions with committed offsets");
@@ -189,7 +181,7 @@ describe("edits of Kafka in the workbench", () => {
   });
 
   it("changes the retention, and adds a partition", async () => {
-    await view.menu(["shop", "Topics", ORDERS], "Change Configuration…", "More");
+    await view.menu(["shop", "Topics", ORDERS], "Change Configuration…");
     await workbench.quickInput.says("retention.bytes");
     await workbench.picture("kafka-edits-settings");
     await workbench.quickInput.pick("retention.ms");
@@ -197,7 +189,7 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.quickInput.answer("1 d");
     assert.match(await workbench.dialog("Change Configuration"), /to 1 d \(86400000\)\?[\s\S]*older than 1 d/);
     await workbench.quickInput.answer("shop");
-    await view.menu(["shop", "Topics", ORDERS], "Add Partitions…", "More");
+    await view.menu(["shop", "Topics", ORDERS], "Add Partitions…");
     await workbench.quickInput.asks("Add Partitions: Total Partitions");
     await workbench.quickInput.answer("3");
     assert.match(await workbench.dialog("Add Partitions"), /from 2 to 3\?[\s\S]*67% of the keys/);

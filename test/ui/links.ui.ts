@@ -72,7 +72,7 @@ describe("links in logs and terminals", () => {
   it("lead from a browser or a chat to the same place, after a question", async () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("shop", "Topics");
-    await view.menu(["shop", "Topics", "orders"], "Copy Link", "More");
+    await view.menu(["shop", "Topics", "orders"], "Copy Link");
     const link = await eventually(
       "the link in the clipboard",
       () => workbench.page.evaluate<string>("navigator.clipboard.readText()"),

@@ -26,10 +26,12 @@ export async function chooseFromMenu(page: Page, entry: string): Promise<void> {
   await eventually(`the menu entry ${entry}`, () => tryChooseFromMenu(page, entry));
 }
 
-/** Like `chooseFromMenu`, but returns false, having chosen nothing, if no open menu has the entry. */
-export async function tryChooseFromMenu(page: Page, entry: string, submenu?: string): Promise<boolean> {
-  const isChosen =
-    (submenu === undefined || (await tryClickEntry(page, submenu))) && (await tryClickEntry(page, entry));
+/** Like `chooseFromMenu`, but returns false, having chosen nothing, if neither the open menu nor a submenu has the entry. */
+export async function tryChooseFromMenu(page: Page, entry: string): Promise<boolean> {
+  const submenus = await page.locator(".monaco-menu .monaco-submenu-item > .action-label").allTextContents();
+  let isChosen = await tryClickEntry(page, entry);
+  for (const submenu of submenus)
+    isChosen ||= (await tryClickEntry(page, submenu)) && (await tryClickEntry(page, entry));
   if (isChosen) await page.locator(".monaco-menu").first().waitFor({ state: "detached" });
   return isChosen;
 }
@@ -37,6 +39,7 @@ export async function tryChooseFromMenu(page: Page, entry: string, submenu?: str
 /** Clicks an entry of the open menu, such as one that opens a submenu. Returns false if there is none. */
 export function tryClickEntry(page: Page, entry: string): Promise<boolean> {
   return page.locator(".monaco-menu .action-item .action-label").evaluateAll(async (labels, wanted) => {
+    if (!labels.some((one) => one.textContent === wanted)) return false;
     // A menu ignores clicks until a timer of 100 ms has fired (`enableMouseUp` in VS Code's menu.ts). A later timer in
     // the same page fires after it, however slow the machine is.
     await new Promise((resolve) => setTimeout(resolve, 110));

@@ -139,8 +139,8 @@ export class TreeView {
   }
 
   /** Chooses an entry of a row's context menu, or of one of its submenus. */
-  async menu(path: string | readonly string[], entry: string, submenu?: string): Promise<void> {
-    const choose = async () => (await tryChooseFromMenu(this.page, entry, submenu)) && !(await this.dismissRefusal());
+  async menu(path: string | readonly string[], entry: string): Promise<void> {
+    const choose = async () => (await tryChooseFromMenu(this.page, entry)) && !(await this.dismissRefusal());
     await this.openMenu([path].flat(), choose);
   }
 
@@ -164,11 +164,10 @@ export class TreeView {
   private async openMenu(path: readonly string[], use: () => Promise<boolean>): Promise<void> {
     const menu = this.page.locator(".monaco-menu").first();
     const open = async () => {
-      if (await menu.isVisible()) {
-        await this.page.keyboard.press("Escape");
-        await menu.waitFor({ state: "hidden" });
-      }
+      if (await menu.isVisible()) await this.closeMenu();
       await (await this.row(...path)).locator(".monaco-icon-label").click({ button: "right" });
+      // A pointer that rests on the menu would open and close submenus by itself.
+      await this.page.mouse.move(2, 2);
     };
     const focused = this.painted.and(this.page.locator(".focused")).locator(".label-name");
     const isOpen = async () => (await menu.isVisible()) && (await focused.allTextContents()).join() === path.at(-1);
@@ -177,13 +176,14 @@ export class TreeView {
 
   /** Opens a row's context menu, returns its entries and closes it. */
   entries(...path: string[]): Promise<string[]> {
-    return this.readMenu(path, () => this.page.locator(".monaco-menu .action-label:visible").allInnerTexts());
+    const labels = this.page.locator(".monaco-menu .action-label:not(.monaco-submenu *):visible");
+    return this.readMenu(path, () => labels.allInnerTexts());
   }
 
   /** Like `entries`, for a submenu. */
   submenuEntries(path: readonly string[], submenu: string): Promise<string[]> {
     return this.readMenu(path, async () => {
-      await tryClickEntry(this.page, submenu);
+      if (!(await tryClickEntry(this.page, submenu))) return [];
       return this.page.locator(".monaco-submenu .action-label:visible").allInnerTexts();
     });
   }
@@ -194,14 +194,17 @@ export class TreeView {
       entries = await read();
       return entries.length > 0;
     });
-    if (await this.page.locator(".monaco-submenu").count()) await this.page.keyboard.press("Escape");
-    await this.page.keyboard.press("Escape");
-    await eventually(
-      "the menu to close",
-      () => this.page.locator(".monaco-menu").count(),
-      (open) => open === 0,
-    );
+    await this.closeMenu();
     return entries.map((entry) => entry.trim()).filter(Boolean);
+  }
+
+  private async closeMenu(): Promise<void> {
+    const { page } = this;
+    const escapeAll = async () => {
+      if (await page.locator(".monaco-submenu").count()) await page.keyboard.press("Escape");
+      await page.keyboard.press("Escape");
+    };
+    await repeatUntil("closing a menu", escapeAll, async () => (await page.locator(".monaco-menu").count()) === 0);
   }
 
   /** Clicks one of the buttons at the end of a row. */

@@ -11,4 +11,6 @@ exports.activate = async ({ workspaceState }) => {
   await commands.executeCommand("clusterObserver.search", Uri.parse("cluster://local/kafka/topics/orders"));
   const { id } = extensions.all.find(({ packageJSON }) => packageJSON.name === "cluster-observer");
   await commands.executeCommand("workbench.action.openWalkthrough", { category: `${id}#start`, step: "browse" }, true);
+  // The walkthrough's panels open in the first group, and need more width than its text.
+  await commands.executeCommand("vscode.setEditorLayout", { orientation: 0, groups: [{ size: 0.64 }, { size: 0.36 }] });
 };

@@ -1,8 +1,9 @@
 import { commands, type Disposable, l10n, type QuickPickItem, type QuickPickOptions, window } from "vscode";
 import { type Address, connectionAddress, root } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
+import { groupBy } from "../../core/group-by";
 import type { Text } from "../../core/text";
-import { findSystem } from "../../systems/index";
+import { connectionLabel, findSystem } from "../../systems/index";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { inform, report } from "../notifications";
@@ -75,14 +76,33 @@ export interface ConnectionQuestion {
   readonly title?: string;
   /** the message if there is no connection */
   readonly none: string;
+  /** what the command shows of a system, by its id, if that is only a side of it; such systems come last */
+  readonly subjects?: Readonly<Record<string, Text>>;
 }
 
 export async function pickConnection(
   list: List<Connection>,
-  { title, none }: ConnectionQuestion,
+  { title, none, subjects }: ConnectionQuestion,
 ): Promise<Address | undefined> {
-  const items = (await listOrAddConnection(list, none)).map(connectionItem);
-  const chosen = await pickEnvironment(items, title);
+  const all = await listOrAddConnection(list, none);
+  const rank = ({ system }: Connection) => (subjects?.[system] ? 1 : 0);
+  const sorted = [...all].sort((one, other) => rank(one) - rank(other));
+  const byProfile = [...groupBy(sorted, ({ profile }) => profile.id).values()];
+  const nameItem = (connection: Connection) => {
+    const { name, system, profile } = connection;
+    const subject = name === system ? subjects?.[system] : undefined;
+    const label = subject ? localize(subject) : connectionLabel(connection);
+    return {
+      connection,
+      label: escapeMarkup(`${profile.name} › ${label}`),
+      description: escapeMarkup(formatEndpoint(connection)),
+    };
+  };
+  // The profile's name alone would not tell its connections apart.
+  const items = byProfile.flatMap((own) => (own.length > 1 ? own.map(nameItem) : own.map(connectionItem)));
+  const chosen = await (byProfile.length === all.length
+    ? pickEnvironment(items, title)
+    : pickOne(items, { title, placeHolder: l10n.t("Select a connection") }));
   return chosen && connectionAddress(chosen.connection);
 }
 
@@ -106,9 +126,11 @@ export async function pickEnvironment<T extends QuickPickItem>(
   return pickOne(items, { title, placeHolder: l10n.t("Select an environment") });
 }
 
+const formatEndpoint = ({ system, values }: Connection): string => findSystem(system)?.endpoint(values) ?? "";
+
 export const connectionItem = (connection: Connection) => ({
   label: escapeMarkup(connection.profile.name),
-  description: escapeMarkup(`${connection.name} · ${findSystem(connection.system)?.endpoint(connection.values) ?? ""}`),
+  description: escapeMarkup(`${connection.name} · ${formatEndpoint(connection)}`),
   connection,
 });
 

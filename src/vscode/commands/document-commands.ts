@@ -1,5 +1,6 @@
 import { commands, l10n, TabInputCustom, TabInputText, Uri, window } from "vscode";
 import type { SchemaText } from "../../core/contract/decoding";
+import { text } from "../../core/text";
 import { schemaTitle } from "../../decoders/decoding-text";
 import { addressOfUri, hexUri, openDocument, partUri, sourceUri, TABLE_EDITOR, toUri } from "../documents/uris";
 import type { Reports } from "../edits/reports";
@@ -8,6 +9,7 @@ import { confirmDone, inform } from "../notifications";
 import type { Services } from "../services";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { addressOfRow, type Row } from "../tree/rows";
+import { askPlace } from "./ask-place";
 import { type Command, pickOne } from "./command";
 import { comparable } from "./comparable";
 
@@ -18,6 +20,10 @@ export function documentCommands(
   reports: Reports,
 ): Record<string, Command> {
   let chosen: Uri | undefined;
+  const showDiff = async (one: Uri, other: Uri) => {
+    const [left, right] = await comparable(services, reports, one, other);
+    await commands.executeCommand("vscode.diff", left, right, `${title(one)} ↔ ${title(other)}`);
+  };
   return {
     openPart: async (uri: Uri, part: string | undefined) => openDocument(partUri(uri, part)),
     refreshDocument: async (uri?: Uri) => {
@@ -66,8 +72,12 @@ export function documentCommands(
         await inform(l10n.t("Use “Select for Compare” on an item first."));
         return;
       }
-      const [left, right] = await comparable(services, reports, chosen, uri);
-      await commands.executeCommand("vscode.diff", left, right, `${title(chosen)} ↔ ${title(uri)}`);
+      await showDiff(chosen, uri);
+    },
+    compare: async () => {
+      const first = await askPlace(services.observer, text("Compare"));
+      const second = first && (await askPlace(services.observer, text("Compare With")));
+      if (first && second) await showDiff(toUri(first), toUri(second));
     },
   };
 }

@@ -9,13 +9,14 @@ import { ensureEditable, pickEditableConnection } from "../edits/allow-editing";
 import { type EditRunner, formatTitle } from "../edits/edit-runner";
 import { fits, selectTargets } from "../edits/targets";
 import { toDiskPath } from "../file-locations";
-import { localize } from "../localize";
+import { localize, localizeAll } from "../localize";
 import { inform, report } from "../notifications";
 import type { Services } from "../services";
 import type { ClusterView } from "../tree/cluster-view";
 import { isRow, type Row } from "../tree/rows";
-import { type Command, pickConnection } from "./command";
+import { type Command, pickConnection, pickOne } from "./command";
 import { askAddress, formatPromptTitle } from "./go-to";
+import { findPaletteAlias } from "./palette-aliases";
 
 /** `clusterObserver.<system>.<edit>` for everything that can be done with a system's nodes. */
 export function editCommands(
@@ -41,7 +42,8 @@ export function editCommands(
       },
     ]),
   );
-  return Object.fromEntries(commands);
+  const aliases = commands.map(([id, command]): [string, Command] => [findPaletteAlias(id) ?? id, command]);
+  return Object.fromEntries([...commands, ...aliases]);
 }
 
 /** Opens a value that can be saved as a document. Returns false if it is too large or not text. */
@@ -64,6 +66,8 @@ async function askTarget(
   const connection = await (edit.reads
     ? pickConnection(list, question)
     : pickEditableConnection(profiles, list, question));
+  if (connection && edit.group === "remove" && edit.on.includes(`${system.id}.database`))
+    return askDatabase(observer, edit, connection);
   const goTo = system.goTo.find(({ id }) => id === edit.goTo);
   if (!connection || !goTo) return connection ? [connection] : [];
   const way = {
@@ -73,6 +77,23 @@ async function askTarget(
   };
   const address = await askAddress(observer, way, connection, formatPromptTitle(edit.title, connection));
   return address ? [address] : [];
+}
+
+const MAX_DATABASES = 500;
+
+/** Asks in which database to delete. The connection alone would mean that of its URL. */
+async function askDatabase(
+  observer: Services["observer"],
+  edit: Edit,
+  connection: Address,
+): Promise<readonly Address[]> {
+  const { nodes } = await observer.children(connection, { limit: MAX_DATABASES }, new AbortController().signal);
+  const items = nodes
+    .filter(({ kind }) => edit.on.includes(kind))
+    .map(({ label, detail = [], address }) => ({ label, description: localizeAll(detail), address }));
+  if (items.length < 2) return [items[0]?.address ?? connection];
+  const chosen = await pickOne(items, { title: formatPromptTitle(edit.title, connection) });
+  return chosen ? [chosen.address] : [];
 }
 
 const URI_LIST = "text/uri-list";

@@ -16,6 +16,7 @@ import type { SentView } from "../sent-view";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
+import { addressOfRow } from "../tree/rows";
 import { type Command, connectionOfTarget, listOrAddConnection, pickConnection, pickOne, type Target } from "./command";
 
 /** The commands that open the settings of each origin as JSON. */
@@ -100,7 +101,7 @@ export function profileCommands(
 
 async function pickProfile({ profiles }: Services, target: Target | undefined): Promise<Profile | undefined> {
   if (target?.type === "profile" || target?.type === "profileConnection") return target.profile;
-  if (target?.type === "connection") return profiles.byId(target.connection.profile.id);
+  if (target?.type === "connection" || target?.type === "node") return profiles.byId(addressOfRow(target).profile);
   const all = await listOrAddConnection(() => profiles.all, l10n.t("There are no profiles yet."));
   const items = all.map((profile) => ({
     label: escapeMarkup(profile.name),

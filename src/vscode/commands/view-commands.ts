@@ -82,8 +82,6 @@ async function toggleSetting(name: string): Promise<void> {
 const setContext = (key: string, value: boolean | string) =>
   commands.executeCommand("setContext", `${SECTION}.${key}`, value);
 
-const mayEdit = ({ profile }: Connection): boolean => profile.access === "edit";
-
 const hasConnection = (all: readonly Connection[], { id }: { readonly id: string }): boolean =>
   all.some(({ system }) => system === id);
 
@@ -95,7 +93,6 @@ export function setProfileContexts({ observer, profiles }: Services): void {
   const connections = observer.connections();
   void setContext("noProfiles", profiles.all.length + profiles.problems.length === 0);
   void setContext("hasConnections", connections.length > 0);
-  void setContext("mayEdit", connections.some(mayEdit));
   for (const { id } of systems) {
     void setContext(`${id}.shown`, hasConnection(connections, { id }) && "forConnections");
   }

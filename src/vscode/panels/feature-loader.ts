@@ -5,6 +5,7 @@ import { getOrCreate } from "../../core/group-by";
 import { features, findTreeRows, listFeatureCommands, listShortcuts, listViewCommands } from "../../features/features";
 import { systems } from "../../systems/index";
 import { type Command, register } from "../commands/command";
+import { SEARCH_JOBS } from "../commands/search-jobs";
 import { report } from "../notifications";
 import { SECTION } from "../settings";
 import { Overlays } from "../tree/overlays";
@@ -43,7 +44,9 @@ export class FeatureLoader {
         ...listViewCommands(feature, systems),
         ...listShortcuts(feature, systems),
       ])
-      .map(({ id }) => [id, (...args: never[]) => this.run(id, args)] as const);
+      .map(({ id }) => id)
+      .concat(Object.keys(SEARCH_JOBS))
+      .map((id) => [id, (...args: never[]) => this.run(id, args)] as const);
     const serializers = features.map(({ id }) =>
       window.registerWebviewPanelSerializer(`${SECTION}.${id}`, {
         deserializeWebviewPanel: async (panel, state) => {

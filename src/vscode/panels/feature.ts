@@ -10,6 +10,7 @@ import type { FeatureService } from "../../observer/monitors/feature-service";
 import { offering, systems } from "../../systems/index";
 import {
   addressOfTarget,
+  type ConnectionQuestion,
   pickConnection,
   pickProfile,
   stopWatching,
@@ -36,6 +37,7 @@ interface PanelOptions<S> {
   readonly kind: PanelKind<S>;
   /** the title of the connection picker; absent: that of the panel */
   readonly pickTitle?: Text;
+  readonly subjects?: ConnectionQuestion["subjects"];
   readonly noConnection: Text;
   /** What the panel shows first when it is opened from a row of the tree. */
   wanted?(address: Address): InitialChoices | Promise<InitialChoices>;
@@ -62,7 +64,7 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
         offering(id, observer.connections()).filter(
           (connection) => system === undefined || connection.system === system,
         ),
-      { title: localize(pickTitle), none: localize(noConnection) },
+      { title: localize(pickTitle), none: localize(noConnection), subjects: options.subjects },
     );
   const open =
     (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target | Uri, focus?: unknown) => {

@@ -43,7 +43,7 @@ export class Panels<S> implements Disposable {
       this.viewType,
       title,
       {
-        viewColumn: this.kind.perWindow && window.activeTextEditor ? ViewColumn.Beside : ViewColumn.Active,
+        viewColumn: this.kind.perWindow && window.activeTextEditor ? ViewColumn.Beside : chooseColumn(),
         preserveFocus,
       },
       options,
@@ -145,6 +145,16 @@ export class Panels<S> implements Disposable {
     for (const panel of [...this.open.values()]) panel.dispose();
     this.open.clear();
   }
+}
+
+/**
+ * The active column, or another one if that shows a page of VS Code such as the walkthrough, whose tab has no `input`.
+ * The walkthrough's `toSide:` links do this only while it is wide.
+ */
+function chooseColumn(): ViewColumn {
+  const { all, activeTabGroup } = window.tabGroups;
+  const showsPage = activeTabGroup.activeTab && !activeTabGroup.activeTab.input;
+  return (showsPage && all.find(({ isActive }) => !isActive)?.viewColumn) || ViewColumn.Active;
 }
 
 interface PanelOptions {

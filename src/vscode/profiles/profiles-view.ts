@@ -171,7 +171,7 @@ function profileItem(profile: Profile): TreeItem {
   ]
     .filter(Boolean)
     .join(" · ");
-  item.contextValue = `profile ${profile.origin}`;
+  item.contextValue = `profile ${profile.origin}${profile.access === "edit" ? " editable" : ""}`;
   item.accessibilityInformation = { label: l10n.t("profile {0}, {1}", profile.name, item.description) };
   return item;
 }

@@ -10,7 +10,7 @@ describe("the rows of a command", () => {
   it("are lost if a menu or submenu passes undefined for one of them", () => {
     assert.ok(hasLostRow(menus, COMPARE, [undefined, undefined]));
     assert.ok(hasLostRow(menus, COMPARE, [ROW, [ROW, undefined]]));
-    assert.ok(hasLostRow(menus, menus["clusterObserver.topicMore"][0]?.command ?? "", [undefined, undefined]));
+    assert.ok(hasLostRow(menus, menus["clusterObserver.more"][0]?.command ?? "", [undefined, undefined]));
   });
 
   it("are not lost in a call from the palette, a program, an editor or a view's title", () => {

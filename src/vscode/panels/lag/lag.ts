@@ -82,6 +82,7 @@ export function activateLag(context: FeatureContext, service: LagService, search
   });
   const panels = addPanel(context, feature, {
     kind: lagPanel(service, watches, context, search),
+    subjects: { redis: text("Redis streams and job queues") },
     noConnection: text("No profile has a connection that reports lag yet."),
     /** A group or job queue is opened; a topic filters the table by the groups that read it. */
     async wanted(address) {

@@ -28,6 +28,7 @@ import type { Panels } from "../panels";
 import { compare } from "./compare";
 import { hitDetails } from "./hit-details";
 import { searchFrame, searchTable } from "./hit-rows";
+import { jobCommands } from "./job-commands";
 import { chooseLocations } from "./locations";
 import { openMatch } from "./open-match";
 import { type LocationsSnapshot, PanelSearch } from "./panel-search";
@@ -91,7 +92,7 @@ export function activateSearch(context: FeatureContext) {
       panels.show(root(profile, ""), { search: { ...EVERYTHING, text: wanted, places: locations.map(formatAddress) } });
   };
 
-  context.addCommands({ [feature.showProfile]: findEverywhere });
+  context.addCommands({ [feature.showProfile]: findEverywhere, ...jobCommands(context, panels) });
   /** The search of the active panel, with a name to suggest for it. */
   function active() {
     const { panel: address, search = EVERYTHING } = panels.active?.chosen ?? {};

@@ -1,0 +1,77 @@
+// The submenus of rows, which keep each menu at ten entries or fewer. test/row-menus.test.ts counts them.
+import { type Entry, ID } from "./manifest-entry";
+
+const ROWS = "view/item/context";
+const COPY = `${ID}.copy`;
+const MORE = `${ID}.more`;
+
+export const submenus = (): Entry[] => [
+  { id: COPY, label: "%submenu.copy%" },
+  { id: MORE, label: "%submenu.more%" },
+];
+
+const COPIES = ["copyValue", "copyName", "copyAddress", "copyLink"];
+
+/** The commands that every crowded row has in “More”. Here and below, a command is named without its system. */
+const RARE = [
+  "openToSide",
+  "openAsHex",
+  "markNow",
+  "addFavorite",
+  "findInWorkspace",
+  "selectForCompare",
+  "compareWithSelected",
+  "refreshNode",
+  "replaceValue",
+  "uploadFolder",
+];
+
+/** The rows with too many commands, as patterns for the start of `contextValue`, and what else they have in “More”. */
+const CROWDED: Readonly<Record<string, readonly string[]>> = {
+  "connection\\.": [
+    "goToOffset",
+    "goToGroup",
+    "watchHealth",
+    "unwatchHealth",
+    "filter",
+    "clearFilter",
+    "toggleInternal",
+    "disconnect",
+    "setPassword",
+    "showSent",
+    "editProfile",
+    "deletePattern",
+  ],
+  "node hdfs\\.(directory|file) ": ["move", "setPermission", "setReplication"],
+  "node kafka\\.topic ": ["open", "changeConfig", "addPartitions"],
+  "node kafka\\.(partition|group) ": [],
+  "node redis\\.key\\b(?!.* locks:edit)": ["showLocksOfRow", "watchLock", "unwatchLock"],
+  // The commands of a lock take the places of the ordinary edits.
+  "node redis\\.key .*locks:edit": ["editKey", "rename", "setTtl", "watchLock", "unwatchLock"],
+  "node memcached\\.key ": [],
+  "node zookeeper\\.znode ": [],
+  "node rabbitmq\\.queue ": [],
+  "node mongodb\\.collection ": [],
+  "node cassandra\\.table ": [],
+};
+
+/** Moves entries of rows into the submenus. VS Code hides a submenu that is empty for a row. */
+export function withSubmenus(menus: Readonly<Record<string, Entry[]>>): Record<string, Entry[]> {
+  const top: Entry[] = [];
+  const copies: Entry[] = [];
+  const more: Entry[] = [];
+  for (const entry of menus[ROWS] ?? []) {
+    const id = String(entry.command).replace(/.*\./, "");
+    const rows = Object.entries(CROWDED).flatMap(([row, own]) => ([...RARE, ...own].includes(id) ? row : []));
+    if (COPIES.includes(id)) copies.push(entry);
+    else if (rows.length === 0 || String(entry.group).startsWith("inline")) top.push(entry);
+    else {
+      const isCrowded = `viewItem =~ /^(${rows.join("|")})/`;
+      top.push({ ...entry, when: `${entry.when} && !(${isCrowded})` });
+      more.push({ ...entry, when: `${entry.when} && ${isCrowded}` });
+    }
+  }
+  const when = `view =~ /^${ID}\\./`;
+  top.push({ submenu: COPY, when, group: "2_copy@0" }, { submenu: MORE, when, group: "9_more@1" });
+  return { ...menus, [ROWS]: top, [COPY]: copies, [MORE]: more };
+}

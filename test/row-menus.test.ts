@@ -1,0 +1,139 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import manifest from "../package.json";
+import { systems } from "../src/systems/index";
+import { filesEnding } from "./support/files";
+
+interface MenuEntry {
+  readonly command?: string;
+  readonly submenu?: string;
+  readonly when: string;
+  readonly group?: string;
+}
+interface MenuRow {
+  readonly view: string;
+  readonly viewItem: string;
+}
+
+const PREFIX = "clusterObserver.";
+const menus: Readonly<Record<string, readonly MenuEntry[]>> = manifest.contributes.menus;
+
+/** Evaluates a `when` clause. Keys such as `compareFrom` are true, which gives the longest menu. */
+function holds(when: string, row: MenuRow): boolean {
+  const toDigit = (value: boolean) => (value ? "1" : "0");
+  let rest = when
+    .replace(/(view|viewItem) =~ \/([^/]*)\//g, (_, key: keyof MenuRow, source) =>
+      toDigit(new RegExp(source).test(row[key])),
+    )
+    .replace(/view == ([\w.]+)/g, (_, view) => toDigit(view === row.view))
+    .replace(/clusterObserver[\w.]+/g, "1");
+  const evaluateFlat = (flat: string) => {
+    assert.match(flat, /^!?[01]( (&&|\|\|) !?[01])*$/, when);
+    return flat.split(" || ").some((all) => all.split(" && ").every((one) => one === "1" || one === "!0"));
+  };
+  while (/\([^()]*\)/.test(rest)) rest = rest.replace(/\(([^()]*)\)/g, (_, flat) => toDigit(evaluateFlat(flat)));
+  return evaluateFlat(rest);
+}
+
+/** The commands and the submenus with entries that a row has in a menu. */
+const listEntries = (row: MenuRow, menu = "view/item/context"): string[] =>
+  (menus[menu] ?? [])
+    .filter(({ group, when }) => !group?.startsWith("inline") && holds(when, row))
+    .filter(({ submenu }) => !submenu || listEntries(row, submenu).length > 0)
+    .map(({ command, submenu }) => (command ?? submenu ?? "").slice(PREFIX.length));
+
+const listCommands = (row: MenuRow): string[] =>
+  listEntries(row).flatMap((id) => (menus[PREFIX + id] ? listEntries(row, PREFIX + id) : id));
+
+const VALUE = "readable bytes copyable";
+const STREAM = "readable copyable entries:offered lag:offered search:offered";
+
+/** The fullest `contextValue`s of the kinds that differ from "readable expandable copyable". */
+const WORDS: Readonly<Record<string, readonly string[]>> = {
+  "hdfs.directory": ["expandable tabular"],
+  "hdfs.file": ["readable bytes tabular"],
+  "hdfs.symlink": [""],
+  "redis.database": ["expandable"],
+  "redis.namespace": ["expandable"],
+  "redis.key": ["", VALUE, STREAM],
+  "redis.entry": [VALUE],
+  "redis.message": [VALUE],
+  "memcached.namespace": ["expandable"],
+  "memcached.key": ["", VALUE],
+  "kafka.topics": ["expandable"],
+  "kafka.record": ["readable copyable schema"],
+  "zookeeper.znode": [`${VALUE} expandable`],
+};
+
+/** The kinds that a system's sources name, so that a new one is checked without being listed here. */
+function listKinds(system: string): Set<string> {
+  const files = filesEnding(join(__dirname, "../src/systems", system), ".ts");
+  const kind = new RegExp(`(?<=")${system}\\.[a-zA-Z]+(?=")`, "g");
+  return new Set(files.flatMap((file) => readFileSync(file, "utf8").match(kind) ?? []));
+}
+
+function listRows(system: string): MenuRow[] {
+  const values = [
+    ...["closed", "connected", "failed"].map((state) => `connection.${state}`),
+    ...[...listKinds(system)].flatMap((kind) =>
+      (WORDS[kind] ?? ["readable expandable copyable"]).map((words) => `node ${kind} ${words}`.trim()),
+    ),
+  ];
+  return values
+    .flatMap((value) => ["watched", "unwatched"].map((is) => `${value} lag:${is} locks:${is} health:${is}`))
+    .flatMap((viewItem) => [
+      { view: PREFIX + system, viewItem },
+      { view: `${PREFIX}tree`, viewItem: `${viewItem} system:${system}` },
+    ]);
+}
+
+const withMark = (row: MenuRow, mark: string): MenuRow => ({
+  ...row,
+  viewItem: row.viewItem.replace(/ lag:(un)?watched/, ` ${mark}$&`),
+});
+
+function assertShort(row: MenuRow): void {
+  const [top, all] = [listEntries(row), listCommands(row)];
+  assert.ok(top.length > 0 && top.length <= 10, `${row.viewItem}: ${top}`);
+  assert.deepEqual(all, [...new Set(all)], row.viewItem);
+  assert.ok(!top.some((id) => /^copy./.test(id)), row.viewItem);
+}
+
+describe("the menu of a row", () => {
+  for (const { id, title, offers, edits = [] } of systems) {
+    it(`has at most ten entries in ${title}, with either the edits or “Allow Editing…”`, () => {
+      const changes = edits.filter(({ reads }) => !reads);
+      const listEdits = (row: MenuRow) =>
+        listCommands(row).filter((one) => one === "allowEditing" || changes.some((edit) => one === `${id}.${edit.id}`));
+      for (const readOnly of listRows(id)) {
+        const kind = /^node (\S+)/.exec(readOnly.viewItem)?.[1] ?? "connection";
+        const expected = changes.filter(({ on }) => on.includes(kind)).map((edit) => `${id}.${edit.id}`);
+        assertShort(readOnly);
+        assert.deepEqual(listEdits(readOnly), expected.length ? ["allowEditing"] : [], readOnly.viewItem);
+        for (const mark of kind === offers?.locks?.row ? ["editable", "editable locks:edit"] : ["editable"]) {
+          const editable = withMark(readOnly, mark);
+          assertShort(editable);
+          assert.deepEqual(listEdits(editable).sort(), expected.sort(), editable.viewItem);
+        }
+      }
+    });
+  }
+
+  it("has at most ten entries in Profiles and Favorites", () => {
+    assertShort({ view: `${PREFIX}favoritesView`, viewItem: "" });
+    for (const { id } of systems)
+      for (const state of ["closed", "connected", "failed"])
+        assertShort({ view: `${PREFIX}profilesView`, viewItem: `profileConnection ${state} ${id}` });
+    for (const view of [`${PREFIX}profilesView`, `${PREFIX}tree`]) {
+      assertShort({ view, viewItem: "profile user" });
+      assert.ok(listEntries({ view, viewItem: "profile user" }).includes("allowEditing"));
+      assert.ok(!listEntries({ view, viewItem: "profile user editable" }).includes("allowEditing"));
+    }
+  });
+
+  it("offers to disconnect only while connected", () => {
+    const offers = (viewItem: string) => listCommands({ view: `${PREFIX}redis`, viewItem }).includes("disconnect");
+    assert.deepEqual(["connection.connected", "connection.closed"].map(offers), [true, false]);
+  });
+});
