@@ -1,5 +1,5 @@
 import type { Gap } from "../../../core/contract/coverage";
-import type { Node } from "../../../core/contract/system";
+import type { Node, PageRequest } from "../../../core/contract/system";
 import type { Partition, PartitionName, Topic } from "../client/metadata";
 
 export interface RecordRow {
@@ -60,11 +60,12 @@ export function prependRows(added: RecordRows, window: RecordWindow, start: bigi
   };
 }
 
-export const appendPage = (window: RecordWindow, page: RecordRows, limit: number): RecordWindow => ({
+export const appendPage = (window: RecordWindow, page: RecordRows, { limit, isPoll }: PageRequest): RecordWindow => ({
   ...window,
   rows: [...window.rows, ...page.rows],
   older: page.older,
   areDecoded: window.areDecoded && page.areDecoded,
   bytes: window.bytes + page.bytes,
   limit: window.limit + limit,
+  ...(isPoll && window.lastPoll && { lastPoll: { ...window.lastPoll, bytes: window.lastPoll.bytes + page.bytes } }),
 });

@@ -109,7 +109,7 @@ async function readOlder(
   const page = await readRows(call, { ...range, end: lesser(before, range.end) }, request);
   const key = getWindowKey(range.name);
   const window = call.caches.windows.get(key);
-  if (window?.older === before) call.caches.windows.set(key, appendPage(window, page, request.limit));
+  if (window?.older === before) call.caches.windows.set(key, appendPage(window, page, request));
   return page;
 }
 
