@@ -69,7 +69,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await panel.frame.getByRole("combobox", { name: "Count by" }).fill("value.city");
     await panel.frame.getByRole("combobox", { name: "Sum, min and max of" }).fill("value.total");
     await panel.frame.getByRole("dialog").getByRole("button").click();
-    await panel.frame.getByRole("heading", { name: /Groups: \d/ }).waitFor();
+    await panel.frame.getByRole("heading", { name: /\d groups/ }).waitFor();
     await resize(workbench, 390);
     await shoot(workbench, "count", "editor");
   },
@@ -93,7 +93,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await workbench.quickInput.answer("O-700042");
     await workbench.quickInput.says("payments");
     await workbench.quickInput.accept();
-    await panel.button("Continue: redis › db0").click();
+    await panel.button("Search Values").click();
     await panel.has("the order in Redis", (rows) => rows.some((row) => row.includes("redis › db0")));
     await panel.button("Searched 4 locations").waitFor();
     await resize(workbench, 320);

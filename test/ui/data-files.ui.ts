@@ -52,7 +52,7 @@ describe("data files as tables", () => {
   it("shows rows, nested values folded, and a row as a whole", async () => {
     await open("orders.orc");
     await frame()
-      .getByRole("heading", { name: /Rows: 60 · Columns: 17/ })
+      .getByRole("heading", { name: /60 rows · 17 columns/ })
       .waitFor();
     assert.deepEqual((await numbers()).slice(0, 3), [1, 2, 3]);
     await cell("order 7919").dblclick();
@@ -93,7 +93,7 @@ describe("data files as tables", () => {
     await frame().getByPlaceholder("Go to Row").press("Enter");
     await cell(`P-${(ROWS - 1) * 7}`).waitFor();
     await frame()
-      .getByRole("heading", { name: /Rows: 150,000 ·/ })
+      .getByRole("heading", { name: /150,000 rows ·/ })
       .waitFor();
   });
 
@@ -104,7 +104,7 @@ describe("data files as tables", () => {
 
   it("searches all rows, and says how far", async () => {
     await frame().getByPlaceholder("Search All Rows").fill("P-999999");
-    await frame().getByText("Found: 1 in rows 1 to 150,000").waitFor();
+    await frame().getByText("Found 1 in rows 1 to 150,000").waitFor();
     assert.deepEqual(await numbers(), [142_858]);
     await workbench.picture("data-search");
   });
@@ -112,7 +112,7 @@ describe("data files as tables", () => {
   it("filters by a condition, and sorts by clicks on a header", async () => {
     const header = frame().getByRole("columnheader", { name: "sku" });
     await frame().getByPlaceholder("Search All Rows").fill("id > 12 and id <= 15");
-    await frame().getByText("Condition · Found: 3 in rows 1 to 150,000").waitFor();
+    await frame().getByText("Condition · Found 3 in rows 1 to 150,000").waitFor();
     await header.click();
     await frame().getByText("Sorted by sku, ascending").waitFor();
     assert.deepEqual(await numbers(), [16, 14, 15]);
@@ -124,17 +124,17 @@ describe("data files as tables", () => {
     await workbench.picture("data-sort");
     await workbench.page.keyboard.press("Escape");
     await header.click();
-    await frame().getByText("Found: 3 in rows 1 to 150,000").waitFor();
+    await frame().getByText("Found 3 in rows 1 to 150,000").waitFor();
     assert.deepEqual(await numbers(), [14, 15, 16]);
   });
 
   it("counts the filtered rows by a column, and copies the groups", async () => {
     await frame().getByPlaceholder("Search All Rows").fill("id = 1 or id = 149999");
-    await frame().getByText("Found: 2 in rows 1 to 150,000").waitFor();
+    await frame().getByText("Found 2 in rows 1 to 150,000").waitFor();
     await frame().getByRole("columnheader", { name: "sku" }).hover();
     await button("Actions for sku").click();
     await frame().getByRole("menuitem", { name: "Count by This Column" }).click();
-    await frame().getByText("Groups: 2 · Counted: 2", { exact: true }).waitFor();
+    await frame().getByText("2 items in 2 groups", { exact: true }).waitFor();
     await workbench.picture("data-count");
     await button("More Actions").click();
     await frame().getByRole("menuitem", { name: "Copy as CSV" }).click();
@@ -163,7 +163,7 @@ describe("data files as tables", () => {
     await frame().getByRole("columnheader", { name: "city" }).hover();
     await button("Actions for city").click();
     await frame().getByRole("menuitem", { name: "Count by This Column" }).click();
-    await frame().getByText("Groups: 2 · Counted: 3", { exact: true }).waitFor();
+    await frame().getByText("3 items in 2 groups", { exact: true }).waitFor();
     await frame()
       .getByText(/header.*row 2/i)
       .waitFor();

@@ -60,11 +60,11 @@ describe("the table of a collection, in the single tree", () => {
 
   it("opens a large hash with a click, and loads more rows at the end", async () => {
     await click("users");
-    await panel.frame.getByText("hash · Entries: 50,000").waitFor();
+    await panel.frame.getByText("hash · 50,000 entries").waitFor();
     const loaded = async () => {
       await panel.frame.locator("main .list table").press("End");
       return Number(
-        /Loaded: ([\d,]+)/.exec(`${await panel.frame.locator(".scan").textContent()}`)?.[1]?.replace(",", ""),
+        /([\d,]+) loaded/.exec(`${await panel.frame.locator(".scan").textContent()}`)?.[1]?.replace(",", ""),
       );
     };
     await eventually("more rows", loaded, (rows) => rows > 600);
@@ -73,7 +73,7 @@ describe("the table of a collection, in the single tree", () => {
   it("finds one field, and shows its JSON formatted and exact", async () => {
     await find("Find Field", "user:41234");
     await starts("user:41234", user(41_234));
-    await panel.frame.getByText("Matches: 1", { exact: true }).waitFor();
+    await panel.frame.getByText("1 match", { exact: true }).waitFor();
     await firstRow().locator("td").first().click();
     await panel.frame.locator(".details .json-number", { hasText: "1.50" }).waitFor();
     await panel.button("Exact Text").click();
@@ -111,7 +111,7 @@ describe("the table of a collection, in the single tree", () => {
 
   it("keeps the search over a reload, deletes the field and adds it again", async () => {
     await click("board");
-    await panel.frame.getByText("zset · Entries: 5,000").waitFor();
+    await panel.frame.getByText("zset · 5,000 entries").waitFor();
     await click("users");
     await starts("user:41234");
     await workbench.reload();
@@ -130,7 +130,7 @@ describe("the table of a collection, in the single tree", () => {
   it("opens no second tab for a table that was hidden during that reload", async () => {
     await view.expand("shop", "Redis", "db0");
     await click("board");
-    await panel.frame.getByText("zset · Entries: 5,000").waitFor();
+    await panel.frame.getByText("zset · 5,000 entries").waitFor();
     const tabs = workbench.page.getByRole("tab", { name: /^Table: shop › board/ });
     await eventually(
       "one tab",
@@ -192,7 +192,7 @@ describe("the table of a collection, in the single tree", () => {
     await panel.button("Count").click();
     await panel.frame.getByRole("combobox", { name: "Count by" }).fill("value.state");
     await panel.frame.getByRole("dialog").getByRole("button").click();
-    await panel.says("Groups: 1 · Counted: 2 · Searched 3 entries");
+    await panel.says("2 items in 1 group · Searched 3 entries");
   });
 
   it("has the system's menus in the single tree, and switches back to a view for each system", async () => {

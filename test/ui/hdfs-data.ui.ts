@@ -44,20 +44,20 @@ describe("data files of HDFS", () => {
 
   it("open as tables", async () => {
     await workbench.openDocument(view, [...WAREHOUSE, "customers.parquet"]);
-    await heading(/Rows: 60 · Columns: 4 · Parquet/);
+    await heading(/60 rows · 4 columns · Parquet/);
     await workbench.panelFrame().locator(".data-cell", { hasText: "C-2001" }).waitFor();
   });
 
   it("are one table where Spark has written a directory", async () => {
     await view.menu([...WAREHOUSE, "orders"], "Open as Table");
-    await heading(/Columns: 9 · directory › Parquet/);
+    await heading(/9 columns · directory › Parquet/);
     await workbench.panelFrame().locator(".data-cell", { hasText: "2026-08" }).first().waitFor();
     await workbench.picture("data-hdfs");
   });
 
   it("are known by their first bytes where their names say nothing", async () => {
     await workbench.openDocument(view, ["local", FOLDER, "part-00000"]);
-    await heading(/Rows: 60 · Columns: 17 · ORC/);
+    await heading(/60 rows · 17 columns · ORC/);
   });
 
   it("open as text where text is packed in them, part by part", async () => {

@@ -60,7 +60,7 @@ describe("consumer lag in the workbench", () => {
     assert.match(said, /Malformed: Not valid JSON at character 22/);
     assert.match(said, /The group has left lag-ui-orders/);
     await workbench.picture("lag-stalled");
-    await panel.details.getByRole("button", { name: "Skip Next Record…" }).first().click();
+    await panel.details.getByRole("button", { name: "Skip This Record…" }).first().click();
     await workbench.dismiss("Stop its consumers first");
 
     await groups.stopCheckout();
@@ -83,13 +83,13 @@ describe("consumer lag in the workbench", () => {
     await workbench.runCommand("View: Close Editor");
   });
 
-  it("explains a group: rule, inputs, chart, partitions, members", async () => {
+  it("explains a group: rule, chart, partitions, members", async () => {
     await panel.has("lag-ui-statistics", "FALLING BEHIND");
     await panel.open("lag-ui-statistics");
-    assert.doesNotMatch(await detailsText(), /inPerSecond/);
+    assert.doesNotMatch(await detailsText(), /The group is committing, but/);
     await panel.details.getByRole("button", { name: "Why?" }).click();
-    const said = await eventually("the inputs of the rule", detailsText, (text) => text.includes("inPerSecond"));
-    assert.match(said, /The group is committing, but .*\./);
+    const said = await eventually("the rule", detailsText, (text) => text.includes("The group is committing, but"));
+    assert.doesNotMatch(said, /inPerSecond/);
     assert.match(said, /lag-ui-statistics-1/);
     await panel.details.locator("canvas").first().waitFor();
     await workbench.picture("lag");

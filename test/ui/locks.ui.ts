@@ -55,7 +55,7 @@ describe("locks in the workbench", () => {
 
   it("says what it has scanned", async () => {
     const said = async () => (await panel.frame.locator(".summary").textContent()) ?? "";
-    await eventually("the scan", said, (text) => /unhealthy: \d+.*Scanned.*Last complete scan: \d+ s ago/s.test(text));
+    await eventually("the scan", said, (text) => /\d+ locks.*Scanned.*Last complete scan: \d+ s ago/s.test(text));
   });
 
   it("shows the masters of a lock side by side, and its reasons on request", async () => {

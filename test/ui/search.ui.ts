@@ -101,12 +101,12 @@ describe("searching in the workbench", () => {
     await panel.button("Actions for Key").click();
     await workbench.picture("count-menu");
     await panel.frame.getByRole("menuitem", { name: "Only Duplicates" }).click();
-    await panel.says("Repeated values: 50 · Counted: 901 · Scanned 901 of 901 offsets");
+    await panel.says("50 repeated values in 901 items · Scanned 901 of 901 offsets");
     const announcer = panel.frame.locator("[data-announcer]");
     await eventually(
       "the announcement",
       () => announcer.textContent(),
-      (said) => said === "Repeated values: 50 · Counted: 901",
+      (said) => said === "50 repeated values in 901 items",
     );
     const [[key = "", ...figures] = []] = await panel.rows();
     assert.deepEqual(figures, ["18", "2.0%"]);
@@ -116,7 +116,7 @@ describe("searching in the workbench", () => {
     await workbench.picture("count-group");
     await tools.produce(TOPIC, [{ key: "uncounted", value: "{}" }]);
     await panel.button(`Remove “key = ${key}”`).click();
-    await panel.says("Repeated values: 50 · Counted: 901 · Scanned 901 of 901 offsets");
+    await panel.says("50 repeated values in 901 items · Scanned 901 of 901 offsets");
   });
 
   it("counts by fields that are no columns, with a sum, and copies the groups", async () => {
@@ -134,7 +134,7 @@ describe("searching in the workbench", () => {
     await count("value.custmer", "", "", false);
     await panel.frame.getByText("Did you mean “value.customer”?").waitFor();
     await count("headers.source", "", "value.amount", false);
-    await panel.says("Groups: 3 · Counted: 902 · Scanned 902 of 902 offsets");
+    await panel.says("902 items in 3 groups · Scanned 902 of 902 offsets");
     await workbench.picture("count-sum");
     await panel.button("More Actions").click();
     await panel.frame.getByRole("menuitem", { name: "Copy as CSV" }).click();
@@ -163,10 +163,7 @@ describe("searching in the workbench", () => {
     const row = panel.frame.locator("main .list table tbody tr").first();
     await row.locator("td").first().click();
     await panel.frame.locator("section.details").getByText('"customer": "Ada"').waitFor();
-    assert.deepEqual(
-      (await headers()).filter((name) => /Partition|Offset/.test(name)),
-      ["Partition", "Offset"],
-    );
+    await eventually("the narrow columns", headers, (names) => names.join().startsWith("Time,P,Offset,"));
     await panel.button("Compare with…").click();
     await workbench.quickInput.pick("Previous value of this key");
     await workbench.page.locator(".tab.active", { hasText: "↔" }).waitFor();
@@ -231,7 +228,7 @@ describe("searching in the workbench", () => {
     await workbench.quickInput.accept();
     // This Redis would count reading as a use, so that it is not done unasked.
     await panel.frame.getByText("Searched key names only. Searching").waitFor();
-    await panel.frame.getByRole("button", { name: "Continue: redis › db0" }).click();
+    await panel.frame.getByRole("button", { name: "Search Values" }).click();
     const found = ["hdfs › data/shop/export/orders", "kafka › orders", "kafka › payments", "redis › db0"];
     const where = (rows: readonly (readonly string[])[]) => rows.map((row) => row[1]?.replace(/\/date=.*$/, "")).sort();
     await panel.has("the order in all places", (rows) => where(rows).join() === found.join());

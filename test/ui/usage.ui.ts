@@ -75,7 +75,7 @@ describe("the Keys panel", () => {
     await panel.frame.locator("main tbody tr").last().locator("td").first().click();
     await workbench.picture("keys-expiry");
     await panel.frame.locator("section.details").getByRole("button", { name: "Show Keys" }).click();
-    await panel.frame.getByText("Rows: 301", { exact: true }).waitFor();
+    await panel.frame.getByText("301 rows", { exact: true }).waitFor();
     await workbench.picture("keys-never");
     await panel.button("Close").click();
   });

@@ -91,6 +91,6 @@ describe("the data editor after an upgrade", () => {
 
   it("restores the count of 74dac142", async () => {
     await restore(fourth.dataEditor.counted);
-    await panel.page.getByText(/^Groups: 900 · Counted: 900$/).waitFor();
+    await panel.page.getByText(/^900 items in 900 groups$/).waitFor();
   });
 });

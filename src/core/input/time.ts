@@ -47,7 +47,7 @@ export function readTime(input: string): WrittenTime | "invalid" | undefined {
   };
 }
 
-const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+export const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
 /** Like `readTime`, for user input, which may be full-width or copied from a row: `Mar 4, 2026, 10:30:00 AM`. */
 export function readTypedTime(input: string): WrittenTime | "invalid" | undefined {

@@ -280,7 +280,10 @@ export class RunningSearch {
 }
 
 /** Sorts hits by time; those without a time come last. */
-export function inOrder(hits: SearchHit[], order: SearchRequest["order"]): readonly SearchHit[] {
+export function inOrder<Hit extends Pick<SearchHit, "time" | "sequence">>(
+  hits: Hit[],
+  order: SearchRequest["order"],
+): readonly Hit[] {
   const sign = order === "oldest" ? 1 : -1;
   const none = sign * Number.MAX_SAFE_INTEGER;
   return hits.sort(

@@ -2,7 +2,7 @@ import type { Coverage } from "../../core/contract/coverage";
 import { coverageOf, coverageWarning, gap } from "../../core/coverage";
 import { Decimal, type Decoded } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
-import { count, type LocaleContext, render, type Text, text } from "../../core/text";
+import { count, type LocaleContext, plural, render, type Text, text } from "../../core/text";
 import type { CountQuery } from "../../features/count/counter";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import { formatValue } from "../../observer/tables/rows";
@@ -40,13 +40,13 @@ const isPartial = ({ state, listed }: CountSnapshot): boolean =>
 function summarize(snapshot: CountSnapshot): Text {
   const { listed, state } = snapshot;
   if (!listed) return text("Counting…");
-  const [groups, total] = [count(listed.matching), count(listed.total)];
+  const total = plural(listed.total, "1 item", "{0} items");
   const found = listed.onlyDuplicates
-    ? text("Repeated values: {0} · Counted: {1}", groups, total)
-    : text("Groups: {0} · Counted: {1}", groups, total);
+    ? plural(listed.matching, "1 repeated value in {1}", "{0} repeated values in {1}", total)
+    : plural(listed.matching, "{1} in 1 group", "{1} in {0} groups", total);
   if (state === "reading") return text("{0} so far", found);
   if (isPartial(snapshot)) return text("Partial count · {0}", found);
-  return listed.onlyDuplicates && !listed.matching ? text("No duplicates · Counted: {0}", total) : found;
+  return listed.onlyDuplicates && !listed.matching ? text("No duplicates in {0}", total) : found;
 }
 
 function explainNoGroups(snapshot: CountSnapshot): Text {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type Disposable, l10n, RelativePattern, Uri, type WebviewPanel, window, workspace } from "vscode";
 import { SCHEME } from "../../core/address";
 import { Failure } from "../../core/failure";
-import { count, type Text, text } from "../../core/text";
+import { plural, type Text, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { parseChain } from "../../decoders/rule";
 import type { Table } from "../../decoders/table";
@@ -176,7 +176,7 @@ async function exportRows(open: (signal: AbortSignal) => Promise<OpenedTable>, f
     try {
       opened = await open(signal);
       return await exportTable(opened.table, format, path, signal, (rows) =>
-        progress.report({ message: localize(text("Rows: {0}", count(rows))) }),
+        progress.report({ message: localize(plural(rows, "1 row", "{0} rows")) }),
       );
     } catch (error) {
       if (signal.aborted) return undefined;
@@ -186,7 +186,7 @@ async function exportRows(open: (signal: AbortSignal) => Promise<OpenedTable>, f
     }
   });
   if (!done) return;
-  const sentences: Text[] = [text("Exported {0} rows to {1}.", count(done.rows), path)];
+  const sentences: Text[] = [plural(done.rows, "Exported 1 row to {1}.", "Exported {0} rows to {1}.", path)];
   if (done.guarded) sentences.push(markedFields(done.guarded));
   if (done.problem) sentences.push(text("The export may be incomplete or incorrect: {0}", done.problem));
   const sentence = sentences.map(localize).join(" ");

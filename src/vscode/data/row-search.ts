@@ -1,4 +1,4 @@
-import { count, type Text, text } from "../../core/text";
+import { plural, type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import { joinHints } from "../../features/search/remarks";
 import { explainAssumptions, listNumberGaps } from "../../observer/tables/assumptions";
@@ -51,7 +51,12 @@ export class RowSearch {
   get warning(): Text | undefined {
     if (!this.undecided) return undefined;
     const { rows, why } = this.undecided;
-    return text("Rows not shown because the condition cannot be decided: {0}. {1}", count(rows), why);
+    return plural(
+      rows,
+      "The condition cannot be decided for 1 row, which is not shown. {1}",
+      "The condition cannot be decided for {0} rows, which are not shown. {1}",
+      why,
+    );
   }
 
   /**

@@ -1,7 +1,7 @@
 import { connectionKey } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
 import type { Fact, FeatureRows, Node, Tone } from "../../core/contract/system";
-import { count, type Text, text } from "../../core/text";
+import { type Text, text } from "../../core/text";
 import type { Feature } from "../../features/features";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
 import type { Tone as PanelTone } from "../../webview/panel/protocol";
@@ -18,7 +18,7 @@ export interface TreeRows<R> {
   tone(row: R): PanelTone;
   facts(row: R): readonly Fact[];
   /** "Consumer groups in trouble: 3" */
-  badge(inTrouble: Text): Text;
+  badge(inTrouble: number): Text;
 }
 
 export interface OverlayParts<S, R> {
@@ -99,7 +99,7 @@ export class FeatureOverlay<S, R> implements Overlay {
     for (const snapshot of service.currentSnapshots(system)) {
       for (const row of rowsOf(snapshot).values()) if (isTrouble(this.tree.tone(row))) value++;
     }
-    return value ? { value, tooltip: words(this.tree.badge(count(value))) } : undefined;
+    return value ? { value, tooltip: words(this.tree.badge(value)) } : undefined;
   }
 
   onDidChange(listener: () => void): () => void {

@@ -3,7 +3,7 @@ import type { Missing } from "../../core/contract/lag";
 import { TimeSlice } from "../../core/deadline";
 import { countBy } from "../../core/group-by";
 import { isJsonText, layOutJson } from "../../core/json-layout";
-import { count, type LocaleContext, render, type Text, text, verbatim } from "../../core/text";
+import { count, type LocaleContext, render, type Text, text, timestamp, verbatim } from "../../core/text";
 import { countIgnored, type Leveled } from "../../features/rules/level";
 import type { Action, Cell, Column, Facet, Row, Section, Sentence, Tone } from "../../webview/panel/protocol";
 import type { Table } from "./kind";
@@ -51,6 +51,8 @@ interface FacetParts<T> {
 
 /** Creates the parts of all panels' tables for one user. */
 export class TableWriter {
+  private year: string | undefined;
+
   constructor(readonly reader: LocaleContext) {}
 
   say(message: Text): string {
@@ -65,6 +67,14 @@ export class TableWriter {
       ...(sort === undefined ? {} : { sort }),
       ...(title === undefined ? {} : { title: typeof title === "string" ? title : this.say(title) }),
     };
+  }
+
+  /** A point in time. A narrow column has it without the year and milliseconds, or only the date of another year. */
+  time(at: number): TextCell {
+    const whole = this.say(timestamp(at));
+    this.year ??= this.say(timestamp(this.reader.now)).slice(0, "2026-".length);
+    const short = whole.startsWith(this.year) ? whole.slice(this.year.length, -".000".length) : whole.split(" ")[0];
+    return { text: whole, short, sort: at };
   }
 
   muted(message: Text = NONE): TextCell {
@@ -122,15 +132,14 @@ export class TableWriter {
 
   /**
    * The line above a table of groups or locks.
-   * @param format words the number of rows, and that of the rows in trouble
+   * @param format words the number of rows
    */
-  summary<R extends Leveled>(
-    rows: readonly R[],
-    getTone: (row: R) => Tone,
-    format: (all: Text, trouble: Text) => Text,
-  ): string {
+  summary<R extends Leveled>(rows: readonly R[], getTone: (row: R) => Tone, format: (rows: number) => Text): string {
     const trouble = rows.filter((row) => isTrouble(getTone(row)));
-    return this.say(appendIgnored(format(count(rows.length), count(trouble.length)), countIgnored(rows)));
+    const all = format(rows.length);
+    return this.say(
+      appendIgnored(trouble.length ? text("{0}, {1} unhealthy", all, count(trouble.length)) : all, countIgnored(rows)),
+    );
   }
 
   /** The actions of every monitored row. */
@@ -163,7 +172,7 @@ export class TableWriter {
     return { kind: "sentences", id, title: this.say(title), lines };
   }
 
-  /** The rule, method and inputs behind a verdict, in a section that starts collapsed. */
+  /** The rule and method behind a verdict, in a section that starts collapsed. */
   why(lines: readonly Text[]): Section {
     const sentences = lines.map((line) => ({ text: this.say(line) }));
     return { kind: "sentences", id: "why", title: this.say(text("Why?")), lines: sentences, collapsed: true };

@@ -21,7 +21,11 @@ export const toCountProps = ({ model, state, frame }: TableProps): CountProps =>
 export function CountLine({ model, state: { counted, known, isComplete }, frame: { words, locale } }: TableProps) {
   if (counted?.invalid) return null;
   const { view, read = 0, state = "counting" } = counted ?? {};
-  const progress = fill(isComplete ? words.readOf : words.read, figure(read, locale), figure(known, locale));
+  const progress = fill(
+    read === 1 && known === 1 ? words.readOne : isComplete ? words.readOf : words.read,
+    figure(read, locale),
+    figure(known, locale),
+  );
   return (
     <p class="tools count-line" role="status" aria-busy={state === "counting"}>
       <strong>{view?.summary ?? words.counting}</strong>

@@ -14,7 +14,7 @@ export function Header({ model, state, frame }: TableProps) {
   const { known, isComplete, search, side, counting, counted } = state;
   const names = useMemo(() => listColumnNames(columns), [columns]);
   const countProps = toCountProps({ model, state, frame });
-  const rows = fill(isComplete ? words.rows : words.rowsSoFar, figure(known, locale));
+  const rows = fill(isComplete ? (known === 1 ? words.oneRow : words.rows) : words.rowsSoFar, figure(known, locale));
   const sendGroups = (type: "copyGroups" | "exportGroups", format: "csv" | "json") => () =>
     model.send({ type, format, groups: counted?.view?.groups.map(({ id }) => id) ?? [] });
   const groupItems = [
@@ -45,7 +45,7 @@ export function Header({ model, state, frame }: TableProps) {
       <div class="summary">
         <h1>
           {known > 0 || isComplete ? `${rows} · ` : ""}
-          {fill(words.columns, figure(columns.length, locale))}
+          {fill(columns.length === 1 ? words.oneColumn : words.columns, figure(columns.length, locale))}
           <span class="muted"> · {facts[0]?.value}</span>
         </h1>
         {search && !showsGroups(state) ? (

@@ -5,6 +5,7 @@ import { type CountChoices, openGroup } from "../shared/count";
 import { GroupTable } from "../shared/group-table";
 import { useModelState, useWidth } from "../shared/hooks";
 import { Sash, type SashPositions } from "../shared/sash";
+import { limitSelectAll } from "../shared/select-all";
 import { CountNotes } from "./count-status";
 import { Grid } from "./grid";
 import { Header } from "./header";
@@ -175,6 +176,7 @@ window.addEventListener("message", ({ data }: MessageEvent<ToData>) => {
 });
 const kept = vscode.getState();
 if (kept?.row) model.goTo(kept.row, kept.column);
+limitSelectAll();
 const container = document.getElementById("panel");
 if (container) render(<App model={model} />, container);
 vscode.postMessage({ type: "ready", ...(kept?.chosen && { chosen: kept.chosen }) });

@@ -12,10 +12,11 @@ interface CellProps {
   readonly shapes: Shapes;
   /** the text to highlight */
   readonly highlight?: RegExp;
+  readonly isNarrow?: boolean;
 }
 
 /** The content of a cell. Text is never interpreted as HTML. */
-export function CellContent({ cell, shapes, highlight }: CellProps) {
+export function CellContent({ cell, shapes, highlight, isNarrow }: CellProps) {
   if (cell === undefined || cell === "") return null;
   if (typeof cell === "string") return <span class="text">{markCell(visibleText(cell), highlight)}</span>;
   switch (cell.kind) {
@@ -28,7 +29,12 @@ export function CellContent({ cell, shapes, highlight }: CellProps) {
       return (
         <span class={`text tone-${cell.tone ?? "none"}`} title={cell.title}>
           {cell.kind === "countup" ? (
-            <Ticking at={cell.from} up say={(time) => fill(cell.template ?? "{0}", time)} />
+            <Ticking
+              at={cell.from}
+              up
+              initial={cell.initial}
+              say={(time) => fill((isNarrow && cell.short) || (cell.template ?? "{0}"), time)}
+            />
           ) : (
             <Ticking at={cell.to} />
           )}
@@ -45,7 +51,7 @@ export function CellContent({ cell, shapes, highlight }: CellProps) {
           ) : null}
           <span class={`text tone-${tone} ${badge ? "badge" : ""} ${link ? "cell-link" : ""}`} data-link={link}>
             {badge ? <Icon name={tone === "none" ? "muted" : tone} /> : null}
-            {markCell(visibleText(text), tone === "muted" ? undefined : highlight)}
+            {markCell(visibleText((isNarrow && cell.short) || text), tone === "muted" ? undefined : highlight)}
           </span>
           {suffix ? <span class="suffix">{suffix}</span> : null}
         </>
@@ -104,17 +110,20 @@ interface TickingProps {
   /** milliseconds since 1970 on the host's clock */
   readonly at: number;
   readonly up?: boolean;
+  /** the whole text while the duration is below a second */
+  readonly initial?: string;
   /** what stands around the duration */
   readonly say?: (duration: string) => string;
 }
 
 /** The time until or since a moment. Updates its own text once a second without rendering anything else. */
-export function Ticking({ at, up = false, say = (duration) => duration }: TickingProps) {
+export function Ticking({ at, up = false, initial, say = (duration) => duration }: TickingProps) {
   const { words, skew } = usePanel();
   const span = useRef<HTMLSpanElement>(null);
   const draw = () => {
     const now = Date.now() + skew;
-    if (span.current) span.current.textContent = say(spell(up ? now - at : at - now, words));
+    const ms = up ? now - at : at - now;
+    if (span.current) span.current.textContent = initial && ms < 1000 ? initial : say(spell(ms, words));
   };
   const drawing = useRef(draw);
   drawing.current = draw;

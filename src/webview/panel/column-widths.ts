@@ -7,13 +7,28 @@ const DIGIT = 7.6;
 const PADDING = 16;
 const minWidth = (column: Column): number => column.minWidth ?? MIN_WIDTH;
 
-/** The columns that fit. The last are hidden first; the first stays unless others are essential. */
-export function columnsThatFit(columns: readonly Column[], width: number): readonly Column[] {
+/** A column as it is drawn. */
+export interface FittedColumn extends Column {
+  /** true: it has its `narrow` form */
+  readonly isNarrow?: boolean;
+}
+
+const sumWidths = (columns: readonly Column[]): number => columns.reduce((sum, column) => sum + minWidth(column), 0);
+
+/** The columns that fit, chosen by their priority. The first stays unless others are essential. */
+export function columnsThatFit(all: readonly Column[], width: number): readonly FittedColumn[] {
+  const isTight = sumWidths(all.filter(({ essential, priority }) => essential || priority)) > width;
+  const columns = all.map(
+    (column): FittedColumn =>
+      isTight && column.narrow ? { ...column, minWidth: column.narrow.minWidth, isNarrow: true } : column,
+  );
   const essential = columns.filter((column) => column.essential);
   const shown = new Set(essential.length ? essential : columns.slice(0, 1));
-  let used = [...shown].reduce((sum, column) => sum + minWidth(column), 0);
+  let used = sumWidths([...shown]);
   if (used > width) return narrowMatchColumns([...shown], used - width);
-  for (const column of columns.filter((other) => !shown.has(other))) {
+  // What the narrow forms save must not go to less useful columns.
+  const others = columns.filter((column) => !shown.has(column) && (!isTight || column.priority));
+  for (const column of others.sort((one, other) => (other.priority ?? 0) - (one.priority ?? 0))) {
     used += minWidth(column);
     if (used > width) break;
     shown.add(column);
@@ -50,8 +65,9 @@ export function widenNumberColumns(
     if (column.align !== "end") return column;
     let longest = 0;
     for (const { row } of lines) longest = Math.max(longest, cellText(row.cells[column.id]).length);
-    const width = Math.max(minWidth(column), known.get(column.id) ?? 0, Math.ceil(longest * DIGIT + PADDING));
+    const width = Math.max(known.get(column.id) ?? 0, Math.ceil(longest * DIGIT + PADDING));
     known.set(column.id, width);
-    return { ...column, minWidth: width };
+    const narrow = column.narrow && { ...column.narrow, minWidth: Math.max(column.narrow.minWidth, width) };
+    return { ...column, minWidth: Math.max(minWidth(column), width), ...(narrow && { narrow }) };
   });
 }

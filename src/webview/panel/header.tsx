@@ -297,7 +297,7 @@ export function MissingStrip({ missing, onAction }: MissingStripProps) {
       <div>
         <button type="button" class="link" aria-expanded={open} onClick={() => setOpen(!open)}>
           <Icon name={open ? "chevron-down" : "chevron-right"} />
-          {fill(words.missing, figure(missing.length, locale))}
+          {fill(missing.length === 1 ? words.oneWarning : words.warnings, figure(missing.length, locale))}
         </button>
         {open ? (
           <ul>

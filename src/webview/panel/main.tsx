@@ -6,6 +6,7 @@ import { buildCountItems } from "../shared/count-controls";
 import { GroupTable } from "../shared/group-table";
 import { useModelState, useWidth } from "../shared/hooks";
 import { Sash } from "../shared/sash";
+import { limitSelectAll } from "../shared/select-all";
 import { figure, fill } from "../shared/text";
 import { Legend, Shapes } from "./cell";
 import { withoutEmptyColumns } from "./column-widths";
@@ -16,6 +17,7 @@ import { buildLines, filterRows, type Line } from "./lines";
 import { inTrouble, PanelModel, type PanelState, type SavedState } from "./model";
 import { type Choices, type Column, FIELD, type Frame, type FromPanel, type ToPanel } from "./protocol";
 import { compileHighlight } from "./search/highlight";
+import { SearchNotes } from "./search/search-progress";
 import { Table } from "./table";
 import { VisibleRowsReporter } from "./visible-rows-reporter";
 import "uplot/dist/uPlot.min.css";
@@ -92,6 +94,12 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
   if (!frame) return null;
   const groups = taken?.search?.groups;
   const count = choices.search?.count;
+  const warnings = (
+    <MissingStrip
+      missing={taken?.missing ?? []}
+      onAction={(action, row) => model.post({ type: "action", action, row })}
+    />
+  );
   return (
     <MenuContext.Provider value={setMenu}>
       <main
@@ -101,10 +109,7 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
       >
         <Header model={model} state={state} frame={frame} lines={lines} />
         <ProblemStrip status={state.status} takenAt={taken?.at} onRetry={() => model.post({ type: "now" })} />
-        <MissingStrip
-          missing={taken?.missing ?? []}
-          onAction={(action, row) => model.post({ type: "action", action, row })}
-        />
+        {frame.searches ? null : warnings}
         <div class="panes">
           <div class="list" ref={list}>
             {groups ? (
@@ -138,6 +143,12 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
             />
           )}
         </div>
+        {frame.searches ? (
+          <div class="search-notes">
+            {warnings}
+            <SearchNotes model={model} search={taken?.search} />
+          </div>
+        ) : null}
         <Announcer state={state} />
         {menu ? <Menu menu={menu} onClose={closeMenu} /> : null}
       </main>
@@ -205,8 +216,8 @@ function MainTable({
   const hasRows = all > 0 || Boolean(taken?.overview?.totals.length);
   const count =
     all === shown
-      ? fill(words.rows, figure(all, locale))
-      : fill(words.rowsOf, ...[shown, all].map((n) => figure(n, locale)));
+      ? fill(all === 1 ? words.oneRow : words.rows, figure(all, locale))
+      : fill(all === 1 ? words.rowsOfOne : words.rowsOf, ...[shown, all].map((n) => figure(n, locale)));
   return (
     <>
       <div class="scroller" ref={scroller}>
@@ -264,6 +275,7 @@ function selectColumns(
     sortable: true,
     grow: 2,
     minWidth: 90,
+    priority: 4,
     showsMatches: true,
   }));
   return fields.length ? [...columns.slice(0, -1), ...own, ...columns.slice(-1)] : columns;
@@ -287,6 +299,8 @@ const model = new PanelModel({
 });
 
 window.addEventListener("message", ({ data }: MessageEvent<ToPanel>) => model.receive(data));
+
+limitSelectAll();
 
 const top = document.getElementById("panel");
 if (top) render(<App model={model} />, top);

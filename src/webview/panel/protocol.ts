@@ -19,9 +19,13 @@ export interface Column {
   readonly align?: "start" | "end";
   /** share of the width, relative to the other columns; 1 if absent */
   readonly grow?: number;
-  /** least width in pixels; if there is not enough space, the last columns are hidden */
+  /** least width in pixels */
   readonly minWidth?: number;
-  /** true: other columns are hidden first */
+  /** Without enough space, the lowest priority is hidden first, and among equals the last column. Default: 0. */
+  readonly priority?: number;
+  /** its form if a column with a priority would otherwise be hidden; its cells then show their `short` text */
+  readonly narrow?: { readonly minWidth: number; readonly label?: string };
+  /** true: it is never hidden */
   readonly essential?: boolean;
   /** true: hidden while no row has a value in it */
   readonly optional?: boolean;
@@ -43,6 +47,8 @@ export type Cell =
   | {
       readonly kind?: "text";
       readonly text: string;
+      /** the text in a narrow column */
+      readonly short?: string;
       readonly tone?: Tone;
       /**
        * shows a dot or a label in the colour of the tone, for states; the text alone must be enough to tell them apart
@@ -87,6 +93,10 @@ export type Cell =
       readonly from: number;
       /** the text around the time, which replaces `{0}` */
       readonly template?: string;
+      /** the template in a narrow column */
+      readonly short?: string;
+      /** the whole text during the first second */
+      readonly initial?: string;
       readonly title?: string;
       readonly tone?: Tone;
       readonly sort?: number;
@@ -273,7 +283,7 @@ export interface Overview {
   readonly totals: readonly (Selector & { readonly counts: string; readonly title: string; readonly tone?: Tone })[];
   /** "and 12 more" */
   readonly moreTotals?: string;
-  /** "Rows: 25 of 571"; empty: there is no footer */
+  /** "25 of 571 rows"; empty: there is no footer */
   readonly footer?: string;
   /** true: the summary will change in a moment, so it is not announced */
   readonly isBusy?: boolean;
@@ -366,7 +376,7 @@ export interface SearchView {
   readonly locations: readonly SearchedLocation[];
   /** "1.2 million records and 300 MB per second", while it reads */
   readonly speed?: string;
-  /** "Hidden by your rules: 12" */
+  /** "12 hidden by your rules" */
   readonly hidden?: string;
   /** names a field of the conditions that no item has, or a range that is ignored */
   readonly hint?: string;
@@ -393,8 +403,8 @@ export interface SearchedLocation {
   /** why it has stopped, and what continuing would do */
   readonly why?: string;
   readonly canContinue: boolean;
-  /** true: continuing leaves a trace, which the user can allow for good */
-  readonly asksAboutTrace?: boolean;
+  /** the name of its connection, if continuing leaves a trace there; one answer holds for the whole connection */
+  readonly traceAt?: string;
 }
 
 /** The parts of a panel that rarely change. */

@@ -2,6 +2,7 @@ import { useRef, useState } from "preact/hooks";
 import { ColumnMenuButton, hasIcon, Icon, isMenuKey, type MenuItem, useMenu } from "../shared/controls";
 import { fill } from "../shared/text";
 import { CellContent, cellTitle, type Shapes } from "./cell";
+import type { FittedColumn } from "./column-widths";
 import { usePanel } from "./hooks";
 import type { Line } from "./lines";
 import type { Column, Sort } from "./protocol";
@@ -10,7 +11,7 @@ interface RowProps {
   readonly id: string;
   readonly index: number;
   readonly line: Line;
-  readonly columns: readonly Column[];
+  readonly columns: readonly FittedColumn[];
   readonly shapes: Shapes;
   readonly active: boolean;
   readonly selected: boolean;
@@ -40,6 +41,7 @@ export function TableRow({ id, index, line, columns, shapes, active, selected, t
           <CellContent
             cell={row.cells[column.id]}
             shapes={shapes}
+            isNarrow={column.isNarrow}
             highlight={column.showsMatches ? highlight : undefined}
           />
         </td>
@@ -87,7 +89,7 @@ function RowActions({ ids }: { readonly ids: readonly string[] }) {
 }
 
 interface HeadProps {
-  readonly columns: readonly Column[];
+  readonly columns: readonly FittedColumn[];
   readonly sort?: Sort;
   readonly onSort: (column: Column) => void;
   readonly getItems?: (column: Column) => readonly MenuItem[];
@@ -144,7 +146,7 @@ export function TableHead({ columns, sort, onSort, getItems, onLeave, hasActions
 }
 
 interface OneHeadProps {
-  readonly column: Column;
+  readonly column: FittedColumn;
   readonly sort?: Sort;
   readonly tabIndex: number;
   readonly hint?: string;
@@ -155,6 +157,7 @@ interface OneHeadProps {
 
 function Head({ column, sort, tabIndex, hint, items, onPress }: OneHeadProps) {
   const { id, label, align = "start", sortable } = column;
+  const shownLabel = (column.isNarrow && column.narrow?.label) || label;
   const order = sort && (sort.descending ? "descending" : "ascending");
   const { words } = usePanel();
   const head = useRef<HTMLTableCellElement>(null);
@@ -178,12 +181,19 @@ function Head({ column, sort, tabIndex, hint, items, onPress }: OneHeadProps) {
       onKeyDown={(event) => isMenuKey(event) && openMenu(event)}
     >
       {sortable ? (
-        <button type="button" class="sort" tabIndex={tabIndex} onClick={onPress} data-column={id}>
-          <span class="text">{label}</span>
+        <button
+          type="button"
+          class="sort"
+          aria-label={shownLabel === label ? undefined : label}
+          tabIndex={tabIndex}
+          onClick={onPress}
+          data-column={id}
+        >
+          <span class="text">{shownLabel}</span>
           {sort ? <Icon name={sort.descending ? "arrow-down" : "arrow-up"} /> : null}
         </button>
       ) : (
-        <span class="text">{label}</span>
+        <span class="text">{shownLabel}</span>
       )}
       {items.length ? <ColumnMenuButton label={menuLabel} onPress={openMenu} /> : null}
     </th>

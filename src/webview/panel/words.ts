@@ -3,15 +3,17 @@ import { translate } from "../shared/text";
 
 /**
  * The webview's own words in English; the host sends them in the user's language. `{0}` and `{1}` are filled in by the
- * webview. Numbers come after a colon, so that no plural is needed.
+ * webview.
  */
 export const WORDS = {
   ...COUNT_WORDS,
   filter: translate("Filter"),
   clearFilter: translate("Clear Filter"),
   all: translate("All"),
-  rows: translate("Rows: {0}"),
-  rowsOf: translate("Rows: {0} of {1}"),
+  oneRow: translate("1 row"),
+  rows: translate("{0} rows"),
+  rowsOfOne: translate("{0} of 1 row"),
+  rowsOf: translate("{0} of {1} rows"),
   noMatch: translate("Nothing matches the filter."),
   waiting: translate("Loading…"),
   live: translate("Live"),
@@ -33,7 +35,8 @@ export const WORDS = {
   more: translate("More Actions"),
   rowMenu: translate("All Actions (Shift+F10)"),
   taken: translate("As of {0}"),
-  missing: translate("Warnings: {0}"),
+  oneWarning: translate("1 warning"),
+  warnings: translate("{0} warnings"),
   close: translate("Close"),
   details: translate("Details"),
   resize: translate("Resize Details"),
@@ -58,6 +61,8 @@ export const WORDS = {
   search: translate("Search"),
   stop: translate("Stop"),
   searchOn: translate("Continue"),
+  searchValues: translate("Search Values"),
+  namesOnly: translate("Searched key names only. Searching values counts as an access on this server."),
   alwaysAllowTrace: translate("Always for This Connection"),
   loadMore: translate("Load More"),
   searchedAll: translate("Searched {0} locations"),

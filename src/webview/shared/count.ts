@@ -1,4 +1,4 @@
-import { translate } from "./text";
+import { figure, translate } from "./text";
 
 /** What the user counts, in Search or in a table. */
 export interface CountChoices {
@@ -26,7 +26,7 @@ export interface GroupsView extends Pick<CountChoices, "by" | "measure"> {
   readonly groups: readonly GroupRow[];
   /** the number of counted items, which shares refer to */
   readonly total: number;
-  /** "Groups: 3 · Counted: 265" */
+  /** "265 items in 3 groups" */
   readonly summary: string;
   /** present while the groups can still change */
   readonly isReading?: true;
@@ -75,4 +75,14 @@ export function openGroup(count: CountChoices, { id, values }: GroupRow): CountC
 export function formatShare(part: number, format: Intl.NumberFormat): string {
   if (part > 0 && part < 0.001) return `< ${format.format(0.001)}`;
   return part < 1 && part > 0.999 ? `> ${format.format(0.999)}` : format.format(part);
+}
+
+/** Sum, min and max with thousands separators and all their digits. Without a sum, min and max are no numbers. */
+export function formatFigures({ figures }: GroupRow, locale: string): readonly string[] | undefined {
+  if (!figures?.[0]) return figures;
+  const decimalMark = figure(0.5, locale).charAt(1);
+  return figures.map((digits) => {
+    const [, sign, whole, fraction] = /^(-?)(\d+)(?:\.(\d+))?$/.exec(digits) ?? [];
+    return whole ? `${sign}${figure(BigInt(whole), locale)}${fraction ? decimalMark + fraction : ""}` : digits;
+  });
 }

@@ -1,7 +1,7 @@
 import type { RefObject } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Note, useMenu } from "./controls";
-import { type CountWords, formatShare, type GroupRow, type GroupsView } from "./count";
+import { type CountWords, formatFigures, formatShare, type GroupRow, type GroupsView } from "./count";
 import { keyTarget, ROW_HEIGHT } from "./scroll-geometry";
 import { useScroller } from "./scroller";
 import { figure, fill, visibleText } from "./text";
@@ -118,7 +118,9 @@ export function GroupTable({ view, words, locale, opened, onOpen, onCopy }: Grou
               ref={body}
               style={{ height: `${groups.length * ROW_HEIGHT}px`, paddingTop: `${drawn.from * ROW_HEIGHT}px` }}
             >
-              {groups.slice(drawn.from, drawn.to).map(({ id, values, count, figures }, offset) => {
+              {groups.slice(drawn.from, drawn.to).map((group, offset) => {
+                const { id, values, count } = group;
+                const figures = formatFigures(group, locale);
                 const index = drawn.from + offset;
                 return (
                   <tr
@@ -157,6 +159,9 @@ export function GroupTable({ view, words, locale, opened, onOpen, onCopy }: Grou
 
 const PERCENT = { style: "percent", minimumFractionDigits: 1, maximumFractionDigits: 1 } as const;
 
+/** As long as the figure with its thousands separators, without the cost of formatting every group. */
+const padForSeparators = (digits = ""): string => digits.padEnd((digits.length * 4) / 3);
+
 /** For `grid-template-columns`. Values are as wide as they need, so that their count is near; the bar gets the rest. */
 function buildTemplate({ by, measure, groups, total }: GroupsView, locale: string): string {
   const width = (min: number, max: number, read: (group: GroupRow) => string | null | undefined) =>
@@ -172,7 +177,7 @@ function buildTemplate({ by, measure, groups, total }: GroupsView, locale: strin
   return [
     ...values,
     `calc(${Math.max(6, figure(total, locale).length)}ch + 20px)`,
-    ...figures.map((min, at) => width(min, 32, (group) => group.figures?.[at])),
+    ...figures.map((min, at) => width(min, 32, (group) => padForSeparators(group.figures?.[at]))),
     "minmax(150px, 1fr)",
   ].join(" ");
 }

@@ -7,7 +7,7 @@ export const fill = (pattern: string, ...args: readonly string[]): string =>
 
 const numbers = new Map<string, Intl.NumberFormat>();
 
-export function figure(value: number, locale: string, compact = false): string {
+export function figure(value: number | bigint, locale: string, compact = false): string {
   const key = `${locale} ${compact}`;
   const found =
     numbers.get(key) ??

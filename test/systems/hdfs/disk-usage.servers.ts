@@ -86,7 +86,7 @@ describe("the disk usage of a real HDFS", () => {
         ["private/", "–", "–", "–", "–", "–", denied("private")],
       ],
     );
-    assert.equal(summary, `/${TOP}/data: ≥ 2 KB · With replicas: ≥ 3.7 KB · Files: ≥ 5`);
+    assert.equal(summary, `/${TOP}/data: ≥ 2 KB · ≥ 3.7 KB with replicas · ≥ 5 files`);
     const { lines, coverage } = exportedDiskUsage(snapshot, ["shop", "private"]);
     assert.deepEqual(lines, [
       ["shop", "directory", 1_000n, 1_100n, 2n, 4n, true, denied("shop/hr/payroll")],

@@ -124,7 +124,10 @@ describe("the conversation with a Data view", () => {
     await ask({ type: "search", text: "total > 0", from: 0 }, (answer) => isFound(answer, "paused"));
     const rest = await ask({ type: "search", text: "total > 0", from: 400 }, (answer) => isFound(answer, "done"));
     assert.ok(rest.type === "found" && rest.kind === "condition" && rest.rows.length === 100 && rest.total === 600);
-    assert.match(rest.undecided ?? "", /cannot be decided: 300\. A value cannot be compared with “0”/);
+    assert.match(
+      rest.undecided ?? "",
+      /cannot be decided for 300 rows, which are not shown\. A value cannot be compared with “0”/,
+    );
   });
 
   it("stops reading when a sort is cancelled", async () => {

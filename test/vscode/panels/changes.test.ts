@@ -148,7 +148,7 @@ describe("the Changes panel", () => {
     const { table, shows } = openPanel([...run, createChange("big:1", undefined, null)]);
     const filter = "total: null";
     await shows(["order: | +1 | redis › db0", "77 | added | id: 77, total: null"], { filter });
-    assert.equal((await table({ filter })).overview?.footer, "Rows: 1 · Filtered out: 304 · Values not searched: 1");
+    assert.equal((await table({ filter })).overview?.footer, "1 row · 304 filtered out · 1 value not searched");
   });
 
   it("counts the values of each field in the details of a group", async () => {
@@ -202,10 +202,7 @@ describe("the Changes panel", () => {
       () => table(),
       (one) => one.overview?.findings.length === 1,
     );
-    assert.deepEqual(
-      [rows.length, overview?.footer],
-      [2_001, "Rows: 2,000 of 30,000 · Not examined for hints: 28,000"],
-    );
+    assert.deepEqual([rows.length, overview?.footer], [2_001, "2,000 of 30,000 rows · 28,000 not examined for hints"]);
     subscription.setVisibleRows([rows[1_501]?.id ?? ""]);
     await eventually("the visible row", async () => cellText((await table()).rows[1_501]?.cells.preview) !== "");
     assert.ok(decoded.size <= 2_051, `${decoded.size}`);

@@ -161,8 +161,8 @@ describe("the Data view", () => {
     await panel.page.locator('.data-grid[aria-rowcount="12001"]').press("Control+End");
     await active("r0 c5");
     await panel.page.getByPlaceholder("Search All Rows").fill("c0 > 100 or c1 > 2026-01-01");
-    await panel.page.getByText("cannot be decided: 11.").waitFor();
-    await panel.page.getByText("Condition · Found: 11,989 in rows 1 to 12,000 · Sorted by c0, descending").waitFor();
+    await panel.page.getByText("cannot be decided for 11 rows, which are not shown.").waitFor();
+    await panel.page.getByText("Condition · Found 11,989 in rows 1 to 12,000 · Sorted by c0, descending").waitFor();
     for (const theme of ["light", "dark"] as const) {
       await panel.theme(theme);
       assert.deepEqual(await panel.accessibility(), [], theme);
@@ -199,11 +199,11 @@ describe("the Data view", () => {
     });
     await panel.page.getByPlaceholder("Search All Rows").fill("c0 < 500");
     await press("Enter");
-    await panel.page.getByText("Found: 200").waitFor();
+    await panel.page.getByText("Found 200").waitFor();
     await press("ArrowRight", "Alt+ArrowDown");
     await panel.picture("data-count-menu");
     await press("Enter");
-    await panel.page.getByText(/^Groups: 3 · Counted: 500$/).waitFor();
+    await panel.page.getByText(/^500 items in 3 groups$/).waitFor();
     const expected = ["PAID 300 60.0%", "BUSY 100 20.0%", "null 100 20.0%"];
     assert.deepEqual(
       (await groups()).map((row) => row.replace(/\s+/g, " ")),
@@ -215,7 +215,7 @@ describe("the Data view", () => {
       await panel.picture(`data-count-${theme}`);
     }
     await press("ArrowDown", "Enter");
-    await panel.page.getByText("Found: 100 in rows 1 to 1,000").waitFor();
+    await panel.page.getByText("Found 100 in rows 1 to 1,000").waitFor();
     assert.deepEqual((await panel.page.locator("td.data-cell").allInnerTexts()).slice(0, 4), [
       "2",
       "BUSY",
@@ -234,7 +234,7 @@ describe("the Data view", () => {
     );
     assert.equal(reads, before);
     await panel.page.getByRole("button", { name: "Remove “Count by c1”" }).click();
-    await panel.page.getByText("Found: 200").waitFor();
+    await panel.page.getByText("Found 200").waitFor();
   });
 
   it("stops a count, which is then partial, and counts again after a reload", async () => {
@@ -242,7 +242,9 @@ describe("the Data view", () => {
     await panel.page.getByRole("columnheader", { name: "c1" }).hover();
     await panel.page.getByRole("button", { name: "Actions for c1" }).click();
     await panel.page.getByRole("menuitem", { name: "Only Duplicates" }).click();
-    await panel.page.getByText(/Counted: [1-9][\d,]+ so far\s*· [\d,]+ of 100,000,000 rows read/).waitFor();
+    await panel.page
+      .getByText(/[1-9][\d,]+ items in [\d,]+ groups? so far\s*· [\d,]+ of 100,000,000 rows read/)
+      .waitFor();
     await panel.picture("data-counting");
     await panel.page.getByRole("button", { name: "Stop" }).click();
     await panel.page.getByText("No duplicates in the part that was counted.").waitFor();

@@ -48,7 +48,7 @@ describe("a panel", () => {
 
   it("draws only the rows in sight of 2,000, also after a refresh", async () => {
     await open({ rows: 2000 });
-    await says(".list footer", /Rows: 2,000/);
+    await says(".list footer", /2,000 rows/);
     assert.ok((await find(".list tbody tr").count()) < 100);
     assert.equal(await table().getAttribute("aria-rowcount"), "2001");
     await panel.receive(rowsMessage(groupRows(2000, 20)));
@@ -58,7 +58,7 @@ describe("a panel", () => {
     await find(".list th button").first().click();
     await find(".filter input").fill("topic-1*");
     await panel.receive(rowsMessage(groupRows(2000, 30)));
-    await says(".list footer", /Rows: 1,111 of 2,000/);
+    await says(".list footer", /1,111 of 2,000 rows/);
   });
 
   it("takes in what changed, and keeps what is scrolled to and what is open", async () => {
@@ -71,7 +71,7 @@ describe("a panel", () => {
     await panel.receive(detailsMessage("group-3"));
     assert.equal((await names())[0], "renamed");
     assert.equal(await ask(".details .scroller", "element.scrollTop"), 150);
-    await says(".list footer", /Rows: 499/);
+    await says(".list footer", /499 rows/);
   });
 
   it("is walked through with the keyboard alone", async () => {
@@ -112,9 +112,9 @@ describe("a panel", () => {
     assert.equal(await ask(".list table", "element === document.activeElement"), true);
     await press("Control+f");
     await panel.page.keyboard.type("INDEXER-2?");
-    await says(".list footer", /Rows: 0 of 2,000/);
+    await says(".list footer", /0 of 2,000 rows/);
     await press("Escape");
-    await says(".list footer", /Rows: 2,000/);
+    await says(".list footer", /2,000 rows/);
   });
 
   it("moves open details with the focus, and opens none by itself", async () => {
@@ -195,7 +195,7 @@ describe("a panel", () => {
     await find(".option").nth(1).click();
     await press("Escape");
     await says(".facet button", /Stopped/);
-    await says(".list footer", /Rows: 3 of 2,000/);
+    await says(".list footer", /3 of 2,000 rows/);
     await find(".facet button").nth(1).click();
     await panel.page.keyboard.type("topic-29");
     await press("ArrowDown");

@@ -28,7 +28,7 @@ const search: SearchView = {
     },
   ],
   speed: "1.2 million records and 300 MB per second",
-  hidden: "Hidden by the rules in your settings: 12",
+  hidden: "12 matches hidden by your settings",
   fields: ["key", "value.customer", "value.amount"],
   times: { from: FROM, step: 60_000, counts: [4, 0, 9, 2] },
 };
@@ -116,7 +116,47 @@ describe("the search of a panel", () => {
     assert.equal(await panel.page.locator("footer").count(), 0);
     await button("Fully searched 0 of 2 locations").click();
     await panel.page.getByText("Searched 119 names").waitFor();
-    assert.deepEqual(await listed(), ["kafka › topics/orders", "redis › db0"]);
+    assert.deepEqual(await panel.page.locator("header li strong").allInnerTexts(), [
+      "kafka › topics/orders",
+      "redis › db0",
+    ]);
+  });
+
+  it("leaves the table in place when notices arrive, and has one button for the values of all databases", async () => {
+    await open({ width: 560 });
+    const locations = ["0", "1", "2"].map(
+      (id) => ({ id, label: id, text: "", state: "searching", canContinue: false }) as const,
+    );
+    const top = async () => (await panel.page.locator(".list").boundingBox())?.y;
+    await panel.receive(rowsMessage([], { search: { fields: [], locations } }));
+    const before = await top();
+    const asking = locations.map((one) => ({ ...one, state: "paused", canContinue: true, traceAt: "redis" }) as const);
+    await panel.receive(
+      rowsMessage([groupRow(0)], {
+        search: { ...search, hidden: undefined, locations: asking },
+        missing: [{ text: "Denied." }],
+      }),
+    );
+    await button("1 warning").waitFor();
+    assert.equal(await top(), before);
+    await button(/Search Values|Continue/).click();
+    await panel.said("more");
+  });
+
+  it("selects an input or a value with Ctrl+A, and nothing from a row", async () => {
+    await open();
+    const selectAllIn = async (selector: string) => {
+      await panel.page.locator(selector).first().click();
+      await press("ControlOrMeta+a");
+      return panel.page.evaluate("getSelection().toString()");
+    };
+    assert.equal(await selectAllIn(".list td"), "");
+    const code = { kind: "code", id: "value", title: "Value", code: '{ "id": 1 }', isJson: true } as const;
+    await panel.receive({ type: "details", row: groupRow(0).id, title: "a", actions: [], sections: [code] });
+    assert.equal(await selectAllIn(".code"), code.code);
+    assert.equal(await selectAllIn(".list td"), "");
+    await panel.page.locator("search input").fill("O-1");
+    assert.equal(await selectAllIn("search input"), "O-1");
   });
 
   it("keeps a match in view in a narrow column, and cuts nothing that fits", async () => {

@@ -4,7 +4,7 @@ import { coverageOf, gap } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
-import { count, english, render, text } from "../../../core/text";
+import { count, english, plural, render, text } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
 import type { FileChange } from "../../../features/changes/file-change";
 import { type GroupedReport, getListedKind } from "../../../features/changes/groups";
@@ -74,8 +74,9 @@ export async function exportChanges(
   }
   const gaps = [
     lines.length < total && text("These are only the first {0} of {1} changes.", count(lines.length), count(total)),
-    omitted > 0 && text("Changes without their values: {0}.", count(omitted)),
-    selection.unsearched > 0 && text("Values not searched: {0}", count(selection.unsearched)),
+    omitted > 0 && plural(omitted, "1 change lacks its values.", "{0} changes lack their values."),
+    selection.unsearched > 0 &&
+      plural(selection.unsearched, "1 value was not searched.", "{0} values were not searched."),
   ].map((why) => (why ? gap(why) : undefined));
   return {
     header: HEADER,

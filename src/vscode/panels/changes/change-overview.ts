@@ -4,7 +4,7 @@ import { type Address, containsAddress } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
 import { gapText, isComplete } from "../../../core/coverage";
 import { countBy } from "../../../core/group-by";
-import { count, joinSentences, type Text, text, time } from "../../../core/text";
+import { count, joinSentences, plural, type Text, text, time } from "../../../core/text";
 import { countEarlier, listEarlier } from "../../../features/changes/earlier-findings";
 import { type ChangeGroup, countMade, type GroupedReport } from "../../../features/changes/groups";
 import { describeChecked } from "../../../features/changes/judge";
@@ -35,14 +35,16 @@ const MAX_NAMED_RULES = 3;
 
 export function formatHeading(state: ShownState, grouped: GroupedReport | undefined): Text {
   const { phase, progress = 0, mark, report } = state;
-  if (phase === "marking") return progress ? text("Marking… {0} items read", count(progress)) : text("Marking…");
-  if (phase === "comparing") return progress ? text("Comparing… {0} items read", count(progress)) : text("Comparing…");
+  if (phase === "marking")
+    return progress ? plural(progress, "Marking… 1 item read", "Marking… {0} items read") : text("Marking…");
+  if (phase === "comparing")
+    return progress ? plural(progress, "Comparing… 1 item read", "Comparing… {0} items read") : text("Comparing…");
   if (!mark) return text("There is no mark");
   if (!report || !grouped) return listShownGaps(state).length === 0 ? text("Marked") : text("Partly marked");
   const [made, findings] = [countMade(grouped.counts), grouped.findings.size];
   const parts = [
-    made === 0 ? text("No changes") : made === 1 ? text("1 change") : text("{0} changes", count(made)),
-    ...(findings ? [findings === 1 ? text("1 finding") : text("{0} findings", count(findings))] : []),
+    made === 0 ? text("No changes") : plural(made, "1 change", "{0} changes"),
+    ...(findings ? [plural(findings, "1 finding", "{0} findings")] : []),
     ...countEarlier(report),
     ...(report.ignored ? [text("{0} ignored", count(report.ignored))] : []),
     ...(isComplete(report.coverage) ? [] : [text("partial result")]),
@@ -147,8 +149,11 @@ function buildLinks({ excluded }: ShownState, write: TableWriter): Overview["lin
   if (!excluded) return [change];
   const { changes, findings, gaps, consumers } = excluded;
   const title = text(
-    "Excluded changes: {0}, findings: {1}, warnings: {2}, consumers: {3}. Click to show a place again.",
-    ...[changes, findings, gaps, consumers].map(count),
+    "Excludes {0}, {1}, {2} and {3}. Click to show a place again.",
+    plural(changes, "1 change", "{0} changes"),
+    plural(findings, "1 finding", "{0} findings"),
+    plural(gaps, "1 warning", "{0} warnings"),
+    plural(consumers, "1 consumer", "{0} consumers"),
   );
   const label = text("{0} excluded", count(changes + findings + gaps + consumers));
   return [change, { id: "include", label: write.say(label), title: write.say(title) }];

@@ -1,7 +1,7 @@
 import { shown } from "../../../core/bytes";
 import { isComplete } from "../../../core/coverage";
 import { groupBy } from "../../../core/group-by";
-import { count, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
+import { count, type LocaleContext, plural, type Text, text, verbatim } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
 import type { Consumption } from "../../../features/changes/consumption";
 import { findGroupPlace } from "../../../features/changes/exclusion";
@@ -229,10 +229,10 @@ export function formatFooter({ selection, unexamined }: Selected, total: number,
   const reachable = hasLinks ? groups.reduce((sum, { matches }) => sum + matches.length, 0) : listed;
   if (reachable === total && !unsearched && !unexamined) return "";
   const parts = [
-    listed === matching ? text("Rows: {0}", count(listed)) : text("Rows: {0} of {1}", count(listed), count(matching)),
-    ...(matching < total ? [text("Filtered out: {0}", count(total - matching))] : []),
-    ...(unsearched ? [text("Values not searched: {0}", count(unsearched))] : []),
-    ...(unexamined ? [text("Not examined for hints: {0}", count(unexamined))] : []),
+    listed === matching ? plural(listed, "1 row", "{0} rows") : text("{0} of {1} rows", count(listed), count(matching)),
+    ...(matching < total ? [text("{0} filtered out", count(total - matching))] : []),
+    ...(unsearched ? [plural(unsearched, "1 value not searched", "{0} values not searched")] : []),
+    ...(unexamined ? [text("{0} not examined for hints", count(unexamined))] : []),
   ];
   return parts.map((part) => write.say(part)).join(" · ");
 }

@@ -77,10 +77,10 @@ export function formatCounts(counts: KindCounts, write: TableWriter): string {
   return made.map((kind) => KINDS[kind].sign + write.say(count(counts[kind]))).join(" ");
 }
 
-/** `added: 301, changed: 2` */
+/** `301 added, 2 changed` */
 export const spellCounts = (counts: KindCounts, write: TableWriter): string =>
   LISTED_KINDS.filter((kind) => counts[kind])
-    .map((kind) => write.say(text("{0}: {1}", KINDS[kind].word, count(counts[kind]))))
+    .map((kind) => write.say(text("{0} {1}", count(counts[kind]), KINDS[kind].word)))
     .join(", ");
 
 /** The remaining time always differs, which alone is no change. */

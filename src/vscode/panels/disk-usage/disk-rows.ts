@@ -1,7 +1,7 @@
 import { type Address, toParentAddress } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { isComplete, warningLines } from "../../../core/coverage";
-import { count, type LocaleContext, size, type Text, text } from "../../../core/text";
+import { count, type LocaleContext, plural, size, type Text, text } from "../../../core/text";
 import type { DiskSnapshot } from "../../../features/disk-usage/disk-task";
 import { type DiskRow, formatPath, type Measurement, TOTALS } from "../../../features/disk-usage/measurement";
 import { selectRows } from "../../../features/disk-usage/select-rows";
@@ -32,11 +32,17 @@ export function diskFrame(reader: LocaleContext, directory: Address): FrameParts
     readsOnce: true,
     columns: [
       write.column("name", text("Name"), { grow: 4, minWidth: 150 }),
-      write.figures("bytes", LABELS.bytes, 90, text("Total length of the files, including those in snapshots.")),
+      {
+        ...write.figures("bytes", LABELS.bytes, 90, text("Total length of the files, including those in snapshots.")),
+        priority: 3,
+      },
       write.figures("consumed", LABELS.consumed, 110, text("Disk space consumed with all replicas or parity blocks.")),
-      write.figures("files", LABELS.files, 70),
+      { ...write.figures("files", LABELS.files, 70), priority: 1 },
       write.figures("directories", LABELS.directories, 95, text("Includes the directory itself.")),
-      write.figures("share", text("Share"), 70, text("Share of the size that was measured in this directory.")),
+      {
+        ...write.figures("share", text("Share"), 70, text("Share of the size that was measured in this directory.")),
+        priority: 1,
+      },
       write.column("note", text("Note"), { grow: 6, minWidth: 90, sortable: false }),
     ],
     sort: { column: "bytes", descending: true },
@@ -62,11 +68,11 @@ export async function diskTable({ measurement, takenAt }: DiskSnapshot, { reader
   const rows = await writeRows(selected.rows, (row) => tableRow(row, measurement.totals.bytes, percent, write));
   const bound = (figure: Text): Text => (isComplete(coverage) ? figure : text("≥ {0}", figure));
   const summary = text(
-    "{0}: {1} · With replicas: {2} · Files: {3}",
+    "{0}: {1} · {2} with replicas · {3}",
     formatPath(directory),
     bound(size(totals.bytes)),
     bound(size(totals.consumed)),
-    bound(count(totals.files)),
+    bound(plural(totals.files, "1 file", "{0} files")),
   );
   const notes = [
     ...(isDone ? [] : [progressText(coverage.read, coverage.of)]),
@@ -86,11 +92,19 @@ export async function diskTable({ measurement, takenAt }: DiskSnapshot, { reader
 }
 
 const progressText = (read: number, of: number | undefined): Text =>
-  of === undefined ? text("Measured: {0}", count(read)) : text("Measured {0} of {1}", count(read), count(of));
+  of === undefined ? text("Measured {0}", count(read)) : text("Measured {0} of {1}", count(read), count(of));
 
 export const limits = ({ hasCalculatedFiles, dropped }: Measurement): readonly Text[] => [
   ...(hasCalculatedFiles ? [CALCULATED] : []),
-  ...(dropped ? [text("{0} small entries are not listed; totals include them.", count(dropped))] : []),
+  ...(dropped
+    ? [
+        plural(
+          dropped,
+          "1 small entry is not listed; totals include it.",
+          "{0} small entries are not listed; totals include them.",
+        ),
+      ]
+    : []),
 ];
 
 /** False if nothing below a directory was counted, so that "≥ 0 B" would only look like a size. */
@@ -102,7 +116,9 @@ export const rowFigure = (row: DiskRow, figure: Text): Text =>
 
 export function rowNote({ reason, skipped, pending, isPartial }: DiskRow): Text | undefined {
   if (!reason) return pending && isPartial ? text("Not measured yet") : undefined;
-  return skipped > 1 ? text("{0} Other paths skipped: {1}.", reason, count(skipped - 1)) : reason;
+  return skipped > 1
+    ? plural(skipped - 1, "{1} 1 other path was skipped.", "{1} {0} other paths were skipped.", reason)
+    : reason;
 }
 
 function tableRow(row: DiskRow, allBytes: bigint, percent: Intl.NumberFormat, write: TableWriter): Row {

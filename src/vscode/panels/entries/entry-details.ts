@@ -2,7 +2,7 @@ import { clip } from "../../../core/bytes";
 import { type Entry, type EntryContent, listContents } from "../../../core/contract/entries";
 import { coverageOf, gap } from "../../../core/coverage";
 import { chosenBy } from "../../../core/group-by";
-import { count, size, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { count, plural, size, type Text, text, timestamp, verbatim } from "../../../core/text";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
 import type { Field } from "../../../observer/exports/csv";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
@@ -121,7 +121,15 @@ export function exportedEntries(snapshot: LabeledEntries, ids: readonly string[]
   const coverage = coverageOf(
     entries.length,
     isPart ? gap(text("These are only the loaded rows ({0}).", progressText(snapshot) ?? "")) : undefined,
-    truncated ? gap(text("Values that are too large for the table are incomplete: {0}.", count(truncated))) : undefined,
+    truncated
+      ? gap(
+          plural(
+            truncated,
+            "1 value is too large for the table, and is incomplete.",
+            "{0} values are too large for the table, and are incomplete.",
+          ),
+        )
+      : undefined,
     warning && gap(warning),
   );
   return {

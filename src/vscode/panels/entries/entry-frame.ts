@@ -133,6 +133,8 @@ function buildColumns(type: CollectionType, write: TableWriter): readonly Column
           minWidth: 190,
           optional: true,
           help: text("The first part of the ID, which is the time unless the producer chose the ID."),
+          priority: 1,
+          narrow: { minWidth: 120 },
         }),
         wide("value", text("Fields and Values"), 6),
       ];

@@ -1,7 +1,7 @@
 import { clip } from "../../../core/bytes";
 import type { Entry, EntryContent } from "../../../core/contract/entries";
 import type { ReadSource } from "../../../core/contract/read-source";
-import { count, duration, size, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { count, duration, plural, size, type Text, text, verbatim } from "../../../core/text";
 import { decodeGeohash } from "../../../decoders/values/geohash";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
 import type { Cell, Row } from "../../../webview/panel/protocol";
@@ -19,7 +19,11 @@ export interface LabeledEntries extends EntriesSnapshot {
 export async function entryTable(snapshot: LabeledEntries, { reader }: RowView): Promise<Table> {
   const write = new TableWriter(reader);
   const { takenAt, warning, type, total, origin } = snapshot;
-  const summary = text("{0} · Entries: {1}", type, total === undefined ? text("unknown") : count(total));
+  const summary = text(
+    "{0} · {1}",
+    type,
+    total === undefined ? text("unknown length") : plural(total, "1 entry", "{0} entries"),
+  );
   const note = progressText(snapshot);
   return {
     rows: await writeRows(snapshot.entries, (entry) => buildRow(entry, snapshot, write)),
@@ -33,13 +37,14 @@ export async function entryTable(snapshot: LabeledEntries, { reader }: RowView):
 
 /** Says which part of the collection the rows are; undefined if they are all of it. */
 export function progressText({ type, query, entries, dropped, rest, progress }: EntriesSnapshot): Text | undefined {
-  const loaded = count(dropped + entries.length);
+  const loaded = dropped + entries.length;
   const parts: Text[] = [];
   if (query.find) {
     const percent = Math.min(99, Math.floor(progress * 100));
-    parts.push(rest === "end" ? text("Matches: {0}", loaded) : text("Matches in about {0}%: {1}", percent, loaded));
+    const matches = plural(loaded, "1 match", "{0} matches");
+    parts.push(rest === "end" ? matches : text("{0} in about {1}% of the entries", matches, percent));
   } else {
-    if (rest !== "end" || dropped) parts.push(text("Loaded: {0}", loaded));
+    if (rest !== "end" || dropped) parts.push(text("{0} loaded", count(loaded)));
     if (query.start) parts.push(text("earlier entries skipped"));
     if (parts.length && (type === "hash" || type === "set")) parts.push(text("in server order"));
   }
@@ -66,7 +71,7 @@ function buildRow(entry: Entry, snapshot: EntriesSnapshot, write: TableWriter): 
   if (main) cells.size = write.muted(size(main.size));
   if (main?.format) cells.format = write.muted(verbatim(main.format));
   if (position !== undefined) cells.position = write.muted(count(position));
-  if (at !== undefined) cells.time = write.say(timestamp(at));
+  if (at !== undefined) cells.time = write.time(at);
   if (expiresAt === "unknown") cells.ttl = write.muted(text("unknown"));
   else if (expiresAt !== undefined) cells.ttl = write.say(duration(Math.max(0, expiresAt - snapshot.takenAt)));
   if (fields) {

@@ -1,5 +1,5 @@
 import type { QuorumMember, QuorumSample } from "../../../core/contract/health";
-import { count, joinSentences, type Text, text, verbatim } from "../../../core/text";
+import { joinSentences, plural, type Text, text, verbatim } from "../../../core/text";
 import { lagText } from "../../../features/health/findings";
 import { type Health, type NodeHealth, nodeLabel } from "../../../features/health/snapshot";
 import type { DiagramGroup, DiagramNode, Section, Tone } from "../../../webview/panel/protocol";
@@ -41,7 +41,7 @@ export function healthDiagram(health: Health, write: TableWriter): Section {
       id,
       title: title ? write.say(title) : "",
       nodes: kept.map((box) => diagramNode(box, health, write)),
-      ...(left > 0 && { note: write.say(text("{0} more nodes are not drawn.", count(left))) }),
+      ...(left > 0 && { note: write.say(plural(left, "1 more node is not drawn.", "{0} more nodes are not drawn.")) }),
     };
   };
   const left = health.quorums.length - quorums.length;
@@ -50,7 +50,11 @@ export function healthDiagram(health: Health, write: TableWriter): Section {
     kind: "diagram",
     id: "consensus",
     title: write.say(quorums.length && health.nodes.length > 1 ? text("Consensus") : text("Nodes")),
-    note: write.say(left ? joinSentences(hint, text("The export has {0} more quorums.", count(left))) : hint),
+    note: write.say(
+      left
+        ? joinSentences(hint, plural(left, "The export has 1 more quorum.", "The export has {0} more quorums."))
+        : hint,
+    ),
     groups: [
       ...quorums.map((quorum) =>
         group(`quorum ${quorum.name}`, health.nodes.length > 1 ? quorumTitle(quorum) : undefined, buildBoxes(quorum)),

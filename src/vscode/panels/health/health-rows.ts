@@ -26,11 +26,11 @@ export function healthFrame(reader: LocaleContext): FrameParts {
   return {
     hasFewRows: true,
     columns: [
-      write.column("connection", text("Connection"), { grow: 1, minWidth: 100 }),
-      write.column("health", text("Health"), { grow: 8, minWidth: 220 }),
+      write.column("connection", text("Connection"), { grow: 1, minWidth: 100, essential: true }),
+      write.column("health", text("Health"), { grow: 8, minWidth: 220, priority: 2, narrow: { minWidth: 150 } }),
       write.figures("tolerates", text("Tolerates"), 80, tolerates),
       write.figures("nodes", text("Nodes Up"), 80),
-      write.figures("findings", text("Findings"), 75),
+      { ...write.figures("findings", text("Findings"), 75), priority: 1 },
       write.figures("age", text("Age"), 70, text("Time since this connection was read. A node that hangs delays it.")),
     ],
     actions: [

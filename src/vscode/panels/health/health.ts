@@ -2,7 +2,7 @@ import { commands } from "vscode";
 import { parseAddress, root } from "../../../core/address";
 import type { Connection } from "../../../core/contract/system";
 import { indexBy } from "../../../core/group-by";
-import { text, verbatim } from "../../../core/text";
+import { plural, text, verbatim } from "../../../core/text";
 import { health as feature } from "../../../features/features";
 import { type ProfileHealth, ProfileSubscription } from "../../../features/health/profile-subscription";
 import type { HealthSnapshot, HealthState } from "../../../features/health/snapshot";
@@ -75,7 +75,8 @@ const treeRows = (service: HealthService): TreeRows<HealthSnapshot> => ({
   icon: ({ level }) => TREE_ICONS[level],
   tone: ({ level }) => STATES[level].tone,
   facts: treeFacts,
-  badge: (inTrouble) => text("Degraded or unavailable: {0}", inTrouble),
+  badge: (inTrouble) =>
+    plural(inTrouble, "1 connection is degraded or unavailable", "{0} connections are degraded or unavailable"),
 });
 
 function healthPanel(

@@ -1,7 +1,7 @@
 import { clip } from "../../../core/bytes";
 import type { NextRecord, Position } from "../../../core/contract/lag";
 import { formatReason } from "../../../core/failure";
-import { count, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { plural, type Text, text, timestamp, verbatim } from "../../../core/text";
 import { nextReadableOffset } from "../../../features/lag/facts";
 import type { GroupLag, PartitionLag } from "../../../features/lag/snapshot";
 import type { Section, Sentence } from "../../../webview/panel/protocol";
@@ -57,7 +57,7 @@ function recordSections(
 ): readonly Section[] {
   const { faults, obstacles, aborted, key, value, headers, format } = record;
   const line = (message: Text, tone: Sentence["tone"]): Sentence => ({ text: write.say(message), tone });
-  const link = ({ id: action, label }: (typeof PARTITION_ACTIONS)[keyof typeof PARTITION_ACTIONS]): Sentence => ({
+  const link = (action: string, label: Text): Sentence => ({
     text: "",
     link: { label: write.say(label), action, row },
   });
@@ -65,9 +65,11 @@ function recordSections(
     write.sentences(id, title, [
       ...faults.map((fault) => line(text("Malformed: {0}", fault), "error")),
       ...obstacles.map((obstacle) => line(text("Not decoded: {0}", obstacle), "warning")),
-      ...(aborted ? [line(text("Aborted records before it: {0}.", count(aborted)), "info")] : []),
-      link(PARTITION_ACTIONS.open),
-      link(PARTITION_ACTIONS.skip),
+      ...(aborted
+        ? [line(plural(aborted, "1 aborted record comes before it.", "{0} aborted records come before it."), "info")]
+        : []),
+      link(PARTITION_ACTIONS.open.id, text("Open This Record")),
+      link(PARTITION_ACTIONS.skip.id, text("Skip This Record…")),
     ]),
     write.facts(`${id} facts`, [
       [text("Time"), record.timestamp === undefined ? undefined : timestamp(record.timestamp)],

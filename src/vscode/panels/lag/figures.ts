@@ -76,11 +76,18 @@ export const VERDICT: Readonly<Record<VerdictState, StateWord>> = {
   LEFT: { word: text("LEFT"), tone: "muted" },
 };
 
+const MEASURING: StateWord = { word: text("Measuring…"), tone: "muted" };
+
+/** Of the rules that yield UNKNOWN, only those that wait for a trend report the span of their samples. */
+export const stateWord = ({ state, inputs }: Verdict): StateWord =>
+  state === "UNKNOWN" && "spanMs" in inputs ? MEASURING : VERDICT[state];
+
 export const groupTone = (group: GroupLag) => chooseTone(group, VERDICT[group.verdict.state].tone);
 
 /** The verdict, with the duration if it is SILENT: "SILENT 1 min 9 s", or "SILENT ≥ 41 s" for a lower bound. */
-export function verdictWords({ state, silentFor, isLowerBound }: Verdict): Text {
-  if (silentFor === undefined) return VERDICT[state].word;
+export function verdictWords(verdict: Verdict): Text {
+  const { silentFor, isLowerBound } = verdict;
+  if (silentFor === undefined) return stateWord(verdict).word;
   return text("SILENT {0}", isLowerBound ? text("≥ {0}", duration(silentFor)) : duration(silentFor));
 }
 

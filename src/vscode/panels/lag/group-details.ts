@@ -1,6 +1,6 @@
 import { shown } from "../../../core/bytes";
 import { groupBy } from "../../../core/group-by";
-import { duration, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
+import { duration, type LocaleContext, type Text, text } from "../../../core/text";
 import type { GroupLag, LagSnapshot, PartitionLag, TrendPoint } from "../../../features/lag/snapshot";
 import type { Section, Sentence, Series } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
@@ -58,16 +58,9 @@ function verdictSection(group: GroupLag, write: TableWriter): Section {
   return { kind: "sentences", id: "verdict", lines };
 }
 
-/** The rule, how the time lag was measured, and the inputs with the same names as in the exports. */
+/** The rule, and how the time lag was measured. */
 function listReasons({ verdict, timeLag: lag, sample }: GroupLag): readonly Text[] {
-  const inputs = Object.entries(verdict.inputs)
-    .filter(([, value]) => value !== null)
-    .map(([name, value]) => `${name}: ${typeof value === "number" ? Number(value.toFixed(3)) : value}`);
-  return [
-    verdict.rule,
-    ...(lag ? [timeLagMethod(lag, KIND_VIEWS[sample.kind].timeLagMethod)] : []),
-    ...inputs.map(verbatim),
-  ];
+  return [verdict.rule, ...(lag ? [timeLagMethod(lag, KIND_VIEWS[sample.kind].timeLagMethod)] : [])];
 }
 
 /** The figures that are known, and that the verdict does not state. */

@@ -19,7 +19,7 @@ import { KIND_VIEWS, listViews } from "./kinds";
 /** Number of points in a row's line chart. */
 const SPARK = 60;
 
-const summarizeMixed = (all: Text, trouble: Text): Text => text("Queues and groups: {0}, unhealthy: {1}", all, trouble);
+const summarizeMixed = (all: number): Text => text("{0} queues and groups", count(all));
 
 /** All rows of the panel, worst first, and their facets. Without the parts that only visible rows need. */
 export async function groupTable(

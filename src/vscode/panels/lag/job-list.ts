@@ -40,7 +40,9 @@ export function jobSections(list: JobList, queue: JobFigures, write: TableWriter
   const columns = [
     write.column("task", text("Task"), { grow: 2, minWidth: 80 }),
     write.column("arguments", text("Arguments"), { grow: 4, minWidth: 100 }),
-    ...(jobs.some(({ error }) => error) ? [write.column("error", text("Error"), { grow: 4, minWidth: 100 })] : []),
+    ...(jobs.some(({ error }) => error)
+      ? [write.column("error", text("Error"), { grow: 4, minWidth: 100, priority: 1 })]
+      : []),
     write.figures("attempts", text("Attempts"), 76),
     write.column("id", text("ID"), { minWidth: 60 }),
   ];

@@ -1,7 +1,7 @@
 import { shown } from "../../../core/bytes";
 import { JOB_STATES, type JobFigures, type JobState } from "../../../core/contract/job-queues";
 import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
-import { count, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { count, plural, type Text, text, timestamp, verbatim } from "../../../core/text";
 import { formatQueueName, jobFigures } from "../../../features/lag/job-rows";
 import { timeLag } from "./figures";
 import { jobSections } from "./job-list";
@@ -42,7 +42,7 @@ export const JOBS_VIEW: KindView = {
   facets: [{ id: "type", label: text("Library"), getValues: ({ sample }) => [sample.type ?? ""] }],
   // Redis deletes an empty list.
   actions: (sample) => (jobFigures(sample)?.waiting ? ["reveal"] : []),
-  summarize: (all, trouble) => text("Queues: {0}, unhealthy: {1}", all, trouble),
+  summarize: (all) => plural(all, "1 queue", "{0} queues"),
   formatName(id) {
     const queue = parseQueueId(id);
     return queue ? formatQueueName(queue) : shown(id);

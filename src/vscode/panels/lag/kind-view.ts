@@ -27,7 +27,7 @@ export interface KindView {
   readonly facets: readonly KindFacet[];
   /** The actions of a row apart from its watch. */
   actions(sample: GroupSample): readonly string[];
-  summarize(all: Text, trouble: Text): Text;
+  summarize(rows: number): Text;
   /** A row's name. It takes only the ID, since a watch outlives its row. */
   formatName(id: string): string;
   /** The columns after the shared ones. */

@@ -1,7 +1,7 @@
 import { shownPath } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { GroupSample, LagKind } from "../../../core/contract/lag";
-import { count, type Text, text, verbatim } from "../../../core/text";
+import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import { type GroupLag, streamFigures } from "../../../features/lag/snapshot";
 import type { TableWriter } from "../table-writer";
 import { blockingRecords } from "./blocking-record";
@@ -54,7 +54,7 @@ const QUEUE: KindView = {
   unit: text("messages"),
   facets: [TYPE],
   actions: () => ["reveal"],
-  summarize: (all, trouble) => text("Queues: {0}, unhealthy: {1}", all, trouble),
+  summarize: (all) => plural(all, "1 queue", "{0} queues"),
   formatName: (id) => (id === "" ? '""' : shown(id)),
   columns: (write) => [
     ...rateColumns(
@@ -94,7 +94,7 @@ const GROUP: KindView = {
   total: text("all partitions"),
   facets: [TYPE, { id: "topic", label: text("Topic"), getValues: listTopics }],
   actions: () => ["reveal", "unread"],
-  summarize: (all, trouble) => text("Groups: {0}, unhealthy: {1}", all, trouble),
+  summarize: (all) => plural(all, "1 group", "{0} groups"),
   formatName: QUEUE.formatName,
   columns: (write) => [
     ...rateColumns(

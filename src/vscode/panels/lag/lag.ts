@@ -7,7 +7,7 @@ import { Failure } from "../../../core/failure";
 import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
 import { getOrCreate, indexBy } from "../../../core/group-by";
 import { Listeners } from "../../../core/listeners";
-import { text, verbatim } from "../../../core/text";
+import { plural, text, verbatim } from "../../../core/text";
 import { lag as feature } from "../../../features/features";
 import { nextReadableOffset } from "../../../features/lag/facts";
 import { jobFigures } from "../../../features/lag/job-rows";
@@ -28,7 +28,7 @@ import type { PanelKind } from "../kind";
 import type { OpenSearch } from "../search/search";
 import { isTrouble, NONE } from "../table-writer";
 import type { Watches } from "../watches";
-import { groupLag, groupTone, rate, timeLag, VERDICT, verdictWords } from "./figures";
+import { groupLag, groupTone, rate, stateWord, timeLag, VERDICT, verdictWords } from "./figures";
 import { lagFrame } from "./frame";
 import { groupDetails } from "./group-details";
 import { buildNotice, groupRow, groupTable, headline } from "./group-rows";
@@ -114,7 +114,7 @@ const treeRows = (service: LagService): TreeRows<GroupLag> => ({
   },
   tone: groupTone,
   facts: treeFacts,
-  badge: (inTrouble) => text("Lag alerts: {0}", inTrouble),
+  badge: (inTrouble) => plural(inTrouble, "1 lag alert", "{0} lag alerts"),
 });
 
 function lagPanel(
@@ -245,7 +245,7 @@ async function openNextRecord(
 }
 
 const treeFacts = (lag: GroupLag): readonly Fact[] => [
-  { label: VERDICT[lag.verdict.state].word, value: headline(lag) },
+  { label: stateWord(lag.verdict).word, value: headline(lag) },
   { label: text("Lag"), value: groupLag(lag) },
   ...(lag.timeLag ? [{ label: text("Time lag"), value: timeLag(lag.timeLag) }] : []),
   ...(lag.rates.in === undefined ? [] : [{ label: text("Produced"), value: rate(lag.rates.in) }]),

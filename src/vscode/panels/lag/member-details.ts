@@ -52,7 +52,7 @@ export function memberTable(sample: GroupSample, write: TableWriter): Section {
       write.column("client", text("Client"), { grow: 2, minWidth: 120 }),
       write.column("host", text("Host"), { grow: 1, minWidth: 90 }),
       write.figures("count", text("Partitions"), 86),
-      write.column("assigned", text("Assigned"), { grow: 3, minWidth: 120, sortable: false }),
+      write.column("assigned", text("Assigned"), { grow: 3, minWidth: 120, sortable: false, priority: 1 }),
       write.column("member", text("Member"), { grow: 3, minWidth: 120 }),
     ],
     (sample.members ?? []).map((member) => memberRow(member, write)),

@@ -1,11 +1,11 @@
 import { shown } from "../../../core/bytes";
 import type { GroupSample, MemberSample, PartitionSample } from "../../../core/contract/lag";
 import { groupBy } from "../../../core/group-by";
-import { count, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
+import { count, type LocaleContext, plural, type Text, text, verbatim } from "../../../core/text";
 import { type GroupLag, type PartitionLag, VERDICTS } from "../../../features/lag/snapshot";
 import type { Cell, Mark, Row, Section } from "../../../webview/panel/protocol";
 import { formatLowerBound, NONE, TableWriter } from "../table-writer";
-import { offset, partitionLag, problemWord, rate, timeLagCell, VERDICT } from "./figures";
+import { offset, partitionLag, problemWord, rate, stateWord, timeLagCell } from "./figures";
 
 /** The actions on a partition's row. The ids of `skip` and `reset` are those of their edits. */
 export const PARTITION_ACTIONS = {
@@ -42,11 +42,16 @@ export function partitionTable({ partitions, sample }: GroupLag, reader: LocaleC
     "partitions",
     text("Topics and Partitions"),
     [
-      write.column("partition", text("Partition"), { grow: 4, minWidth: 90, essential: true }),
-      write.column("verdict", text("Verdict"), { grow: 2, minWidth: 140, essential: true }),
-      { ...write.figures("committed", text("Committed"), 92), essential: true },
-      { ...write.figures("end", text("End"), 50), essential: true },
-      write.figures("lag", text("Lag"), 50),
+      write.column("partition", text("Partition"), {
+        grow: 4,
+        minWidth: 90,
+        narrow: { minWidth: 70 },
+        essential: true,
+      }),
+      write.column("verdict", text("Verdict"), { grow: 2, minWidth: 140, narrow: { minWidth: 104 }, essential: true }),
+      { ...write.figures("committed", text("Committed"), 92), priority: 1 },
+      { ...write.figures("end", text("End"), 50), priority: 1 },
+      { ...write.figures("lag", text("Lag"), 50), priority: 2 },
       write.column("bar", text("Log"), {
         help: text("From the start of the log to its end: committed, last stable."),
         grow: 3,
@@ -77,7 +82,7 @@ function topicRow(topic: string, partitions: readonly PartitionLag[], write: Tab
   return {
     id: topicId(topic),
     cells: {
-      partition: write.cell(verbatim(topic), { title: text("Partitions: {0}", count(partitions.length)) }),
+      partition: write.cell(verbatim(topic), { title: plural(partitions.length, "1 partition", "{0} partitions") }),
       ...(worst ? { verdict: verdictCell(worst, write) } : {}),
       lag: known.length ? write.figure(formatLowerBound(total, complete), total.toString()) : write.muted(),
     },
@@ -130,7 +135,7 @@ function partitionRow(
 }
 
 const verdictCell = (partition: PartitionLag, write: TableWriter): Cell =>
-  write.state(VERDICT[partition.verdict.state], { title: partition.verdict.text, sort: verdictRank(partition) });
+  write.state(stateWord(partition.verdict), { title: partition.verdict.text, sort: verdictRank(partition) });
 
 /** The bar covers all offsets, even if the commit lies before the start of the log or beyond its end. */
 function barCell(sample: PartitionSample, write: TableWriter): Cell | undefined {

@@ -1,4 +1,4 @@
-import { count, duration, type LocaleContext, type Text, text, verbatim } from "../../../core/text";
+import { count, duration, type LocaleContext, plural, type Text, text, verbatim } from "../../../core/text";
 import { casLock } from "../../../features/locks/conventions/plain-lock";
 import { holderText, listHolders, shortLockName } from "../../../features/locks/labels";
 import {
@@ -28,7 +28,7 @@ export async function lockTable(snapshot: LockSnapshot, reader: LocaleContext): 
     summary: write.summary(
       locks,
       (lock) => stateWord(lock).tone,
-      (all, trouble) => text("Locks: {0}, unhealthy: {1}", all, trouble),
+      (all) => plural(all, "1 lock", "{0} locks"),
     ),
     ...(coverage ? { scan: describeScan(coverage, write) } : {}),
     missing: write.missing(missing),
@@ -115,7 +115,18 @@ function holderCell(lock: LockStatus, write: TableWriter): Cell {
 function heldForCell({ heldSince, warning }: LockStatus, write: TableWriter): Cell {
   if (heldSince === undefined) return write.muted();
   const template = write.say(text("at least {0}", "{0}"));
-  return { kind: "countup", from: heldSince, template, sort: -heldSince, ...(warning ? { tone: "warning" } : {}) };
+  const short = write.say(text("≥ {0}", "{0}"));
+  // It may have been taken long before it was first seen.
+  const initial = write.say(text("just seen"));
+  return {
+    kind: "countup",
+    from: heldSince,
+    template,
+    short,
+    initial,
+    sort: -heldSince,
+    ...(warning ? { tone: "warning" } : {}),
+  };
 }
 
 function ttlCell(lock: LockStatus, write: TableWriter): Cell {
@@ -132,7 +143,9 @@ function mastersCell(lock: LockStatus, write: TableWriter): Cell {
   const message = quorumText(lock);
   if (!quorum || !message) return write.muted();
   const needed = write.say(text("The quorum is {0}.", count(quorum.need)));
-  const away = quorum.unreachable ? write.say(text("Unreachable: {0}", count(quorum.unreachable))) : undefined;
+  const away = quorum.unreachable
+    ? write.say(plural(quorum.unreachable, "1 master is unreachable.", "{0} masters are unreachable."))
+    : undefined;
   const short = quorum.state !== "free" && quorum.have < quorum.of;
   return write.cell(message, {
     sort: quorum.have / quorum.of,
@@ -181,24 +194,32 @@ export function lockFrame(reader: LocaleContext, snapshot?: LockSnapshot): Frame
   const write = new TableWriter(reader);
   return {
     columns: [
-      write.column("lock", text("Lock"), { grow: 4, minWidth: 150, essential }),
+      write.column("lock", text("Lock"), { grow: 4, minWidth: 150, essential: true, narrow: { minWidth: 120 } }),
       write.column("state", text("State"), {
         help: text("The status of the lock. Open a row for the evidence."),
         grow: 2,
         minWidth: 146,
+        priority: 3,
+        narrow: { minWidth: 130 },
       }),
-      write.figures(
-        "heldFor",
-        text("Held For"),
-        150,
-        text("A lower bound for how long its holder has held it. Open a row to see how it is known."),
-      ),
-      write.figures("ttl", text("Time to Live"), 100, text("Counts down between two samples.")),
+      {
+        ...write.figures(
+          "heldFor",
+          text("Held For"),
+          150,
+          text("A lower bound for how long its holder has held it. Open a row to see how it is known."),
+        ),
+        priority: 1,
+        narrow: { minWidth: 110 },
+      },
+      { ...write.figures("ttl", text("Time to Live"), 100, text("Counts down between two samples.")), priority: 1 },
       write.column("database", text("Database"), { minWidth: 80, optional: true, essential }),
       write.column("holder", text("Holder"), {
         help: text("The holder, as identified by the lock's library."),
         grow: 4,
         minWidth: 140,
+        priority: 2,
+        narrow: { minWidth: 100 },
       }),
       write.column("type", text("Type"), {
         help: text("Its library or convention. Marked as a guess if other data could look the same."),

@@ -27,7 +27,7 @@ export function masterTable(lock: LockStatus, { masters, takenAt }: LockSnapshot
   if (lock.masters.length < 2) return [];
   // Without problems, that column is left out, and the others use its space.
   const troubled = lock.masters.some((at) => at.problem ?? statuses.get(at.master)?.problem);
-  const problem = write.column("problem", text("Problem"), { grow: 3, minWidth: 120, sortable: false });
+  const problem = write.column("problem", text("Problem"), { grow: 3, minWidth: 120, sortable: false, priority: 1 });
   const table = write.table(
     "masters",
     text("Masters"),
@@ -166,7 +166,7 @@ export function clientTable(holders: readonly Holder[], write: TableWriter): Sec
         write.column("library", text("Library"), { grow: 1, minWidth: 90 }),
         write.figures("age", text("Connected For"), 90),
         write.column("command", text("Last Command"), { grow: 1, minWidth: 90 }),
-        write.column("holder", text("Holder"), { grow: 2, minWidth: 120 }),
+        write.column("holder", text("Holder"), { grow: 2, minWidth: 120, priority: 1 }),
       ],
       rows.map(({ id, client }) => ({
         id: `${id} ${client.id}`,

@@ -3,7 +3,7 @@ import { shown } from "../../../core/bytes";
 import type { Fact } from "../../../core/contract/system";
 import { coverageOf, missingGap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
-import { text } from "../../../core/text";
+import { plural, text } from "../../../core/text";
 import { locks as feature } from "../../../features/features";
 import { holderText, listHolders } from "../../../features/locks/labels";
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
@@ -76,7 +76,7 @@ const treeRows = (service: LockService): TreeRows<LockStatus> => ({
   icon: (lock) => (inTrouble(lock) ? "warning" : "lock"),
   tone: (lock) => stateWord(lock).tone,
   facts: treeFacts,
-  badge: (number) => text("Lock alerts: {0}", number),
+  badge: (number) => plural(number, "1 lock alert", "{0} lock alerts"),
 });
 
 /** A row selects its database. A key is opened, and a prefix filters the table. */

@@ -2,7 +2,7 @@ import type { Address } from "../../../core/address";
 import type { SearchHit } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson, decodedLine } from "../../../core/decoded-json";
-import { count, type LocaleContext, size, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { count, type LocaleContext, size, type Text, text, verbatim } from "../../../core/text";
 import { getParts } from "../../../observer/search/hit-parts";
 import type { Section } from "../../../webview/panel/protocol";
 import { compileHighlight } from "../../../webview/panel/search/highlight";
@@ -10,6 +10,7 @@ import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
 import { ENTRY_TITLES, formatHitLocation, listActions, matchedLine } from "./hit-rows";
+import { describeHitTime, findHitTime } from "./hit-time";
 import type { LocationsSnapshot } from "./panel-search";
 
 const formatValue = (value: Decoded): string => (typeof value === "string" ? value : decodedJson(value));
@@ -33,7 +34,8 @@ export function hitDetails(
   wanted?: LocationsSnapshot["wanted"],
 ): Details {
   const write = new TableWriter(reader);
-  const { item, time: at, outcome, file } = hit;
+  const { item, outcome, file } = hit;
+  const time = findHitTime(hit, compileHighlight(wanted), reader.timeZone);
   const { key = null, value = null, headers = [], jsonError } = getParts(hit) ?? {};
   const code = (id: string, title: Text, of: Decoded): Section => write.code(id, title, formatValue(of));
   const problems = (["key", "value"] as const).flatMap((role) => item.problem(role) ?? []);
@@ -56,7 +58,7 @@ export function hitDetails(
           ([fact, title]) =>
             [title, item.facts.has(fact) ? verbatim(formatValue(item.facts.get(fact) ?? null)) : undefined] as const,
         ),
-        [text("Time"), at === undefined ? undefined : timestamp(at)],
+        [text("Time"), time && describeHitTime(time)],
         [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
         [
           text("Found"),

@@ -4,15 +4,16 @@ import { ENTRY_FACTS, type SearchHit } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
-import { type LocaleContext, type Text, text, timestamp } from "../../../core/text";
+import { type LocaleContext, type Text, text } from "../../../core/text";
 import { parseField } from "../../../features/search/fields";
-import { hitId } from "../../../features/search/running-search";
-import { readParts } from "../../../observer/search/hit-parts";
+import { hitId, inOrder } from "../../../features/search/running-search";
+import { type HitParts, readParts } from "../../../observer/search/hit-parts";
 import { type Cell, FIELD, type Row } from "../../../webview/panel/protocol";
 import { compileHighlight } from "../../../webview/panel/search/highlight";
 import type { FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
+import { describeHitTime, findHitTime, type HitTime } from "./hit-time";
 import type { LocationsSnapshot } from "./panel-search";
 import { searchView, summarizeHits } from "./search-view";
 
@@ -43,24 +44,40 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
   const hasSeveralLocations = (snapshot?.locations.length ?? 0) > 1;
   const [first] = hasSeveralLocations ? [] : (snapshot?.hits ?? []);
   const keyField = (first && findEntryFact(first)) ?? "key";
-  const position = { grow: 0, align: "end", optional: true, essential: !hasSeveralLocations } as const;
+  const position = { grow: 0, align: "end", optional: true, priority: hasSeveralLocations ? 0 : 1 } as const;
+  // The time of a file may have a mark.
+  const markWidth = snapshot?.hits.some(({ file }) => file) ? 30 : 0;
   return {
     searches: true,
     readsOnce: true,
     columns: [
-      write.column("time", text("Time"), { grow: 0, minWidth: 190, optional: true }),
+      write.column("time", text("Time"), {
+        grow: 0,
+        minWidth: 190 + markWidth,
+        narrow: { minWidth: 120 + markWidth },
+        priority: 3,
+        optional: true,
+      }),
       write.column("place", text("Location"), {
         grow: 3,
         minWidth: hasSeveralLocations ? 170 : 110,
+        narrow: { minWidth: 110 },
+        priority: 2,
         optional: true,
         essential: hasSeveralLocations,
       }),
-      write.column("partition", text("Partition"), { ...position, minWidth: 98, field: "partition" }),
+      write.column("partition", text("Partition"), {
+        ...position,
+        minWidth: 98,
+        narrow: { minWidth: 54, label: "P" },
+        field: "partition",
+      }),
       write.column("offset", text("Offset"), { ...position, minWidth: 64 }),
       write.column("key", ENTRY_TITLES[keyField] ?? text("Key"), {
         field: keyField,
         grow: 2,
         minWidth: keyField === "id" ? 150 : keyWidth(snapshot),
+        narrow: keyField === "id" ? undefined : { minWidth: 90 },
         essential: true,
         showsMatches: true,
       }),
@@ -68,11 +85,19 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
         field: "value",
         grow: 8,
         minWidth: hasSeveralLocations ? 160 : 200,
+        narrow: { minWidth: 130 },
         essential: true,
         showsMatches: true,
       }),
       ...(snapshot?.hits.some(describeForm)
-        ? [write.column("form", text("Stored As"), { grow: 0, minWidth: 170, essential: true })]
+        ? [
+            write.column("form", text("Stored As"), {
+              grow: 0,
+              minWidth: 170,
+              narrow: { minWidth: 90 },
+              essential: true,
+            }),
+          ]
         : []),
     ],
     actions: [
@@ -140,15 +165,22 @@ export async function searchTable(
   const formatLocation = (hit: SearchHit) => formatHitLocation(hit, formatPath);
   const isOwnLocation = locations.every(({ address }) => formatAddress(address) === formatAddress(connection));
   const highlight = compileHighlight(wanted);
-  const rows: Row[] = [];
+  const timed: (Pick<SearchHit, "time" | "sequence"> & { readonly row: Row })[] = [];
   const slice = new TimeSlice();
   for (const hit of hits) {
-    rows.push(await buildRow(hit, write, fields));
+    const parts = await readParts(hit.item);
+    const time = findHitTime(hit, highlight, reader.timeZone);
+    timed.push({ row: await buildRow(hit, parts, time), time: time?.at, sequence: hit.sequence });
     if (slice.isOver) await slice.next(new AbortController().signal);
   }
-  const search = await searchView(snapshot, write, formatPath);
+  const search = await searchView(
+    snapshot,
+    timed.flatMap(({ time }) => time ?? []),
+    write,
+    formatPath,
+  );
   return {
-    rows,
+    rows: inOrder(timed, snapshot.order).map(({ row }) => row),
     facets:
       locations.length > 1 && !snapshot.count
         ? [write.facet("place", text("Location"), { rows: hits, getValues: (hit) => [formatLocation(hit)] })]
@@ -163,9 +195,12 @@ export async function searchTable(
     ),
   };
 
-  async function buildRow(hit: SearchHit, write: TableWriter, fields: readonly string[]): Promise<Row> {
-    const { item, time: at, outcome } = hit;
-    const { key, value, jsonError } = await readParts(item);
+  async function buildRow(
+    hit: SearchHit,
+    { key, value, jsonError }: HitParts,
+    time: HitTime | undefined,
+  ): Promise<Row> {
+    const { item, outcome } = hit;
     const where = !isOwnLocation
       ? formatLocation(hit)
       : isNamedInTitle(connection, hit)
@@ -175,7 +210,7 @@ export async function searchTable(
     const warning = jsonError ? write.say(jsonError) : undefined;
     const offset = String(item.facts.get("offset") ?? "");
     const cells: Record<string, Cell> = {
-      time: at === undefined ? write.muted() : write.cell(timestamp(at), { sort: at }),
+      time: time ? buildTimeCell(time, write) : write.muted(),
       place: where,
       partition: String(item.facts.get("partition") ?? ""),
       offset,
@@ -207,6 +242,14 @@ export async function searchTable(
       ...(locations.length > 1 ? { facets: { place: [formatLocation(hit)] } } : {}),
     };
   }
+}
+
+function buildTimeCell(time: HitTime, write: TableWriter): Cell {
+  const cell = write.time(time.at);
+  if (!time.caveat) return cell;
+  const title = write.say(describeHitTime(time));
+  if (time.caveat === "zone") return { ...cell, text: `~${cell.text}`, short: `~${cell.short}`, title };
+  return { ...cell, tone: "muted", suffix: write.say(text("file")), title };
 }
 
 /** A key that begins shortly before its match, if the column would cut that off. */

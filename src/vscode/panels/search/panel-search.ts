@@ -63,6 +63,8 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   private query: Query | undefined;
   /** the connections at which the user has continued a paused search, and is not asked about accesses again */
   private readonly continued = new Set<string>();
+  /** those of them whose trace the user has allowed, also for the locations that are still listing names */
+  private readonly traceAllowed = new Set<string>();
   private filter: SearchFilter | undefined;
   private range: Pick<SearchPlan, "from" | "to"> = {};
   private hidden: () => number = () => 0;
@@ -158,8 +160,9 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   more(location: string, isAlways = false): void {
     const found = this.locations.find(({ address }) => formatAddress(address) === location);
     if (found?.search.snapshot.state === "paused") this.continued.add(connectionKey(found.address));
-    if (isAlways && found?.search.snapshot.asksAboutTrace) {
-      this.options.saveAllowTrace?.(found.address);
+    if (found?.search.snapshot.asksAboutTrace) {
+      this.traceAllowed.add(connectionKey(found.address));
+      if (isAlways) this.options.saveAllowTrace?.(found.address);
       for (const { address, search } of this.locations)
         if (search.snapshot.asksAboutTrace && connectionKey(address) === connectionKey(found.address)) search.more();
     } else found?.search.more();
@@ -243,7 +246,11 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
         if (request.sink) checkCountedRange(this.sessions.connection(address), request);
         const step = await this.sessions.searchStep(
           address,
-          { ...request, subscriber: this.subscriberAt(address) },
+          {
+            ...request,
+            ...(this.traceAllowed.has(connectionKey(address)) && { allowTrace: true }),
+            subscriber: this.subscriberAt(address),
+          },
           signal,
         );
         this.readAt = Date.now();

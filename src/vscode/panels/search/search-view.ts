@@ -2,7 +2,7 @@ import { type Address, formatAddress } from "../../../core/address";
 import type { Coverage } from "../../../core/contract/coverage";
 import type { SearchHit, SearchRequest } from "../../../core/contract/search";
 import { coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
-import { count, size, type Text, text } from "../../../core/text";
+import { count, plural, size, type Text, text } from "../../../core/text";
 import { parseExpression } from "../../../features/search/expression";
 import type { SearchSnapshot } from "../../../features/search/running-search";
 import { seenFields } from "../../../features/search/seen-fields";
@@ -31,13 +31,13 @@ function limitText(hits: readonly SearchHit[], order: SearchRequest["order"]): T
 /** "9 results". If the only location has stopped at its limit, it says which ones they are. */
 export function summarizeHits({ hits, locations, order }: LocationsSnapshot): Text {
   const number = count(hits.length);
-  let found = hits.length === 1 ? text("1 result") : text("{0} results", number);
+  let found = plural(hits.length, "1 result", "{0} results");
   if (locations.length === 1 && locations[0]?.state === "enough") {
     if (!areRecords(hits)) found = text("First {0} results", number);
     else found = order === "oldest" ? text("Oldest {0} results", number) : text("Newest {0} results", number);
   }
   const dropped = locations.reduce((sum, location) => sum + location.dropped, 0);
-  return dropped ? text("{0}, older ones dropped: {1}", found, count(dropped)) : found;
+  return dropped ? plural(dropped, "{1}, 1 older one dropped", "{1}, {0} older ones dropped", found) : found;
 }
 
 /** Why the hits of a place may not be all: where the search stopped, and what it skipped. */
@@ -53,15 +53,18 @@ export function locationWarning(
 export function exportCoverage({ hits, locations, order }: LocationsSnapshot): Coverage {
   const gaps = locations.flatMap((location) => {
     const warning = locationWarning(location, order);
-    const dropped = location.dropped ? gap(text("Older matches dropped: {0}.", count(location.dropped))) : undefined;
+    const dropped = location.dropped
+      ? gap(plural(location.dropped, "1 older match was dropped.", "{0} older matches were dropped."))
+      : undefined;
     return [location.state === "searching" ? IN_PROGRESS : undefined, warning && gap(warning), dropped];
   });
   return coverageOf(hits.length, ...gaps);
 }
 
-/** What the panel shows above its rows: the progress in each place, and the histogram. */
+/** What the panel shows around its rows: the progress in each place, and the histogram. */
 export async function searchView(
   { locations, hits, hidden, hint, order, wanted, count: counted }: LocationsSnapshot,
+  times: readonly number[],
   write: TableWriter,
   formatPath: (address: Address) => string,
 ): Promise<SearchView> {
@@ -71,7 +74,11 @@ export async function searchView(
   const speed = (of: "records" | "bytes") => Math.round(sum(of) / seconds);
   const rates = locations.flatMap(({ rate }) => rate ?? []);
   const rate = rates.length
-    ? text("New records per second: {0}", count(rates.reduce((all, one) => all + one, 0)))
+    ? plural(
+        rates.reduce((all, one) => all + one, 0),
+        "1 new record per second",
+        "{0} new records per second",
+      )
     : undefined;
   return {
     locations: locations.map((location) => {
@@ -89,17 +96,28 @@ export async function searchView(
         ...(all > 0n ? { progress: Number(read) / Number(all) } : {}),
         ...(reason ? { why: write.say(reason) } : {}),
         canContinue,
-        ...(location.asksAboutTrace && { asksAboutTrace: true }),
+        ...(location.asksAboutTrace && { traceAt: address.connection }),
       };
     }),
     ...(isSearching && seconds > 0
-      ? { speed: write.say(text("{0} records and {1} per second", count(speed("records")), size(speed("bytes")))) }
+      ? {
+          speed: write.say(
+            plural(
+              speed("records"),
+              "1 record and {1} per second",
+              "{0} records and {1} per second",
+              size(speed("bytes")),
+            ),
+          ),
+        }
       : rate && { speed: write.say(rate) }),
-    ...(hidden ? { hidden: write.say(text("Hidden by the rules in your settings: {0}", count(hidden))) } : {}),
+    ...(hidden
+      ? { hidden: write.say(plural(hidden, "1 match hidden by your settings", "{0} matches hidden by your settings")) }
+      : {}),
     ...(hint && { hint: write.say(hint) }),
     ...(isCondition(wanted?.text ?? "") && { isExpression: true }),
     fields: await seenFields(hits.slice(0, SAMPLES).map(({ item }) => item)),
-    times: histogram(hits),
+    times: histogram(times),
     ...(counted && { groups: buildGroupsView(counted, write.reader) }),
   };
 }
@@ -119,8 +137,7 @@ function isCondition(typed: string): boolean {
 const STEPS = [1, 10, 100, 1_000, 5_000, 10_000, 30_000, 60_000, 300_000, 600_000, 1_800_000, 3_600_000, 21_600_000];
 const DAY = 86_400_000;
 
-function histogram(hits: readonly SearchHit[]): SearchView["times"] {
-  const times = hits.flatMap(({ time: at }) => (at === undefined ? [] : [at]));
+function histogram(times: readonly number[]): SearchView["times"] {
   if (times.length < MIN_CHART_HITS) return undefined;
   let [first, last] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (const at of times) [first, last] = [Math.min(first, at), Math.max(last, at)];

@@ -7,6 +7,7 @@ import {
   duration,
   english,
   type LocaleContext,
+  plural,
   render,
   size,
   type Text,
@@ -62,13 +63,13 @@ export function usageFrame(reader: LocaleContext, edits: readonly Edit[]): Frame
     readsOnce: true,
     views: Object.entries(VIEWS).map(([id, label]) => ({ id, label: write.say(label) })),
     columns: [
-      write.column("name", text("Name"), { grow: 6, minWidth: 200 }),
-      write.column("type", text("Type"), { minWidth: 70, views: KEYS }),
-      { ...write.figures("count", text("Keys"), 80), views: SUMS },
-      { ...write.figures("bytes", text("Size"), 90, SIZE), views: ["keys", "patterns", "types"] },
-      { ...write.figures(EXPIRY_BYTES, text("Size"), 90, SIZE), views: ["expiry"] },
+      write.column("name", text("Name"), { grow: 6, minWidth: 200, essential: true, narrow: { minWidth: 130 } }),
+      write.column("type", text("Type"), { minWidth: 70, views: KEYS, priority: 1 }),
+      { ...write.figures("count", text("Keys"), 80), priority: 2, views: SUMS },
+      { ...write.figures("bytes", text("Size"), 90, SIZE), priority: 3, views: ["keys", "patterns", "types"] },
+      { ...write.figures(EXPIRY_BYTES, text("Size"), 90, SIZE), priority: 3, views: ["expiry"] },
       { ...write.figures("length", text("Length"), 90, LENGTH), views: KEYS, optional: true },
-      write.figures("ttl", text("Expires In"), 110),
+      { ...write.figures("ttl", text("Expires In"), 110), priority: 1 },
       write.figures("idle", text("Idle For"), 110, text("Time since it was last read or written.")),
     ],
     sort: { column: "bytes", descending: true },
@@ -90,7 +91,7 @@ export async function usageTable(snapshot: UsageSnapshot, view: RowView, edits: 
   const { of } = coverage;
   const { total, size: kept, left } = table;
   const seen = count(total.count);
-  const sum = text("{0} keys, {1}", seen, sizeText(total));
+  const sum = plural(total.count, "1 key, {1}", "{0} keys, {1}", sizeText(total));
   const summary =
     isComplete(coverage) || of === undefined || of <= total.count
       ? sum
@@ -204,7 +205,7 @@ function sumRow(id: string, name: Text, sum: UsageSum, write: TableWriter): Row 
       name: write.say(name),
       count: write.figure(count(keys), keys),
       bytes: write.figure(sizeText(sum), bytes),
-      ttl: lasting ? write.figure(text("never: {0}", count(lasting)), lasting) : write.muted(),
+      ttl: lasting ? write.figure(text("never for {0}", count(lasting)), lasting) : write.muted(),
       idle: write.figure(idle === undefined ? NONE : text("up to {0}", duration(idle)), idle),
     },
   };

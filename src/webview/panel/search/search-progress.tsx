@@ -6,6 +6,7 @@ import { moment, tick } from "../format";
 import { usePanel } from "../hooks";
 import type { PanelModel } from "../model";
 import type { SearchedLocation, SearchView } from "../protocol";
+import type { Words } from "../words";
 import { EVERYTHING } from "./choices";
 
 interface ProgressProps {
@@ -21,45 +22,56 @@ interface ProgressProps {
 const isComplete = ({ state, why }: SearchedLocation): boolean => state === "complete" && !why;
 
 /**
- * The status line: what was found and read, why the search has stopped, and how to continue. Of several locations, those
- * that have stopped early or skipped something always have a line of their own, and the others on request.
+ * The status line: what was found and read, and how to continue. It keeps its height during a search, so that the rows
+ * stay under the pointer; what appears meanwhile is in `SearchNotes`.
  */
 export function SearchProgress({ model, summary, search, children }: ProgressProps) {
   const { words, locale } = usePanel();
   const [isExpanded, setExpanded] = useState(false);
-  const { locations = [], speed, hidden, hint, times, isExpression } = search ?? {};
+  const { locations = [], speed, hidden, hint, isExpression } = search ?? {};
   const only = locations.length === 1 ? locations[0] : undefined;
-  const listed = only ? [] : locations.filter(({ why, canContinue }) => isExpanded || why || canContinue);
+  const hasSeveral = locations.length > 1;
   const [complete, all] = [figure(locations.filter(isComplete).length, locale), figure(locations.length, locale)];
+  const searched = complete === all ? fill(words.searchedAll, all) : fill(words.searchedSome, complete, all);
+  const questions = hasSeveral ? listTraceQuestions(locations, words) : [];
+  const searchValues = () => {
+    for (const { id } of questions) model.post({ type: "more", location: id });
+  };
   return (
     <>
-      <div class="tools search-status">
+      <div class={`tools search-status ${hasSeveral ? "several" : only?.state === "searching" ? "running" : ""}`}>
         <div class="search-state">
           {only && needsAttention(only) ? <Icon name={chooseIcon(only)} /> : null}
           <h1>{summary}</h1>
           {only ? <LocationProgress model={model} location={only} /> : null}
-          {locations.length > 1 ? (
-            <button type="button" class="link" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+          {hasSeveral ? (
+            <button
+              type="button"
+              class="link"
+              title={searched}
+              aria-expanded={isExpanded}
+              onClick={() => setExpanded(!isExpanded)}
+            >
               <Icon name={isExpanded ? "chevron-down" : "chevron-right"} />
-              {complete === all ? fill(words.searchedAll, all) : fill(words.searchedSome, complete, all)}
+              <span class="text">{searched}</span>
             </button>
           ) : null}
-          {speed ? <span class="muted">{` · ${speed}`}</span> : null}
+          {questions.length ? (
+            <button
+              type="button"
+              class="button"
+              title={questions.map(({ label, why }) => `${label} · ${why}`).join("\n")}
+              onClick={searchValues}
+            >
+              {words.searchValues}
+            </button>
+          ) : null}
           {hidden ? <span class="muted">{` · ${hidden}`}</span> : null}
+          {speed ? <span class="muted speed">{` · ${speed}`}</span> : null}
         </div>
         <div class="tools-end">{children}</div>
       </div>
-      {listed.length ? (
-        <ul class="search-progress">
-          {listed.map((location) => (
-            <li key={location.id} class="search-state">
-              <Icon name={chooseIcon(location)} />
-              <strong>{location.label}</strong>
-              <LocationProgress model={model} location={location} isNamed />
-            </li>
-          ))}
-        </ul>
-      ) : null}
+      {hasSeveral && isExpanded ? <LocationList model={model} locations={locations} /> : null}
       {hint ? (
         <p class="tools" role="status">
           <Icon name="info" />
@@ -67,10 +79,48 @@ export function SearchProgress({ model, summary, search, children }: ProgressPro
         </p>
       ) : null}
       {isExpression ? <ConditionHint model={model} /> : null}
+    </>
+  );
+}
+
+/** Below the table: the locations that have stopped early or skipped something, and the chart. */
+export function SearchNotes({ model, search }: Pick<ProgressProps, "model" | "search">) {
+  const { words } = usePanel();
+  const { locations = [], times } = search ?? {};
+  const stopped = locations.filter(({ why, canContinue, traceAt }) => traceAt === undefined && (why || canContinue));
+  const listed = locations.length > 1 ? [...listTraceQuestions(locations, words), ...stopped] : [];
+  return (
+    <>
+      {listed.length ? (
+        <LocationList model={model} locations={listed.map((location) => ({ ...location, text: "" }))} />
+      ) : null}
       {times ? <Histogram model={model} times={times} /> : null}
     </>
   );
 }
+
+/** One entry for each connection that waits for permission to read values. */
+function listTraceQuestions(locations: readonly SearchedLocation[], words: Words): readonly SearchedLocation[] {
+  const questions = new Map<string, SearchedLocation>();
+  for (const location of locations) {
+    const { traceAt: label } = location;
+    if (label !== undefined)
+      questions.set(label, questions.has(label) ? { ...location, label, why: words.namesOnly } : location);
+  }
+  return [...questions.values()];
+}
+
+const LocationList = ({ model, locations }: Pick<ProgressProps, "model"> & Pick<SearchView, "locations">) => (
+  <ul class="search-progress">
+    {locations.map((location) => (
+      <li key={location.id} class="search-state">
+        <Icon name={chooseIcon(location)} />
+        <strong>{location.label}</strong>
+        <LocationProgress model={model} location={location} isNamed />
+      </li>
+    ))}
+  </ul>
+);
 
 function ConditionHint({ model }: { readonly model: PanelModel }) {
   const { words } = usePanel();
@@ -107,13 +157,14 @@ interface LocationProps {
 function LocationProgress({ model, location, isNamed }: LocationProps) {
   const { words } = usePanel();
   const { id, state, text, progress, why, canContinue } = location;
-  const label = state === "enough" ? words.loadMore : words.searchOn;
+  const asksAboutTrace = location.traceAt !== undefined;
+  const label = asksAboutTrace ? words.searchValues : state === "enough" ? words.loadMore : words.searchOn;
   return (
     <>
       {text ? <span class="muted">{` · ${text}`}</span> : null}
       {progress === undefined || state !== "searching" ? null : <progress value={progress} aria-label={text} />}
       {why ? <span>{` · ${why}`}</span> : null}
-      {canContinue ? (
+      {canContinue && !(asksAboutTrace && isNamed) ? (
         <button
           type="button"
           class="button secondary"
@@ -123,7 +174,7 @@ function LocationProgress({ model, location, isNamed }: LocationProps) {
           {label}
         </button>
       ) : null}
-      {location.asksAboutTrace ? (
+      {asksAboutTrace ? (
         <button
           type="button"
           class="button secondary"

@@ -19,7 +19,7 @@ const said = (cell: Cell | undefined): string | undefined =>
   typeof cell === "object" ? ("text" in cell ? cell.text : cell.kind) : cell;
 
 describe("an open group", () => {
-  it("says its verdict, the rule and what the rule was given", () => {
+  it("says its verdict and the rule, without its inputs", () => {
     const lag = group(
       "g",
       [partition({ lag: 1n }, { verdict: verdict("REWOUND", { topic: "orders", partition: 0 }) })],
@@ -34,7 +34,7 @@ describe("an open group", () => {
     const why = section(lag, "sentences", "why");
     assert.deepEqual(
       why.lines.map((line) => line.text),
-      ["the rule of STALLED", "committed: 9007199254740993"],
+      ["the rule of STALLED"],
     );
     assert.equal(why.collapsed, true);
   });

@@ -6,6 +6,7 @@ import { buildNotice, groupRow, groupTable } from "../../../../src/vscode/panels
 import { KIND_VIEWS } from "../../../../src/vscode/panels/lag/kinds";
 import { sortKey } from "../../../../src/webview/panel/lines";
 import type { Cell } from "../../../../src/webview/panel/protocol";
+import { Scenario } from "../../../features/lag/scenario";
 import { group, partition, snapshot, TAKEN_AT, verdict } from "./snapshot";
 
 const row = (lag: GroupLag) => groupRow(lag, english(), [], true);
@@ -57,6 +58,15 @@ describe("a group as a row of the lag panel", () => {
     assert.equal(said(row(group("g", [], { verdict: far })).cells.eta), "2 min");
   });
 
+  it("says Measuring… only if waiting will bring a verdict", async () => {
+    const wordAt = async (committed: number) => {
+      const scenario = new Scenario();
+      await scenario.run(5_000, [[committed, 200]]);
+      return said(row(scenario.group()).cells.verdict);
+    };
+    assert.deepEqual([await wordAt(100), await wordAt(300)], ["Measuring…", "UNKNOWN"]);
+  });
+
   it("names an open transaction as the verdict", () => {
     assert.equal(said(row(group("g", [], { verdict: verdict("TXN_BLOCKED") })).cells.verdict), "TXN BLOCKED");
   });
@@ -67,7 +77,7 @@ describe("a group as a row of the lag panel", () => {
     const atLeast = group("g", [], { verdict: verdict("SILENT", { silentFor: 41_000, isLowerBound: true }) });
     assert.equal(said(row(atLeast).cells.verdict), "SILENT ≥ 41 s");
     const { summary, facets } = await groupTable(snapshot([silent]), english(), () => []);
-    assert.equal(summary, "Groups: 1, unhealthy: 0");
+    assert.equal(summary, "1 group");
     assert.equal(facets[0]?.options[0]?.label, "SILENT");
   });
 
@@ -140,7 +150,7 @@ describe("the table of the lag panel", () => {
       ],
     );
     assert.equal(table.takenAt, TAKEN_AT);
-    assert.equal(table.summary, "Groups: 2, unhealthy: 1");
+    assert.equal(table.summary, "2 groups, 1 unhealthy");
     assert.deepEqual(table.missing, [{ text: "The groups of broker 2: it did not answer", tone: "warning" }]);
   });
 

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { english, verbatim } from "../../../../src/core/text";
 import type { LockStatus } from "../../../../src/features/locks/snapshot";
-import { lockRow as buildRow, lockTable } from "../../../../src/vscode/panels/locks/lock-rows";
+import { lockRow as buildRow, lockFrame, lockTable } from "../../../../src/vscode/panels/locks/lock-rows";
+import { columnsThatFit } from "../../../../src/webview/panel/column-widths";
 import { held, holder, lock, snapshot, split, TAKEN_AT } from "./snapshot";
 
 const reader = english();
@@ -62,7 +63,14 @@ describe("a lock's row", () => {
   it("names its database, and counts up from a lower bound", () => {
     const row = lockRow(held("a", "x", 1, { id: "2/a", database: "2", heldSince: TAKEN_AT }), reader);
     assert.deepEqual([textOf(row, "lock"), textOf(row, "database"), row.facets?.database], ["a", "db2", ["db2"]]);
-    assert.deepEqual(row.cells.heldFor, { kind: "countup", from: TAKEN_AT, template: "at least {0}", sort: -TAKEN_AT });
+    assert.deepEqual(row.cells.heldFor, {
+      kind: "countup",
+      from: TAKEN_AT,
+      template: "at least {0}",
+      short: "≥ {0}",
+      initial: "just seen",
+      sort: -TAKEN_AT,
+    });
     assert.equal(textOf(lockRow(lock("a", "free"), reader), "database"), "db0");
     assert.equal(buildRow(lock("a", "free"), {}, reader).cells.database, undefined);
   });
@@ -70,7 +78,7 @@ describe("a lock's row", () => {
   it("is unhealthy with a warning, and stays in a filter for held locks", async () => {
     const warned = held("a", "x", 1, { warning: verbatim("Held long.") });
     const { summary, rows } = await lockTable(snapshot(warned, held("b", "x", 1)), reader);
-    assert.equal(summary, "Locks: 2, unhealthy: 1");
+    assert.equal(summary, "2 locks, 1 unhealthy");
     assert.deepEqual(
       rows.map((row) => [textOf(row, "state"), row.facets?.state]),
       [
@@ -96,7 +104,7 @@ describe("the table of locks", () => {
       table.rows.map(({ id }) => id),
       ["s", "l", "a", "f"],
     );
-    assert.equal(table.summary, "Locks: 4, unhealthy: 2");
+    assert.equal(table.summary, "4 locks, 2 unhealthy");
     assert.equal(table.scan?.text, "Scanned 12,000 of about 1,000,000 keys.");
   });
 
@@ -119,5 +127,14 @@ describe("the table of locks", () => {
       ["type", "cas 3"],
       ["holder", "x 2,one 1,two 1"],
     ]);
+  });
+});
+
+describe("a narrow table of locks", () => {
+  it("keeps the holder", () => {
+    assert.deepEqual(
+      columnsThatFit(lockFrame(english()).columns, 400).map(({ id }) => id),
+      ["lock", "state", "holder"],
+    );
   });
 });

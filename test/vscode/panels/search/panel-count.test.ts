@@ -71,12 +71,12 @@ describe("a count in Search", () => {
     const { panel, source, search, says } = openPanel(ORDERS);
     source.waitsAt = 3;
     search({ count: BY_STATUS });
-    await says("Groups: 2 · Counted: 3 so far");
+    await says("3 items in 2 groups so far");
     panel.set({ paused: true });
-    await says("Partial count · Groups: 2 · Counted: 3");
+    await says("Partial count · 3 items in 2 groups");
     source.waitsAt = -1;
     panel.set({ paused: false });
-    const { groups } = await says("Groups: 3 · Counted: 6");
+    const { groups } = await says("6 items in 3 groups");
     assert.deepEqual(
       groups.map(({ values, count }) => `${values} ${count}`),
       ["PAID 3", "BUSY 2", "DECLINED 1"],
@@ -88,34 +88,34 @@ describe("a count in Search", () => {
     const { panel, source, search, says } = openPanel(ORDERS);
     const from = { kind: "ago", ms: 100 } as const;
     search({ count: BY_STATUS, from }, 1_000);
-    const { groups } = await says("Groups: 3 · Counted: 6");
+    const { groups } = await says("6 items in 3 groups");
     search({ count: openGroup(BY_STATUS, groups[1] ?? assert.fail()), from }, 2_000);
     await eventually("the rows", async () => panel.state.status === "done");
     assert.deepEqual(panel.state.snapshot?.hits.map(({ item }) => item.text("key")).sort(), ["K-1", "K-5"]);
     assert.deepEqual(source.requests.at(-1)?.from, { time: 900 });
     const duplicates = { ...BY_STATUS, onlyDuplicates: true };
     search({ count: duplicates, from }, 3_000);
-    await says("Repeated values: 2 · Counted: 6");
+    await says("2 repeated values in 6 items");
     assert.equal(source.requests.length, 12);
     search({ count: duplicates, from }, 4_000);
-    await says("Repeated values: 2 · Counted: 6");
+    await says("2 repeated values in 6 items");
     assert.deepEqual([source.requests.length, source.requests.at(-1)?.from], [18, { time: 3_900 }]);
   });
 
   it("counts again after the conditions were changed among the rows of a group", async () => {
     const { search, says } = openPanel(ORDERS);
     search({ count: BY_STATUS });
-    const { groups } = await says("Groups: 3 · Counted: 6");
+    const { groups } = await says("6 items in 3 groups");
     search({ count: openGroup(BY_STATUS, groups[0] ?? assert.fail()) });
     search({ count: openGroup(BY_STATUS, groups[0] ?? assert.fail()), text: "busy" });
     search({ count: BY_STATUS, text: "busy" });
-    await says("Groups: 1 · Counted: 2");
+    await says("2 items in 1 group");
   });
 
   it("leaves out what the user's rules hide, and reads contents for them", async () => {
     const { panel, source, search, says } = openPanel(ORDERS, ['status = "PAID"']);
     search({ count: { by: ["key"], onlyDuplicates: true } });
-    const { empty } = await says("No duplicates · Counted: 3");
+    const { empty } = await says("No duplicates in 3 items");
     assert.equal(empty, "No duplicates: every value of key occurs once.");
     assert.deepEqual([panel.state.snapshot?.hidden, source.requests[0]?.sink?.readsContents], [3, true]);
   });
@@ -123,7 +123,7 @@ describe("a count in Search", () => {
   it("adds up several locations, each with a sink of its own", async () => {
     const { source, search, says } = openPanel(ORDERS);
     search({ count: BY_STATUS, places: ["cluster://p/one", "cluster://p/other"] });
-    await says("Groups: 3 · Counted: 12");
+    await says("12 items in 3 groups");
     assert.equal(new Set(source.requests.map(({ sink }) => sink)).size, 2);
   });
 
@@ -131,14 +131,14 @@ describe("a count in Search", () => {
     const { panel, source, search, says } = openPanel(ORDERS);
     panel.set({ paused: true });
     search({ count: BY_STATUS }, undefined, true);
-    await says("Partial count · Groups: 0 · Counted: 0");
+    await says("Partial count · 0 items in 0 groups");
     assert.deepEqual([panel.state.status, source.requests], ["paused", []]);
   });
 
   it("does not claim that there are no duplicates if something was skipped", async () => {
     const { search, says } = openPanel(['{"status":"PAID"}', '{"status":"PAID",']);
     search({ count: { ...BY_STATUS, onlyDuplicates: true } });
-    const { empty } = await says("Partial count · Repeated values: 0 · Counted: 1");
+    const { empty } = await says("Partial count · 0 repeated values in 1 item");
     assert.equal(empty, "No duplicates in the part that was counted.");
   });
 

@@ -40,6 +40,25 @@ describe("a search that fails when it is continued", () => {
   });
 });
 
+describe("“Search Values”", () => {
+  it("answers for all databases of a connection, and for no other connection", async () => {
+    const search = async (_: Address, { allowTrace }: SearchRequest) => ({
+      hits: [],
+      searched: [],
+      read: { records: 0, bytes: 0 },
+      ...(allowTrace ? { state: "complete" } : { state: "paused", asksAboutTrace: true, cursor: "1" }),
+    });
+    const places = ["redis/0", "redis/1", "other/0"].map((path) => `cluster://p/${path}`);
+    const { panel } = new Listener({ search: { search } } as never, root("p", ""), { live: false, places });
+    const reaches = (states: string) =>
+      eventually(states, async () => panel.state.snapshot?.locations.map(({ state }) => state).join() === states);
+    await reaches("paused,paused,paused");
+    panel.more("cluster://p/redis/1");
+    await reaches("complete,complete,paused");
+    panel.dispose();
+  });
+});
+
 describe("a hidden live search", () => {
   /** A search whose polls return what is put into `waiting`. The first result is there before it is hidden. */
   async function hide(notifies: boolean) {

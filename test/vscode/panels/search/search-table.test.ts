@@ -5,11 +5,12 @@ import type { Decoded } from "../../../../src/core/decoded";
 import { english } from "../../../../src/core/text";
 import type { SearchSnapshot } from "../../../../src/features/search/running-search";
 import { wordsFinder } from "../../../../src/features/search/words";
+import { exportedHits } from "../../../../src/observer/exports/hit-export";
 import { namedItem, textContent } from "../../../../src/systems/kit/search/items";
 import { hitDetails } from "../../../../src/vscode/panels/search/hit-details";
 import { searchFrame, searchTable } from "../../../../src/vscode/panels/search/hit-rows";
 import type { LocationsSnapshot } from "../../../../src/vscode/panels/search/panel-search";
-import { columnsThatFit } from "../../../../src/webview/panel/column-widths";
+import { columnsThatFit, withoutEmptyColumns } from "../../../../src/webview/panel/column-widths";
 import { cellText } from "../../../../src/webview/panel/lines";
 import { NEVER } from "../../../support/session";
 import { choices } from "../../../webview/panel/example";
@@ -112,14 +113,56 @@ describe("the table of a search", () => {
       ["parcel:PX-7007", "…xxxxxxxxPX-7007"],
     );
     const { columns } = searchFrame(english(), false, { ...one, locations: [...one.locations, ...one.locations] });
-    assert.deepEqual(
-      columnsThatFit(columns, 580).map(({ id, minWidth }) => `${id} ${minWidth}`),
-      ["place 170", "key 248", "value 160"],
-    );
-    assert.deepEqual(
-      columnsThatFit(columns, 476).map(({ minWidth }) => minWidth),
-      [170, 186, 120],
-    );
+    const idsAt = (width: number) => columnsThatFit(columns, width).map(({ id }) => id);
+    assert.deepEqual(idsAt(476), ["time", "place", "key", "value"]);
+    assert.deepEqual(idsAt(320), ["place", "key", "value"]);
+    assert.equal(columnsThatFit(columns, 900).find(({ id }) => id === "key")?.minWidth, 248);
+  });
+
+  it("keeps the time of records in a narrow panel", async () => {
+    const shown = snapshot([record(1)]);
+    const columns = withoutEmptyColumns(searchFrame(english(), false, shown).columns, (await table(shown)).rows);
+    const idsAt = (width: number) => columnsThatFit(columns, width).map(({ id }) => id);
+    assert.deepEqual(idsAt(500), ["time", "partition", "offset", "key", "value"]);
+    assert.deepEqual(idsAt(360), ["time", "key", "value"]);
+  });
+
+  it("orders log lines by their own time, marks other times, and exports the file's", async () => {
+    const noon = Date.UTC(2026, 2, 4, 12);
+    const log = (name: string, line: string): SearchHit => ({
+      ...file(name),
+      file: {},
+      time: noon,
+      item: namedItem(Buffer.from(name), textContent(`2026-03-04T01:00:00Z O-1\n${line}\n`), NEVER),
+    });
+    const hits = [
+      log("a", "2026-03-04T06:34:30.629Z O-7"),
+      log("b", "2026-03-04 16:00:00 O-7"),
+      log("c", "O-7"),
+      record(1, "O-7", Date.UTC(2026, 2, 4, 7)),
+    ];
+    const shown = { ...snapshot(hits), wanted: { text: "o-7", matchCase: false } };
+    const times = async (timeZone: string) => {
+      const reader = { ...english(), now: noon, timeZone };
+      const { rows } = await searchTable(shown, { reader, connection: TOPIC, choices }, () => "");
+      return rows.map(
+        ({ cells: { time } }) =>
+          typeof time === "object" && "text" in time && [time.short, time.suffix].join(" ").trim(),
+      );
+    };
+    assert.deepEqual(await times("Asia/Shanghai"), [
+      "03-04 20:00:00 file",
+      "~03-04 16:00:00",
+      "03-04 15:00:00",
+      "03-04 14:34:30",
+    ]);
+    assert.deepEqual(await times("UTC"), [
+      "~03-04 16:00:00",
+      "03-04 12:00:00 file",
+      "03-04 07:00:00",
+      "03-04 06:34:30",
+    ]);
+    assert.equal([...exportedHits(hits).lines][0]?.[1], "2026-03-04T12:00:00.000Z");
   });
 
   it("has the folder of a file in its details", () => {

@@ -1,0 +1,25 @@
+/** The texts that Ctrl+A selects after a click into them. */
+const VALUES = "pre, dd";
+
+/**
+ * Makes Ctrl+A select the text of an input or a value, and otherwise nothing: tables have only their visible rows in the
+ * page, so the browser would select the buttons and headings around them.
+ */
+export function limitSelectAll(): void {
+  document.addEventListener("keydown", (event) => {
+    const { target, key, code } = event;
+    // A layout without Latin letters has the shortcut on the key's position.
+    const isA = key.toLowerCase() === "a" || (code === "KeyA" && !/^[ -~]$/.test(key));
+    if (!isA || !(event.ctrlKey || event.metaKey) || event.altKey || event.shiftKey) return;
+    if (!(target instanceof Element) || target.matches("textarea, input:not([type=checkbox], [type=radio])")) return;
+    event.preventDefault();
+    // VS Code listens on the window, and would run its own Select All.
+    event.stopPropagation();
+    const selection = getSelection();
+    const anchor = selection?.anchorNode;
+    const value = (anchor instanceof Element ? anchor : anchor?.parentElement)?.closest(VALUES);
+    // A click on a row or a button moves the focus, but leaves the caret in the value.
+    if (value && target.contains(value)) selection?.selectAllChildren(value);
+    else selection?.removeAllRanges();
+  });
+}
