@@ -23,13 +23,18 @@ describe("the scans of a followed database", () => {
       topology: async () => "",
       limit: 200_000,
     }));
+    let last = { revision: "", isOutdated: false };
     const scansAfterWrite = async (seconds: number) => {
       const before = server.scans;
       now += seconds * 1_000;
       server.writes++;
       keyspaces.probe(new Map([[0, stamp()]]));
+      const revision = keyspaces.namesRevision(0);
       const { listedAt } = await keyspaces.names(0, { isPoll: true }, NEVER);
       assert.equal(listedAt === undefined, server.scans > before);
+      const isOutdated = listedAt !== undefined;
+      assert.equal(revision === last.revision, isOutdated && last.isOutdated);
+      last = { revision, isOutdated };
       return server.scans > before;
     };
     await scansAfterWrite(0);

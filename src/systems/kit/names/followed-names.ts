@@ -14,7 +14,7 @@ const MAX_UNSTAMPED_KEYS = 5_000;
 const KEYS_PER_SECOND = { resized: 10_000, sameSize: 1_000 };
 /** Milliseconds of scanning for one probe. A slower scan continues after the next one. */
 const MAX_ROUND_MS = 1_000;
-/** The pause after such a slow scan, as a multiple of its duration. */
+/** The pause after two such slow scans in a row, as a multiple of their duration. */
 const SLOW_PAUSE_FACTOR = 10;
 const MAX_SLOW_PAUSE_MS = 60_000;
 /** How often a scan with gaps is repeated although nothing was written. */
@@ -47,6 +47,8 @@ export class FollowedNames {
   private version = ++lastVersion;
   private isDue = false;
   private retries = 0;
+  /** duration of the scan before the shown one */
+  private earlierScanMs = 0;
   /** a scan after which the database has outgrown the limits */
   private outgrown: Keyspace | undefined;
   /** a scan whose counts are known to be wrong, and that will not be repeated */
@@ -69,6 +71,11 @@ export class FollowedNames {
     this.view = shown?.view();
     if (stamp) return { revision: `${this.version} ${stamp.writes}` };
     return isTooLarge ? "never" : "list";
+  }
+
+  /** After `probe`: the revision of a level with only namespaces, which further writes change only through a scan. */
+  get namesRevision(): string {
+    return [this.version, this.isDue, this.shown && this.isCurrent(this.shown), this.miscounted === this.shown].join();
   }
 
   /** The names for one level. Only the first call after a probe scans. */
@@ -112,6 +119,7 @@ export class FollowedNames {
   }
 
   private show(keyspace: Keyspace): Keyspace {
+    this.earlierScanMs = this.shown?.spent ?? 0;
     this.shown = keyspace;
     this.view = keyspace.view();
     this.outgrown = undefined;
@@ -149,7 +157,7 @@ export class FollowedNames {
     const keys = this.stamp?.keys ?? shown.size;
     const rate = keys === shown.stamp?.keys ? KEYS_PER_SECOND.sameSize : KEYS_PER_SECOND.resized;
     const sizePause = keys > MAX_EAGER_KEYS ? (keys / rate) * 1_000 : 0;
-    const expectedMs = shown.spent * Math.min(1, (keys + 1) / (shown.size + 1));
+    const expectedMs = Math.min(shown.spent, this.earlierScanMs) * Math.min(1, (keys + 1) / (shown.size + 1));
     const slowPause = expectedMs > MAX_ROUND_MS ? Math.min(expectedMs * SLOW_PAUSE_FACTOR, MAX_SLOW_PAUSE_MS) : 0;
     return shown.age >= Math.max(sizePause, slowPause);
   }

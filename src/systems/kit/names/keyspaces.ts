@@ -49,6 +49,11 @@ export class Keyspaces {
     return new Map([...stamps].map(([db, stamp]) => [db, this.follow(db).probe(stamp)]));
   }
 
+  /** See `FollowedNames.namesRevision`. */
+  namesRevision(db: number): string {
+    return this.follow(db).namesRevision;
+  }
+
   close(): void {
     this.forget();
     for (const followed of this.followed.values()) followed.close();

@@ -29,8 +29,11 @@ export async function probeLevels(
       const isSmall = nodes.length <= MAX_LISTED_ROWS;
       // A filter hides how many channels there are.
       if (isInChannels(parent)) return isSmall && !filter ? "list" : "never";
-      const found = signals.get(databases[index] ?? -1) ?? "list";
-      return found === "list" && !isSmall ? "never" : found;
+      const db = databases[index] ?? -1;
+      const found = signals.get(db) ?? "list";
+      if (typeof found === "string") return isSmall ? found : "never";
+      const hasOnlyNamespaces = nodes.length > 0 && nodes.every(({ expandable }) => expandable);
+      return hasOnlyNamespaces ? { revision: tree.keyspaces.namesRevision(db) } : found;
     }),
   );
 }

@@ -100,6 +100,7 @@ describe("a tree that follows Redis", () => {
       await allRows(session, database(0));
       const tree = new FollowedLevels(session, LEVELS);
       await tree.shows(["a: 2 keys", "b: 5,000 keys"], ["1", "2"]);
+      await tree.round();
       await client.del("a:1");
       assert.equal((await callsOf(() => tree.round())).scan, undefined);
       assert.deepEqual([tree.rows(0), tree.rows(1)], [["a: ~2 keys", "b: ~5,000 keys"], ["2"]]);
