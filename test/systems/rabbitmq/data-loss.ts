@@ -157,7 +157,8 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
       for (const _ of numbers(3)) reports.push(await move("limit-1", { to }, mover));
       const left = await broker.drainNumbers("limit-1");
       assert.deepEqual([...(await broker.drainNumbers(to)), ...left.toSorted((a, b) => a - b)], numbers(45));
-      for (const report of reports) assert.match(report, /accepts no more messages.*still in limit-1: 40\./);
+      for (const report of reports)
+        assert.match(report, /accepts no more messages.*40 messages are still in limit-1\./);
       assert.equal(/moved to the end of limit-1/.test(reports.join()), left[0] !== 5);
     });
 
@@ -192,7 +193,7 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
     await broker.fill("bystander", 2, { userId: "guest" });
     await move("bystander", { to: "source" }, await open({ user: "actor" }));
     const mover = await open({ user: "mover" });
-    assert.match(await move("source", { to: "target" }, mover), /Move to a Header.*still in source: 2/);
+    assert.match(await move("source", { to: "target" }, mover), /Move to a Header.*2 messages are still in source/);
     await move("source", { to: "target", userId: "header" }, mover);
     const moved = (await broker.drain("target")).map(({ properties }) => [properties.userId, properties.headers]);
     assert.deepEqual(moved, Array(2).fill([undefined, { "x-original-user-id": "guest" }]));

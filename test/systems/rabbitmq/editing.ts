@@ -183,7 +183,7 @@ export function edits(server: () => OwnNeighbour): void {
     const controller = new AbortController();
     const plan = await editor.plan("move", queueAt("from"), { to: "to" });
     const { rest, ...stopped } = await plan.apply(({ fraction }) => fraction && controller.abort(), controller.signal);
-    assert.match(told(stopped).join(), /still in from: \d+/);
+    assert.match(told(stopped).join(), /\d+ messages? (is|are) still in from/);
     assert.ok(rest);
     await rest.apply(() => {}, NEVER);
     const moved = await messagesOf("to");

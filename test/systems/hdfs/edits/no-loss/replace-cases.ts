@@ -40,7 +40,7 @@ export function replaceCases(fixture: () => Fixture): void {
   it("states a new owner, and does not give a group's rights to another group", async () => {
     const { top, x, local, ann, dfs } = fixture();
     const plan = await ann.plan("upload", at(top), { files: [local] });
-    assert.match(planned(plan), /you become their owner/);
+    assert.match(planned(plan), /you become its owner/);
     assert.deepEqual((await plan.apply(() => {}, NEVER)).failed, []);
     await dfs("-chgrp", "finance", x);
     await dfs("-chmod", "640", x);
@@ -99,7 +99,10 @@ export function replaceCases(fixture: () => Fixture): void {
   it("states that a replaced file inside the trash is deleted permanently", async () => {
     const { local, files, ann } = fixture();
     await files.write(["user", "ann", ".Trash", "x"], Buffer.from("old"));
-    assert.match(planned(await ann.plan("upload", at("user", "ann", ".Trash"), { files: [local] })), /permanently/);
+    assert.match(
+      planned(await ann.plan("upload", at("user", "ann", ".Trash"), { files: [local] })),
+      /Permanently deletes 1 replaced file/,
+    );
   });
 
   it("preserves the mode of a local file that a download replaces", async () => {
