@@ -120,6 +120,6 @@ describe("values of Redis that are no text", () => {
     await workbench.quickInput.pick("Hex", "hex");
     await text("2180059537");
     await lens("Show Bytes").click();
-    assert.match(await text("00000000"), /21 80 05 95/);
+    await text("00000000  21 80 05 95");
   });
 });

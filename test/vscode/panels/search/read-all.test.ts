@@ -32,7 +32,7 @@ function read(total: number, agrees = true, onStep: (reading: AbortController) =
       ...(to < total ? searchStatus(coverageOf(to, IN_PROGRESS), `${to}`) : searchStatus(coverageOf(to), undefined)),
     };
   };
-  const sessions = { searchStep, connection: ({ connection }) => ({ system: connection }) } as Sessions;
+  const sessions = { searchStep, connection: () => undefined } as unknown as Sessions;
   return readAll(sessions, root("p", "kafka"), buildQuery(EVERYTHING, true), async () => agrees, reading.signal);
 }
 
