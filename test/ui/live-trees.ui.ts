@@ -1,0 +1,63 @@
+// @needs own:redis @window:standalone
+
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Redis } from "ioredis";
+import { LIBS } from "../../dev/servers/folders";
+import { freePort } from "../../dev/servers/process";
+import { startRedis, stopRedis } from "../../dev/servers/redis";
+import { eventually } from "../support/eventually";
+import { writer } from "../systems/redis/own-server";
+import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
+import type { TreeView } from "../workbench/tree-view";
+
+describe("trees beside a running program, without Refresh", () => {
+  let dir: string;
+  let redis: Redis;
+  let workbench: SharedWorkbench;
+
+  const listLines = async (view: TreeView) =>
+    (await view.rows()).map((row) => `${row.label} ${row.description}`).join("\n");
+  const shows = (view: TreeView, lines: RegExp) => eventually(async () => assert.match(await listLines(view), lines));
+
+  before(async () => {
+    dir = mkdtempSync(join(tmpdir(), "co-live-"));
+    const server = await startRedis({ libs: LIBS, dir, port: await freePort() });
+    redis = writer(server, 0);
+    await redis.mset("cart:ada", "1", "cart:bob", "2");
+    const cache = { system: "redis", url: `redis://127.0.0.1:${server.port}` };
+    const profiles = [
+      { name: "dev", connections: [cache] },
+      { name: "prod", production: true, connections: [cache] },
+    ];
+    const settings = { "clusterObserver.profiles": profiles, "clusterObserver.liveTrees": "exceptProduction" };
+    workbench = await useSharedWindow({ settings });
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    redis?.disconnect();
+    await stopRedis(dir);
+    rmSync(dir, { recursive: true, force: true });
+  });
+
+  it("shows new, deleted and expired keys, keeps the selection, and leaves production alone", async () => {
+    const view = await workbench.view("Redis", { alone: true });
+    for (const profile of ["dev", "prod"]) await view.expand(profile, "db0", "cart:");
+    await workbench.openDocument(view, ["dev", "db0", "cart:", "ada"], "cart:ada");
+    await redis.multi().del("cart:bob").hset("cart:eve", "tea", 1).set("cart:abe", "3", "EX", 86_400).exec();
+    await view.pane.locator(".monaco-decoration-badge", { hasText: "eve" }).waitFor();
+    await shows(view, /^dev.*\ndb0 3 keys\ncart: 3 keys\nabe TTL 24 h.*\nada .*\neve .*\nprod/);
+    await workbench.picture("live-redis");
+    await redis.pexpire("cart:abe", 1);
+    await shows(view, /\ncart: 2 keys\nada .*\neve .*\nprod.*\ndb0 2 keys\ncart: 2 keys\nada .*\nbob /);
+    await view.pane.locator(".monaco-list-row.selected", { hasText: "ada" }).waitFor();
+    await view.pane.locator(".pane-header", { hasText: /read \d+ (s|min) ago/ }).waitFor();
+    await workbench.picture("live-production");
+  });
+});
