@@ -210,6 +210,6 @@ describe("consumer lag in the workbench", () => {
     await eventually("the watch", description, (said) => said.includes("watched"));
     await view.collapse("local", "Consumer Groups");
     await workbench.restartExtension();
-    await workbench.page.getByRole("tab", { name: /Lag alerts/ }).waitFor();
+    await workbench.page.getByRole("tab", { name: /\d lag alert/ }).waitFor();
   });
 });

@@ -242,9 +242,7 @@ describe("the Data view", () => {
     await panel.page.getByRole("columnheader", { name: "c1" }).hover();
     await panel.page.getByRole("button", { name: "Actions for c1" }).click();
     await panel.page.getByRole("menuitem", { name: "Only Duplicates" }).click();
-    await panel.page
-      .getByText(/[1-9][\d,]+ items in [\d,]+ groups? so far\s*· [\d,]+ of 100,000,000 rows read/)
-      .waitFor();
+    await panel.page.getByText(/[1-9][\d,]+ items so far\s*· [\d,]+ of 100,000,000 rows read/).waitFor();
     await panel.picture("data-counting");
     await panel.page.getByRole("button", { name: "Stop" }).click();
     await panel.page.getByText("No duplicates in the part that was counted.").waitFor();
