@@ -12,6 +12,7 @@ import { findPaletteAlias } from "../src/vscode/commands/palette-aliases";
 import { SEARCH_JOBS } from "../src/vscode/commands/search-jobs";
 import { OWN_LANGUAGES, SAVE_SETTINGS } from "../src/vscode/documents/save-settings";
 import { withAllowed } from "./allowed-table";
+import { withButtonCommands } from "./manifest-buttons";
 import { configuration, fieldWords, profileWords, ruleWords } from "./manifest-configuration";
 import { type Entry, ID, item, rowOfSystem, rowPattern, SINGLE_TREE, viewId } from "./manifest-entry";
 import {
@@ -445,9 +446,8 @@ export function contributes(): Entry {
     ...views(),
     walkthroughs: [walkthrough()],
     "markdown.previewStyles": ["./media/manual.css"],
-    commands: commands(),
+    ...withButtonCommands(commands(), withSubmenus(menus())),
     submenus: submenus(),
-    menus: withSubmenus(menus()),
     keybindings: keybindings(),
     configuration: configuration(),
     customEditors: customEditors(),
