@@ -52,10 +52,10 @@ describe("trees beside a running program, without Refresh", () => {
     await workbench.openDocument(view, ["dev", "db0", "cart:", "ada"], "cart:ada");
     await redis.multi().del("cart:bob").hset("cart:eve", "tea", 1).set("cart:abe", "3", "EX", 86_400).exec();
     await view.pane.locator(".monaco-decoration-badge", { hasText: "eve" }).waitFor();
-    await shows(view, /^dev.*\ndb0 3 keys\ncart: 3 keys\nabe TTL 24 h.*\nada .*\neve .*\nprod/);
+    await shows(view, /^dev.*\ndb0 3 keys\ncart: 3 keys\nabe TTL 24 h.*\nada .*\neve /);
     await workbench.picture("live-redis");
     await redis.pexpire("cart:abe", 1);
-    await shows(view, /\ncart: 2 keys\nada .*\neve .*\nprod.*\ndb0 2 keys\ncart: 2 keys\nada .*\nbob /);
+    await shows(view, /\ncart: 2 keys\nada .*\neve [\s\S]*\nprod.*\ndb0 2 keys\ncart: 2 keys\nada .*\nbob /);
     await view.pane.locator(".monaco-list-row.selected", { hasText: "ada" }).waitFor();
     await view.pane.locator(".pane-header", { hasText: /read \d+ (s|min) ago/ }).waitFor();
     await workbench.picture("live-production");

@@ -11,6 +11,7 @@ import type { Sessions } from "../../observer/sessions";
 import { Level } from "./level";
 import type { RowChanges } from "./row-changes";
 import { addressOfRow, type NodeRow, type ParentRow, type Row, rowId, toNode } from "./rows";
+import { getShownDetail } from "./same-node";
 
 interface BranchContext {
   readonly sessions: Sessions;
@@ -201,7 +202,7 @@ export class Branch {
   /** Whether the level above has brought other figures for this row than those that its own rows were loaded with. */
   private isOutdated(): boolean {
     if (this.row.type !== "node" || !this.isIdle() || this.context.isFollowed()) return false;
-    return !same(this.row.node.detail, this.loadedFor?.detail);
+    return !same(getShownDetail(this.row.node), this.loadedFor && getShownDetail(this.loadedFor));
   }
 
   private whole(): PageRequest {
