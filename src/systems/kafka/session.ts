@@ -13,7 +13,6 @@ import { kafkaEdits } from "./edits/source";
 import { brokers, tlsIn } from "./fields";
 import { kafkaHealth } from "./health/source";
 import { kafkaLag } from "./lag/source";
-import { kafkaProbe } from "./live/probe";
 import { chooseMechanism } from "./login/choose-mechanism";
 import { tokenServer } from "./login/fields";
 import { explainMissingLogin } from "./login/missing-login";
@@ -22,6 +21,7 @@ import { RecordDecoder } from "./records/record-decoder";
 import { registryServers } from "./registry/address";
 import { createRegistry } from "./registry/registry";
 import { KafkaSearch } from "./search/source";
+import { kafkaProbe } from "./tree/probe";
 import { findNode, listChildren, readFacts, suggestions } from "./tree/rows";
 import { parseTarget, requireTarget } from "./tree/target";
 

@@ -14,6 +14,7 @@ import { planned, told } from "../../support/editor";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
 import { apply, Editor } from "./edits/editor";
+import { FollowedTree } from "./live/followed-tree";
 import { at, document, opened, rows, withSession } from "./opened";
 import { Tools } from "./tools";
 
@@ -176,6 +177,9 @@ describe("a secured cluster", () => {
       assert.deepEqual(Object.keys(rows(topics)), ["allowed", "described"]);
       assert.match(rows(topics).described ?? "", /^≤ 1 /);
       const denied = { code: "denied", message: /TOPIC_AUTHORIZATION_FAILED/ };
+      const tree = new FollowedTree(session, ["", "brokers", "groups", "topics", "topics/allowed/0", "topics/hidden"]);
+      await assert.rejects(tree.update(), denied);
+      assert.deepEqual([tree.labels("topics"), tree.pages.size], [["allowed", "described"], 5]);
       await assert.rejects(session.children(at("topics", "described", "0"), { limit: 1 }, NEVER), denied);
       await assert.rejects(session.children(at("topics", "hidden"), { limit: 1 }, NEVER), denied);
       assert.deepEqual(Object.keys(rows(await session.children(at("groups"), { limit: 10 }, NEVER))), ["mine"]);

@@ -68,6 +68,35 @@ export function browses(server: () => OwnNeighbour): void {
   keepsTheContract(() => session, child(TOP, "odd"));
   keepsTheContract(() => session, child(TOP, "/", "exchanges"));
 
+  it("follows a replaced exchange", async () => {
+    const parents = [child(TOP, "many"), child(TOP, "many", "exchanges")];
+    const poll = async () => {
+      const levels = parents.map((parent) => ({ parent, limit: 500, nodes: [] }));
+      assert.deepEqual(await session.probe?.(levels, NEVER), ["list", "list"]);
+      const { nodes } = await session.children(
+        child(TOP, "many", "exchanges"),
+        { limit: 500, filter: "live-", isPoll: true },
+        NEVER,
+      );
+      return nodes.map(({ label }) => label);
+    };
+    await connected(server(), (channel) => channel.assertExchange("live-old", "direct"), "many");
+    assert.deepEqual(await poll(), ["live-old"]);
+    await connected(server(), (channel) => channel.deleteExchange("live-old"), "many");
+    await connected(server(), (channel) => channel.assertExchange("live-new", "direct"), "many");
+    assert.deepEqual(await poll(), ["live-new"]);
+    await connected(server(), (channel) => channel.deleteExchange("live-new"), "many");
+  });
+
+  it("follows a limited number of levels", async () => {
+    const levels = Array.from({ length: 21 }, (_, n) => ({
+      parent: child(shop, "exchanges", `x${n}`),
+      limit: 500,
+      nodes: [],
+    }));
+    assert.deepEqual((await session.probe?.(levels, NEVER))?.slice(19), ["list", "never"]);
+  });
+
   it("shows the queues with the figures of rabbitmqctl", async () => {
     const listed = await ctl("list_queues", "name", "messages_ready", "consumers", "type");
     const expected = listed.map(({ name, messages_ready: ready, consumers, type }) => {

@@ -12,9 +12,9 @@ import { type ClusterMetadata, fetchMetadata, GROUPS_TOPIC, type Topic } from ".
 import { fetchExtents } from "../client/offsets";
 import { withObservers } from "../client/placement";
 import type { ItemCache } from "../client/protocol/decode";
-import type { KafkaTarget } from "../tree/target";
-import { sliceTopics } from "../tree/topic-nodes";
-import type { Round } from "./round";
+import type { Round } from "../live/round";
+import type { KafkaTarget } from "./target";
+import { sliceTopics } from "./topic-nodes";
 
 export interface KafkaLevel extends ShownLevel {
   readonly target: KafkaTarget | undefined;

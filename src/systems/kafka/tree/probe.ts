@@ -4,13 +4,13 @@ import { getOrCreate } from "../../../core/group-by";
 import type { CallContext, RunCall } from "../call-context";
 import type { PartitionName, Topic } from "../client/metadata";
 import { maxRecordCount } from "../client/offsets";
-import { brokerNodes } from "../tree/cluster-nodes";
-import { rootNodes } from "../tree/list-nodes";
-import { isSchemaTarget, parseTarget } from "../tree/target";
-import { sliceTopics } from "../tree/topic-nodes";
-import { getLogId, getWindowKey } from "./record-window";
-import type { Round } from "./round";
+import { getLogId, getWindowKey } from "../live/record-window";
+import type { Round } from "../live/round";
+import { brokerNodes } from "./cluster-nodes";
+import { rootNodes } from "./list-nodes";
 import { type KafkaLevel, RoundReader } from "./round-reader";
+import { isSchemaTarget, parseTarget } from "./target";
+import { sliceTopics } from "./topic-nodes";
 
 /** The average rate at which the polls of a session download records. */
 const MAX_BYTES_PER_SECOND = 128 * 1024;
