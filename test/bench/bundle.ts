@@ -11,6 +11,8 @@ export async function bundle(program: string, dir: string): Promise<string> {
     outdir: dir,
     outExtension: { ".js": ".cjs" },
     bundle: true,
+    // webhdfs never calls them here, and the second is not valid in strict mode.
+    external: ["request", "buffer-stream-reader"],
     minify: true,
     platform: "node",
     format: "cjs",

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stopKafka } from "../../dev/servers/kafka";
-import { folderOf, openCluster, type Shape } from "./lag/cluster";
+import { folderOf, LARGE_SHAPE, openCluster, type Shape } from "./lag/cluster";
 import { type Comparison, compare } from "./lag/compare";
 import { measurePanel } from "./lag/panel";
 import { PEERS } from "./lag/peers";
@@ -20,7 +20,7 @@ const SMOKE: Scene = {
 };
 /** 200 groups with 500 partitions each, of 10,000 */
 const LARGE_GROUPS: Scene = {
-  shape: { brokers: 3, topics: 1_000, partitions: 10, groups: 200, topicsPerGroup: 50 },
+  shape: LARGE_SHAPE,
   rounds: { counted: 11, warmUp: 8, tool: 3 },
 };
 /** 2,000 groups with 20 partitions each, of 40,000 */

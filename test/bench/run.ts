@@ -28,6 +28,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   jobs: () => import("./jobs/jobs"),
   health: () => import("./health"),
   changes: () => import("./changes/changes"),
+  live: () => import("./live/live"),
   cli: () => import("./cli"),
 };
 

@@ -25,6 +25,7 @@ describe("npm run bench", function () {
     "health",
     "tables",
     "changes",
+    "live",
   ];
   let result: Record<string, unknown>;
 

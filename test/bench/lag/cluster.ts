@@ -22,6 +22,8 @@ export interface Shape {
   readonly topicsPerGroup: number;
 }
 
+export const LARGE_SHAPE: Shape = { brokers: 3, topics: 1_000, partitions: 10, groups: 200, topicsPerGroup: 50 };
+
 export interface LagCluster {
   readonly server: KafkaServer;
   /** the groups' members: a program that says "ready" and then waits for its end */
