@@ -146,6 +146,6 @@ function keptPart(content: Content, { literal }: SearchFilter): Content {
   const start = Math.max(0, (literal?.next(bytes, 0) ?? 0) - KEPT / 2);
   const kept = Buffer.from(bytes.subarray(start, start + KEPT));
   return content.text === undefined
-    ? { bytes: kept, entry, decode: async () => ({ value: kept }) }
+    ? { bytes: kept, entry, isPart: true, decode: async () => ({ value: kept }) }
     : { ...textPartContent(kept.toString()), entry };
 }
