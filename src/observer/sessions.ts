@@ -8,10 +8,19 @@ import type { DocumentPart } from "../core/contract/document";
 import type { EditSource, RecordOrigin } from "../core/contract/edit";
 import type { EntryPage, EntryRequest } from "../core/contract/entries";
 import type { JobQueueSource } from "../core/contract/job-queues";
-import type { LevelSignal, ShownLevel } from "../core/contract/live";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
-import type { Connection, Fact, Node, Page, PageRequest, Range, Suggestion } from "../core/contract/system";
+import type {
+  Connection,
+  Fact,
+  LevelSignal,
+  Node,
+  Page,
+  PageRequest,
+  Range,
+  ShownLevel,
+  Suggestion,
+} from "../core/contract/system";
 import type { UsageStep } from "../core/contract/usage";
 import { Failure } from "../core/failure";
 import { type Text, text } from "../core/text";

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import type { Address } from "../../src/core/address";
-import type { LevelSignal } from "../../src/core/contract/live";
-import type { Page, Session } from "../../src/core/contract/system";
+import type { LevelSignal, Page, Session } from "../../src/core/contract/system";
 import { eventually } from "./eventually";
 import { NEVER, say } from "./session";
 

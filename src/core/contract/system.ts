@@ -12,7 +12,6 @@ import type { EntrySource } from "./entries";
 import type { HealthSource } from "./health";
 import type { JobQueueSource } from "./job-queues";
 import type { LagKind, LagSource, LagTarget } from "./lag";
-import type { ProbeLevels } from "./live";
 import type { LockSource, LockTarget, OpenedLock } from "./locks";
 import type { KeptMembers } from "./members";
 import type { CodeNames } from "./names";
@@ -288,6 +287,27 @@ export interface Page {
   /** has no gaps if the rows of all pages together are complete */
   readonly coverage: Coverage;
 }
+
+/** The rows that a tree shows below one expanded row. */
+export interface ShownLevel extends Pick<PageRequest, "limit" | "filter"> {
+  readonly parent: Address;
+  readonly nodes: readonly Node[];
+}
+
+/**
+ * How a tree learns whether a level has changed.
+ * - A revision differs whenever the rows may differ. It is made of offsets, counters or modification times.
+ * - "list": nothing is cheaper than the listing, which is small enough to repeat.
+ * - "never": the listing is too large to repeat, or leaves a trace. The tree shows its age.
+ */
+export type LevelSignal = { readonly revision: string } | "list" | "never";
+
+/**
+ * Returns a signal for each level, in the same order. A visible tree calls it every few seconds with all expanded levels
+ * of a connection, so that they can share requests. A level that is gone or denied is no failure: its signal makes the
+ * tree list it, which reports the cause.
+ */
+export type ProbeLevels = (levels: readonly ShownLevel[], signal: AbortSignal) => Promise<readonly LevelSignal[]>;
 
 /** One row of a tree. It is plain data, so it can be compared, stored and sent. */
 export interface Node {

@@ -1,4 +1,4 @@
-import type { LevelSignal, ProbeLevels, ShownLevel } from "../../core/contract/live";
+import type { LevelSignal, ProbeLevels, ShownLevel } from "../../core/contract/system";
 import type { Clock } from "../../core/deadline";
 import { isFailure, isUnanswered } from "../../core/failure";
 import { isExpiry } from "../../core/text";
@@ -8,6 +8,8 @@ export const MIN_PAUSE_MS = 4_000;
 export const MAX_PAUSE_MS = 60_000;
 /** Milliseconds after which a round starts no further listing. The remaining levels come first in the next round. */
 const ROUND_BUDGET_MS = 2_000;
+/** The same limit in rows, since a fast server would otherwise get requests for the whole time. */
+const ROUND_BUDGET_ROWS = 5_000;
 /** A pause is this many times as long as the round before it, so a slow server gets fewer requests. */
 const PAUSE_FACTOR = 3;
 /** A level that takes a whole round twice in a row then waits this many times as long. */
@@ -120,8 +122,10 @@ export class Follower {
     }
     due.sort(([one], [other]) => (one.freshness.polledAt ?? 0) - (other.freshness.polledAt ?? 0));
     const end = clock.now() + ROUND_BUDGET_MS;
+    let rows = 0;
     for (const [level, revision] of due) {
-      if (signal.aborted || clock.now() >= end) return;
+      if (signal.aborted || clock.now() >= end || rows >= ROUND_BUDGET_ROWS) return;
+      rows += level.nodes.length;
       level.freshness.polledAt = startedAt;
       await this.list(level, revision, signal);
     }

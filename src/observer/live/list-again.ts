@@ -1,6 +1,5 @@
 import { type Address, formatAddress } from "../../core/address";
-import type { ShownLevel } from "../../core/contract/live";
-import type { Node, Page } from "../../core/contract/system";
+import type { Node, Page, ShownLevel } from "../../core/contract/system";
 import { coverageOf, isComplete } from "../../core/coverage";
 import type { Sessions } from "../sessions";
 

@@ -1,6 +1,6 @@
 import { formatAddress } from "../../core/address";
 import { BoundedMap } from "../../core/bounded-map";
-import type { LevelSignal, ShownLevel } from "../../core/contract/live";
+import type { LevelSignal, ShownLevel } from "../../core/contract/system";
 
 /** Probes whose unused budget is saved, so that one change on a quiet server reaches all levels at once. */
 const MAX_SAVED_PROBES = 8;

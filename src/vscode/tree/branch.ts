@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { formatAddress } from "../../core/address";
-import type { ShownLevel } from "../../core/contract/live";
-import type { Node, Page, PageRequest } from "../../core/contract/system";
+import type { Node, Page, PageRequest, ShownLevel } from "../../core/contract/system";
 import { type Clock, systemClock } from "../../core/deadline";
 import { isFailure, isUnanswered, unexpected } from "../../core/failure";
 import { same } from "../../core/same";

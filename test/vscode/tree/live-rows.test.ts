@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import type { ConnectionState } from "../../../src/connections/session-pool";
 import { type Address, child, root } from "../../../src/core/address";
-import type { LevelSignal } from "../../../src/core/contract/live";
-import type { Node, PageRequest } from "../../../src/core/contract/system";
+import type { LevelSignal, Node, PageRequest } from "../../../src/core/contract/system";
 import { coverageOf } from "../../../src/core/coverage";
 import { Failure, type FailureCode } from "../../../src/core/failure";
 import { count, expiry, type Text, verbatim } from "../../../src/core/text";

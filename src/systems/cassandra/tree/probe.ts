@@ -1,4 +1,4 @@
-import type { ProbeLevels, ShownLevel } from "../../../core/contract/live";
+import type { ProbeLevels, ShownLevel } from "../../../core/contract/system";
 import { PollBudget } from "../../kit/poll-budget";
 import type { Querier } from "../client/client";
 import { orUnsupported } from "../client/failures";

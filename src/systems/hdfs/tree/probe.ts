@@ -1,4 +1,4 @@
-import type { ProbeLevels, ShownLevel } from "../../../core/contract/live";
+import type { ProbeLevels, ShownLevel } from "../../../core/contract/system";
 import { hasCode, isFailure, isUnanswered } from "../../../core/failure";
 import { formatHostPort } from "../../kit/fields";
 import { PollBudget } from "../../kit/poll-budget";

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import type { LevelSignal, ProbeLevels } from "../../../core/contract/live";
+import type { LevelSignal, ProbeLevels } from "../../../core/contract/system";
 import { getOrCreate } from "../../../core/group-by";
 import type { CallContext, RunCall } from "../call-context";
 import type { PartitionName, Topic } from "../client/metadata";

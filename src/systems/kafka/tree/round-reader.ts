@@ -1,4 +1,4 @@
-import type { ShownLevel } from "../../../core/contract/live";
+import type { ShownLevel } from "../../../core/contract/system";
 import { orUnknown } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { RecentCache } from "../../kit/recent-cache";

@@ -1,4 +1,4 @@
-import type { LevelSignal } from "../../../core/contract/live";
+import type { LevelSignal } from "../../../core/contract/system";
 import { SharedTask } from "../recent-cache";
 import type { Keyspace, WriteStamp } from "./keyspace";
 import type { KnownNames } from "./name-tree";

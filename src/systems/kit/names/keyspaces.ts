@@ -1,4 +1,4 @@
-import type { LevelSignal } from "../../../core/contract/live";
+import type { LevelSignal } from "../../../core/contract/system";
 import { getOrCreate } from "../../../core/group-by";
 import { FollowedNames } from "./followed-names";
 import { Keyspace, type KeyspaceOptions, type WriteStamp } from "./keyspace";

@@ -1,4 +1,4 @@
-import type { ProbeLevels, ShownLevel } from "../../../core/contract/live";
+import type { ProbeLevels, ShownLevel } from "../../../core/contract/system";
 import { PollBudget, type PricedLevel } from "../../kit/poll-budget";
 import type { Queries } from "../client/queries";
 import { isQuery } from "./filter";

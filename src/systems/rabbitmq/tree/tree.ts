@@ -1,8 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import { BoundedMap } from "../../../core/bounded-map";
 import type { Gap } from "../../../core/contract/coverage";
-import type { LevelSignal } from "../../../core/contract/live";
-import type { Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
+import type { LevelSignal, Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { withDeadline } from "../../../core/deadline";
 import { orNothing, orUnknown } from "../../../core/failure";

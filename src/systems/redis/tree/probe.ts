@@ -1,4 +1,4 @@
-import type { LevelSignal, ShownLevel } from "../../../core/contract/live";
+import type { LevelSignal, ShownLevel } from "../../../core/contract/system";
 import { getOrCreate } from "../../../core/group-by";
 import type { WriteStamp } from "../../kit/names/keyspace";
 import { isInChannels } from "../channels/target";

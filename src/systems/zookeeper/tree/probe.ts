@@ -1,4 +1,4 @@
-import type { ProbeLevels } from "../../../core/contract/live";
+import type { ProbeLevels } from "../../../core/contract/system";
 import { isFailure } from "../../../core/failure";
 import { PollBudget } from "../../kit/poll-budget";
 import type { Client } from "../client/client";

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import type { LevelSignal } from "../../../../src/core/contract/live";
-import type { Page, PageRequest, Session } from "../../../../src/core/contract/system";
+import type { LevelSignal, Page, PageRequest, Session } from "../../../../src/core/contract/system";
 import { NEVER, say } from "../../../support/session";
 import { at } from "../opened";
 
