@@ -73,10 +73,10 @@ describe("package.json", () => {
     );
     const jobs = {
       "Cluster Observer": ["count", "group by", "duplicates", "export", "diff"],
-      Kafka: ["replay", "purge", "truncate", "reset offsets", "rewind", "delete"],
-      Redis: ["flush", "purge", "expire", "ttl", "rename", "delete"],
+      Kafka: ["replay", "purge", "truncate", "reset offsets", "rewind", "delete", "create topic", "publish"],
+      Redis: ["flush", "clear cache", "purge", "expire", "ttl", "rename", "delete"],
       Memcached: ["flush", "expire"],
-      HDFS: ["upload", "download", "export", "rename", "delete"],
+      HDFS: ["upload", "mkdir", "download", "export", "rename", "delete"],
       RabbitMQ: ["purge", "replay"],
     };
     for (const [system, typed] of Object.entries(jobs)) {

@@ -187,10 +187,10 @@ function renderDuration(ms: number, translate: Translate): string {
 
 /** One rounded unit, and steps of ten seconds at the end, since each step repaints a row. */
 function renderExpiry(left: number, translate: Translate): string {
-  if (left <= 0) return translate("TTL ended");
+  if (left <= 0) return translate("may have expired");
   if (left <= 90 * SECOND) return translate("TTL ≤ {0} s", `${Math.ceil(left / (10 * SECOND)) * 10}`);
   const round = (unit: number) => `${Math.round(left / unit)}`;
-  if (left < 2 * HOUR) return translate("TTL {0}", translate("{0} min", round(MINUTE)));
+  if (left < 100 * MINUTE) return translate("TTL {0}", translate("{0} min", round(MINUTE)));
   return translate("TTL {0}", left < 3 * DAY ? translate("{0} h", round(HOUR)) : translate("{0} d", round(DAY)));
 }
 

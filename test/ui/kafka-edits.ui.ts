@@ -87,7 +87,7 @@ describe("edits of Kafka in the workbench", () => {
   });
 
   it("creates a topic from the palette, where it asks for no place, and shows it", async () => {
-    await workbench.runCommand("Kafka: New Topic…");
+    await workbench.runCommand("Kafka: New Topic (Create Topic)…");
     await workbench.quickInput.asks("New Topic: Name (1/4)");
     await workbench.quickInput.type("__consumer_offsets");
     await workbench.quickInput.message("which is reserved for internal topics");
@@ -146,7 +146,7 @@ describe("edits of Kafka in the workbench", () => {
   });
 
   it("lists the topics to produce to, and nothing else", async () => {
-    await workbench.runCommand("Kafka: Produce in Editor…");
+    await workbench.runCommand("Kafka: Produce in Editor (Send Message, Publish)…");
     await workbench.quickInput.asks("Produce in Editor: shop › kafka");
     await workbench.quickInput.says(ORDERS);
     const topics = await admin.listTopics();

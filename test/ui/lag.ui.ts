@@ -149,7 +149,7 @@ describe("consumer lag in the workbench", () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("local", "Consumer Groups");
     const description = async () => (await view.find(["local", "Consumer Groups", "lag-ui-archive"])).description;
-    await eventually("the verdict", description, (said) => /^lag 1,300 · STOPPED · Empty$/.test(said));
+    await eventually("the verdict", description, (said) => /^lag 1,300 · STOPPED · no members$/.test(said));
     const badge = workbench.page.locator(".activitybar .badge-content:visible");
     await eventually(
       "the badge",

@@ -57,7 +57,7 @@ describe("trees beside a running program, without Refresh", () => {
     await redis.pexpire("cart:abe", 1);
     await shows(view, /\ncart: 2 keys\nada .*\neve [\s\S]*\nprod.*\ndb0 2 keys\ncart: 2 keys\nada .*\nbob /);
     await view.pane.locator(".monaco-list-row.selected", { hasText: "ada" }).waitFor();
-    await view.pane.locator(".pane-header", { hasText: /read \d+ (s|min) ago/ }).waitFor();
+    await view.pane.locator(".pane-header", { hasText: /prod: read \d+ (s|min) ago/ }).waitFor();
     await workbench.picture("live-production");
   });
 });

@@ -68,7 +68,7 @@ describe("the views of the sidebar", () => {
       "redis search": "Redis: Search Keys…",
       tail: "Kafka: Tail Topic…",
       messages: "Kafka: Browse Messages…",
-      produce: "Kafka: Produce in Editor…",
+      produce: "Kafka: Produce in Editor (Send Message, Publish)…",
       "analyze memory": "Redis: Analyze Keys and Memory…",
     })) {
       await quickInput.type(`>${typed}`);

@@ -13,21 +13,30 @@ export interface Listing {
   readonly kept: readonly Node[];
 }
 
-/**
- * Lists a level again, with as many rows as were loaded.
- * @param keep rows that stay even if they are outside of these pages, such as a selected one that new rows have displaced
- */
+/** What stays although new rows have displaced it. */
+export interface KeptRows {
+  /** rows such as a selected one, which are read by name */
+  readonly addresses?: readonly Address[];
+  /** number of rows up to which the level grows, so that all of its rows stay */
+  readonly maxRows?: number;
+}
+
+/** Lists a level again, with as many rows as were loaded. */
 export async function listAgain(
   sessions: Pick<Sessions, "children" | "find">,
   { parent, limit, filter, nodes: shown }: ShownLevel,
-  keep: readonly Address[],
+  { addresses: keep = [], maxRows = 0 }: KeptRows,
   signal: AbortSignal,
 ): Promise<Listing> {
   let page = await sessions.children(parent, { limit, filter, isPoll: true, withParent: true }, signal);
   // A server may limit the size of a page. The last one is cut to what is missing, so that the level does not grow.
   const wanted = Math.min(limit, shown.length);
-  while (page.next !== undefined && page.nodes.length < wanted) {
-    const request = { cursor: page.next, limit: wanted - page.nodes.length, filter, isPoll: true };
+  while (page.next !== undefined) {
+    const room = maxRows - page.nodes.length;
+    const displaced = room > 0 ? Math.min(room, countDisplaced(shown, page)) : 0;
+    const missing = Math.max(wanted - page.nodes.length, displaced);
+    if (missing <= 0) break;
+    const request = { cursor: page.next, limit: missing, filter, isPoll: true };
     const more = await sessions.children(parent, request, signal);
     const nodes = [...page.nodes, ...more.nodes];
     const skipped = page.coverage.gaps.filter(({ state }) => state === "final");
@@ -41,10 +50,22 @@ export async function listAgain(
     if (more.nodes.length === 0) break;
   }
   if (keep.length === 0 || (hasAllRows(page) && !filter)) return { page, kept: [] };
-  const listed = new Set(page.nodes.map(({ address }) => formatAddress(address)));
+  const listed = listIds(page);
   const outside = keep.filter((address) => !listed.has(formatAddress(address))).slice(0, MAX_KEPT_ROWS);
   const found = await Promise.all(outside.map((address) => sessions.find(address, signal)));
   return { page, kept: found.filter((node) => node !== undefined) };
+}
+
+const listIds = ({ nodes }: Page): ReadonlySet<string> => new Set(nodes.map(({ address }) => formatAddress(address)));
+
+/** The number of shown rows after the last one that a page has, less the new ones that may have replaced them. */
+function countDisplaced(shown: readonly Node[], page: Page): number {
+  const listed = listIds(page);
+  const ids = shown.map(({ address }) => formatAddress(address));
+  const last = ids.findLastIndex((id) => listed.has(id));
+  if (last < 0) return shown.length;
+  const position = page.nodes.findLastIndex(({ address }) => formatAddress(address) === ids[last]);
+  return shown.length - last - (page.nodes.length - position);
 }
 
 /** Whether an item that is in neither this page nor those before it does not exist. */

@@ -127,14 +127,14 @@ export function askAddress(
     asking = new AbortController();
     return asking.signal;
   };
-  const suggest = async (signal: AbortSignal): Promise<void> => {
+  const suggest = async (signal: AbortSignal, problem?: string): Promise<void> => {
     box.busy = true;
     try {
       const found = await observer.suggest(top, way.id, box.value, signal);
       if (signal.aborted) return;
       const others = found.filter(({ label }) => label !== box.value);
       suggested = others.map(({ label, address }) => ({ label: escapeMarkup(label), address, alwaysShow: true }));
-      showItems();
+      showItems(problem);
     } catch {
       // Suggestions are optional: a failing server is reported when the user accepts a name.
     } finally {
@@ -161,9 +161,11 @@ export function askAddress(
           resolve(address);
           return box.hide();
         }
-        // Without suggestions, another Enter cannot choose a different name by accident.
+        // The typed text stays the first item, so another Enter cannot choose a different name by accident.
+        const problem = l10n.t("Nothing with this name was found.");
         suggested = [];
-        showItems(l10n.t("Nothing with this name was found."));
+        showItems(problem);
+        await suggest(signal, problem);
       } catch (error) {
         if (signal.aborted) return;
         reject(error);

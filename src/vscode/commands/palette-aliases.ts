@@ -4,10 +4,13 @@
  */
 const ALIASED_EDITS = [
   "hdfs.download",
+  "hdfs.makeDirectory",
   "redis.setTtl",
   "redis.deletePattern",
   "memcached.setTtl",
   "memcached.deletePattern",
+  "kafka.createTopic",
+  "kafka.produceInEditor",
   "kafka.resetOffsets",
   "kafka.deleteRecords",
   "rabbitmq.move",

@@ -7,7 +7,7 @@ import { same } from "../../core/same";
 import type { FollowedLevel, Freshness } from "../../observer/live/follower";
 import { listAgain } from "../../observer/live/list-again";
 import type { Sessions } from "../../observer/sessions";
-import { Level } from "./level";
+import { Level, MAX_ROWS } from "./level";
 import type { RowChanges } from "./row-changes";
 import { addressOfRow, type NodeRow, type ParentRow, type Row, rowId, toNode } from "./rows";
 import { getShownDetail } from "./same-node";
@@ -103,8 +103,10 @@ export class Branch {
     if (!isCurrent()) return;
     const { level, context } = this;
     const keep = level.listNodes().filter((row) => level.isPinned(row) || context.isInUse(row));
+    // A first page slides, as the newest records should.
+    const maxRows = shown.limit > context.pageSize() ? Math.min(2 * shown.limit, MAX_ROWS) : 0;
     try {
-      const listing = await listAgain(context.sessions, shown, keep.map(addressOfRow), signal);
+      const listing = await listAgain(context.sessions, shown, { addresses: keep.map(addressOfRow), maxRows }, signal);
       if (!isCurrent()) return;
       const changes = getChanges();
       level.update(listing, shown.filter, changes);

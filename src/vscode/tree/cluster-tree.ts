@@ -13,7 +13,7 @@ import { addBadge } from "./badge-decorations";
 import type { Badges } from "./badges";
 import { Branch } from "./branch";
 import { buildTooltip, buildTreeItem, type ConnectionLook } from "./items";
-import { LiveRows } from "./live-rows";
+import { LiveRows, type StaleRows } from "./live-rows";
 import { LostChildren } from "./lost-children";
 import { MovingAges } from "./moving-ages";
 import {
@@ -56,8 +56,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   /** rows that `withoutRepaint` has kept from being repainted */
   private readonly delayed = new Set<Row>();
   private selection: ReadonlySet<Row> = new Set();
-  /** milliseconds since the oldest visible rows were read, if they are stale */
-  age: number | undefined;
+  stale: StaleRows | undefined;
   private readonly ageListeners = new Listeners();
   readonly onDidChangeAge = this.ageListeners.add;
   private readonly stopListening: readonly (() => void)[];
@@ -80,9 +79,9 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
         for (const row of rows) if (isParent(row) && this.branches.has(row)) this.prune(row);
         this.repaint();
       },
-      showAge: (age) => {
-        if (age === this.age) return;
-        this.age = age;
+      showAge: (stale) => {
+        if (same(stale, this.stale)) return;
+        this.stale = stale;
         this.ageListeners.fire();
       },
     });

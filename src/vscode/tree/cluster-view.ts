@@ -150,8 +150,8 @@ export class ClusterView implements Disposable {
   }
 
   private updateTitle(): void {
-    const { filter, age } = this.tree;
-    this.view.description = [filter && l10n.t("filter: {0}", filter), formatAge(age)].filter(Boolean).join(" · ");
+    const { filter, stale } = this.tree;
+    this.view.description = [filter && l10n.t("filter: {0}", filter), formatAge(stale)].filter(Boolean).join(" · ");
   }
 
   private setBadge(badge: ReturnType<Overlay["badge"]>): void {

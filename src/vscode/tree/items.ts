@@ -10,6 +10,7 @@ import type { Sessions } from "../../observer/sessions";
 import { PRESERVE_FOCUS, SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
 import { localize, localizeAll } from "../localize";
 import { supportsChildIds } from "./child-ids";
+import type { StaleRows } from "./live-rows";
 import {
   addressOfRow,
   connectionOf,
@@ -151,9 +152,9 @@ const buildContextValue = ({
   return ["node", kind, ...can, hasSchema && "schema", tabular && "tabular", ...marks].filter(Boolean).join(" ");
 };
 
-/** For the title of a view whose rows were read this many milliseconds ago. */
-export const formatAge = (age: number | undefined): string =>
-  age ? localize(text("read {0} ago", duration(age))) : "";
+/** For the title of a view, which may also have live connections. */
+export const formatAge = (stale: StaleRows | undefined): string =>
+  stale ? localize(text("{0}: read {1} ago", stale.name, duration(stale.age))) : "";
 
 function noteItem(row: NoteRow): TreeItem {
   const { label, icon, command, tooltip, color, title } = noteLook(row.note);
@@ -227,7 +228,8 @@ function partialLook(partial: Extract<Note, { kind: "partial" }>["partial"]): No
       return { label: message, icon: "loading~spin" };
     case "resume":
       return {
-        label: l10n.t("{0}. Click to continue", message),
+        label: l10n.t("Continue · {0}", message),
+        tooltip: message,
         icon: "debug-continue",
         command: "resume",
         title: message,

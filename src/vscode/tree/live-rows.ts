@@ -17,6 +17,14 @@ export const STALE_MS = 20_000;
 /** Milliseconds for which a tooltip delays the repaint that would close it. */
 export const TOOLTIP_DELAY_MS = 5_000;
 
+/** The oldest visible rows among the connections that are not followed. */
+export interface StaleRows {
+  /** the name of their profile */
+  readonly name: string;
+  /** milliseconds since they were read */
+  readonly age: number;
+}
+
 interface LiveContext {
   readonly clock: Clock;
   readonly sessions: Pick<Sessions, "probe" | "state" | "find">;
@@ -26,8 +34,7 @@ interface LiveContext {
   /** whether the settings let the tree follow this connection */
   mayFollow(connection: Connection): boolean;
   repaint(rows: readonly Row[]): void;
-  /** Receives the age in milliseconds of the oldest visible rows whose connection is not followed. */
-  showAge(age: number | undefined): void;
+  showAge(stale: StaleRows | undefined): void;
 }
 
 /** Keeps the visible rows of one tree up to date, or else says how old they are. */
@@ -92,8 +99,12 @@ export class LiveRows {
 
   /** Updates the age in the view's title. */
   private showAge(): void {
-    const ages = this.context.listBranches().map((branch) => (this.isLive(branch) ? 0 : (this.getAge(branch) ?? 0)));
-    this.context.showAge(Math.max(0, ...ages) || undefined);
+    let oldest: StaleRows | undefined;
+    for (const branch of this.context.listBranches()) {
+      const age = this.isLive(branch) ? undefined : this.getAge(branch);
+      if (age && age > (oldest?.age ?? 0)) oldest = { name: connectionOf(branch.row).profile.name, age };
+    }
+    this.context.showAge(oldest);
   }
 
   private isLive({ row }: Branch): boolean {

@@ -45,8 +45,10 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
     const updateTitle = () => {
       const filtered = views.filter(({ tree }) => tree.filter);
       const filters = filtered.map(({ system, tree }) => l10n.t("{0} filter: {1}", system.title, `${tree.filter}`));
-      const age = formatAge(Math.max(...views.map(({ tree }) => tree.age ?? 0)));
-      view.description = [filters.join(", "), age].filter(Boolean).join(" · ");
+      const ages = views.map(({ system, tree: { stale } }) =>
+        formatAge(stale && { ...stale, name: `${stale.name} › ${system.title}` }),
+      );
+      view.description = [filters.join(", "), ...ages].filter(Boolean).join(" · ");
       // The activity bar adds up the badges of hidden views, too.
       const badge = settings.singleTree() ? combinedBadge(views.map(({ overlay }) => overlay)) : undefined;
       if (!same(badge, view.badge)) view.badge = badge;

@@ -36,7 +36,7 @@ async function expand(parent: Address, onPoll: () => void) {
     },
     freshness: { confirmedAt: Date.now() },
     async list(inner) {
-      ({ page } = await listAgain(observer, level, [], inner));
+      ({ page } = await listAgain(observer, level, {}, inner));
       onPoll();
     },
   };

@@ -284,7 +284,10 @@ describe("a measure of times", () => {
     const file = `id,at\n${times.map((time) => `1,${time}\n`).join("")}`;
     const { groups, warning } = await count(file, { measure: "at" });
     assert.deepEqual([groups, warning], [[{ values: [], count: 4, min: times[1], max: times[3] }], ""]);
-    assert.match(await summarize(`${file}1,soon`, { measure: "at" }), /not times.*: 1\. One of them is "soon"/);
+    assert.match(
+      await summarize(`${file}1,soon`, { measure: "at" }),
+      /1 value that is not a time .* One of them is "soon"/,
+    );
     assert.match(await summarize(`${file}1,7`, { measure: "at" }), /^5 7 .*not numbers.*: 4\./);
   });
 });

@@ -97,7 +97,7 @@ async function openTree(names: string, mayFollow = true) {
     listBranches: () => (view.isVisible ? [branch] : []),
     mayFollow: () => mayFollow,
     repaint: (rows) => view.repainted.push(...rows.map(nameOf)),
-    showAge: (age) => Object.assign(view, { age }),
+    showAge: (stale) => Object.assign(view, { age: stale?.age }),
   });
   const show = (isVisible: boolean) => {
     view.isVisible = isVisible;
@@ -157,16 +157,26 @@ describe("a tree that follows its server", () => {
     assert.equal(await rowsAfter(), "b~");
   });
 
-  it("keeps loaded pages and a displaced selection, and does not call a row from the next page new", async () => {
-    const { server, branch, view, rowsAfter } = await openTree("cdefghij");
+  it("keeps the loaded rows, and does not call a row from the next page new", async () => {
+    const { server, branch, rowsAfter } = await openTree("cdefghijklmnopqrstuvw");
     await branch.loadMore();
     server.set("d");
     assert.equal(await rowsAfter(), "c e f g h i (more)");
-    view.selected = "i";
     for (const name of "ab") server.set(name, count(1));
-    assert.equal(await rowsAfter(), "a+ b+ c e f g i (more)");
+    assert.equal(await rowsAfter(), "a+ b+ c e f g h i (more)");
     server.set("i");
-    assert.equal(await rowsAfter(MINUTE), "a b c e f g (more)");
+    assert.equal(await rowsAfter(MINUTE), "a b c e f g h j (more)");
+    for (const name of "0123456") server.set(name, count(1));
+    assert.equal(await rowsAfter(MINUTE), "0 1 2 3 4 5 6 a b c e f (more)");
+  });
+
+  it("keeps a selected row that new ones displace from the first page, until it is deleted", async () => {
+    const { server, view, rowsAfter } = await openTree("cdef");
+    view.selected = "e";
+    for (const name of "ab") server.set(name, count(1));
+    assert.equal(await rowsAfter(), "a+ b+ c e (more)");
+    server.set("e");
+    assert.equal(await rowsAfter(MINUTE), "a b c (more)");
   });
 
   it("follows a row that was found by name", async () => {

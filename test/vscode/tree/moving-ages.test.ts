@@ -55,7 +55,7 @@ describe("the ages in a tree", () => {
     for (let tick = 0; tick < 30; tick++)
       if ((await repaintedWithin(AGE_TICK_MS)).length) texts.push(render(ttl, { ...english(), now: clock.now() }));
     const seconds = [90, 80, 70, 60, 50, 40, 30, 20, 10].map((left) => `TTL ≤ ${left} s`);
-    assert.deepEqual(texts, ["TTL 2 min", ...seconds, "TTL ended"]);
+    assert.deepEqual(texts, ["TTL 2 min", ...seconds, "may have expired"]);
   });
 
   it("need no timer without an age, or while the view is hidden, and catch up when it is shown", async () => {

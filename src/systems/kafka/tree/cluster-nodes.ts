@@ -55,7 +55,8 @@ function groupNode(call: CallContext, group: GroupListing): Node {
       ...(type ? [verbatim(type)] : []),
       ...(protocolType && protocolType !== "consumer" && protocolType !== type ? [verbatim(protocolType)] : []),
     ],
-    ...(state && { displayDetail: [verbatim(state)] }),
+    // “Empty” would suggest that nothing is waiting.
+    ...(state && { displayDetail: [state === "Empty" ? text("no members") : verbatim(state)] }),
     icon: "organization",
     ...(tone ? { tone } : {}),
     expandable: state !== "Empty" && state !== "Dead",

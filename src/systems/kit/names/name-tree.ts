@@ -30,7 +30,7 @@ const TIMEOUT_MS = 700;
 
 /** The first detail of a key that was deleted or has expired since the scan. A poll leaves its row out. */
 export const GONE = text("gone");
-const OUTDATED_COUNT = text("Keys were added or deleted since the scan. Refresh to count them again.");
+const OUTDATED_COUNT = text("Keys were added or deleted since the scan.");
 
 /** The names that are known at the moment. */
 export interface KnownNames extends Pick<Page, "listedAt">, Pick<KeyCount, "isEstimate"> {

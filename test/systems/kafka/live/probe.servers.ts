@@ -170,7 +170,7 @@ describe("a tree that follows Kafka", () => {
         ),
       );
     await tools.commit(name, name, [0]);
-    await shows("Empty", undefined);
+    await shows("no members", undefined);
     const consumer = tools.client.consumer({ groupId: name, maxWaitTimeInMs: 100 });
     try {
       await consumer.subscribe({ topic: name });
@@ -179,7 +179,7 @@ describe("a tree that follows Kafka", () => {
     } finally {
       await consumer.disconnect();
     }
-    await shows("Empty", undefined);
+    await shows("no members", undefined);
     await admin.deleteGroups([name]);
   });
 });

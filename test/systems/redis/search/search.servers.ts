@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import type { Redis } from "ioredis";
-import type { SearchQuery } from "../../../../src/core/contract/search";
+import type { SearchQuery, SearchSource } from "../../../../src/core/contract/search";
 import { namespaceAt } from "../../../../src/systems/kit/names/name-address";
 import { CACHE_SAMPLES, hasPage } from "../../../decoders/frameworks/cache-samples";
 import { type Count, listGroups, withCount } from "../../../support/count";
@@ -46,6 +46,20 @@ describe("a search in Redis", () => {
     const { names, why } = await search({ text: "café" });
     assert.deepEqual([names, why], [[...Object.keys(strings), "member"].sort(), ""]);
     assert.doesNotMatch(await client.info("errorstats"), /WRONGTYPE/);
+  });
+
+  it("says that it keeps only a part of a long binary match", async () => {
+    await client.set("blob", Buffer.concat([Buffer.alloc(100_000, 0xc1), Buffer.from("café")]));
+    const parts: unknown[] = [];
+    await using(opened({ url: server.url }), ({ search: source }) => {
+      const search: SearchSource["search"] = async (...args) => {
+        const step = (await source?.search(...args)) ?? assert.fail();
+        parts.push(...step.hits.map(({ item }) => item.isPart));
+        return step;
+      };
+      return searchAll({ search }, database(0), { text: "café" });
+    });
+    assert.deepEqual(parts, [true]);
   });
 
   it("searches what PHP's clients have compressed, and reports a codec that it lacks", async () => {
