@@ -20,7 +20,7 @@ export const TEST_SETTINGS: Settings = {
   // The theme follows the browser, which prefers a light one except for pictures.
   "window.autoDetectColorScheme": true,
   "clusterObserver.timeout": 60,
-  // Other test files write to the same servers, and their rows would move the target of a click.
+  // What a test has written would appear at any moment, and move the target of a click.
   "clusterObserver.liveTrees": "never",
   // No tooltips: a late one would cover the next target of a click.
   "workbench.hover.delay": 600_000,
