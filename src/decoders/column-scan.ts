@@ -4,7 +4,7 @@ import type { Arrays } from "./scratch";
 
 /**
  * What a column scan reads. A scan is a faster way to the same cells as `Table.rows`: it gives them as they are stored,
- * without an object for each. It may stop before any row, for example at damage or a nested column. The caller then
+ * without an object for each. It may stop before any row, for example at damage or a list. The caller then
  * continues with `Table.rows`, which reports what is wrong and where the table ends, and may start another scan later.
  * So a scan never rejects with a `DecodeError`, and `Table.rows` must find the row at which it stopped quickly.
  */
@@ -12,6 +12,11 @@ export interface ScanRequest {
   /** the index of the first row */
   readonly first: number;
   readonly columns: readonly number[];
+  /**
+   * By column, the paths that the caller reads in it, such as `.geo.city`; `WHOLE_CELL` if it has no entry. A format may
+   * ignore them, or supply `Vector.leaves`. `findMember` says what a path means.
+   */
+  readonly paths?: ReadonlyMap<number, readonly string[]>;
   /** Text in lower case that is searched in all columns. The batches then have `searched`. */
   readonly text?: string;
   /** true: the caller is done with each batch before it reads the next, so its memory may be reused */
@@ -44,14 +49,37 @@ export interface Vector {
   readonly values: Values;
   /** for each row its slot in `values`, or `NULL_SLOT`; absent: the slot is the row's position in the batch */
   readonly slots?: Int32Array;
+  /**
+   * Of a struct: the requested paths that lead through structs alone, to a scalar or to nothing. If it is set, the cells
+   * in `values` are only true at the requested paths.
+   */
+  readonly leaves?: ReadonlyMap<string, LeafVector>;
+}
+
+export interface LeafVector extends Vector {
+  /**
+   * Whether a row lacks the leaf, as when a struct above it is null. Its slot is then `NULL_SLOT`, but a condition does
+   * not take it for null. Undefined if all rows have the leaf.
+   */
+  readonly isAbsent?: (at: number) => boolean;
 }
 
 export interface SearchedVector extends Vector {
   /** absent in a vector of whole records */
   readonly column?: number;
+  /** Of a struct: it has the requested text only in rows where one of these leaves has `text`. See `findLeafText`. */
+  readonly screen?: { readonly text: string; readonly leaves: readonly Vector[] };
 }
 
 export const NULL_SLOT = -1;
+
+/** The paths of a column that is read whole. */
+export const WHOLE_CELL: readonly string[] = [""];
+
+export function readCell({ values, slots }: Vector, at: number): Decoded | undefined {
+  const slot = slots ? (slots[at] as number) : at;
+  return slot === NULL_SLOT ? null : values.value(slot);
+}
 
 let positions = new Int32Array();
 
@@ -64,7 +92,7 @@ export function listPositions(from: number, to: number): Int32Array {
 /** Stored values, by slot. `text` and `numbers` are optional shortcuts past `value`. */
 export interface Values {
   readonly count: number;
-  /** The cell as `Table.rows` gives it. It is never a list or a map, unless its slot is `irregular`. */
+  /** The cell as `Table.rows` gives it. With `text`, it is a string unless its slot is `irregular`. */
   value(slot: number): Decoded | undefined;
   readonly text?: TextRanges;
   /** Computed on the first call. */

@@ -6,7 +6,7 @@ import { compileLiteral } from "./literal";
 import { seenFields } from "./seen-fields";
 
 /** Items whose field names are collected for a suggestion, unless all fields are found earlier. */
-const SAMPLES = 200;
+export const SAMPLES = 200;
 /** Max names that a suggestion is chosen from. */
 const MAX_NAMES = 2_000;
 

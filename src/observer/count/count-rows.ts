@@ -6,7 +6,7 @@ import type { Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import { joinHints } from "../../features/search/remarks";
 import { explainAssumptions, listNumberGaps } from "../tables/assumptions";
-import { readBatches } from "../tables/read-batches";
+import { readBatches, requestPaths } from "../tables/read-batches";
 import { ALL_ROWS, type RowFilter } from "../tables/row-filter";
 import { selectRows } from "../tables/select-rows";
 import { planCount } from "./plan-count";
@@ -38,12 +38,11 @@ export async function countRows(
   { filter = ALL_ROWS, endsAt = Number.POSITIVE_INFINITY, onProgress, onHint }: RowCountOptions = {},
 ): Promise<Coverage> {
   const plan = planCount(table, counter, filter);
-  const columns = [...new Set([...plan.filter.columns, ...(plan.columns ?? [])])];
   const request = {
     first: 0,
-    columns,
+    ...requestPaths([...plan.filter.paths, ...(plan.paths ?? [])]),
     text: plan.filter.text,
-    needsRows: plan.filter.needsRows || !plan.columns,
+    needsRows: plan.filter.needsRows || !plan.paths,
     isTransient: true,
   };
   let coverage = coverageOf(0);

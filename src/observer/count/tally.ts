@@ -1,11 +1,11 @@
 import { inSlices } from "../../core/deadline";
 import type { Decoded } from "../../core/decoded";
-import { NULL_SLOT, type TextRanges, type Values, type Vector } from "../../decoders/column-scan";
+import { NULL_SLOT, readCell, type TextRanges, type Values, type Vector } from "../../decoders/column-scan";
 import { estimateMemory } from "../../decoders/tables/row-budget";
 import { MAX_RANGES } from "../../features/count/group-table";
 import type { Groups } from "../../features/count/groups";
 import { TextMemo } from "../tables/columns/text-memo";
-import { getVector, readCell, type TableBatch } from "../tables/read-batches";
+import { getVector, type TableBatch } from "../tables/read-batches";
 import { type MeasuredColumn, Sums } from "./sums";
 
 /** Rows that are counted between two checks of the limits. */

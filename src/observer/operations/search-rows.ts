@@ -22,6 +22,7 @@ import { explainAssumptions, listNumberGaps } from "../tables/assumptions";
 import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "../tables/column-names";
 import { ASK } from "../tables/columns/judge";
 import { findRows } from "../tables/find-rows";
+import { preferLeaves } from "../tables/leaf-filter";
 import { explainUnreadCell } from "../tables/read-batches";
 import { ALL_ROWS, bothFilters, conditionFilter, type RowFilter, textFilter, toRowItem } from "../tables/row-filter";
 import { formatValue, toNamedRow } from "../tables/rows";
@@ -137,7 +138,7 @@ interface RowQuery {
 }
 
 /** Decides by column where it can, and otherwise row by row, as a count does. */
-function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
+export function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
   const { expression = "", where = [], timeZone } = query;
   const names = listColumnNames(table);
   const located: (ColumnPath | undefined)[] = [];
@@ -165,7 +166,7 @@ function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
   const shape = findRowShape(table);
   const byRow: RowFilter = {
     kind: "condition",
-    columns,
+    paths: columns.map((column) => ({ column, rest: "" })),
     needsRows,
     judge: (_batch, verdicts) => verdicts.fill(ASK),
     async test(row, hasGaps) {
@@ -176,5 +177,7 @@ function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
       return typeof match === "string" || (match ?? false);
     },
   };
+  if (condition && !needsRows && !where.length)
+    return { filter: preferLeaves(table, condition, byRow.test), explainAbsentFields };
   return { filter: byColumn ? bothFilters(byColumn, byRow) : byRow, explainAbsentFields };
 }

@@ -4,7 +4,7 @@ import type { Text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
 import { BatchSorter } from "./columns/batch-sorter";
-import { type BatchRequest, pickRows, readBatches, type TableBatch } from "./read-batches";
+import { type BatchRequest, pickRows, readBatches, requestPaths, type TableBatch } from "./read-batches";
 import type { RowFilter } from "./row-filter";
 import { type Selection, selectRows } from "./select-rows";
 import { type Ranked, type RowOrder, type TopRow, TopRows } from "./top-rows";
@@ -59,9 +59,9 @@ export const findRows = <Cell>(
 ): AsyncGenerator<RowsStep<Cell>> =>
   query.sort ? findSorted(table, query, query.sort, signal) : findInOrder(table, query, signal);
 
-const buildRequest = ({ columns, text, needsRows }: RowFilter): BatchRequest => ({
+const buildRequest = ({ paths, text, needsRows }: RowFilter): BatchRequest => ({
   first: 0,
-  columns,
+  ...requestPaths(paths),
   text,
   needsRows,
   picks: true,
@@ -98,8 +98,8 @@ async function* findSorted<Cell>(
   const top = new TopRows(descending, { rows: limit, characters: MAX_CHARACTERS }, after);
   const sorter = new BatchSorter(table, column, top, formatRow);
   let matched = 0;
-  const columns = [...new Set([...filter.columns, column])];
-  for await (const batch of readBatches(table, { ...buildRequest(filter), columns }, signal)) {
+  const paths = [...filter.paths, { column, rest: "" }];
+  for await (const batch of readBatches(table, buildRequest({ ...filter, paths }), signal)) {
     const selection = await selectRows(filter, batch, signal);
     matched += selection.rows.length;
     sorter.add(batch, selection.rows);

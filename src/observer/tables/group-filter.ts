@@ -1,13 +1,12 @@
 import type { Decoded } from "../../core/decoded";
-import { findRowShape, type Table } from "../../decoders/table";
+import type { Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
 import { readValues } from "../../features/count/counter";
 import { GroupKey, identifyGroup } from "../../features/count/group-key";
-import { listColumnNames, locateCounted, parseRowField } from "./column-names";
+import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "./column-names";
 import { ASK, CellJudge, combineJudges, type Judge, NO, OPEN, replaceOpen, YES } from "./columns/judge";
-import { explainUnreadCell, getVector, mayHaveUnreadCells, readSparseRow } from "./read-batches";
-import { bothFilters, type RowFilter, toRowItem } from "./row-filter";
-import { toNamedRow } from "./rows";
+import { explainUnreadCell, flattenBatch, getVector, mayHaveUnreadCells, readSparseRow } from "./read-batches";
+import { bothFilters, compileRowItems, type RowFilter } from "./row-filter";
 
 /**
  * Narrows a filter to the rows of one group of a count.
@@ -21,10 +20,23 @@ export function narrowToRowGroup(
   id: string,
 ): RowFilter {
   const names = listColumnNames(table);
-  const counted = by
-    .map((path) => locateCounted(path, names))
-    .flatMap((found) => (found?.rest === "" ? found.column : []));
-  if (counted.length < by.length) return bothFilters(filter, compilePathFilter(table, by, id));
+  const paths = by.flatMap((path) => locateCounted(path, names) ?? []);
+  if (paths.length < by.length) return bothFilters(filter, compilePathFilter(table, by, id));
+  if (paths.every(({ rest }) => rest === "")) {
+    const columns = paths.map(({ column }) => column);
+    return bothFilters(filter, { kind: "condition", paths, ...compileColumnTest(table, columns, id) });
+  }
+  const leaves = compileColumnTest(table, [...paths.keys()], id);
+  const judge: Judge = (batch, verdicts) => {
+    const flat = flattenBatch(batch, paths);
+    if (flat) leaves.judge(flat, verdicts);
+    else replaceOpen(verdicts, ASK);
+  };
+  return bothFilters(filter, { ...compilePathFilter(table, by, id, paths), judge });
+}
+
+/** Tests for the rows of a group whose fields are whole columns. */
+function compileColumnTest(table: Pick<Table, "format">, counted: readonly number[], id: string) {
   const columns = [...new Set(counted)];
   const key = new GroupKey();
   const test = (row: Row, hasGaps: boolean) => {
@@ -40,7 +52,7 @@ export function narrowToRowGroup(
       (batch.gaps.length > 0 || batch.isIntact ? partial : complete).judge(getVector(batch, column), verdicts);
   };
   // The id hides the values of several columns. The first row of the group tells them.
-  let byColumn = by.length === 1 && columns[0] !== undefined ? compileJudge(columns[0], id) : undefined;
+  let byColumn = counted.length === 1 && columns[0] !== undefined ? compileJudge(columns[0], id) : undefined;
   const judge: Judge = (batch, verdicts) => {
     for (let at = verdicts.indexOf(OPEN); !byColumn && at >= 0; at = verdicts.indexOf(OPEN, at + 1)) {
       const row = readSparseRow(batch, at);
@@ -52,22 +64,33 @@ export function narrowToRowGroup(
     }
     byColumn?.(batch, verdicts);
   };
-  return bothFilters(filter, { kind: "condition", columns, judge, test });
+  return { judge, test };
 }
 
-/** The rows of a group whose fields are not all whole columns. It reads them as the count does. */
-function compilePathFilter(table: Pick<Table, "columns" | "format">, by: readonly string[], id: string): RowFilter {
-  const fields = by.map((path) => parseRowField(path, listColumnNames(table)));
+/**
+ * The rows of a group whose fields are not all whole columns. It reads them as the count does.
+ * @param paths absent: whole rows are needed
+ */
+function compilePathFilter(
+  table: Pick<Table, "columns" | "format">,
+  by: readonly string[],
+  id: string,
+  paths?: readonly ColumnPath[],
+): RowFilter {
+  const names = listColumnNames(table);
+  const fields = by.map((path) => parseRowField(path, names));
+  const toItem = compileRowItems(
+    table,
+    paths?.map(({ column }) => column),
+  );
   const key = new GroupKey();
   return {
     kind: "condition",
-    columns: [],
-    needsRows: true,
+    paths: paths ?? [],
+    needsRows: !paths,
     judge: (_, verdicts) => replaceOpen(verdicts, ASK),
     async test(row, hasGaps) {
-      const problem = hasGaps && row.includes(undefined) ? explainUnreadCell(table) : undefined;
-      const item = toRowItem(toNamedRow(table, row), findRowShape(table), problem);
-      const values = await readValues(fields, item);
+      const values = await readValues(fields, toItem(row, hasGaps));
       return Array.isArray(values) ? identifyGroup(values, key) === id : values;
     },
   };

@@ -3,10 +3,11 @@ import { TimeSlice, throwIfAborted } from "../../core/deadline";
 import type { Decoded } from "../../core/decoded";
 import { isNotJson } from "../../core/not-json";
 import { type Text, text } from "../../core/text";
-import { type Batch, NULL_SLOT, type ScanRequest, type Vector } from "../../decoders/column-scan";
+import { type Batch, type LeafVector, readCell, type ScanRequest, type Vector } from "../../decoders/column-scan";
 import type { Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
 import { projectRows } from "../../decoders/tables/directory/project";
+import type { ColumnPath } from "./column-names";
 import { damaged, rowsAtOnce } from "./rows";
 
 /** A batch of a scan, or a page of rows in the same form. */
@@ -27,17 +28,29 @@ export interface BatchRequest extends ScanRequest {
   readonly picks?: boolean;
 }
 
+/** A path of names alone, without brackets or a space at its end. Longer names with dots are not looked for in a cell. */
+const PLAIN_PATH = /^(?:\.[^.[]+){1,16}(?<!\s)$/;
+
+/** The part of a request that reads these paths. */
+export function requestPaths(wanted: readonly ColumnPath[]): Pick<ScanRequest, "columns" | "paths"> {
+  const paths = new Map<number, readonly string[]>();
+  for (const { column, rest } of wanted)
+    paths.set(column, [...(paths.get(column) ?? []), PLAIN_PATH.test(rest) ? rest : ""]);
+  return { columns: [...paths.keys()], paths };
+}
+
 /** Reads a table to its end in time slices: by its scan where that works, and by pages of rows elsewhere. */
 export async function* readBatches(
   table: Table,
   request: BatchRequest,
   signal: AbortSignal,
 ): AsyncGenerator<TableBatch> {
-  const { columns, text, needsRows, isTransient } = request;
+  const { columns, paths, text, needsRows, isTransient } = request;
   const slice = new TimeSlice();
   // A scan that fails at once may still have read a page, so it is tried less and less often.
   for (let { first } = request, pages = 1; ; pages *= 2) {
-    for await (const batch of (!needsRows && table.scan?.({ first, columns, text, isTransient }, signal)) || []) {
+    for await (const batch of (!needsRows && table.scan?.({ first, columns, paths, text, isTransient }, signal)) ||
+      []) {
       const { count, vectors, searched, gaps } = batch;
       yield { first, columns, count, vectors, searched, gaps, row: batch.row?.bind(batch) };
       first += count;
@@ -91,15 +104,35 @@ export const mayHaveUnreadCells = ({ gaps, isIntact }: TableBatch, at: number): 
 export const getVector = ({ vectors, columns }: TableBatch, column: number): Vector =>
   vectors[columns.indexOf(column)] as Vector;
 
-export function readCell({ values, slots }: Vector, at: number): Decoded | undefined {
-  const slot = slots ? (slots[at] as number) : at;
-  return slot === NULL_SLOT ? null : values.value(slot);
+export const hasLeaves = ({ vectors }: Batch): boolean => vectors.some(({ leaves }) => leaves?.size);
+
+/** The vector of a column or of a leaf in it. Undefined if the path has to be followed in each cell. */
+export function findVector(batch: TableBatch, { column, rest }: ColumnPath): LeafVector | undefined {
+  const vector = getVector(batch, column);
+  return rest === "" ? vector : vector.leaves?.get(rest);
+}
+
+/**
+ * A batch whose columns 0, 1, … are these paths. Undefined if one has no vector, or if there are gaps: only its cell tells
+ * whether an absent leaf could not be read.
+ */
+export function flattenBatch(batch: TableBatch, paths: readonly ColumnPath[]): TableBatch | undefined {
+  const vectors = paths.flatMap((path) => findVector(batch, path) ?? []);
+  if (vectors.length < paths.length || batch.gaps.length > 0) return undefined;
+  return { first: batch.first, count: batch.count, columns: [...paths.keys()], vectors, gaps: [] };
 }
 
 /** A row in which only the requested columns have cells. */
 export function readSparseRow({ vectors, columns }: TableBatch, at: number): Row {
   const row: (Decoded | undefined)[] = [];
   for (const [index, vector] of vectors.entries()) row[columns[index] as number] = readCell(vector, at);
+  return row;
+}
+
+/** Like `readSparseRow`, with the cells that may have the requested text. */
+export function readSearchedRow(batch: TableBatch, at: number): Row {
+  const row = [...readSparseRow(batch, at)];
+  for (const vector of batch.searched ?? []) if (vector.column !== undefined) row[vector.column] = readCell(vector, at);
   return row;
 }
 

@@ -17,15 +17,15 @@ import { type ColumnPath, listColumnNames, locate } from "./column-names";
 import { combineJudges, type Judge, NO } from "./columns/judge";
 import { judgeCondition } from "./columns/judge-condition";
 import { findFixedText, judgeText } from "./columns/judge-text";
-import { explainUnreadCell } from "./read-batches";
-import { formatValue } from "./rows";
+import { explainUnreadCell, type TableBatch } from "./read-batches";
+import { formatValue, toNamedRow } from "./rows";
 
 export interface RowFilter {
   readonly kind: "text" | "condition";
   /** why input that resembles a condition is searched as text */
   readonly hint?: Text;
-  /** the columns that it reads, apart from a search for `text` */
-  readonly columns: readonly number[];
+  /** what it reads, apart from a search for `text` */
+  readonly paths: readonly ColumnPath[];
   /** the fields of a condition, for `explainAssumptions` */
   readonly used?: readonly UsedColumn[];
   /** Set if it searches all columns: text in lower case that every match contains. */
@@ -36,6 +36,8 @@ export interface RowFilter {
   readonly judge?: Judge;
   /** @param hasGaps true: a missing cell may have a value that could not be read */
   test(row: Row, hasGaps: boolean): Truth | Promise<Truth>;
+  /** Called after each batch with the rows that were looked at, to collect hints. */
+  inspect?(batch: TableBatch, rows: Int32Array, signal: AbortSignal): Promise<void>;
 }
 
 const OPERATOR = /[=<>≠≤≥]|\scontains\b/i;
@@ -43,7 +45,7 @@ const OPERATOR = /[=<>≠≤≥]|\scontains\b/i;
 const FIRST_NAME =
   /^(?:[\s(!]|not(?=[\s(]))*(?:["'`“]([^"'`”]+)["'`”]|([^\s()=<>!≠≤≥&|]+))(?:\s*(?:[=<>≠≤≥]|!=|&&|\|\|)|\s+(?:contains|and|or)\b)/di;
 
-export const ALL_ROWS: RowFilter = { kind: "text", columns: [], test: () => true };
+export const ALL_ROWS: RowFilter = { kind: "text", paths: [], test: () => true };
 
 const NO_BYTES = new Uint8Array();
 const NO_FACTS: SearchedItem["facts"] = new Map();
@@ -85,7 +87,7 @@ export function textFilter(input: string, hint?: Text): RowFilter {
   if (/^\**$/.test(input.trim())) return { ...ALL_ROWS, hint };
   const fixed = findFixedText(input);
   const test = (row: Row) => row.some((value) => matches(formatValue(value)));
-  return { kind: "text", hint, columns: [], text: fixed, judge: judgeText(fixed, matches), test };
+  return { kind: "text", hint, paths: [], text: fixed, judge: judgeText(fixed, matches), test };
 }
 
 export function conditionFilter(
@@ -94,7 +96,7 @@ export function conditionFilter(
   findColumn: (path: string) => ColumnPath | undefined,
 ): RowFilter {
   const shape = findRowShape(table);
-  const wholeColumns = new Map<Field["inValue"], number>();
+  const paths = new Map<Field["inValue"], ColumnPath>();
   const used = new Set<number>();
   // Columns go by their index, since Search gives `key`, `value` and `headers` a meaning of their own.
   const columnField = (path: string): Field => {
@@ -102,15 +104,15 @@ export function conditionFilter(
     if (!found) return parseField("value.absent");
     used.add(found.column);
     const field = parseField(`value.c${found.column}${found.rest}`);
-    if (found.rest === "") wholeColumns.set(field.inValue, found.column);
+    paths.set(field.inValue, found);
     return { ...field, name: path };
   };
   const condition = compile(columnField);
   return {
     kind: "condition",
-    columns: [...used],
+    paths: [...paths.values()],
     used: condition.fields.map(({ name = "", asNumber }) => ({ name, asNumber })),
-    judge: judgeCondition(condition, ({ inValue }) => wholeColumns.get(inValue), findDecimalMark(shape)),
+    judge: judgeCondition(condition, ({ inValue }) => paths.get(inValue), findDecimalMark(shape)),
     test(row, hasGaps) {
       const cells = new Map<string, Decoded>();
       for (const column of used) if (row[column] !== undefined) cells.set(`c${column}`, row[column]);
@@ -132,6 +134,25 @@ function parse(input: string, columnField: (path: string) => Field) {
   }
 }
 
+/**
+ * Converts rows to the items in which a count reads its fields.
+ * @param columns those that were read; absent: all
+ */
+export function compileRowItems(
+  table: Pick<Table, "columns" | "format" | "decimal">,
+  columns: readonly number[] | undefined,
+): (row: Row, hasGaps: boolean) => SearchedItem {
+  const names = listColumnNames(table);
+  const shape = findRowShape(table);
+  return (row, hasGaps) => {
+    const isUnread = hasGaps && (columns?.map((column) => row[column]) ?? row).includes(undefined);
+    const named = columns
+      ? new Map(columns.flatMap((column) => (row[column] === undefined ? [] : [[names[column] ?? "", row[column]]])))
+      : toNamedRow(table, row);
+    return toRowItem(named, shape, isUnread ? explainUnreadCell(table) : undefined);
+  };
+}
+
 export const toRowItem = (cells: Decoded, shape: SearchedItem["shape"], problem: Text | undefined): SearchedItem => ({
   shape,
   key: null,
@@ -150,7 +171,7 @@ export function bothFilters(filter: RowFilter, condition: RowFilter): RowFilter 
   return {
     ...filter,
     needsRows: filter.needsRows || condition.needsRows,
-    columns: [...new Set([...filter.columns, ...condition.columns])],
+    paths: [...filter.paths, ...condition.paths],
     judge: combineJudges([filter.judge ?? [], condition.judge ?? []].flat(), NO),
     async test(row, hasGaps) {
       const first = await filter.test(row, hasGaps);

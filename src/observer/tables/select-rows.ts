@@ -2,7 +2,7 @@ import { TimeSlice } from "../../core/deadline";
 import type { Text } from "../../core/text";
 import { listPositions } from "../../decoders/column-scan";
 import { ASK, NO, YES } from "./columns/judge";
-import { mayHaveUnreadCells, readSparseRow, type TableBatch } from "./read-batches";
+import { mayHaveUnreadCells, readSearchedRow, readSparseRow, type TableBatch } from "./read-batches";
 import type { RowFilter } from "./row-filter";
 
 export interface Selection {
@@ -32,7 +32,8 @@ export async function selectRows(
   const undecidedRows: number[] = [];
   const slice = new TimeSlice();
   for (let at = verdicts.indexOf(ASK), found = 0; at >= 0 && found < limit; at = verdicts.indexOf(ASK, at + 1)) {
-    const cells = (filter.needsRows || filter.text !== undefined) && row ? row(at) : readSparseRow(batch, at);
+    const isWhole = filter.needsRows || filter.text !== undefined;
+    const cells = isWhole ? (row?.(at) ?? readSearchedRow(batch, at)) : readSparseRow(batch, at);
     const result = filter.test(cells, mayHaveUnreadCells(batch, at));
     const truth = result instanceof Promise ? await result : result;
     verdicts[at] = truth === true ? YES : NO;
@@ -45,6 +46,7 @@ export async function selectRows(
   }
   const rows = listMatches(verdicts, limit);
   const looked = rows.length === limit ? (rows.at(-1) as number) + 1 : count;
+  await filter.inspect?.(batch, listPositions(0, looked), signal);
   return { rows, looked, undecided: undecided.filter((_, index) => (undecidedRows[index] as number) < looked) };
 }
 

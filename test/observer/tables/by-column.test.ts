@@ -237,7 +237,7 @@ describe("work on the columns of a table", () => {
     }
   });
 
-  it("scans the flat columns of the public corpus as their rows are read", async () => {
+  it("scans the flat columns and structs of the public corpus as their rows are read", async () => {
     const corpus = readFileSync(join(__dirname, "../../decoders/vectors/corpora/parquet.json"), "utf8");
     let scanned = 0;
     for (const { name, file, total } of JSON.parse(corpus) as { name: string; file: string; total?: number }[]) {
@@ -250,7 +250,7 @@ describe("work on the columns of a table", () => {
           for (const { values, slots } of vectors)
             for (let at = 0; at < count && cells.length < rows.length; at++)
               cells.push(slots?.[at] === -1 ? null : values.value(slots?.[at] ?? at));
-        const isFlat = !/<|variant/.test(type);
+        const isFlat = !/list<|map<|variant/.test(type);
         assert.deepEqual(
           cells.map(formatCell),
           isFlat ? rows.map((row) => formatCell(row[column])) : [],

@@ -18,8 +18,17 @@ export type Convert = (stored: Decoded) => Decoded;
 
 /** A column of the file, or the same value for all its rows. */
 export type CellSource =
-  | { readonly index: number; readonly convert?: Convert }
+  | { readonly index: number; readonly convert?: Convert; readonly findLeaf?: (path: string) => LeafSource | undefined }
   | { readonly value: Decoded | undefined };
+
+/** Where a file has a leaf of a struct that is converted. */
+export interface LeafSource {
+  /** in the stored struct */
+  readonly path: string;
+  readonly convert?: Convert;
+  /** The value of a leaf that is newer than the file. `path` is then a sibling, which tells where their struct is null. */
+  readonly value?: Decoded;
+}
 
 /** INT96 does not say that a time is in UTC, and Iceberg's Avro says so of all times. The table's column decides. */
 export const zoneConverter =

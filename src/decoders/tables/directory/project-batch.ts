@@ -1,15 +1,18 @@
 import type { Decoded } from "../../../core/decoded";
 import {
   type Batch,
+  type LeafVector,
   NULL_SLOT,
   type ScanRequest,
   type SearchedVector,
   type Values,
   type Vector,
+  WHOLE_CELL,
 } from "../../column-scan";
+import { buildAbsentLeaf } from "../../struct-paths";
 import type { Table } from "../../table";
 import type { Row } from "../blocks";
-import type { CellSource } from "./layout";
+import type { CellSource, Convert, LeafSource } from "./layout";
 
 /** A whole row of a file, with one cell for each source. */
 export const projectRow = (row: Row, sources: readonly CellSource[]): Row =>
@@ -29,13 +32,19 @@ export async function* projectScan(
   request: ScanRequest,
   signal: AbortSignal,
 ): AsyncGenerator<Batch> {
-  const indexes = request.columns.flatMap((column) => {
+  const listPaths = (column: number) => request.paths?.get(column) ?? WHOLE_CELL;
+  const paths = new Map<number, readonly string[]>();
+  for (const column of request.columns) {
     const source = sources[column];
-    return source && "index" in source ? [source.index] : [];
-  });
+    if (!source || "value" in source) continue;
+    const stored = listPaths(column).map((path) => (source.convert ? (source.findLeaf?.(path)?.path ?? "") : path));
+    paths.set(source.index, [...(paths.get(source.index) ?? []), ...stored]);
+  }
+  const indexes = [...paths.keys()];
   const projections = new Map<number, Projection>();
   const project = (column: number, count: number, stored: Vector | undefined): Vector => {
-    const projection = projections.get(column) ?? compileProjection(sources[column] ?? { value: undefined });
+    const projection =
+      projections.get(column) ?? compileProjection(sources[column] ?? { value: undefined }, listPaths(column));
     projections.set(column, projection);
     return projection(count, stored);
   };
@@ -46,7 +55,7 @@ export async function* projectScan(
       return stored || "value" in source ? [{ ...project(column, count, stored), column }] : [];
     }),
   ];
-  for await (const batch of file.scan?.({ ...request, columns: indexes }, signal) ?? []) {
+  for await (const batch of file.scan?.({ ...request, columns: indexes, paths }, signal) ?? []) {
     const { count, searched, gaps } = batch;
     const vectors = request.columns.map((column) => {
       const source = sources[column];
@@ -63,18 +72,53 @@ export async function* projectScan(
 
 type Projection = (count: number, stored: Vector | undefined) => Vector;
 
-function compileProjection(source: CellSource): Projection {
+function compileProjection(source: CellSource, paths: readonly string[]): Projection {
   if ("value" in source) {
-    const values = { count: 1, value: () => source.value };
-    return (count) => ({ values, slots: new Int32Array(count).fill(source.value === null ? NULL_SLOT : 0) });
+    const repeat = compileConstant(source.value);
+    const absent = (source.value ?? null) === null ? paths.filter(Boolean) : [];
+    if (absent.length === 0) return repeat;
+    return (count) => ({ ...repeat(count), leaves: new Map(absent.map((path) => [path, buildAbsentLeaf(count)])) });
   }
-  const { convert } = source;
+  if (!source.convert) return (_, stored) => stored as Vector;
+  const convert = compileConversion(source.convert);
+  const found = paths.flatMap((path) => {
+    const leaf = source.findLeaf?.(path);
+    return leaf ? { path, storedPath: leaf.path, project: compileLeaf(leaf) } : [];
+  });
+  return (count, stored) => {
+    const { values, slots, leaves } = stored as Vector;
+    const projected = found.flatMap(({ path, storedPath, project }) => {
+      const leaf = leaves?.get(storedPath);
+      return leaf ? [[path, project(count, leaf)] as const] : [];
+    });
+    return { values: convert(values), slots, leaves: leaves && new Map(projected) };
+  };
+}
+
+function compileLeaf({ convert, value }: LeafSource): (count: number, stored: LeafVector) => LeafVector {
+  if (value === undefined) {
+    const conversion = convert && compileConversion(convert);
+    return (_, stored) => (conversion ? { ...stored, values: conversion(stored.values) } : stored);
+  }
+  const repeat = compileConstant(value);
+  return (count, { isAbsent }) => {
+    const { values, slots } = repeat(count);
+    if (isAbsent && value !== null) for (let at = 0; at < count; at++) if (isAbsent(at)) slots[at] = NULL_SLOT;
+    return { values, slots, isAbsent };
+  };
+}
+
+function compileConstant(value: Decoded | undefined) {
+  const values = { count: 1, value: () => value };
+  return (count: number) => ({ values, slots: new Int32Array(count).fill(value === null ? NULL_SLOT : 0) });
+}
+
+/** Batches that share their stored values also share the converted ones. */
+function compileConversion(convert: Convert): (stored: Values) => Values {
   let last: { readonly stored: Values; readonly converted: Values } | undefined;
-  return (_, stored) => {
-    const { values, slots } = stored as Vector;
-    if (!convert) return { values, slots };
-    if (last?.stored !== values) last = { stored: values, converted: convertValues(values, convert) };
-    return { values: last.converted, slots };
+  return (stored) => {
+    if (last?.stored !== stored) last = { stored, converted: convertValues(stored, convert) };
+    return last.converted;
   };
 }
 

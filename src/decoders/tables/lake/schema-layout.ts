@@ -2,8 +2,9 @@ import type { Decoded } from "../../../core/decoded";
 import { text } from "../../../core/text";
 import { formatUuid } from "../../../core/uuid";
 import { DecodeError } from "../../budget";
+import { findMember } from "../../struct-paths";
 import type { StoredField } from "../../table";
-import { type CellSource, type Convert, type Layout, zoneConverter } from "../directory/layout";
+import { type CellSource, type Convert, type Layout, type LeafSource, zoneConverter } from "../directory/layout";
 import type { Part } from "../parts";
 import type { SchemaField, Snapshot } from "./snapshot";
 
@@ -42,8 +43,24 @@ function sourceIn(stored: readonly StoredField[], keys?: Part["keys"]): (field: 
     const [index = -1] = byId && field.id !== undefined ? [byId.get(field.id)] : field.storedNames.flatMap(named);
     if (index < 0) return { value: keys?.has(field.name) ? keys.get(field.name) : (field.initial ?? null) };
     const convert = converter(field, stored[index]);
-    return convert === unchanged ? { index } : { index, convert };
+    if (convert === unchanged) return { index };
+    return { index, convert, findLeaf: (path) => findLeaf(field, stored[index]?.fields ?? [], path) };
   };
+}
+
+function findLeaf({ type, fields }: SchemaField, stored: readonly StoredField[], path: string): LeafSource | undefined {
+  const found = type === "struct" ? findMember(fields, path) : undefined;
+  if (typeof found !== "object") return undefined;
+  const { member, rest } = found;
+  const isLeaf = rest === "" && member.fields.length === 0;
+  const source = sourceIn(stored)(member);
+  if ("value" in source) {
+    const sibling = isLeaf ? stored.find((one) => one.fields.length === 0) : undefined;
+    return sibling && { path: `.${sibling.name}`, value: source.value ?? null };
+  }
+  const own = stored[source.index] as StoredField;
+  const below = isLeaf ? { path: "", convert: source.convert } : findLeaf(member, own.fields, rest);
+  return below && { ...below, path: `.${own.name}${below.path}` };
 }
 
 const unchanged: Convert = (value) => value;
@@ -71,6 +88,10 @@ function converter(field: SchemaField | undefined, stored: StoredField | undefin
 function structConverter(fields: readonly SchemaField[], stored: readonly StoredField[]): Convert {
   const findSource = sourceIn(stored);
   const members = fields.map((field) => ({ name: field.name, source: findSource(field) }));
+  const isAsStored = members.every(
+    ({ name, source }, at) => "index" in source && source.index === at && !source.convert && name === stored[at]?.name,
+  );
+  if (isAsStored && members.length === stored.length) return unchanged;
   const read = (struct: ReadonlyMap<Decoded, Decoded>, source: CellSource): Decoded => {
     if ("value" in source) return source.value ?? null;
     const { index, convert = unchanged } = source;

@@ -55,7 +55,7 @@ export interface PageReading<Content> {
   scratch?: Scratch;
 }
 
-/** The pages of a flat column in one row group, from front to back. Pages before a requested row stay compressed. */
+/** The pages of a flat column or leaf in one row group, from front to back. Pages before a requested row stay compressed. */
 export class ColumnPages<Content> {
   private readonly meta: ColumnMetaData;
   private readonly end: number;
@@ -121,7 +121,7 @@ export class ColumnPages<Content> {
       const sections = splitSections({ header, bytes, cut: false }, this.meta.codec, field, reading.plain);
       if (!reading.isTransient) this.keep(sections.values);
       const content = reading.decode(sections, field, this.dictionary, reading.scratch);
-      return { content, first: row, end: row + sections.count, bytes: size + 8 * sections.count };
+      return { content, first: row, end: row + sections.count, bytes: size + 12 * sections.count };
     });
   }
 

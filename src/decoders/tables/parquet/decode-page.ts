@@ -44,21 +44,27 @@ export function openCells(sections: Sections, field: Field, dictionary: PageValu
   };
 }
 
+export interface LevelVector extends Vector {
+  /** The definition level of each row, which tells what is null on the way to a leaf. Absent if nothing is. */
+  readonly levels?: Int32Array;
+}
+
 /** Decodes the slots of all rows of a page. */
 export function decodeVector(
   sections: Sections,
   field: Field,
   dictionary: PageValues | undefined,
   arrays = NEW_ARRAYS,
-): Vector {
+): LevelVector {
   const { count, encoding, definition } = sections;
-  const levels = field.definition > 0 ? readLevels(definition, count, arrays) : undefined;
-  const present = levels ? levels.present : count;
+  const max = field.definition;
+  const levels = max > 0 ? readLevels(definition, max, count, arrays) : undefined;
+  const present = levels ? countPresent(levels, max) : count;
   const reader = new Reader(sections.values, pageBudget());
   const isBoolean = field.element.type === "BOOLEAN";
   if (!dictionary && !isBoolean) {
     const values = new PageValues(toPlain(reader, encoding, field.element, present), present, field, arrays);
-    return { values, slots: levels && spread(levels.flags, undefined) };
+    return { values, levels, slots: levels && spread(levels, max, undefined, arrays) };
   }
   const indexes = arrays.int32(present);
   if (present > 0 && dictionary) {
@@ -71,27 +77,28 @@ export function decodeVector(
     const bits = reader.take(Math.ceil(present / 8));
     for (let at = 0; at < present; at++) indexes[at] = ((bits[at >> 3] as number) >> (at & 7)) & 1;
   } else if (present > 0) throw reader.error();
-  return { values: dictionary ?? BOOLEANS, slots: levels ? spread(levels.flags, indexes) : indexes };
+  return { values: dictionary ?? BOOLEANS, levels, slots: levels ? spread(levels, max, indexes, arrays) : indexes };
 }
 
-/** 1 for each row that has a value. Undefined if all have one. */
-function readLevels(
-  bytes: Uint8Array,
-  count: number,
-  arrays: Arrays,
-): { flags: Int32Array; present: number } | undefined {
+/** The level of each row, which is `max` if it has a value. Undefined if all have one. */
+function readLevels(bytes: Uint8Array, max: number, count: number, arrays: Arrays): Int32Array | undefined {
   const first = new Reader(bytes);
-  if (first.varint() === 2 * count && first.uint8() === 1) return undefined;
-  const flags = arrays.int32(count);
-  readRuns(new Reader(bytes), 1, flags);
-  let present = 0;
-  for (let row = 0; row < count; row++) present += flags[row] as number;
-  return { flags, present };
+  if (first.varint() === 2 * count && first.uint8() === max) return undefined;
+  const levels = arrays.int32(count);
+  if (readRuns(new Reader(bytes), 32 - Math.clz32(max), levels) > max) throw first.error();
+  return levels;
 }
 
-/** Turns the flags into slots. @param indexes the slots of the rows that have a value; absent: 0, 1, 2, … */
-function spread(flags: Int32Array, indexes: Int32Array | undefined): Int32Array {
-  for (let row = 0, next = 0; row < flags.length; row++)
-    flags[row] = flags[row] === 0 ? NULL_SLOT : indexes ? (indexes[next++] as number) : next++;
-  return flags;
+function countPresent(levels: Int32Array, max: number): number {
+  let present = 0;
+  for (let row = 0; row < levels.length; row++) present += +(levels[row] === max);
+  return present;
+}
+
+/** The slots of all rows. @param indexes the slots of the rows that have a value; absent: 0, 1, 2, … */
+function spread(levels: Int32Array, max: number, indexes: Int32Array | undefined, arrays: Arrays): Int32Array {
+  const slots = arrays.int32(levels.length);
+  for (let row = 0, next = 0; row < levels.length; row++)
+    slots[row] = levels[row] !== max ? NULL_SLOT : indexes ? (indexes[next++] as number) : next++;
+  return slots;
 }

@@ -3,15 +3,17 @@ import { throwIfAborted } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { DecodeError, decompressedTooLarge } from "../../budget";
 import type { Batch, ScanRequest, Vector } from "../../column-scan";
-import { listPositions } from "../../column-scan";
+import { listPositions, WHOLE_CELL } from "../../column-scan";
+import { findLeafText } from "../../struct-paths";
 import type { ByteSource } from "../../table";
 import type { Row } from "../blocks";
 import { zoneOffset } from "../calendar";
 import { ColumnPages, type OpenPage, type PageReading } from "./column-pages";
-import { decodeVector, openCells, type PageCells } from "./decode-page";
+import { decodeVector, type LevelVector, openCells, type PageCells } from "./decode-page";
 import { interpretField } from "./meaning";
 import { RowGroupReader } from "./row-group";
 import type { Field } from "./schema";
+import { buildVector, type ColumnPlan, isStruct, listMembers, planColumn } from "./struct-vector";
 
 const MAX_BATCH_ROWS = 32_768;
 /** Each column keeps a page and takes requests of its own. The row reader copes better with more. */
@@ -57,11 +59,54 @@ class GroupPages<Content> {
   }
 }
 
-/** Reads the flat columns of a Parquet file a page at a time. It stops at whatever only the row reader can explain. */
+/** Reads whole structs in ascending rows of one row group. */
+class StructPicker {
+  readonly pages: GroupPages<LevelVector>;
+  private readonly leaves: readonly Field[];
+  private vectors: readonly (Vector | undefined)[] = [];
+  private first = 0;
+
+  /** @param plans by column */
+  constructor(
+    source: ByteSource,
+    group: RowGroup,
+    private readonly plans: readonly (ColumnPlan | undefined)[],
+  ) {
+    this.leaves = plans.flatMap((plan) => plan?.stored ?? []);
+    this.pages = new GroupPages(
+      source,
+      group,
+      this.leaves.map((field) => ({ field, decode: decodeVector, isTransient: true })),
+    );
+  }
+
+  async advance(row: number, signal: AbortSignal): Promise<void> {
+    const { pages, leaves } = this;
+    await pages.advance(row, signal);
+    const end = Math.min(...pages.columns.map(({ page }) => page?.end ?? row));
+    const sliced = pages.columns.map((column) => sliceVector(column, row, end));
+    const find = (leaf: Field) => sliced[leaves.indexOf(leaf)] as LevelVector;
+    this.vectors = this.plans.map((plan) => plan && buildVector(plan, end - row, find));
+    this.first = row;
+  }
+
+  /** Undefined for a column without a plan. */
+  read(column: number, row: number): Decoded | undefined {
+    return this.vectors[column]?.values.value(row - this.first);
+  }
+}
+
+/** Reads flat columns and structs a page at a time. It stops at whatever only the row reader can explain. */
 export class ParquetScanner {
   /** what the last pick left open, since a search picks the matches of one batch after the other */
-  private picked: { readonly pages?: GroupPages<PageCells>; readonly nested?: RowGroupReader } = {};
+  private picked: {
+    readonly pages?: GroupPages<PageCells>;
+    readonly structs?: StructPicker;
+    readonly nested?: RowGroupReader;
+  } = {};
   private readonly flat: readonly boolean[];
+  /** by column: the structs that a pick reads by their pages */
+  private readonly structPlans: readonly (ColumnPlan | undefined)[];
 
   constructor(
     private readonly source: ByteSource,
@@ -69,19 +114,23 @@ export class ParquetScanner {
     private readonly groups: readonly RowGroup[],
   ) {
     this.flat = fields.map(isFlat);
+    const isNarrow = (fields.at(-1)?.end ?? 0) <= MAX_COLUMNS;
+    this.structPlans = fields.map((field) => {
+      const plan = isNarrow && isStruct(field) ? planColumn(field, WHOLE_CELL) : undefined;
+      return plan?.stored.every(isFlat) ? plan : undefined;
+    });
   }
 
-  async *scan({ first, columns, text, isTransient = false }: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> {
-    const { fields, flat } = this;
-    const mayMatch = (column: number) => !flat[column] || mayContain(fields[column] as Field, text ?? "");
-    const searched = text === undefined ? undefined : [...fields.keys()].filter(mayMatch);
-    const needed = [...new Set([...columns, ...(searched ?? [])])];
-    if (needed.length > MAX_COLUMNS || !needed.every((column) => flat[column])) return;
-    const wanted = needed.map((column) => ({
-      field: fields[column] as Field,
-      decode: decodeVector,
-      isTransient,
-    }));
+  async *scan(request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> {
+    const { first, columns, paths, text, isTransient = false } = request;
+    const { fields } = this;
+    if (!columns.every((column) => fields[column])) return;
+    const plans = columns.map((column) => planColumn(fields[column] as Field, paths?.get(column) ?? WHOLE_CELL));
+    const searched =
+      text === undefined ? undefined : fields.flatMap((field, column) => planSearch(field, column, text) ?? []);
+    const needed = [...new Set([...plans, ...(searched ?? [])].flatMap(({ stored }) => stored))];
+    if (needed.length > MAX_COLUMNS || !needed.every(isFlat)) return;
+    const wanted = needed.map((field) => ({ field, decode: decodeVector, isTransient }));
     try {
       for (const { group, before, rows } of this.listGroups(first)) {
         const pages = new GroupPages(this.source, group, wanted);
@@ -89,11 +138,16 @@ export class ParquetScanner {
           await pages.advance(row, signal);
           const end = Math.min(rows, row + MAX_BATCH_ROWS, ...pages.columns.map(({ page }) => page?.end ?? rows));
           const vectors = pages.columns.map((column) => sliceVector(column, row, end));
-          const find = (column: number) => vectors[needed.indexOf(column)] as Vector;
+          const find = (leaf: Field) => vectors[needed.indexOf(leaf)] as LevelVector;
+          const count = end - row;
           yield {
-            count: end - row,
-            vectors: columns.map(find),
-            searched: searched?.map((column) => ({ ...find(column), column })),
+            count,
+            vectors: plans.map((plan) => buildVector(plan, count, find)),
+            searched: searched?.map(({ column, screen, ...plan }) => ({
+              ...buildVector(plan, count, find),
+              column,
+              screen: screen && { text: screen.text, leaves: screen.leaves.map(find) },
+            })),
             gaps: [],
           };
           row = end;
@@ -107,7 +161,7 @@ export class ParquetScanner {
   async *pick(indexes: readonly number[], signal: AbortSignal): AsyncGenerator<Row> {
     const { fields, flat } = this;
     if (fields.length > MAX_COLUMNS) return;
-    let { pages, nested } = this.picked;
+    let { pages, structs, nested } = this.picked;
     const readings =
       pages?.readings ??
       fields.filter((_, column) => flat[column]).map((field) => ({ field, decode: openCells, isTransient: true }));
@@ -118,20 +172,25 @@ export class ParquetScanner {
         if (nested?.group !== group) nested = new RowGroupReader(this.source, group);
         for (; (indexes[next] as number) < before + rows; next++) {
           const row = (indexes[next] as number) - before;
-          if (pages?.group !== group || row <= pages.row) pages = new GroupPages(this.source, group, readings);
+          if (!structs || pages?.group !== group || row <= pages.row) {
+            pages = new GroupPages(this.source, group, readings);
+            structs = new StructPicker(this.source, group, this.structPlans);
+          }
           pages.row = row;
           if (!pages.has(row)) await pages.advance(row, signal);
+          if (!structs.pages.has(row)) await structs.advance(row, signal);
           const cells: (Decoded | undefined)[] = [];
           let nth = 0;
           for (const [column, field] of fields.entries())
-            cells.push(
-              flat[column] ? readCell(pages.columns[nth++], row) : (await nested.cells(field, row, 1, signal))[0],
-            );
+            if (flat[column]) cells.push(readCell(pages.columns[nth++], row));
+            else if (this.structPlans[column]) cells.push(structs.read(column, row));
+            else cells.push((await nested.cells(field, row, 1, signal))[0]);
           yield cells;
         }
         if (next === indexes.length) break;
       }
-      this.picked = { pages: pages && pages.kept <= MAX_IDLE_BYTES ? pages : undefined, nested };
+      const kept = (pages?.kept ?? 0) + (structs?.pages.kept ?? 0);
+      this.picked = kept <= MAX_IDLE_BYTES ? { pages, structs, nested } : { nested };
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
     }
@@ -154,11 +213,37 @@ function readCell(column: ColumnPages<PageCells> | undefined, row: number): Deco
   return page?.content(row - page.first);
 }
 
-function sliceVector({ page }: ColumnPages<Vector>, from: number, to: number): Vector {
-  const { content, first } = page as OpenPage<Vector>;
-  const { values, slots } = content;
+function sliceVector({ page }: ColumnPages<LevelVector>, from: number, to: number): LevelVector {
+  const { content, first } = page as OpenPage<LevelVector>;
+  const { values, slots, levels } = content;
   if (!slots && from === first) return { values };
-  return { values, slots: slots?.subarray(from - first, to - first) ?? listPositions(from - first, to - first) };
+  const [start, end] = [from - first, to - first];
+  return {
+    values,
+    slots: slots?.subarray(start, end) ?? listPositions(start, end),
+    levels: levels?.subarray(start, end),
+  };
+}
+
+interface SearchPlan extends ColumnPlan {
+  readonly column: number;
+  readonly screen?: { readonly text: string; readonly leaves: readonly Field[] };
+}
+
+/** Undefined if the column cannot contain the text. */
+function planSearch(field: Field, column: number, wanted: string): SearchPlan | undefined {
+  const plan = { ...planColumn(field, WHOLE_CELL), column };
+  const text = isStruct(field)
+    ? findLeafText(
+        wanted,
+        listMembers(field).map(({ name }) => name),
+      )
+    : wanted;
+  if (text === undefined) return plan;
+  const leaves = plan.stored.filter((leaf) => !isFlat(leaf) || mayContain(leaf, text));
+  // A struct always stays, since a lake table may give its members other names.
+  if (isStruct(field)) return { ...plan, screen: { text, leaves } };
+  return leaves.length > 0 ? plan : undefined;
 }
 
 /** Whether a column has one value for each row, whose conversion cannot fail. */

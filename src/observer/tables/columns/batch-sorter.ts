@@ -1,7 +1,7 @@
-import { NULL_SLOT, type TextRanges, type Values } from "../../../decoders/column-scan";
+import { NULL_SLOT, readCell, type TextRanges, type Values } from "../../../decoders/column-scan";
 import type { Table } from "../../../decoders/table";
 import type { Row } from "../../../decoders/tables/blocks";
-import { getVector, readCell, type TableBatch } from "../read-batches";
+import { getVector, type TableBatch } from "../read-batches";
 import { describeSortColumn, RANK, type SortColumn, sortKeys } from "../sort-key";
 import type { Ranked, TopRows } from "../top-rows";
 import { type EstimateKind, estimateValues, findMargin } from "./estimates";

@@ -4,26 +4,26 @@ import type { TextRanges, Values } from "../../../decoders/column-scan";
 import { toComparedCell } from "../../../features/search/compared-field";
 import type { Condition, Outline, Span, ValueTest } from "../../../features/search/condition";
 import type { Field } from "../../../features/search/fields";
-import { getVector } from "../read-batches";
+import type { ColumnPath } from "../column-names";
+import { findVector } from "../read-batches";
 import { estimateValues, findMargin } from "./estimates";
 import { ASK, CellJudge, combineJudges, type Judge, NO, negateJudge, OPEN, replaceOpen, YES } from "./judge";
 import { compareBytes, findBytes, listFoldedFinders, markSlots, mayBePadded } from "./text-bytes";
 
 /**
  * Compiles a condition to a judge of batches.
- * @param findColumn the column that a field is; undefined for a path into its values
  * @param decimal set for delimited text, where spaces around a cell may be only layout
  */
 export function judgeCondition(
   { form }: Condition,
-  findColumn: (field: Field) => number | undefined,
+  findPath: (field: Field) => ColumnPath | undefined,
   decimal: DecimalMark | undefined,
 ): Judge {
-  const compile = (inner: Condition) => judgeCondition(inner, findColumn, decimal);
+  const compile = (inner: Condition) => judgeCondition(inner, findPath, decimal);
   if ("not" in form) return negateJudge(compile(form.not));
   if ("operands" in form) return combineJudges(form.operands.map(compile), form.deciding ? YES : NO);
-  const column = findColumn(form.field);
-  if (column === undefined) return (_, verdicts) => replaceOpen(verdicts, ASK);
+  const path = findPath(form.field);
+  if (!path) return (_, verdicts) => replaceOpen(verdicts, ASK);
   const trims = decimal !== undefined && form.field.isTrimmed === true;
   const test = (cell: Decoded | undefined): number => {
     // A missing cell may be a gap, and a list stands for its items.
@@ -35,7 +35,16 @@ export function judgeCondition(
     test,
     compileScreen(form, trims, form.field.asNumber === undefined ? undefined : decimal),
   );
-  return (batch, verdicts) => cells.judge(getVector(batch, column), verdicts);
+  return (batch, verdicts) => {
+    const vector = findVector(batch, path);
+    if (!vector) return replaceOpen(verdicts, ASK);
+    const { isAbsent } = vector;
+    // An absent leaf has no value that could pass.
+    const onAbsent = batch.gaps.length > 0 ? ASK : NO;
+    if (isAbsent && onAbsent !== test(null))
+      for (let at = 0; at < verdicts.length; at++) if (isAbsent(at)) verdicts[at] ||= onAbsent;
+    cells.judge(vector, verdicts);
+  };
 }
 
 function compileScreen(

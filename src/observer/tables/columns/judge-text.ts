@@ -1,12 +1,14 @@
 import type { Decoded } from "../../../core/decoded";
-import type { Values } from "../../../decoders/column-scan";
+import type { Batch, SearchedVector, Values } from "../../../decoders/column-scan";
 import { compilePatterns, toPattern } from "../../../features/search/literal";
 import { formatValue } from "../rows";
-import { ASK, CellJudge, type Judge, NO, OPEN, replaceOpen, YES } from "./judge";
+import { ASK, CellJudge, NO, OPEN, replaceOpen, YES } from "./judge";
 import { type Finder, listFoldedFinders, markSlots } from "./text-bytes";
 
 /** Lower-case letters that are also the lower case of a character other than their own upper case, such as Ω and ω. */
 const AMBIGUOUS = /[ßåθσςωǆǉǌǳ\u1f80-\u1fff]|\u0307/u;
+
+type TextJudge = (batch: Pick<Batch, "searched" | "row">, verdicts: Uint8Array) => void;
 
 const DIGITS = /^\d+$/;
 
@@ -19,7 +21,7 @@ export const findFixedText = (pattern: string): string => findLongest(pattern.tr
  * Compiles a text search to a judge of batches. It searches the bytes of a whole page, and decodes only values with a hit.
  * @param fixed from `findFixedText`
  */
-export function judgeText(fixed: string, matches: (text: string) => boolean): Judge {
+export function judgeText(fixed: string, matches: (text: string) => boolean): TextJudge {
   const finders = compileFinders(fixed);
   const screen = (values: Values, known: Uint8Array) => {
     const { text } = values;
@@ -28,6 +30,20 @@ export function judgeText(fixed: string, matches: (text: string) => boolean): Ju
   };
   const test = (cell: Decoded | undefined) => (matches(formatValue(cell)) ? YES : NO);
   const judges: CellJudge[] = [];
+  const leafJudges = new Map<string, TextJudge>();
+  /** Leaves only the rows open in which a leaf has its part of the text. */
+  const screenStruct = (
+    index: number,
+    { text, leaves }: NonNullable<SearchedVector["screen"]>,
+    verdicts: Uint8Array,
+  ) => {
+    const key = `${index} ${text}`;
+    const judge = leafJudges.get(key) ?? judgeText(text, (leaf) => leaf.toLowerCase().includes(text));
+    leafJudges.set(key, judge);
+    const hits = verdicts.slice();
+    judge({ searched: leaves }, hits);
+    for (let at = 0; at < hits.length; at++) if (hits[at] === NO) verdicts[at] = NO;
+  };
   return ({ searched, row }, verdicts) => {
     for (const [index, vector] of searched?.entries() ?? []) {
       const judge = judges[index] ?? new CellJudge(test, screen);
@@ -36,6 +52,7 @@ export function judgeText(fixed: string, matches: (text: string) => boolean): Ju
       if (!known.includes(OPEN) && !known.includes(YES)) continue;
       const isRecord = row !== undefined && vector.column === undefined;
       const inner = isRecord ? known : verdicts.slice();
+      if (vector.screen) screenStruct(index, vector.screen, inner);
       if (!isRecord) judge.judge(vector, inner);
       takeHits(verdicts, inner, isRecord ? OPEN : YES, isRecord ? ASK : YES, isRecord ? vector.slots : undefined);
     }
