@@ -7,7 +7,14 @@ import { text } from "../../../core/text";
 import { type Content, NamedItem, textPartContent } from "./items";
 import { readFile, readRows } from "./read-file";
 import { readValue } from "./read-value";
-import { PART_BYTES, type Part, type Reading, type ReadPart, type SearchedSession } from "./reading";
+import {
+  PART_BYTES,
+  type Part,
+  type PrefetchedCollection,
+  type Reading,
+  type ReadPart,
+  type SearchedSession,
+} from "./reading";
 
 /** max bytes of the matching content that a hit keeps */
 const KEPT = 64 * 1024;
@@ -27,6 +34,7 @@ export class ContentSearch {
   entries: number | undefined;
   /** see `KEY_FACTS` */
   keyFacts: SearchedItem["facts"] | undefined;
+  collection: PrefetchedCollection | undefined;
   private readNext: ReadPart | undefined;
   /** the part that was read, but not yet matched against the filter */
   private part: Part | undefined;
@@ -42,6 +50,11 @@ export class ContentSearch {
     private readonly prefetched?: DocumentPart,
   ) {
     this.size = node.size ?? 0;
+  }
+
+  /** Whether nothing of the content has been fetched yet. */
+  get isUnread(): boolean {
+    return !(this.prefetched || this.collection || this.part || this.readNext || this.isDone);
   }
 
   /** 1 once the content was read */
@@ -107,16 +120,20 @@ export class ContentSearch {
   }
 
   private async readFirst(request: SearchRequest, signal: AbortSignal): Promise<Part> {
-    const { session, node } = this;
+    const { session, node, collection } = this;
     const { filter, from, to } = request;
-    // Only strings are prefetched. They have no entries, and in a range they are a gap.
+    // `prefetched` is a string. It has no entries, and in a range it is a gap.
     const mayHaveEntries = request.entries && (!this.prefetched || from || to);
-    const entries = mayHaveEntries && (await session.readEntries?.(node.address, request, signal));
+    const entries =
+      mayHaveEntries &&
+      (await (collection?.readEntries(request, signal) ?? session.readEntries?.(node.address, request, signal)));
     if (entries) return entries;
     const table = await session.openTable?.(node.address, signal);
     if (table) return readRows(table, [], 0, signal, filter.mask);
     const first =
-      this.prefetched ?? (await session.read(node.address, { offset: 0, length: PART_BYTES, decoded: true }, signal));
+      this.prefetched ??
+      (await collection?.read(signal)) ??
+      (await session.read(node.address, { offset: 0, length: PART_BYTES, decoded: true }, signal));
     const { mask } = filter;
     const reading = { session, node, mask, isTextSearch: !mask && filter.matchesName !== undefined };
     return node.tabular ? readFile(reading, first, signal) : readValue(reading, first);

@@ -107,10 +107,11 @@ export const withProblem = (content: Content, problem: Text): Content => ({
 function toPart(reading: Reading, { bytes, language, omitted, hasEntries, source = UNNAMED }: DocumentPart): Part {
   const part = { bytes: bytes.length, gaps: omitted ? [gap(omitted)] : [] };
   if (!language) return { ...part, contents: [rawContent(bytes, source, reading.session.decoder)] };
-  const written = Buffer.from(bytes).toString();
+  const written = (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes)).toString();
   if (language !== "json") return { ...part, contents: [textContent(written)] };
   // A mask withholds binary members itself. A gap for one would tell something about a masked field.
-  const members = Array.from(reading.mask ? [] : written.matchAll(BINARY_MEMBER), ([, base64 = ""]) =>
+  const matches = reading.mask || !written.includes('"base64"') ? [] : [...written.matchAll(BINARY_MEMBER)];
+  const members = matches.map(([, base64 = ""]) =>
     rawContent(Buffer.from(base64, "base64"), source, reading.session.decoder),
   );
   const document: Content = {

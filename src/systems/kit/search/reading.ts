@@ -1,5 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
+import type { DocumentPart } from "../../../core/contract/document";
 import type { SearchMask, SearchRequest } from "../../../core/contract/search";
 import type { Node, Session } from "../../../core/contract/system";
 import type { DetectedText, Table } from "../../../decoders/table";
@@ -12,6 +13,13 @@ export interface SearchedSession extends Pick<Session, "children" | "find" | "re
   findSharedText?(file: Address, as: readonly string[], signal: AbortSignal): Promise<DetectedText | undefined>;
   /** Reads the first entries of a collection. Undefined for any other key. */
   readEntries?(key: Address, request: SearchRequest, signal: AbortSignal): Promise<Part | undefined>;
+}
+
+/** A collection that was read together with others. It is decoded only when it is searched. */
+export interface PrefetchedCollection {
+  /** The whole decoded document. Undefined if it has to be read from the server, in pieces. */
+  read(signal: AbortSignal): Promise<DocumentPart | undefined>;
+  readEntries(request: SearchRequest, signal: AbortSignal): Promise<Part | undefined>;
 }
 
 /** bytes that are read at once */

@@ -1,4 +1,5 @@
 import type { Address } from "../../../core/address";
+import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { SearchedItem } from "../../../core/contract/search";
 import type { Node } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/decoded";
@@ -7,6 +8,8 @@ import { type Text, text } from "../../../core/text";
 import type { ByteList } from "../names/byte-list";
 import type { NameTree } from "../names/name-tree";
 import type { ReadBulkPage } from "./bulk-count";
+import type { PrefetchedCollection } from "./reading";
+
 /** Keys that are listed and read in bulk, without a row for each of them and their namespaces. */
 export interface KeySource {
   readonly tree: NameTree;
@@ -37,6 +40,13 @@ export interface WalkOptions {
   readonly bulk?: (folder: Address) => ReadBulkPage | undefined;
   /** The bulk source of a folder's keys; undefined if the folder is listed by `children`. */
   readonly keys?: (folder: Address) => KeySource | undefined;
+  /** Reads the small collections among keys of one folder. The other keys are read as documents, which report failures. */
+  readonly collections?: (
+    keys: readonly Uint8Array[],
+    first: Address,
+    decoder: ValueDecoder,
+    signal: AbortSignal,
+  ) => Promise<readonly (PrefetchedCollection | undefined)[]>;
   /** Reads the `KEY_FACTS` of keys in one folder. A key that is gone, or may not be read, has a failure. */
   readonly keyFacts?: (
     keys: readonly Uint8Array[],

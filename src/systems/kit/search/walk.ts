@@ -10,6 +10,7 @@ import { TimeSlice } from "../../../core/deadline";
 import { hasCode, isFailure, isUnanswered, nothingAt } from "../../../core/failure";
 import { count, joinSentences, size, type Text, text } from "../../../core/text";
 import { DecodeError } from "../../../decoders/budget";
+import { UNDECODED } from "../decoded-value";
 import { ByteList } from "../names/byte-list";
 import { keyValue } from "../names/name-address";
 import { type KeyPage, LONG_NAME } from "../names/name-tree";
@@ -387,10 +388,29 @@ export class Walk {
       return at === 0 || bytes < TOGETHER_BYTES;
     });
     if (request.filter.readsKeyFacts) await this.readKeyFacts(reading, signal);
+    // A range applies only to streams, so other collections stay untouched.
+    if (!request.from && !request.to) await this.readCollections(reading, signal);
     // After a failure, the other reads must end before the next step retries the same contents.
     const results = await Promise.allSettled(reading.map((content) => this.readContent(content, request, signal)));
     this.contents = this.contents.filter(({ isDone }) => !isDone);
     for (const result of results) if (result.status === "rejected") throw result.reason;
+  }
+
+  /** Collections are not prefetched with their page, which would touch those that the search never needs. */
+  private async readCollections(contents: readonly (ContentSearch | BulkCount)[], signal: AbortSignal): Promise<void> {
+    const { collections } = this.options;
+    if (!collections) return;
+    const keys = contents
+      .filter((content) => content instanceof ContentSearch)
+      .filter(({ isUnread, size }) => isUnread && !size);
+    if (!keys[0] || keys.length === 1) return;
+    // A pipeline is fast only while it has the connection for itself.
+    await this.folders.at(-1)?.ahead?.page;
+    const names = keys.map(({ name }) => name);
+    const all = await collections(names, keys[0].node.address, this.session.decoder ?? UNDECODED, signal).catch(
+      (error: unknown) => void explainError(error, signal),
+    );
+    for (const [at, key] of keys.entries()) key.collection = all?.[at];
   }
 
   private async readKeyFacts(contents: readonly (ContentSearch | BulkCount)[], signal: AbortSignal): Promise<void> {

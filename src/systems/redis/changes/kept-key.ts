@@ -16,7 +16,7 @@ export class KeptKey {
   readonly total: string | undefined;
   private fields: ReadonlyMap<string, Buffer> | undefined;
 
-  constructor(private readonly state: KeptState) {
+  constructor(private readonly state: Pick<KeptState, "type" | "value">) {
     this.bytes = Buffer.from(state.value);
     if (!isCollection(state.type)) return;
     const reader = new ReplyReader(this.bytes);

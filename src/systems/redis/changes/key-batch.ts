@@ -9,18 +9,16 @@ import { getOrCreate, groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
 import { type Command, fullName } from "../allowed";
+import { type BulkReader, numberAt, textAt } from "../bulk/bulk-reader";
+import { findElements, READS, SMALL_BYTES } from "../bulk/small-values";
 import { isKeyDenied, isLost, isRefusal, refusalText } from "../client/refusals";
 import { bytesListIn, numberIn } from "../client/replies";
-import { GET_JSON } from "../documents/document";
-import { KeyReader, MAX_ELEMENTS } from "../documents/key-reader";
-import { type BulkReader, numberAt, textAt } from "./bulk-reader";
+import { KeyReader } from "../documents/key-reader";
 import { ReplyReader, sortEntries } from "./encoding";
 import { LargeValue, MAX_STREAM_BYTES, withExpiring } from "./large-value";
 
 /** Strings are read up to this length without asking for their lengths first. */
 const SHORT_BYTES = 8 * 1024;
-/** Collections up to this size in the server's memory are read with one command. */
-const SMALL_BYTES = 128 * 1024;
 /** The size that is assumed if MEMORY USAGE is refused. */
 const ASSUMED_BYTES = 16 * 1024;
 /** Bytes of values in one batch, apart from short strings. */
@@ -34,16 +32,6 @@ const MAX_ROUND_TRIP = 1_000;
 const MAX_TTL_READS = 3;
 /** The last moment of a `Date`. Far beyond it, a number is too coarse to be compared. */
 const MAX_TIME = 8.64e15;
-
-/** Reads a whole value of fewer than `MAX_ELEMENTS` elements. */
-const READS: ReadonlyMap<string, Command> = new Map([
-  ["hash", ["HSCAN", "0", "COUNT", `${MAX_ELEMENTS}`]],
-  ["set", ["SSCAN", "0", "COUNT", `${MAX_ELEMENTS}`]],
-  ["list", ["LRANGE", "0", `${MAX_ELEMENTS - 1}`]],
-  ["zset", ["ZRANGE", "0", `${MAX_ELEMENTS - 1}`, "WITHSCORES"]],
-  ["stream", ["XRANGE", "-", "+", "COUNT", `${MAX_ELEMENTS}`]],
-  ["ReJSON-RL", GET_JSON],
-]);
 
 /** The memory of these encodings is sampled, and changes while the server rehashes them. */
 const ESTIMATED: ReadonlySet<string> = new Set(["hashtable", "skiplist"]);
@@ -201,15 +189,14 @@ export class KeyBatch {
   private take(row: Row, reply: Buffer): void {
     const { type } = row;
     const isScanned = type === "hash" || type === "set";
-    const start = isScanned ? LAST_STEP.length : 0;
     if (reply.length === 0) this.retry(row);
-    else if (reply.length > MAX_STREAM_BYTES || (isScanned && !isLastStep(reply))) this.large.push(row);
+    else if (reply.length > MAX_STREAM_BYTES) this.large.push(row);
     else if (type === "ReJSON-RL") row.value = reply;
     else {
-      const length = new ReplyReader(reply, start).readLength();
-      if (length === 0 && type !== "stream") this.retry(row);
+      const start = findElements(type, reply);
+      if (start === undefined) this.large.push(row);
+      else if (type !== "stream" && new ReplyReader(reply, start).readLength() === 0) this.retry(row);
       else if (isScanned) row.value = sortEntries(reply, start, type === "hash" ? 2 : 1);
-      else if (length >= MAX_ELEMENTS * (type === "zset" ? 2 : 1)) this.large.push(row);
       else row.value = reply;
     }
   }
@@ -338,10 +325,6 @@ export class KeyBatch {
 
 type Take = (row: Row, list: ByteList, at: number) => void;
 
-/** How the last reply of HSCAN or SSCAN begins: with the cursor 0. */
-const LAST_STEP = Buffer.from("*2\r\n$1\r\n0\r\n");
-
-const isLastStep = (reply: Buffer): boolean => LAST_STEP.every((byte, at) => reply[at] === byte);
 /** Equal constants are compared without looking at their characters. */
 const TYPE_NAMES = new Map(["string", ...READS.keys()].map((type) => [type, type]));
 const intern = (type: string): string => TYPE_NAMES.get(type) ?? type;

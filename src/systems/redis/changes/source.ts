@@ -16,6 +16,7 @@ import { count, type Text, text } from "../../../core/text";
 import { ByteList } from "../../kit/names/byte-list";
 import { keyName, keyValue } from "../../kit/names/name-address";
 import { describeIdleReset } from "../../kit/search/trace";
+import { BulkReader } from "../bulk/bulk-reader";
 import type { Opened } from "../client/connect";
 import { knowsFieldTtls } from "../client/identity";
 import { refusalText } from "../client/refusals";
@@ -25,7 +26,6 @@ import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern, type WalkPosition } fro
 import type { RedisLocks } from "../locks/source";
 import { readDatabases } from "../tree/databases";
 import { type KeyTarget, type RedisTarget, requireTarget } from "../tree/target";
-import { BulkReader } from "./bulk-reader";
 import { describeHidden, KeptKey } from "./kept-key";
 import { KeyBatch } from "./key-batch";
 

@@ -5,7 +5,7 @@ import { compareBytes } from "../../kit/names/arena";
 import { withFallback } from "../client/refusals";
 import { arrayIn, bytesIn, bytesListIn, pairsIn, scanIn, textIn } from "../client/replies";
 import { readFields } from "./hash-fields";
-import { clippedJson, listJson, numberJson, type Pair } from "./json-text";
+import { clippedJson, listJson, type Pair, scoredJson } from "./json-text";
 import { elementsAtOnce, type KeyReader, MAX_ELEMENTS, MAX_PIECE_LENGTH, PieceBuilder } from "./key-reader";
 
 /** Elements of a list, by index. */
@@ -19,7 +19,7 @@ export const readSortedSet = (reader: KeyReader, part: string): Promise<Piece> =
   readIndexed(reader, part, "ZCARD", async (from, to) => {
     const pairs = pairsIn(arrayIn(await reader.ask("ZRANGE", `${from}`, `${to}`, "WITHSCORES")));
     const members = await reader.members(pairs.map(([member]) => bytesIn(member)));
-    return pairs.map(([, score], index) => `{ "member": ${members[index]}, "score": ${numberJson(textIn(score))} }`);
+    return pairs.map(([, score], index) => scoredJson(members[index] as string, textIn(score)));
   });
 
 async function readIndexed(

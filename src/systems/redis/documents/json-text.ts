@@ -64,9 +64,7 @@ export function pairsJson(pairs: readonly Pair[], indent = "", decoded?: Readonl
   const names = pairs.map(([name]) => (name.length <= MAX_MEMBER_BYTES ? utf8(name) : undefined));
   const plain = names.every((name) => name !== undefined) && new Set(names).size === names.length;
   if (plain && !decoded?.size)
-    return block(
-      "{",
-      "}",
+    return objectJson(
       pairs.map(([, value], index) => `${JSON.stringify(names[index])}: ${value}`),
       indent,
     );
@@ -75,6 +73,11 @@ export function pairsJson(pairs: readonly Pair[], indent = "", decoded?: Readonl
     indent,
   );
 }
+
+export const scoredJson = (member: string, score: string): string =>
+  `{ "member": ${member}, "score": ${numberJson(score)} }`;
+
+export const objectJson = (items: readonly string[], indent = ""): string => block("{", "}", items, indent);
 
 export const listJson = (items: readonly string[], indent = ""): string => block("[", "]", items, indent);
 

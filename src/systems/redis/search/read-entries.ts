@@ -28,7 +28,7 @@ const NO_ENTRIES: Part = { contents: [], bytes: 0, hasEntries: true };
 
 export interface SearchedCollection {
   readonly key: KeyTarget;
-  readonly route: Route;
+  readonly route: Pick<Route, "batch">;
   readonly decoder: ValueDecoder;
   /** see `BatchRequest` */
   readonly namesOnly: boolean;

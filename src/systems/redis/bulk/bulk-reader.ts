@@ -4,12 +4,12 @@ import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { ByteList } from "../../kit/names/byte-list";
 import { aboutKey, type Command, fullName } from "../allowed";
+import { encodeReply } from "../changes/encoding";
 import type { Outcome } from "../client/client";
-import type { Deployment, ServerNode } from "../client/deployment";
+import type { KeyAccess, ReadNode } from "../client/deployment";
 import { KeyPipeline } from "../client/key-pipeline";
 import { isCommandRefused } from "../client/refusals";
 import { bytesIn, redirection, replyFailure } from "../client/replies";
-import { encodeReply } from "./encoding";
 
 /** One reply for each key, in the form of `KeyPipeline`. */
 export interface BulkReplies {
@@ -24,14 +24,17 @@ export interface TimedReplies extends BulkReplies {
   readonly receivedAt: number;
 }
 
-/** Sends one command for each of many keys of one database, which one node has listed. */
+/** Sends one command for each of many keys of one database, for searches, counts and marks. */
 export class BulkReader {
   private queue: Promise<unknown> = Promise.resolve();
 
-  /** @param accepted commands that the server has run. Others are tried on one key first, since it logs each refusal. */
+  /**
+   * @param node has all the keys; undefined: each command is routed by its key
+   * @param accepted commands that the server has run. Others are tried on one key first, since it logs each refusal.
+   */
   constructor(
-    readonly deployment: Deployment,
-    private readonly node: ServerNode,
+    readonly deployment: KeyAccess,
+    private readonly node: (ReadNode & { readonly hostPort?: string }) | undefined,
     readonly db: number,
     private readonly accepted: Set<string>,
     readonly signal: AbortSignal,
@@ -70,7 +73,7 @@ export class BulkReader {
       this.accepted.add(name);
     }
     const pipeline = new KeyPipeline(command, keys);
-    const list = await this.node.sendForKeys(this.db, pipeline, this.signal);
+    const list = await this.node?.sendForKeys(this.db, pipeline, this.signal);
     const failures = this.toFailures(pipeline.errors);
     if (list && ![...new Set(failures.values())].some(redirection)) return { list, failures };
     return toReplies(await this.batch(command, keys.toArray()));
@@ -82,7 +85,7 @@ export class BulkReader {
   }
 
   private toFailures(errors: ReadonlyMap<number, string>): ReadonlyMap<number, Failure> {
-    const server = text("Redis at {0}", this.node.hostPort);
+    const server = text("Redis at {0}", this.node?.hostPort ?? "?");
     const known = new Map<string, Failure>();
     const toFailure = (message: string) => getOrCreate(known, message, () => replyFailure(message, server));
     return new Map([...errors].map(([index, message]) => [index, toFailure(message)]));
