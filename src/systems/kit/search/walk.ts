@@ -391,9 +391,26 @@ export class Walk {
     // A range applies only to streams, so other collections stay untouched.
     if (!request.from && !request.to) await this.readCollections(reading, signal);
     // After a failure, the other reads must end before the next step retries the same contents.
-    const results = await Promise.allSettled(reading.map((content) => this.readContent(content, request, signal)));
+    const results = await Promise.allSettled([
+      this.searchFetched(reading.filter(isFetched), request, signal),
+      ...reading.filter((content) => !isFetched(content)).map((content) => this.readContent(content, request, signal)),
+    ]);
     this.contents = this.contents.filter(({ isDone }) => !isDone);
     for (const result of results) if (result.status === "rejected") throw result.reason;
+  }
+
+  /** Takes a few at a time, since a thousand decoded documents would outlive the cheap garbage collections. */
+  private async searchFetched(
+    contents: readonly (ContentSearch | BulkCount)[],
+    request: SearchRequest,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const slice = new TimeSlice();
+    for (let at = 0; at < contents.length; at += TOGETHER) {
+      if (slice.isOver) await slice.next(signal);
+      const reads = contents.slice(at, at + TOGETHER).map((content) => this.readContent(content, request, signal));
+      for (const result of await Promise.allSettled(reads)) if (result.status === "rejected") throw result.reason;
+    }
   }
 
   /** Collections are not prefetched with their page, which would touch those that the search never needs. */
@@ -477,6 +494,9 @@ export class Walk {
     return this.isOver || !readable.readBytes ? searched : text("{0} ({1})", searched, size(readable.readBytes));
   }
 }
+
+const isFetched = (content: ContentSearch | BulkCount): boolean =>
+  content instanceof ContentSearch && content.collection !== undefined;
 
 /** The request without the shortcuts of its filter that would skip what it asks for. */
 function withoutShortcuts(request: SearchRequest): SearchRequest {
