@@ -55,9 +55,11 @@ describe("trees beside a running program, without Refresh", () => {
     await shows(view, /^dev.*\ndb0 3 keys\ncart: 3 keys\nabe TTL 24 h.*\nada .*\neve /);
     await workbench.picture("live-redis");
     await redis.pexpire("cart:abe", 1);
-    await shows(view, /\ncart: 2 keys\nada .*\neve [\s\S]*\nprod.*\ndb0 2 keys\ncart: 2 keys\nada .*\nbob /);
+    await shows(
+      view,
+      /\ncart: 2 keys\nada .*\neve [\s\S]*\nprod.*\nRead \d+ (s|min) ago · Refresh \ndb0 2 keys\ncart: 2 keys\nada .*\nbob /,
+    );
     await view.pane.locator(".monaco-list-row.selected", { hasText: "ada" }).waitFor();
-    await view.pane.locator(".pane-header", { hasText: /prod: read \d+ (s|min) ago/ }).waitFor();
     await workbench.picture("live-production");
   });
 });

@@ -73,6 +73,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       sessions,
       badges,
       listBranches: () => this.listShownBranches(),
+      isOff: () => !settings.followsServer(false),
       mayFollow: ({ profile }) => settings.followsServer(profiles.byId(profile.id)?.production ?? false),
       repaint: (rows) => {
         for (const row of rows) this.delayed.add(row);

@@ -152,7 +152,7 @@ const buildContextValue = ({
   return ["node", kind, ...can, hasSchema && "schema", tabular && "tabular", ...marks].filter(Boolean).join(" ");
 };
 
-/** For the title of a view, which may also have live connections. */
+/** For the title of a view. */
 export const formatAge = (stale: StaleRows | undefined): string =>
   stale ? localize(text("{0}: read {1} ago", stale.name, duration(stale.age))) : "";
 
@@ -208,7 +208,7 @@ function noteLook(note: Note): NoteLook {
         label: localize(text("Read {0} ago · Refresh", duration(note.age))),
         icon: "history",
         command: "refreshNode",
-        tooltip: l10n.t("These rows are too many, too slow or too costly for the server to read again by themselves."),
+        tooltip: l10n.t("Rows do not follow the server in production, after a failure, or if listing them is costly."),
       };
     case "stopped":
       return { label: l10n.t("Stopped. Click to load"), icon: "debug-pause", command: "retry" };

@@ -17,7 +17,7 @@ export const STALE_MS = 20_000;
 /** Milliseconds for which a tooltip delays the repaint that would close it. */
 export const TOOLTIP_DELAY_MS = 5_000;
 
-/** The oldest visible rows among the connections that are not followed. */
+/** The oldest of some visible rows. */
 export interface StaleRows {
   /** the name of their profile */
   readonly name: string;
@@ -33,6 +33,8 @@ interface LiveContext {
   listBranches(): readonly Branch[];
   /** whether the settings let the tree follow this connection */
   mayFollow(connection: Connection): boolean;
+  /** whether the setting is "never". No row then appears unasked, so the age is in the view's title */
+  isOff(): boolean;
   repaint(rows: readonly Row[]): void;
   showAge(stale: StaleRows | undefined): void;
 }
@@ -99,12 +101,17 @@ export class LiveRows {
 
   /** Updates the age in the view's title. */
   private showAge(): void {
+    const { context } = this;
+    context.showAge(context.isOff() ? this.findOldest(context.listBranches()) : undefined);
+  }
+
+  private findOldest(branches: readonly Branch[]): StaleRows | undefined {
     let oldest: StaleRows | undefined;
-    for (const branch of this.context.listBranches()) {
-      const age = this.isLive(branch) ? undefined : this.getAge(branch);
+    for (const branch of branches) {
+      const age = this.getAge(branch);
       if (age && age > (oldest?.age ?? 0)) oldest = { name: connectionOf(branch.row).profile.name, age };
     }
-    this.context.showAge(oldest);
+    return oldest;
   }
 
   private isLive({ row }: Branch): boolean {
@@ -153,10 +160,15 @@ export class LiveRows {
     this.showAge();
   }
 
-  /** A level has a note if it is an exception. Where all are old, the view's title says so once. */
+  /** A level has a note if it is an exception. Where all are old, the connection has one for them. */
   private updateAges(): void {
-    for (const branch of this.context.listBranches())
-      branch.level.setAge(this.isLive(branch) ? this.getAge(branch) : undefined, this.changes);
+    const branches = this.context.listBranches();
+    const listCovered = (branch: Branch) => {
+      if (this.isLive(branch)) return [branch];
+      const hasNote = branch.row.type === "connection" && !this.context.isOff();
+      return hasNote ? branches.filter(({ row }) => isWithin(row, branch.row)) : [];
+    };
+    for (const branch of branches) branch.level.setAge(this.findOldest(listCovered(branch))?.age, this.changes);
     this.showAge();
     this.paint();
   }

@@ -95,6 +95,7 @@ async function openTree(names: string, mayFollow = true) {
     sessions,
     badges,
     listBranches: () => (view.isVisible ? [branch] : []),
+    isOff: () => !mayFollow,
     mayFollow: () => mayFollow,
     repaint: (rows) => view.repainted.push(...rows.map(nameOf)),
     showAge: (stale) => Object.assign(view, { age: stale?.age }),
@@ -224,7 +225,7 @@ describe("a tree that follows its server", () => {
   it("backs off from a server that is down, shows the age, and recovers", async () => {
     const { server, view, rowsAfter } = await openTree("a");
     server.failure = fail("refused");
-    assert.deepEqual([await rowsAfter(2.5 * MINUTE), view.age], ["a", 2 * MINUTE]);
+    assert.deepEqual([await rowsAfter(2.5 * MINUTE), view.age], ["(stale) a", undefined]);
     assert.ok(server.requests.length <= 7, `${server.requests}`);
     server.failure = undefined;
     server.set("a");
