@@ -28,6 +28,7 @@ export function openWindow({ servers, workspace }: Shop, vsix: string): Promise<
     extension: vsix,
     folder: workspace,
     settings: {
+      "clusterObserver.liveTrees": "exceptProduction",
       "clusterObserver.profiles": [{ ...local, search }, dev],
       "window.autoDetectColorScheme": false,
       "workbench.colorTheme": "Dark Modern",
