@@ -106,7 +106,7 @@ describe("a tree that follows Redis", () => {
       assert.deepEqual([tree.rows(0), tree.rows(1)], [["a: ~2 keys", "b: ~5,000 keys"], ["2"]]);
       assert.ok(tree.pages.every(({ listedAt }) => listedAt));
       assert.deepEqual(tree.pages[1]?.parent, tree.pages[0]?.nodes[0]);
-      assert.match(facts(await session.describe(below(0, "a:"), NEVER)).Estimate ?? "", /Refresh/);
+      assert.match(facts(await session.describe(below(0, "a:"), NEVER)).Estimate ?? "", /added or deleted/);
       await allRows(session, database(0), { refresh: true });
       await tree.shows(["a: 1 key", "b: 5,000 keys"], ["2"]);
     }));
