@@ -5,10 +5,10 @@ import { LIBS } from "../../../dev/servers/folders";
 import { fetchLibrary } from "../../../dev/servers/maven";
 import { type OwnNeighbour, type Place, startOwn } from "../../../dev/servers/neighbours/neighbour";
 import { curatorHolder, startZooKeeper, tellZooKeeper } from "../../../dev/servers/neighbours/zookeeper";
+import { freePort } from "../../../dev/servers/process";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session, Values } from "../../../src/core/contract/system";
 import { zookeeper } from "../../../src/systems/zookeeper/system";
-import { CutProxy } from "../../support/cut-proxy";
 import { healthOf } from "../../support/health";
 import { openSystem, type SessionOptions, using } from "../../support/session";
 import { eventually } from "../../workbench/eventually";
@@ -132,10 +132,9 @@ describe("the health of three ZooKeepers and an observer that allow mntr", () =>
 
   it("believes the leader about members that are unreachable from here", async () => {
     const { leader } = await ensemble.settled(ensemble.ids);
-    const closed = await new CutProxy(0).start();
-    await closed.stop();
+    const closedPort = await freePort();
     const others = ensemble.addresses(ensemble.ids.filter((id) => id !== leader));
-    const hostMap = Object.fromEntries(others.map((address) => [address, `127.0.0.1:${closed.port}`]));
+    const hostMap = Object.fromEntries(others.map((address) => [address, `127.0.0.1:${closedPort}`]));
     const health = await using(open({ servers: ensemble.addresses([leader]), hostMap }), healthOf);
     assert.equal(health.summary, "Available, tolerates 1 failure");
     assert.deepEqual(
@@ -178,6 +177,7 @@ describe("the health of three ZooKeepers and an observer that allow mntr", () =>
       assert.ok((degraded.quorums[0]?.term ?? 0) > (before.quorums[0]?.term ?? Infinity));
 
       await ensemble.kill(...followers.filter((id) => id !== leader));
+      await ensemble.lostQuorum([leader, "4"]);
       const lost = await until(own, "no quorum", (one) => rules(one).includes("no-quorum"));
       assert.equal(lost.summary, "Unavailable: ZooKeeper has no quorum and serves no requests");
       assert.deepEqual(

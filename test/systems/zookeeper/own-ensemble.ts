@@ -87,6 +87,14 @@ export class OwnEnsemble {
     return { modes, leader: ids[modes.indexOf("leader")] ?? "", followers };
   }
 
+  /** Waits until these servers say that they have no quorum. Each notices that by itself. */
+  async lostQuorum(ids: readonly string[]): Promise<void> {
+    for (const id of ids)
+      await eventually(async () =>
+        assert.match(await tellZooKeeper(this.place(id).port, "srvr"), /not currently serving/),
+      );
+  }
+
   private daemon(id: string) {
     return running("zookeeper", this.place(id).dir);
   }

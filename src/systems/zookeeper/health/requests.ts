@@ -1,6 +1,6 @@
 import type { Server } from "../../../core/contract/server";
 import type { SessionContext } from "../../../core/contract/system";
-import { Failure, isFailure, orFailure } from "../../../core/failure";
+import { Failure, hasCode, isFailure, orFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
 import { probe } from "../../kit/health";
@@ -24,7 +24,10 @@ export function askWord<T>(
 ): Promise<T | Failure> {
   const name = formatServerName(server);
   return probe(name, context, signal, async (inner) => {
-    const response = await askStatus({ dial: context.dial, sent: context.sent, server }, word, inner);
+    const ask = () => askStatus({ dial: context.dial, sent: context.sent, server }, word, inner);
+    const first = await ask().catch((error: unknown) => (hasCode(error, "closed") ? "" : Promise.reject(error)));
+    // A server that leaves the quorum closes all connections, also this one (`Learner.shutdown`), but keeps listening.
+    const response = first || (await ask());
     if (isNotWhitelisted(response)) {
       const what = text("{0} does not allow “{1}”: add it to 4lw.commands.whitelist in zoo.cfg.", name, word);
       return new Failure({ code: "denied", what });
