@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { FilterBox, Icon, MoreButton } from "../shared/controls";
 import { CountChips, CountMenu } from "../shared/count-controls";
 import { figure, fill } from "../shared/text";
@@ -103,7 +103,7 @@ function SearchBox({ model, sought, words }: SearchBoxProps) {
   const [text, setText] = useState(sought ?? "");
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   // The search may have been ended somewhere else.
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (sought === undefined) setText("");
   }, [sought]);
   const search = (now: string, isTyping: boolean) => {

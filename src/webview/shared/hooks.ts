@@ -1,5 +1,5 @@
 import type { RefObject } from "preact";
-import { useEffect, useLayoutEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 
 /** The current state of a model. */
 export function useModelState<State>(model: {
@@ -7,7 +7,8 @@ export function useModelState<State>(model: {
   listen(listener: () => void): () => void;
 }): State {
   const [state, setState] = useState(model.state);
-  useEffect(() => model.listen(() => setState(model.state)), [model]);
+  // `useEffect` would subscribe after the first paint, and miss what the host has sent by then.
+  useLayoutEffect(() => model.listen(() => setState(model.state)), [model]);
   return state;
 }
 

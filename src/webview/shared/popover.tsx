@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Icon } from "./controls";
 
 interface PopoverProps {
@@ -22,7 +22,8 @@ export function Popover({ label, says, isChosen, opens, children }: PopoverProps
     button.current?.focus();
   };
 
-  useEffect(() => {
+  // Escape can arrive before the next paint, which `useEffect` waits for.
+  useLayoutEffect(() => {
     if (!open) return;
     const outside = (event: Event) => {
       if (!(event.target instanceof Node && whole.current?.contains(event.target))) setOpen(false);

@@ -61,6 +61,16 @@ describe("a panel", () => {
     await says(".list footer", /1,111 of 2,000 rows/);
   });
 
+  it("draws what the host sends before the first paint", async () => {
+    panel = await panels.open();
+    const messages = JSON.stringify([{ type: "frame", frame, choices }, rowsMessage(groupRows(3))]);
+    await panel.page.addInitScript(
+      `globalThis.toHost = ({ type }) => type === "ready" && ${messages}.forEach(receive)`,
+    );
+    await panel.page.reload();
+    await says(".list footer", /3 rows/);
+  });
+
   it("takes in what changed, and keeps what is scrolled to and what is open", async () => {
     await open({ rows: 500, row: "group-3" });
     await panel.receive(detailsMessage("group-3"));

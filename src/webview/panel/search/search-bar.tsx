@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Chip, Icon, onEnter, TextBox } from "../../shared/controls";
 import { CountChips, CountMenu, type CountProps } from "../../shared/count-controls";
 import { usePanel } from "../hooks";
@@ -21,7 +21,8 @@ export function SearchBar({ model, state: { choices, taken, status, frame }, chi
   const { words } = usePanel();
   const { search = EVERYTHING } = choices;
   const [typed, setTyped] = useState(search.text);
-  useEffect(() => setTyped(search.text), [search.text]);
+  // `useEffect` would run after the next paint, and erase what was typed by then.
+  useLayoutEffect(() => setTyped(search.text), [search.text]);
   const bar = useRef<HTMLElement>(null);
   // The box gets the focus only when the page has it: after a click in a tree, the focus stays there.
   useEffect(() => {
