@@ -186,7 +186,7 @@ describe("documents", () => {
       const lenses = await commands.executeCommand<CodeLens[]>("vscode.executeCodeLensProvider", document.uri);
       const next = lenses[1]?.command;
       await commands.executeCommand(next?.command ?? "", ...(next?.arguments ?? []));
-      await eventually("the next part", () => window.activeTextEditor?.document.uri.query !== "");
+      await eventually("the next part", () => Boolean(window.activeTextEditor?.document.uri.query));
       assert.match(window.activeTextEditor?.document.getText() ?? "", /^line\n/);
     } finally {
       await redis.del("doc:large");

@@ -54,7 +54,7 @@ describe("data files as tables", () => {
     await frame()
       .getByRole("heading", { name: /60 rows · 17 columns/ })
       .waitFor();
-    assert.deepEqual((await numbers()).slice(0, 3), [1, 2, 3]);
+    await eventually(async () => assert.deepEqual((await numbers()).slice(0, 3), [1, 2, 3]));
     await cell("order 7919").dblclick();
     await frame().locator(".code", { hasText: '"text": "order 7919"' }).waitFor();
     await workbench.picture("data-orc");

@@ -64,7 +64,7 @@ describe("values of Redis that are no text", () => {
     assert.match(await text('"total"'), /"items": \[ ?"tea", "中" ?\]/);
     await lens("Python pickle, auto-detected").waitFor();
     await workbench.picture("decoded");
-    await lens("Show Bytes").click();
+    await workbench.followLens("Show Bytes", "80 04 95");
     assert.match(await text("00000000"), /80 04 95/);
   });
 
@@ -72,11 +72,8 @@ describe("values of Redis that are no text", () => {
     await open("job");
     assert.match(await text("zlib > pickle"), /"shop\.send_mail"/);
     await workbench.picture("decoded-members");
-    await lens("Show Exact Text").click();
-    await text('"base64"');
-    // VS Code draws the lenses of a new document anew, and loses a click in that moment.
-    const isDecoded = async () => (await text("")).includes("zlib > pickle");
-    await repeatUntil("clicking Show Decoded", () => lens("Show Decoded").click(), isDecoded);
+    await workbench.followLens("Show Exact Text", '"base64"');
+    await workbench.followLens("Show Decoded", "zlib > pickle");
   });
 
   it("are decoded as they are asked to be, which can be remembered", async () => {
@@ -89,7 +86,7 @@ describe("values of Redis that are no text", () => {
     await workbench.quickInput.pick("int64, big-endian", "int64");
     await text("1001");
     await lens("int64, big-endian, selected manually").waitFor();
-    await lens("Remember…").click();
+    await workbench.followLens("Remember…", "Remember int64");
     await workbench.quickInput.pick("counter");
     await lens("int64, big-endian, from the rule counter").waitFor();
     await workbench.picture("decoded-by-rule");
@@ -119,7 +116,7 @@ describe("values of Redis that are no text", () => {
     await topics.menu(record, "Decode As…");
     await workbench.quickInput.pick("Hex", "hex");
     await text("2180059537");
-    await lens("Show Bytes").click();
+    await workbench.followLens("Show Bytes", "21 80 05 95");
     await text("00000000  21 80 05 95");
   });
 });

@@ -67,7 +67,7 @@ describe("decoded values in the workbench", () => {
     await workbench.page.locator(".tab.active").getByText(`${TOPIC}/0@0`).waitFor();
     assert.match(await workbench.editorText('"state"'), /"value": \{ "id": 21, "state": "new" \}/);
     await workbench.picture("kafka-decoded");
-    await link("Schema schemas/order.avsc").click();
+    await workbench.followLens("Schema schemas/order.avsc", '"fields"');
     assert.match(await workbench.editorText('"record"'), /"name": "Order"/);
     await workbench.picture("kafka-decoded-schema");
   });
@@ -75,7 +75,7 @@ describe("decoded values in the workbench", () => {
   it("are a click away from their bytes, and from other formats", async () => {
     await workbench.openDocument(view, record, "0");
     await link("Decode As…").waitFor();
-    await link("Show Bytes").click();
+    await workbench.followLens("Show Bytes", "2a 06 6e 65 77");
     assert.match(await workbench.editorText("00000000"), /2a 06 6e 65 77/);
   });
 
@@ -94,7 +94,7 @@ describe("decoded values in the workbench", () => {
     await workbench.openDocument(view, ["shop", "Topics", REGISTERED, "0", "k-2"], "0");
     await workbench.editorText("Add “registry” to the connection");
     await workbench.picture("kafka-needs-registry");
-    await link("Schema registry is not set. Add it…").click();
+    await workbench.followLens("Schema registry is not set. Add it…", "Edit Profile");
     await workbench.quickInput.asks("Edit Profile “shop”: Kafka › Schema registry");
     await workbench.page.keyboard.press("Escape");
   });

@@ -50,6 +50,7 @@ describe("the settings of a dev container", () => {
     const { quickInput } = workbench;
     await workbench.runCommand("Cluster Observer: Edit Profile…", "prod");
     await quickInput.pick("Name");
+    await quickInput.message("A name for the environment");
     await quickInput.answer("renamed");
     await quickInput.pick("Save");
     await workbench.notification("Your profiles are not saved yet");

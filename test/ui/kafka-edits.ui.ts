@@ -339,6 +339,6 @@ describe("edits of Kafka in the workbench", () => {
       async () => (await view.rows()).map(({ label }) => label),
       (labels) => !labels.includes(NEW),
     );
-    assert.ok(!(await admin.listTopics()).includes(NEW));
+    await eventually(async () => assert.ok(!(await admin.listTopics()).includes(NEW)));
   });
 });

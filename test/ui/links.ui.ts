@@ -39,7 +39,8 @@ describe("links in logs and terminals", () => {
 
   /** Clicks with Ctrl, which draws a link anew while it is pressed. */
   const follow = async (text: Locator, right = 3) => {
-    const { x = 0, y = 0, height = 0 } = (await text.boundingBox()) ?? {};
+    // A line that is redrawn just after it was found has no box.
+    const { x = 0, y = 0, height = 0 } = (await eventually("the link", () => text.boundingBox(), Boolean)) ?? {};
     const { keyboard, mouse } = workbench.page;
     await mouse.move(x + right, y + height / 2);
     await keyboard.down("Control");

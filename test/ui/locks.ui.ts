@@ -103,8 +103,9 @@ describe("locks in the workbench", () => {
     await panel.row("locks:stock:7").locator("td").first().click();
     await workbench.page.keyboard.press("ArrowDown");
     await workbench.page.keyboard.press("Enter");
-    const [, second] = await panel.rows();
-    await panel.opened(second?.lock ?? "");
+    // A sample in the middle of a handover finds the leader's lock split too, which moves the rows down.
+    const names = (await panel.rows()).map(({ lock }) => lock);
+    await panel.opened(names[names.indexOf("locks:stock:7") + 1] ?? "");
   });
 
   it("offers no change in a profile that observes", async () => {
@@ -165,6 +166,8 @@ describe("locks in the workbench", () => {
     const view = await workbench.view("Redis", { alone: true });
     const inbox = ["shop", "db0", "shop:", "inbox"];
     await (await view.row(...inbox)).click();
+    // A document that opens late would cover the panel.
+    await workbench.editorText("a mail");
     await view.press("Lock Status");
     await panel.has("shop:lock:refunds", "LEAKED");
     assert.ok(!(await panel.rows()).some(({ lock }) => lock === "shop:inbox"));

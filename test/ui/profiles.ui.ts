@@ -51,6 +51,8 @@ describe("profiles in the workbench", () => {
     await says(/needs a letter or a digit/);
     await quickInput.answer("staging");
     await quickInput.pick("Read-only");
+    // The list stays open until the extension replaces it, and has a Back button of its own.
+    await quickInput.says("Green");
     await quickInput.press("Back");
     await quickInput.pick("Read-only");
     await quickInput.pick("Green");

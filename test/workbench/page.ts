@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import type { FrameLocator, Locator, Page } from "playwright-core";
 import { tally } from "../../dev/servers/tally";
 import { eventually } from "../support/eventually";
@@ -143,6 +144,26 @@ export class WorkbenchPage {
       return same && text !== "" && text.includes(containing);
     };
     return eventually(`${containing || "text"} in the editor`, read, settled);
+  }
+
+  /**
+   * Clicks a link above a document that opens another document or a quick input. VS Code loses the click if it redraws
+   * the links in that moment, and first draws those of a reopened document as plain text.
+   * @param expected a text in what it opens
+   */
+  async followLens(title: string, expected: string): Promise<void> {
+    const link = this.page.locator(".codelens-decoration a:visible", { hasText: title });
+    const lines = this.page.locator(".editor-group-container.active .editor-instance .view-lines");
+    const opened = lines.or(this.quickInput.widget).filter({ hasText: expected });
+    const isOpen = async () => (await opened.count()) > 0;
+    const click = async () => {
+      // The link is gone if an earlier click was only slow.
+      await link.or(opened).first().waitFor();
+      if (!(await isOpen())) await link.first().click();
+    };
+    await link.first().waitFor();
+    assert.ok(!(await isOpen()), `${expected} is shown before the click`);
+    await repeatUntil(`clicking ${title}`, click, isOpen);
   }
 
   /** The document inside the visible webview. */
